@@ -76,6 +76,35 @@ CURVES = "architecture,agents,time\n" + "".join(
     for name, serial in [("board", 0.1), ("lead", 0.3)]
     for agents in [1, 2, 3, 4, 6, 8]
 )
+# Conflicts and errors both cost speedup, so the sweep has stacks.
+STACKED = """\
+name: stacked
+workload: { amdahl: { tasks: 12, parallel_fraction: 0.9 } }
+team: { profile: { latency: "lognormal(mean=30s, cv=0.3)", error_rate: 0.1, conflict_probability: 0.1 } }
+architecture: self_claim
+prices: { model: claude-sonnet-4-5 }
+sweep: { agents: [1, 2, 4, 8] }
+replications: 20
+"""
+MEASURED = "agents,seconds\n1,390\n1,410\n2,235\n2,250\n4,160\n4,175\n8,130\n8,150\n"
+HANDWRITTEN = """\
+name: handwritten
+workload:
+  workflow:
+    - { role: plan, time: "lognormal(mean=3s, cv=0.3)", input: 1000, output: 200 }
+    - { role: search, per: item, time: 2s }
+    - { role: summarise, per: item, time: "lognormal(mean=6s, cv=0.4)", input: 3000, output: 300 }
+    - { role: write, time: 10s, input: 500, output: 900 }
+  items: 6
+team: { agents: 3 }
+prices: { input: 3, output: 15 }
+sweep: { agents: [1, 3, 6] }
+"""
+PROFILED = """\
+workload: { amdahl: { tasks: 8, parallel_fraction: 0.75 } }
+team: { profile: PROFILE }
+sweep: { agents: [1, 3] }
+"""
 WRITERS = [
     "sweep mine.yaml -o finished --per-run csv",
     "sweep mine.yaml -o shards --per-run csv --shard 1/2",
@@ -104,6 +133,10 @@ WRITERS = [
     "baseline record paper --set team.profile=parametric.yaml -n 1,3 --reps 10 -o learned/parametric.json",
     "baseline record paper -n 1,3 --reps 10 -o paper/paper.json",
     "baseline record session/7d0c2a51-6f0e-4b7e-9a43-2f6f5a0c9e11.jsonl -n 1,2 --reps 10 -o logs/session.json",
+    "sweep stacked.yaml --measured measured.csv -o stacked",
+    "baseline record stacked.yaml -o priced/stacked.json",
+    "baseline record handwritten.yaml --reps 30 -o handwritten/handwritten.json",
+    "sweep handwritten.yaml -r 10 -o handwritten-sweep",
 ]
 READERS = [
     "run mine.yaml",
@@ -165,6 +198,13 @@ READERS = [
     "calibrate alone.steps.jsonl.zst --method parametric -o counted.yaml",
     "fit times.csv --predict 32",
     "fit curves.csv",
+    "sweep stacked.yaml --measured measured.csv",
+    "report stacked",
+    "report handwritten-sweep",
+    *(f"{command} handwritten.yaml" for command in ["run", "sweep", "compare", "plan"]),
+    "check handwritten/handwritten.json",
+    "optimal stream.yaml -n 3,4,6 --response-time 60s",
+    "fit times.csv --law saturation",
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
 MODULES = {
@@ -228,6 +268,14 @@ def signatures(body: list[ast.stmt], owner: str) -> Iterator[str]:
             yield f"{owner}.{node.name}({ast.unparse(node.args)})\n"
 
 
+def record_profiles(checkout: Path, folder: Path) -> None:
+    """Records a baseline with each built-in profile."""
+    (folder / "profiles").mkdir()
+    for name in sorted(path.stem for path in (checkout / "scenarios/profiles").glob("*.yaml")):
+        (folder / f"profiles/{name}.yaml").write_text(f"name: uses-{name}\n" + PROFILED.replace("PROFILE", name))
+        run(f"baseline record profiles/{name}.yaml --reps 10 -o profiles/{name}.json", folder).check_returncode()
+
+
 def main() -> None:
     package, folder = Path(sys.argv[2]) / "python/brooks", Path(sys.argv[3])
     folder.mkdir()
@@ -235,6 +283,9 @@ def main() -> None:
     (folder / "settings.yaml").write_text(SETTINGS)
     (folder / "limited.yaml").write_text(LIMITED)
     (folder / "stream.yaml").write_text(STREAM)
+    (folder / "stacked.yaml").write_text(STACKED)
+    (folder / "measured.csv").write_text(MEASURED)
+    (folder / "handwritten.yaml").write_text(HANDWRITTEN)
     (folder / "calls.csv").write_text(CALLS)
     (folder / "curves.csv").write_text(CURVES)
     (folder / "plan.md").write_text(PLAN)
@@ -247,6 +298,7 @@ def main() -> None:
     shutil.copy(spans, folder / "spans.otlp.jsonl.gz")
     for line in WRITERS:
         run(line, folder).check_returncode()
+    record_profiles(Path(sys.argv[2]), folder)
     (folder / "pilot.json").write_text(run("sweep answers.csv --format json", folder).stdout)
     kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
     interface = [*flags("", folder), *outputs(folder)]

@@ -10,8 +10,16 @@ use tempfile::TempDir;
 use crate::binary::brooks;
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 7] =
-    [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3), ("bcd8bce", 4), ("46eaba39", 5), ("361973a5", 6), ("ad496efb", 7)];
+const RELEASES: [(&str, u32); 8] = [
+    ("3cb26da", 1),
+    ("bcbf2db", 2),
+    ("39cf432", 3),
+    ("bcd8bce", 4),
+    ("46eaba39", 5),
+    ("361973a5", 6),
+    ("ad496efb", 7),
+    ("63aad375", 8),
+];
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -132,6 +140,44 @@ fn slow_interface_of_361973a5_remains() {
 #[test]
 fn slow_interface_of_ad496efb_remains() {
     assert_interface_remains("ad496efb", true);
+}
+
+#[test]
+fn slow_interface_of_63aad375_remains() {
+    assert_interface_remains("63aad375", true);
+}
+
+#[test]
+fn slow_baselines_of_model_8_pass_on_unchanged_inputs() {
+    let folder = fixtures("63aad375");
+    let names =
+        "baselines streams applications tables workflows logs teams paper learned coding priced handwritten profiles";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn sweep_folder_of_model_8_keeps_its_stacks_and_measurements() {
+    let folder = fixtures("63aad375");
+    fs::remove_file(folder.path().join("measured.csv")).unwrap();
+
+    brooks("merge stacked -o merged").within(&folder).run().done();
+
+    for file in ["sweep.csv", "stacks.csv"] {
+        let before = table(&folder.path().join("stacked").join(file));
+        let after = table(&folder.path().join("merged").join(file));
+        assert!(!before.is_empty(), "{file}");
+        assert_eq!(before.len(), after.len(), "{file}");
+        for (before, after) in before.iter().zip(&after) {
+            assert!(before.iter().all(|(column, cell)| after.get(column) == Some(cell)), "{before:?}\n{after:?}");
+        }
+    }
+    // One agent was measured at 400 s.
+    let report = brooks("report stacked").within(&folder).run().done();
+    assert!(report.contains("6m 40s"), "{report}");
 }
 
 #[test]
