@@ -257,3 +257,21 @@ fn the_offer_of_a_catalogue_is_named_and_never_applies_to_a_local_model() {
         assert_cost(&request_cost(model, &more, "--prices own.yaml").0, 0.011);
     }
 }
+
+#[test]
+fn corrected_built_in_prices_apply_to_dated_names_and_long_prompts() {
+    // 300,000 input tokens, of which 100,000 are cached, and 10,000 output tokens.
+    for (model, cost) in [("claude-sonnet-4-5-20250929", 1.485), ("grok-code-fast-1", 0.057), ("glm-4.5", 0.153)] {
+        let calls = format!(
+            "timestamp,model,input_tokens,cached_tokens,output_tokens,duration_s\n\
+             2026-03-02T10:00:00Z,{model},300000,100000,10000,60\n"
+        );
+        let folder = TempDir::new().unwrap();
+        std::fs::write(folder.path().join("calls.csv"), calls).unwrap();
+
+        let replay = brooks("replay calls.csv --format json").within(&folder).run().json();
+
+        let billed = replay["runs"][0]["cost"].as_f64().unwrap();
+        assert!((billed - cost).abs() < 1e-9, "{model}: {billed}");
+    }
+}
