@@ -5,10 +5,14 @@ use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
+use crate::experiment::replication::runner::PIECE;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::Spec;
+
+/// Stands in for the columns that [`Replications::run_piece`] leaves empty.
+static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
 
 /// Figures of a point's replications.
 #[derive(Clone, Debug, Default)]
@@ -46,11 +50,22 @@ impl Replications {
         digest: Digest,
         mut each: impl FnMut(&Metrics),
     ) -> Replications {
-        Replications::run_until(scenario, replications, samplers, digest, &mut each, &|| false)
+        Replications::run_piece(scenario, replications, samplers, digest, &mut each, &|| false).into_dense()
+    }
+
+    /// Fills in the columns that [`Replications::run_piece`] left empty.
+    pub(crate) fn into_dense(mut self) -> Replications {
+        for column in &mut self.columns {
+            column.resize(self.endings.len(), 0.0);
+        }
+        self
     }
 
     /// Like [`Replications::run_on`], but gives up once `stop` returns true. The result must then be discarded.
-    pub(crate) fn run_until(
+    ///
+    /// Most metrics are zero in every run of a scenario, so their columns stay empty. [`Replications::all`] reads such a
+    /// column as zeros for up to [`PIECE`] runs. For any other use, call [`Replications::into_dense`] first.
+    pub(crate) fn run_piece(
         scenario: &Scenario,
         replications: Range<u64>,
         samplers: &Samplers,
@@ -62,7 +77,7 @@ impl Replications {
         let mut stats = Stats::new(spec.team_prices());
         let expected = (replications.end.saturating_sub(replications.start)) as usize;
         let mut sample = Replications {
-            columns: METRICS.iter().map(|_| Vec::with_capacity(expected)).collect(),
+            columns: vec![Vec::new(); METRICS.len()],
             endings: Vec::with_capacity(expected),
             queues: spec.resources.iter().take(NAMED_QUEUES).map(|resource| resource.name.clone()).collect(),
             digest,
@@ -116,7 +131,15 @@ impl Replications {
     fn add(&mut self, run: &Metrics) {
         self.agents = run.agents;
         for (column, metric) in self.columns.iter_mut().zip(METRICS) {
-            column.push((metric.of)(run));
+            let value = (metric.of)(run);
+            if column.is_empty() {
+                if value.to_bits() == 0 {
+                    continue;
+                }
+                column.reserve_exact(self.endings.capacity());
+                column.resize(self.endings.len(), 0.0);
+            }
+            column.push(value);
         }
         self.endings.push(run.ending);
         self.digest.add(run.digest().value());
@@ -138,8 +161,9 @@ impl Replications {
 
     /// Values of a metric by its name, in every replication, completed or not.
     pub fn all(&self, name: &str) -> &[f64] {
-        let index = METRICS.iter().position(|metric| metric.name == name);
-        index.map_or(&[], |index| &self.columns[index])
+        let Some(index) = METRICS.iter().position(|metric| metric.name == name) else { return &[] };
+        let column = &self.columns[index];
+        if column.is_empty() { ZEROS.get(..self.endings.len()).unwrap_or_default() } else { column }
     }
 
     /// Values of a metric by replication; none where the run did not complete.

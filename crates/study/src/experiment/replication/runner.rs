@@ -3,9 +3,10 @@
 //! The work is divided into pieces of fixed size, whatever the number of threads, and the pieces are joined in order.
 //! Results are therefore the same bytes for any number of threads.
 
+use std::cell::Cell;
 use std::ops::Range;
 
-use crate::engine::Samplers;
+use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::record::Metrics;
 use crate::simulation::{Scenario, simulate};
@@ -18,6 +19,24 @@ const SMALL_PIECE: u64 = 64;
 /// Runs `replications` of every scenario; `done` receives the number of runs of each finished piece.
 pub fn run(scenarios: &[&Scenario], replications: u64, done: &(dyn Fn(u64) + Sync)) -> Vec<Replications> {
     in_pieces(scenarios, &cut(0..replications, PIECE).collect::<Vec<_>>(), done)
+}
+
+/// Like [`run`] for one scenario, but gives up as soon as its runs have made more than `most_calls` calls.
+pub(crate) fn run_within(scenario: &Scenario, replications: u64, most_calls: u64) -> Option<Replications> {
+    let samplers = Samplers::default();
+    let calls = Cell::new(0);
+    let mut count = |run: &Metrics| calls.set(calls.get() + u64::from(run.llm_calls));
+    let is_spent = || calls.get() > most_calls;
+
+    let mut whole = Replications::default();
+    for piece in cut(0..replications, PIECE) {
+        let sample = Replications::run_piece(scenario, piece, &samplers, Digest::default(), &mut count, &is_spent);
+        if is_spent() {
+            return None;
+        }
+        whole.append(sample.into_dense());
+    }
+    Some(whole)
 }
 
 /// Runs `replications` of a scenario and returns the figures of each.

@@ -157,12 +157,15 @@ impl PointAccumulator {
         if self.len().is_multiple_of(PIECE) {
             self.digest = (joined(self.digest.0, self.digest.1), None);
         }
-        let all_completed = sample.count(Ending::Completed) == sample.endings.len();
+        let completed_runs = sample.count(Ending::Completed);
+        let all_completed = completed_runs == sample.endings.len();
         if !all_completed {
             self.add_unfinished(sample);
         }
         for (column, values) in self.columns.iter_mut().zip(&sample.columns) {
-            if all_completed {
+            if values.is_empty() {
+                column.add_zeros(completed_runs);
+            } else if all_completed {
                 column.extend(values.iter().copied());
             } else {
                 let completed = values.iter().zip(&sample.endings).filter(|(_, ending)| **ending == Ending::Completed);
@@ -232,19 +235,32 @@ fn joined(closed: Option<Digest>, open: Option<Digest>) -> Option<Digest> {
 /// Values of a metric: all of them up to [`EXACT`], then a histogram.
 #[derive(Clone, Debug)]
 enum MetricColumn {
+    /// The number of values so far, all of which are zero.
+    Zeros(usize),
     Exact(Vec<f64>),
     Counted(LogHistogram),
 }
 
 impl Default for MetricColumn {
     fn default() -> MetricColumn {
-        MetricColumn::Exact(Vec::new())
+        MetricColumn::Zeros(0)
     }
 }
 
 impl MetricColumn {
+    fn add_zeros(&mut self, more: usize) {
+        match self {
+            MetricColumn::Zeros(count) if *count + more <= EXACT => *count += more,
+            _ => self.extend(std::iter::repeat_n(0.0, more)),
+        }
+    }
+
     fn extend(&mut self, values: impl Iterator<Item = f64>) {
         match self {
+            MetricColumn::Zeros(count) => {
+                *self = MetricColumn::Exact(vec![0.0; *count]);
+                self.extend(values);
+            }
             MetricColumn::Exact(known) => {
                 known.extend(values);
                 if known.len() > EXACT {
@@ -261,8 +277,39 @@ impl MetricColumn {
 
     fn summary(&mut self, t: f64) -> Option<Summary> {
         match self {
+            MetricColumn::Zeros(count) => {
+                // Two zeros have the same moments and quantiles as any larger number of them.
+                let summary = Summary::from_sample_with_t(&mut [0.0; 2][..(*count).min(2)], t)?;
+                Some(Summary { n: *count, ..summary })
+            }
             MetricColumn::Exact(values) => Summary::from_sample_with_t(values, t),
             MetricColumn::Counted(counted) => counted.summary(t),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counted_zeros_have_the_summary_of_stored_zeros() {
+        for zeros in [0, 1, 2, 700, EXACT, EXACT + 1] {
+            for later in [&[][..], &[3.0, 0.0, 5.0]] {
+                let mut counted = MetricColumn::default();
+                counted.add_zeros(zeros);
+                let mut stored = MetricColumn::Exact(Vec::new());
+                stored.extend(std::iter::repeat_n(0.0, zeros));
+
+                if !later.is_empty() {
+                    for column in [&mut counted, &mut stored] {
+                        column.extend(later.iter().copied());
+                        column.add_zeros(4);
+                    }
+                }
+
+                assert_eq!(counted.summary(2.0), stored.summary(2.0), "{zeros} zeros, then {later:?}");
+            }
         }
     }
 }

@@ -87,7 +87,7 @@ pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &Cont
                     runs.push(*metrics);
                 }
             };
-            let sample = Replications::run_until(
+            let sample = Replications::run_piece(
                 scenario,
                 piece.replications.clone(),
                 samplers,
