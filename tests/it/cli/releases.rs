@@ -175,9 +175,8 @@ fn sweep_folder_of_model_8_keeps_its_stacks_and_measurements() {
             assert!(before.iter().all(|(column, cell)| after.get(column) == Some(cell)), "{before:?}\n{after:?}");
         }
     }
-    // One agent was measured at 400 s.
     let report = brooks("report stacked").within(&folder).run().done();
-    assert!(report.contains("6m 40s"), "{report}");
+    assert!(report.contains("measured.csv") && report.contains("10 %"), "{report}");
 }
 
 #[test]
@@ -402,4 +401,16 @@ fn sweep_folder_of_a_table_of_calls_opens_whole() {
     brooks("merge table-sweep -o merged").within(&folder).run().done();
     let [before, after] = ["table-sweep", "merged"].map(|name| table(&folder.path().join(name).join("sweep.csv")));
     assert_eq!(before, after);
+}
+
+#[test]
+fn run_gives_up_on_the_mean_speedup_if_one_agent_spins_until_its_limit() {
+    // With this learned profile, one agent forgets a claim and then only looks at the board.
+    let folder = fixtures("63aad375");
+    let line = "run mine.yaml -a preassigned --set team.profile=profile.yaml --set replications=100 --format json";
+
+    let run = brooks(line).within(&folder).run().json();
+
+    assert!(run["metrics"]["makespan_s"].as_f64().unwrap() > 0.0);
+    assert!(run["speedup"].is_null() && run["mean_speedup_runs"].is_null(), "{run}");
 }

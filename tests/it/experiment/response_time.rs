@@ -45,3 +45,17 @@ fn response_time_needs_a_stream_and_no_deadline() {
     ask_burst("optimal - --response-time 1m --deadline 1h").fails(2, "--deadline");
     ask_burst("optimal - --response-time 0s").fails(2, "not above 0");
 }
+
+#[test]
+fn p95_without_a_stream_counts_from_the_start_of_the_run() {
+    // One agent completes a task every 10 s. The nearest ranks are 10 of 10, 19 of 20 and 95 of 100.
+    for (tasks, p95) in [(10, 100.0), (20, 190.0), (100, 950.0)] {
+        let text = format!(
+            "workload: {{ amdahl: {{ tasks: {tasks}, parallel_fraction: 1 }} }}\nteam: {{ agents: 1, profile: {{ latency: 10s }} }}"
+        );
+
+        let run = brooks("run - --format json").stdin(text.as_bytes()).run().json();
+
+        assert_eq!(run["metrics"]["response_p95_s"], p95, "{tasks} tasks");
+    }
+}

@@ -364,7 +364,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "response_p95_s",
         unit: "s",
-        about: "95th percentile of the response times of a run's tasks; 0 unless tasks arrive over time and the run is completed",
+        about: "95th percentile of the response times of a run's tasks, each from its arrival or the start of the run; 0 unless the run is completed",
         of: Metrics::response_p95_s,
     },
 ];
@@ -393,7 +393,7 @@ pub fn is_of_stream_tail(column: &str) -> bool {
 }
 
 impl Metrics {
-    /// Returns the 95th percentile of the response times of a stream's tasks, in seconds; 0 for other work.
+    /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
         f64::from(self.incidents.added(AddedFigure::ResponseP95Ms)) / 1e3
     }

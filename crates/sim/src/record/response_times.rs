@@ -1,4 +1,4 @@
-//! The response time of each task of a stream.
+//! The response time of each task: from its arrival, or the start of the run, to its completion.
 
 use crate::engine::Time;
 use crate::workload::TaskId;
@@ -6,20 +6,19 @@ use crate::workload::TaskId;
 /// Collects arrivals and completions. Its buffers are reused from run to run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ResponseTimes {
-    /// The last completion of each task.
-    completions: Vec<Time>,
+    /// The last completion of each task. [`ResponseTimes::finish`] turns these into response times, in no particular order.
+    times: Vec<Time>,
+    is_finished: bool,
     /// The tasks that were not there from the start.
     arrivals: Vec<(TaskId, Time)>,
-    /// The result of [`ResponseTimes::finish`], in no particular order.
-    responses: Vec<Time>,
 }
 
 impl ResponseTimes {
     pub(super) fn begin(&mut self, tasks: usize) {
-        self.completions.clear();
-        self.completions.resize(tasks, Time::ZERO);
+        self.times.clear();
+        self.times.resize(tasks, Time::ZERO);
         self.arrivals.clear();
-        self.responses.clear();
+        self.is_finished = false;
     }
 
     #[cold]
@@ -29,27 +28,39 @@ impl ResponseTimes {
 
     #[inline]
     pub(super) fn complete(&mut self, task: TaskId, at: Time) {
-        if let Some(completion) = self.completions.get_mut(task.index()) {
+        if let Some(completion) = self.times.get_mut(task.index()) {
             *completion = at;
         }
     }
 
-    /// Ends a completed run. Returns the 95th percentile by nearest rank, or `None` if no task arrived after the start.
+    /// Ends a completed run. Returns the 95th percentile by nearest rank, or `None` if there are no tasks.
     pub(super) fn finish(&mut self) -> Option<Time> {
-        if self.arrivals.is_empty() {
-            return None;
-        }
-        self.responses.clone_from(&self.completions);
         for &(task, arrival) in &self.arrivals {
-            if let Some(response) = self.responses.get_mut(task.index()) {
-                *response = Time::from_us(response.as_us().saturating_sub(arrival.as_us()));
+            if let Some(time) = self.times.get_mut(task.index()) {
+                *time = Time::from_us(time.as_us().saturating_sub(arrival.as_us()));
             }
         }
-        let rank = (self.responses.len() * 95).div_ceil(100).checked_sub(1)?;
-        Some(*self.responses.select_nth_unstable(rank).1)
+        self.is_finished = true;
+
+        let rank = (self.times.len() * 95).div_ceil(100).checked_sub(1)?;
+        // In a small job the percentile is one of the two longest times, and one pass finds those faster than a selection.
+        if rank + 2 >= self.times.len() {
+            return Some(two_longest(&self.times)[self.times.len() - 1 - rank]);
+        }
+        Some(*self.times.select_nth_unstable(rank).1)
     }
 
     pub(super) fn count_within(&self, limit: Time) -> usize {
-        self.responses.iter().filter(|&&response| response <= limit).count()
+        if self.is_finished { self.times.iter().filter(|&&time| time <= limit).count() } else { 0 }
     }
+}
+
+/// Returns the longest time, and then the second longest.
+fn two_longest(times: &[Time]) -> [Time; 2] {
+    let [mut first, mut second] = [Time::ZERO; 2];
+    for &time in times {
+        second = second.max(time.min(first));
+        first = first.max(time);
+    }
+    [first, second]
 }

@@ -399,9 +399,7 @@ impl Observer for Stats {
     fn end(&mut self, ending: Ending, at: Time) {
         self.metrics.ending = ending;
         self.metrics.makespan = at;
-        // A workflow has the percentiles of its requests instead.
         if ending == Ending::Completed
-            && self.workflow_cost.is_none()
             && let Some(p95) = self.responses.finish()
         {
             self.metrics.incidents.increase(AddedFigure::ResponseP95Ms, milliseconds(p95));

@@ -36,9 +36,12 @@ pub(super) fn are_on_screen(answer: &WorkflowAnswer) -> bool {
     replace_points(answer) && answer.recorded.as_ref().is_some_and(|recorded| recorded.runs <= FEW_REQUESTS)
 }
 
-/// Returns the time that shares refer to: that of a request, or if that varies, that of all steps.
+/// Returns the time that shares refer to: that of all steps, or that of a request if it also waits.
+///
+/// The steps are recorded totals and the request is a simulated mean, so the request alone can fall short of their sum.
 fn whole_time(answer: &WorkflowAnswer, all: StepTotal) -> f64 {
-    answer.rows[0].figures.mean().filter(|_| replace_points(answer)).unwrap_or(all.seconds).max(f64::MIN_POSITIVE)
+    let request = if replace_points(answer) { answer.rows[0].figures.mean() } else { None };
+    request.unwrap_or(0.0).max(all.seconds).max(f64::MIN_POSITIVE)
 }
 
 fn sum<'a>(steps: impl Iterator<Item = &'a (NamedStep, StepTotal)>) -> StepTotal {
