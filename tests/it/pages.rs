@@ -96,6 +96,15 @@ fn importers() -> String {
 }
 
 #[test]
+fn glossary_defines_each_term_once() {
+    let mut terms = std::collections::BTreeSet::new();
+
+    for word in words() {
+        assert!(terms.insert(word.word.to_lowercase()), "{} is defined twice", word.word);
+    }
+}
+
+#[test]
 fn glossary_cross_references_resolve() {
     for word in words() {
         for see in word.see {

@@ -283,8 +283,8 @@ static WORDS: &[Word] = &[
     ),
     word(
         "agreement",
-        "Decision of all members on one value, by messages: Paxos, a vote, a two-phase commit. A member that has not decided does not start.",
-        &["quorum", "equivocation"],
+        "Decision of all members on one value, by messages: Paxos, a vote, a two-phase commit. A member that has not decided does not start. The scenario key `agreement` sets up something else, a vote on answers.",
+        &["quorum", "equivocation", "vote"],
     ),
     word(
         "quorum",
@@ -318,7 +318,6 @@ static WORDS: &[Word] = &[
         "The one who chooses the next event of an exploration, and a limited number of faults: wrong replies, crashes, forgotten claims, lost messages, time-outs that come too early.",
         &["exploration"],
     ),
-    word("deadlock", "Nothing can happen any more, and tasks are left.", &["livelock", "exploration"]),
     word("livelock", "Events go on, but no order of them leads to the end.", &["deadlock", "exploration"]),
     word(
         "lost update",
@@ -345,8 +344,8 @@ static WORDS: &[Word] = &[
     word("lock", "A step locks its artifacts from decision to commit; other writers wait.", &["conflict", "deadlock"]),
     word(
         "deadlock",
-        "Steps wait for each other's locks in a circle. It is possible if locks are taken one after the other and not in a common order.",
-        &["lock"],
+        "Agents wait for each other in a circle, so nothing can happen although tasks are left. It is possible if locks are taken one after the other and not in a common order.",
+        &["lock", "livelock", "exploration"],
     ),
     word(
         "optimistic",
@@ -436,7 +435,7 @@ static WORDS: &[Word] = &[
     word(
         "token multiplier",
         "Tokens of the team divided by tokens of the baseline. It usually exceeds the speedup. Its parts are printed with it: reading the outputs of others, briefings, messages, and the agents' own histories.",
-        &["speedup"],
+        &["speedup", "reading", "history"],
     ),
     word(
         "cell",
@@ -465,9 +464,9 @@ static WORDS: &[Word] = &[
         &["quality", "verification"],
     ),
     word(
-        "agreement",
-        "Vote on several answers to one task, such as a majority or a quorum. Errors of one model are correlated, so that several answers are worth less than as many independent ones.",
-        &["quality"],
+        "vote",
+        "A choice among several answers to one task, for example by majority. Errors of one model are correlated, so several answers are worth less than as many independent ones. Key: `agreement`.",
+        &["quality", "agreement"],
     ),
     word(
         "ending",

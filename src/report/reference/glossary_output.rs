@@ -62,11 +62,6 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
     ("token ratio", "Tokens of a team divided by those of one agent alone on the same work.", &["token multiplier"]),
     ("x one agent", "The token ratio, as in \"tokens: 2.3 x one agent\".", &["token ratio"]),
     ("x baseline", "Tokens of a team divided by those of the baseline.", &["token multiplier", "baseline"]),
-    (
-        "token multiplier",
-        "Tokens of a team divided by those of its baseline. Reading, briefing, messages and history are its parts.",
-        &["reading", "history"],
-    ),
     ("reading", "Tokens of files and outputs that an agent reads before a task.", &["token multiplier"]),
     ("history", "Tokens of earlier messages that are sent again with every call.", &["token multiplier"]),
     ("on time", "Share of runs inside the deadline.", &["optimal"]),
