@@ -109,6 +109,25 @@ pub static PROFILES: &[BuiltIn] = &[
     built_in!("profiles/", "coding-agent"),
 ];
 
+/// Former versions of profiles, oldest first: the name, the last model version that had this text, and the text.
+pub static FORMER_PROFILES: &[(&str, u32, &str)] = &[
+    ("plain", 1, include_str!("profiles/former/plain-model-1.yaml")),
+    ("sonnet-like", 1, include_str!("profiles/former/sonnet-like-model-1.yaml")),
+    ("gpt-like", 1, include_str!("profiles/former/gpt-like-model-1.yaml")),
+    ("gemini-like", 1, include_str!("profiles/former/gemini-like-model-1.yaml")),
+    ("claude-sonnet-4.6", 7, include_str!("profiles/former/claude-sonnet-4.6-0.6.yaml")),
+    ("gpt-5.2", 7, include_str!("profiles/former/gpt-5.2-0.6.yaml")),
+    ("gemini-3-flash", 7, include_str!("profiles/former/gemini-3-flash-0.6.yaml")),
+];
+
+/// Former price tables, oldest first: the last model version that had the table, and its differences from the next one.
+pub static FORMER_PRICES: &[(u32, &str)] = &[
+    (3, include_str!("prices/former/0.2.yaml")),
+    (4, include_str!("prices/former/0.3.yaml")),
+    (6, include_str!("prices/former/0.5.yaml")),
+    (8, include_str!("prices/former/0.7.yaml")),
+];
+
 /// Means of 982 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.
 ///
 /// From `github.com/emieczkowski/distributed-llm-teams`; MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.

@@ -9,7 +9,7 @@ jobs:
   build:
     strategy:
       matrix:
-        os: [ubuntu-22.04, ubuntu-22.04-arm, macos-latest, windows-latest]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     defaults:
       run:
@@ -17,7 +17,19 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
-      - run: cargo install --locked --profile dist --path . --root installed
+      - if: runner.os != 'Linux'
+        run: cargo install --locked --profile dist --path . --root installed
+      # A binary needs the glibc that it was linked against, so the runner's toolchain works in an older system.
+      - if: runner.os == 'Linux'
+        name: Build against glibc 2.28
+        run: |
+          docker run --rm --user "$(id -u):$(id -g)" --env CARGO_HOME=/tmp/cargo \
+            --volume "$(rustc --print sysroot):/rust:ro" --volume "$PWD:/source" --workdir /source \
+            "quay.io/pypa/manylinux_2_28_$(uname -m)" \
+            sh -c 'PATH="/rust/bin:$PATH" cargo install --locked --profile dist --path . --root installed'
+          needed=$(objdump -T installed/bin/brooks | grep -o 'GLIBC_[0-9.]*' | sort -V | tail -n 1)
+          echo "The binary needs $needed."
+          printf '%s\n' "$needed" GLIBC_2.28 | sort -V -C
       - run: installed/bin/brooks forecast scenarios/plans/web-shop.md
       - run: |
           cp LICENSE-* NOTICES.md README.md installed/bin
@@ -27,7 +39,8 @@ jobs:
           name: binary-${{ matrix.os }}
           path: brooks-*.tar.gz
   checks:
-    runs-on: ubuntu-latest
+    # ubuntu-latest changes its Python, and .ci/requirements.txt pins the versions of packages.
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
         with:

@@ -33,7 +33,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/check
   checks:
-    runs-on: ubuntu-latest
+    # ubuntu-latest changes its Python, and .ci/requirements.txt pins the versions of packages.
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
         with:

@@ -9,7 +9,7 @@ jobs:
   wheel:
     strategy:
       matrix:
-        os: [ubuntu-22.04, ubuntu-22.04-arm, macos-latest, windows-latest]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     defaults:
       run:
@@ -22,7 +22,8 @@ jobs:
       - uses: PyO3/maturin-action@v1
         with:
           rust-toolchain: "1.95"
-          manylinux: auto
+          # Linux wheels are built in a container, and need glibc 2.17 whatever the runner has.
+          manylinux: "2_17"
           args: --profile dist --locked --manifest-path python/Cargo.toml --out dist
       - run: pip install dist/*.whl && brooks forecast scenarios/plans/web-shop.md
       - uses: actions/upload-artifact@v7

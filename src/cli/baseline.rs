@@ -26,6 +26,7 @@ use crate::problem::plural;
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario, first_few};
 use crate::report::checks::result::CheckResult;
+use crate::report::checks::terms;
 use crate::report::document::Document;
 use crate::report::render::number;
 use crate::scenario::library::is_former_version;
@@ -360,6 +361,10 @@ fn compared(Pending { path, new: pending, scenario }: &Pending) -> Result<Option
         let changes = stored.details.changed_settings(&pending.details);
         let changes = if changes.is_empty() { String::new() } else { format!(": {}", first_few(&changes)) };
         notes.push(format!("{}: the scenario itself changed too{changes}", new.scenario));
+    }
+    let term_changes: Vec<String> = stored.details.term_changes(&pending.details).iter().map(terms::change).collect();
+    if !term_changes.is_empty() {
+        notes.push(format!("{}: the contract changed too: {}", new.scenario, term_changes.join("; ")));
     }
     let (before, after) = (old.points.len(), new.points.len());
     if before != after {

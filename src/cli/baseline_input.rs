@@ -13,7 +13,8 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
 use crate::plan::ReadOptions;
-use crate::scenario::{Node, PriceFile, ScenarioFile};
+use crate::prediction::what_if::RunPicker;
+use crate::scenario::{BuiltIns, Node, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
 use crate::trace::read::{self, ApplicationRuns, CallerFiles};
 use crate::trace::workflow::RequestRecord;
@@ -41,6 +42,8 @@ pub(super) struct BaselineInput {
 /// A scenario that is ready to be recorded or checked.
 pub(super) struct Prepared {
     pub(super) file: ScenarioFile,
+    /// The scenario without `-a`, `-n` and `--set`; `None` if there are none, and for a recording.
+    pub(super) written: Option<ScenarioFile>,
     pub(super) details: BaselineDetails,
     recording: Option<Recording>,
     table: Option<PriceFile>,
@@ -59,6 +62,7 @@ impl BaselineInput {
         let options =
             InputOptions { plan: ReadOptions::default(), recording: Some(RecordingFlags::from_stored(&import)) };
         let is_imported = !import.is_empty() && !matches!(InputKind::of(name), InputKind::Scenario | InputKind::Plan);
+        let built_ins = built_ins_of(stored)?;
         let is_old = stored.is_some_and(StoredBaseline::is_up_to_0_5);
         let (mut runs, mut is_reduced) = (ApplicationRuns::default(), false);
         let mut add = |trace: &mut Trace| {
@@ -75,7 +79,8 @@ impl BaselineInput {
                 args.columns = Some("as=team".to_owned());
             }
             let prices = PriceArgs { prices: prices.map(Path::to_owned) };
-            let recording = Recording::read_with(&args, &prices, input::files(PathBuf::new(), ""), &mut add)?;
+            let picker = RunPicker::with_built_ins(built_ins.clone());
+            let recording = Recording::read_with(&args, &prices, input::files(PathBuf::new(), ""), picker, &mut add)?;
             (recording.scenario.with_sizes()?, Some(recording))
         } else {
             let mut file = Input::open(name, options)?.file;
@@ -91,6 +96,7 @@ impl BaselineInput {
             }
             (file, None)
         };
+        let file = file.with_built_ins(&built_ins)?;
         let requests = if file.has_recorded_steps() { runs.finish().unwrap_or_default().1 } else { Vec::new() };
         let prices = match prices.filter(|_| recording.is_some() || file.has_recorded_steps()) {
             Some(path) => Some((path.to_owned(), prices::table(Some(path))?.into_owned())),
@@ -112,17 +118,35 @@ impl BaselineInput {
     pub(super) fn prepare(self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
         let seed = seed.filter(|seed| *seed != self.file.seed() || !set.is_empty());
+        let mut written = None;
+        if source.has_overrides() && self.recording.is_none() {
+            written = Some(input::with_settings(self.file.clone(), &[], &[], seed)?);
+        }
+
         let file = input::with_settings(self.file, set, &[], seed)?;
         let mut file = input::with_axes(file, set, agents.as_deref(), architecture.as_deref())?;
         let (path, table) = self.prices.unzip();
         let mut details = BaselineDetails::new(&file, self.requests);
+        details.add_terms(&file, written.as_ref());
         details.import = self.import;
         details.prices = path.map(|path| path.display().to_string());
         if let Some(table) = table.as_ref().filter(|_| self.recording.is_none()) {
             let models: BTreeSet<&str> = details.requests.iter().flat_map(RequestRecord::models).collect();
             file = file.with(&[("workload.prices".to_owned(), table.excerpt(models.into_iter()))])?;
         }
-        Ok(Prepared { file, details, recording: self.recording, table })
+
+        details.built_in = UsedBuiltIns::new(&file);
+        if let Some(written) = written.as_ref().filter(|_| table.is_none()) {
+            details.built_in.add(written);
+        }
+        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+        if let (Some(session), None) = (session, &table) {
+            let models = session.trace.steps.iter().filter_map(|step| session.trace.model_of(step));
+            for model in models.collect::<BTreeSet<_>>() {
+                details.built_in.add_model(file.built_ins(), model);
+            }
+        }
+        Ok(Prepared { file, written, details, recording: self.recording, table })
     }
 }
 
@@ -139,6 +163,14 @@ impl Prepared {
             Some(recording) => recording.print_notes(console),
             None => traces::print_notes(console, &self.file.recording_notes()),
         }
+    }
+}
+
+/// Returns the built-in profiles and prices that a baseline was recorded with, or else the present ones.
+pub(super) fn built_ins_of(stored: Option<&StoredBaseline>) -> Result<BuiltIns, Failure> {
+    match stored {
+        Some(stored) => Ok(stored.details.built_in.restored(stored.model())?),
+        None => Ok(BuiltIns::default()),
     }
 }
 
@@ -168,12 +200,21 @@ pub(super) fn compare(
 ) -> RequestComparison {
     let file = scenario.map(|scenario| &scenario.file);
     let own = file.into_iter().flat_map(ScenarioFile::tolerances).map(|(metric, share)| (metric.to_owned(), share));
-    let tolerances = Tolerances(own.chain(given.iter().cloned()).collect());
+    compare_under(scenario, recordings, &Tolerances(own.chain(given.iter().cloned()).collect()))
+}
+
+/// Like [`compare`], but only under these tolerances.
+pub(super) fn compare_under(
+    scenario: Option<&Prepared>,
+    recordings: [&[RequestRecord]; 2],
+    tolerances: &Tolerances,
+) -> RequestComparison {
+    let file = scenario.map(|scenario| &scenario.file);
     let stated = file.filter(|file| file.root().key("prices").is_some()).and_then(|file| file.scenario().ok());
     let stated = stated.map(|scenario| ModelPrices::from(scenario.prices));
     let listed = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
     let table = scenario.and_then(|it| it.table.as_ref()).or(listed.as_ref()).unwrap_or(PriceFile::built_in());
-    compare_resent(recordings, &|model| stated.clone().or_else(|| prices_in(table, model)), &tolerances)
+    compare_resent(recordings, &|model| stated.clone().or_else(|| prices_in(table, model)), tolerances)
 }
 
 pub(super) fn prices_in(table: &PriceFile, model: &str) -> Option<ModelPrices> {

@@ -43,10 +43,12 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     if !missing.is_empty() {
         let (numbers, of) = (sweep::ranges(&missing), plan.shard.of);
         let (shards, are, them) = if missing.len() == 1 { ("shard", "is", "it") } else { ("shards", "are", "them") };
-        return Err(Failure::Incomplete(format!(
-            "{shards} {numbers} of {of} {are} missing or unfinished; run {them} with --resume and --shard I/{of} (sbatch \
-             --array={numbers} with --shard auto/{of})"
-        )));
+        let advice = if plan.can_resume() {
+            format!("run {them} with --resume and --shard I/{of} (sbatch --array={numbers} with --shard auto/{of})")
+        } else {
+            plan.how_to_finish().to_owned()
+        };
+        return Err(Failure::Incomplete(format!("{shards} {numbers} of {of} {are} missing or unfinished; {advice}")));
     }
     let _lock = FolderLock::take(&args.output)?;
     // An unfinished copy of a finished shard is not needed.

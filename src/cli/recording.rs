@@ -21,17 +21,17 @@ pub(super) struct Recording {
 
 impl Recording {
     pub(super) fn read(args: &TraceArgs, prices: &PriceArgs, files: Files) -> Result<Recording, Failure> {
-        Recording::read_with(args, prices, files, &mut |_| ())
+        Recording::read_with(args, prices, files, RunPicker::default(), &mut |_| ())
     }
 
-    /// Reads a recording, and passes each of its runs to `visit` first.
+    /// Reads a recording into `runs`, and passes each of its runs to `visit` first.
     pub(super) fn read_with(
         args: &TraceArgs,
         prices: &PriceArgs,
         files: Files,
+        mut runs: RunPicker,
         visit: &mut dyn FnMut(&mut Trace),
     ) -> Result<Recording, Failure> {
-        let mut runs = RunPicker::default();
         let intake = traces::each(&Console::silent(), args, |mut trace| {
             visit(&mut trace);
             runs.add(trace);

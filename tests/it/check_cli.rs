@@ -257,12 +257,9 @@ fn what_was_changed_on_the_command_line_is_kept() {
     assert_eq!((found["points"].as_array().map(Vec::len), &found["seed"]), (Some(2), &Value::from(9)));
     assert_eq!(found["scenarios"][0]["replications"], 12);
     assert_eq!(found["points"][0]["difference_percent"], 0.0);
-    // Its claims about other team sizes are left out, and that is said.
-    assert!(
-        found["scenarios"][0]["notes"][0].as_str().is_some_and(|note| note.contains("claims skipped")),
-        "{found:#}"
-    );
-    assert_eq!(found["asserts"].as_array().map(Vec::len), Some(1));
+    // Its claims about other team sizes are tested too.
+    assert_eq!(found["scenarios"][0]["not_checked"], serde_json::json!([]), "{found:#}");
+    assert!(found["asserts"].as_array().is_some_and(|claims| claims.len() > 1), "{found:#}");
     assert!(!Path::new("baselines/hello.json.new").exists());
 }
 

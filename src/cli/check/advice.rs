@@ -72,6 +72,7 @@ pub(super) fn update_pending(
         console.status(&format!("removed {}: it is out of date", new.display()));
     }
     let has_moved = job.counterparts.is_some()
+        || !job.term_changes.is_empty()
         || checked.points.iter().any(|it| matches!(it.verdict, CheckVerdict::Equivalent | CheckVerdict::Better));
     if overall == Overall::Pass && checked.shared && checked.enough.is_none() && has_moved {
         entry.advice.push(format!("to update the baseline: {record}"));

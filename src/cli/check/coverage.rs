@@ -15,6 +15,11 @@ pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mu
     result.notes.extend(notes(&job.edits).iter().map(|note| format!("{name}: {note}")));
     if !job.edits.unlisted_sizes.is_empty() {
         let sizes: Vec<String> = job.edits.unlisted_sizes.iter().map(|size| plural(*size, "agent")).collect();
+        if result.points().iter().all(|point| job.edits.unlisted_sizes.contains(&point.agents)) {
+            // An only size stands for the team in use, and it has no clear successor among several.
+            let verdict = if sizes.len() == 1 { Overall::Inconclusive } else { Overall::Pass };
+            result.omissions.push((verdict, "the sweep has none of the compared team sizes".to_owned()));
+        }
         result.warn(format!("{name}: removed from the sweep, but simulated and compared: {}", first_few(&sizes)));
     }
 }

@@ -2,26 +2,27 @@
 
 use std::path::{Path, PathBuf};
 
+use super::claims::{ClaimScope, Claims};
 use crate::cli::args::{CheckArgs, PriceArgs};
 use crate::cli::baseline::{
     ONLY_FOR_RECORDINGS, default_record_command, file_name, import_options, listed, parse, read, record_command,
 };
-use crate::cli::baseline_input::{BaselineInput, Prepared, compare};
+use crate::cli::baseline_input::{BaselineInput, Prepared, built_ins_of, compare};
 use crate::cli::console::{Failure, shell_word};
 use crate::cli::input::{Input, InputKind, RecordingFlags};
 use crate::engine::SortedSet;
-use crate::experiment::baseline::contract::{self, Assertion};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, infer_cut_offs};
 use crate::experiment::baseline::{
-    self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, ScenarioSource, Settings, SweepEdits,
-    WAITING_TIMES,
+    self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, OverriddenEdits, ScenarioSource, Settings,
+    SweepEdits, TermChange, WAITING_TIMES, stated_assertions,
 };
 use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
 use crate::report::check::first_few;
 use crate::report::checks::result::Skipped;
+use crate::report::checks::terms;
 use crate::scenario::{ScenarioFile, library};
 
 #[derive(Debug, clap::Args)]
@@ -55,7 +56,7 @@ pub(super) struct CheckJob {
     pub(super) source: ScenarioSource,
     pub(super) now: Prepared,
     pub(super) grid: Grid,
-    pub(super) claims: Vec<Assertion>,
+    pub(super) claims: Claims,
     pub(super) baseline: Option<(PathBuf, StoredBaseline)>,
     /// The counterparts of the recorded points, if the sweep was edited or tasks were renamed.
     pub(super) counterparts: Option<Grid>,
@@ -63,7 +64,11 @@ pub(super) struct CheckJob {
     pub(super) steps: Option<RequestComparison>,
     pub(super) notes: Vec<String>,
     pub(super) edits: SweepEdits,
-    /// The claims and figures that cannot be checked.
+    /// The edits of the scenario that are simulated.
+    pub(super) changed_settings: Vec<String>,
+    pub(super) overridden: OverriddenEdits,
+    pub(super) term_changes: Vec<TermChange>,
+    /// The figures that cannot be checked.
     pub(super) skipped: Vec<Skipped>,
     /// The figures that the advice is about, but that the baseline lacks.
     pub(super) unwatched: Vec<&'static str>,
@@ -91,8 +96,8 @@ impl CheckJob {
     }
 }
 
-/// Loads all scenarios to check, or reports all their problems.
-pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<Vec<CheckJob>, Failure> {
+/// Loads each scenario to check by itself. Returns those that can be checked, and why the others cannot.
+pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<CheckJob>, Vec<Failure>), Failure> {
     let args = &command.args;
     let mut targets = args.targets.clone();
     if targets.is_empty() {
@@ -103,7 +108,9 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<Vec<Ch
         let message = format!("{folder}: no baselines; record one: brooks baseline record SCENARIO");
         return Err(Failure::Incomplete(message));
     }
-    let (mut jobs, mut problems, mut missing) = (Vec::new(), Problems::default(), Vec::new());
+
+    let mut jobs = Vec::new();
+    let mut failures = Vec::new();
     for target in &targets {
         let job = if args.targets.is_empty() || names_baseline(command, target) {
             from_baseline_file(command, settings, Path::new(target))
@@ -112,19 +119,15 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<Vec<Ch
         };
         match job {
             Ok(job) => jobs.push(job),
-            Err(Failure::Problems(wrong)) => problems.append(wrong),
-            Err(Failure::Incomplete(what)) => missing.push(what),
-            Err(other) => return Err(other),
+            Err(failure) => failures.push(failure),
         }
     }
-    problems.or(())?;
-    if !missing.is_empty() {
-        return Err(Failure::Incomplete(missing.join("\n")));
-    }
-    if command.prices.prices.is_some() && jobs.iter().all(|job| job.now.details.prices.is_none()) {
+
+    if failures.is_empty() && command.prices.prices.is_some() && jobs.iter().all(|job| job.now.details.prices.is_none())
+    {
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
-    Ok(jobs)
+    Ok((jobs, failures))
 }
 
 /// Returns the subfolders of the baselines that hold JSON files. A check of all baselines does not enter them.
@@ -190,6 +193,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
             // The baseline may call for another reading.
             let is_read_alike = !stored.is_up_to_0_5()
                 && stored.details.import.is_empty()
+                && built_ins_of(Some(&stored))?.is_present()
                 && command.prices(Some(&stored)) == command.prices(None);
             job(command, settings, source, Some((path, stored)), is_read_alike.then_some(input))
         }
@@ -229,12 +233,18 @@ fn job(
     // Random workloads use the recorded seed, independent of the seed of the runs.
     let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed))?;
     let grid = Grid::new(&now.file)?;
-    let (claims, problems) = contract::assertions(&now.file, &source.scenario, &grid);
-    // Claims about points outside a reduced sweep are not problems of the scenario.
-    let as_written = source.agents.is_none() && source.architecture.is_none() && source.set.is_empty();
-    if as_written {
-        problems.clone().or(())?;
-    }
+
+    let overridden = match stored {
+        Some(stored) if !now.is_recording() => OverriddenEdits::find(stored, &now.details, &grid),
+        _ => OverriddenEdits::default(),
+    };
+    let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
+
+    let assertions = stated_assertions(&now.file, now.written.as_ref().unwrap_or(&now.file));
+    let scope = ClaimScope { now: &now, grid: &grid, source: &source, keeps_settings: overridden.is_empty() };
+    let (claims, problems) = scope.assign(assertions.into_iter().map(|(_, assertion)| assertion).collect());
+    problems.or(())?;
+
     let mut job = CheckJob {
         source,
         now,
@@ -245,14 +255,13 @@ fn job(
         steps: None,
         notes,
         edits: SweepEdits::default(),
-        skipped: problems.list().iter().map(|problem| Skipped::new(&problem.path, &problem.message)).collect(),
+        changed_settings: Vec::new(),
+        overridden,
+        term_changes,
+        skipped: Vec::new(),
         unwatched: Vec::new(),
         is_reduced,
     };
-    if !problems.is_empty() {
-        let (name, left) = (job.now.file.name(), problems.list().len());
-        job.notes.push(format!("{name}: {left} claims skipped: their points are not in this sweep"));
-    }
     if let Some((_, stored)) = &mut job.baseline {
         if stored.is_up_to_0_6() {
             infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
@@ -261,12 +270,29 @@ fn job(
         skip_quality(settings, &mut job);
         require_metrics(settings, &mut job)?;
         match_points(command, &mut job)?;
+        if command.refuse_changes {
+            refuse_looser_terms(&job)?;
+        }
     } else {
         let record = job.record_command(None);
         job.skipped.push(Skipped::new("the curve", "there is no baseline"));
         job.notes.push(format!("{}: only claims checked; to check the curve too: {record}", job.now.file.name()));
     }
     Ok(job)
+}
+
+/// Refuses the edits that leave the points as they are, but let more pass.
+fn refuse_looser_terms(job: &CheckJob) -> Result<(), Failure> {
+    let Some((path, _)) = &job.baseline else { return Ok(()) };
+    let mut edits = terms::overridden_edits(&job.overridden);
+    edits.extend(job.term_changes.iter().filter(|change| change.is_looser()).map(terms::change));
+    if edits.is_empty() {
+        return Ok(());
+    }
+
+    let message = format!("{} changed since this baseline was recorded: {}", job.source.scenario, first_few(&edits));
+    let expected = format!("the recorded scenario. To accept the change: {}", job.record_command(None));
+    Err(Problems::one(problem("baseline-scenario", path, message, expected)).into())
 }
 
 /// Attributes a missing scenario to the baseline that names it.
@@ -399,6 +425,7 @@ fn match_points(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failur
             None => changed([&recorded.identity, &now], [recorded.points.len(), job.grid.points.len()], &edits),
         };
         edits.retain(|_| job.steps.is_none() || job.has_other_settings());
+        job.changed_settings.clone_from(&edits);
         let edits = if edits.is_empty() { String::new() } else { format!(": {}", first_few(&edits)) };
         // A new recording of a workflow is the very change that its baseline is there to judge.
         let is_recording = job.now.file.has_recorded_steps();

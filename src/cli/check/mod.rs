@@ -1,16 +1,21 @@
 //! `brooks check`: curves against recorded baselines, and claims of scenarios against their runs.
 
 mod advice;
+mod claims;
 mod coverage;
+mod errors;
 mod explanation;
 mod job;
 mod repository;
 mod scenario_notes;
+mod terms;
+mod upgrade;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use self::advice::{advise_recording, update_pending};
+use self::claims::Claims;
 pub(super) use self::job::CheckCommand;
 use self::job::{CheckJob, load, unchecked_folders};
 use self::repository::path_from_root;
@@ -18,11 +23,11 @@ use crate::cli::args::{CheckArgs, Format};
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
-use crate::experiment::baseline::{self, Held, Overall, Settings, contract, usual_replications};
-use crate::problem::Problem;
+use crate::experiment::baseline::{self, Held, Overall, Settings, usual_replications};
 use crate::problem::suggest::suggestion;
 use crate::report::check::{self as report, CheckedScenario};
 use crate::report::checks::result::{Allowed, CheckResult};
+use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
 use crate::report::{github, junit};
 use crate::scenario::library::is_former_version;
 
@@ -30,31 +35,68 @@ use crate::scenario::library::is_former_version;
 const SUMMARY_BYTES: u64 = 1_000_000;
 
 pub(super) fn check(console: &Console, command: &CheckCommand) -> CommandResult {
-    let result = check_all(console, command);
-    let problems = result.as_ref().err().map(of_failure).unwrap_or_default();
-    if !problems.is_empty() {
-        report_problems(console, &command.args, &problems);
+    let args = &command.args;
+    let mut failures = Vec::new();
+    let entries = check_all(console, command, &mut failures).unwrap_or_else(|failure| {
+        failures.insert(0, failure);
+        Vec::new()
+    });
+
+    let problems: Vec<(String, u32, String)> = failures.iter().flat_map(errors::located).collect();
+    if !entries.is_empty() {
+        print_results(console, args, &entries, &problems);
     }
-    result
+    let written = write_reports(console, args, &entries, &problems);
+
+    let (failure, others) = errors::gravest(failures);
+    // A program reads one document of errors; the results list the others.
+    for other in others.iter().filter(|_| console.format != Format::Json) {
+        console.error(other);
+    }
+    match failure {
+        Some(failure) => Err(failure),
+        None => written.and_then(|()| verdict(command, &entries)),
+    }
 }
 
-/// Writes the requested reports of a check that has no results. Its exit code stays that of the problems.
-fn report_problems(console: &Console, args: &CheckArgs, problems: &[(String, u32, String)]) {
-    let summary = report::summary_of_problems(problems);
-    let reports =
-        [(&args.junit, junit::of_problems(problems), "<"), (&args.markdown, summary.clone(), report::SUMMARY_START)];
-    for (path, text, start) in reports {
-        let Some(path) = path else { continue };
+/// Writes the requested files and annotations. With `problems`, the exit code stays theirs, so a failure is only noted.
+fn write_reports(
+    console: &Console,
+    args: &CheckArgs,
+    entries: &[CheckResult],
+    problems: &[(String, u32, String)],
+) -> CommandResult {
+    let strict = args.strict;
+    if entries.is_empty() && problems.is_empty() {
+        return Ok(());
+    }
+
+    let write = |path: &Path, text: String, start: &str| {
+        if problems.is_empty() {
+            return console.write(path, text.as_bytes());
+        }
         if !may_replace(path, start) || console.write(path, text.as_bytes()).is_err() {
             console.note(&format!("{} was not written", path.display()));
         }
+        Ok(())
+    };
+    if let Some(path) = &args.junit {
+        write(path, junit::of_results(entries, problems, strict), "<")?;
     }
+    if let Some(path) = &args.markdown {
+        write(path, summary(entries, problems, strict, COMMENT_BYTES), SUMMARY_START)?;
+    }
+
     if args.github {
-        annotate(console, &github::failures(problems));
-        if summarise(&|room| if summary.len() <= room { summary.clone() } else { String::new() }).is_err() {
+        annotate(console, &github::of_results(entries, problems, strict));
+        let appended = summarise(&|room| summary(entries, problems, strict, room.saturating_sub(1)));
+        if problems.is_empty() {
+            appended?;
+        } else if appended.is_err() {
             console.note("the job summary was not written");
         }
     }
+    Ok(())
 }
 
 /// Returns false for a file that is no earlier report. In `check --junit job.yaml`, the problem is the missing name of the report.
@@ -66,18 +108,6 @@ fn may_replace(path: &Path, start: &str) -> bool {
     std::fs::read(path).is_ok_and(|bytes| bytes.is_empty() || bytes.starts_with(start.as_bytes()))
 }
 
-/// Returns the problems that kept a check from its results, each with its file and line; empty for a result.
-fn of_failure(failure: &Failure) -> Vec<(String, u32, String)> {
-    let path = |file: String| path_from_root(&file).unwrap_or(file);
-    let of_problem = |problem: &Problem| (path(problem.file.clone()), problem.line, problem.to_string());
-    match failure {
-        Failure::Problems(problems) => problems.list().iter().map(of_problem).collect(),
-        Failure::Usage(text) | Failure::Incomplete(text) => vec![(String::new(), 0, text.clone())],
-        Failure::Io { path: file, error } => vec![(path(file.display().to_string()), 0, error.to_string())],
-        Failure::Finding(_) | Failure::Inconclusive(_) | Failure::Interrupted(_) | Failure::ClosedPipe => Vec::new(),
-    }
-}
-
 /// Prints annotations. GitHub reads stdout and stderr; other formats than a table leave stdout to programs.
 fn annotate(console: &Console, annotations: &str) {
     if console.format == Format::Table && !annotations.is_empty() {
@@ -87,14 +117,24 @@ fn annotate(console: &Console, annotations: &str) {
     }
 }
 
-fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
+/// Checks every scenario that can be checked, and adds to `failures` why the others cannot.
+fn check_all(
+    console: &Console,
+    command: &CheckCommand,
+    failures: &mut Vec<Failure>,
+) -> Result<Vec<CheckResult>, Failure> {
     let args = &command.args;
     let settings = Settings {
         seed: console.seed,
         tolerances: args.tolerance.iter().map(|given| tolerance(given)).collect::<Result<_, _>>()?,
         max_replications: args.max_reps,
     };
-    let jobs = load(command, &settings)?;
+    let (jobs, unloaded) = load(command, &settings)?;
+    failures.extend(unloaded);
+    if jobs.is_empty() {
+        return Ok(Vec::new());
+    }
+
     for job in &jobs {
         job.now.describe(console);
     }
@@ -108,10 +148,11 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
     let mut entries = Vec::with_capacity(checked.len());
     for (mut entry, job) in checked {
         entry.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
-        update_pending(console, args, job, &mut entry)?;
+        failures.extend(update_pending(console, args, job, &mut entry).err());
         advise_recording(job, &mut entry);
         scenario_notes::add(console, &job.now.file, &mut entry);
         entry.repository_path = path_from_root(entry.file());
+        entry.dropped_points.clone_from(&job.edits.dropped);
         entries.push(entry);
     }
     if let Some(last) = entries.last_mut().filter(|_| args.targets.is_empty()) {
@@ -121,10 +162,12 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
             last.warn(format!("the subfolder {folder} was not checked; name it with --baselines"));
         }
     }
-    write_reports(console, args, &entries)?;
-    for (entry, job) in entries.iter().zip(&jobs).filter(|_| args.github) {
-        annotate(console, &github::removed_points(entry, &job.edits.dropped));
-    }
+    Ok(entries)
+}
+
+/// Returns the exit code of the results.
+fn verdict(command: &CheckCommand, entries: &[CheckResult]) -> CommandResult {
+    let args = &command.args;
     let names = |overall: Overall| {
         let these = entries.iter().filter(|entry| entry.overall(args.strict) == overall);
         these.map(|entry| entry.scenario.as_str()).collect::<Vec<_>>().join(", ")
@@ -173,7 +216,8 @@ fn run(job: &CheckJob, settings: &Settings, done: &(dyn Fn(u64) + Sync)) -> Chec
     let replications = replications(job);
     let most = settings.max_replications.or(job.now.file.max_replications()).unwrap_or(10 * replications);
     let seed = settings.seed.unwrap_or_else(|| job.now.file.seed());
-    let claims = contract::judge_assertions(&job.claims, &job.grid, seed, [replications, most.max(replications)], done);
+    let judge = |claims: &Claims| claims.judge(seed, [replications, most.max(replications)], done);
+    let claims = judge(&job.claims);
     let is_former_teams = |name: &&String| is_former_version(&job.source.scenario, name);
     let scenario = CheckedScenario {
         scenario: recorded
@@ -204,12 +248,15 @@ fn run(job: &CheckJob, settings: &Settings, done: &(dyn Fn(u64) + Sync)) -> Chec
             coverage::add_omissions(job, stored, &mut result);
             explanation::explain(job, stored, &mut result);
         }
+        result.edits.clone_from(&job.changed_settings);
+        terms::add_changes(job, stored, settings, &judge, &mut result);
+        upgrade::add_notes(job, stored, &mut result);
     }
     result
 }
 
-/// Prints the results and writes the requested files.
-fn write_reports(console: &Console, args: &CheckArgs, entries: &[CheckResult]) -> CommandResult {
+/// Prints the results in the requested format.
+fn print_results(console: &Console, args: &CheckArgs, entries: &[CheckResult], problems: &[(String, u32, String)]) {
     let strict = args.strict;
     match console.format {
         Format::Table => {
@@ -217,24 +264,13 @@ fn write_reports(console: &Console, args: &CheckArgs, entries: &[CheckResult]) -
             let text = format!("{text}\n{}", footer(entries));
             console.print(&if args.github { github::without_commands(&text) } else { text });
         }
-        Format::Markdown => console.print(&report::summary(entries, strict)),
+        Format::Markdown => console.print(&summary(entries, problems, strict, COMMENT_BYTES)),
         Format::Csv => console.print(&report::points(entries, true).to_csv()),
         Format::Json => {
             let seed = entries.first().map(|entry| entry.seed);
-            console.print_document(seed, &command(), report::json(entries, strict));
+            console.print_document(seed, &command(), report::json_with_errors(entries, problems, strict));
         }
     }
-    if let Some(path) = &args.junit {
-        console.write(path, junit::of_results(entries, strict).as_bytes())?;
-    }
-    if let Some(path) = &args.markdown {
-        console.write(path, report::summary(entries, strict).as_bytes())?;
-    }
-    if args.github {
-        annotate(console, &github::of_results(entries, strict));
-        summarise(&|room| report::job_summary(entries, strict, room))?;
-    }
-    Ok(())
 }
 
 /// Appends to the job summary of GitHub. `text_within` gets the number of bytes that are left.
@@ -243,7 +279,11 @@ fn summarise(text_within: &dyn Fn(usize) -> String) -> CommandResult {
         return Ok(());
     };
     let room = SUMMARY_BYTES.saturating_sub(std::fs::metadata(&path).map_or(0, |file| file.len()));
-    let text = text_within(room as usize);
+    let mut text = text_within(room as usize);
+    if !text.is_empty() {
+        // A blank line keeps the next command's Markdown apart.
+        text.push('\n');
+    }
     let file = std::fs::OpenOptions::new().create(true).append(true).open(&path);
     file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| Failure::Io { path, error })
 }

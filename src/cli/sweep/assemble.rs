@@ -46,7 +46,7 @@ pub(in crate::cli) fn assemble(
     let missing = points.missing(plan.points);
     if missing > 0 {
         let all = plan.points;
-        return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; run the sweep with --resume")));
+        return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; {}", plan.how_to_finish())));
     }
     let (result, total) = assembly.finish()?;
     Ok(Assembled { result, total, duplicates: points.duplicates })

@@ -64,6 +64,7 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
     if rows.is_empty() {
         let how = match (plan.complete, plan.shard.of) {
             (false, _) => plan.how_to_finish(),
+            (true, 1) if !plan.can_resume() => "neither sweep.csv nor parts; run the sweep again",
             (true, 1) => "neither sweep.csv nor parts; rerun the sweep with --resume to recreate them",
             (true, _) => "this shard has no points; expected the folder of all shards",
         };

@@ -46,6 +46,11 @@ fn damaged(path: &Path, why: &str) -> Failure {
     if why == part::NEWER_FORMAT {
         return Failure::Usage(format!("{}: {why}; upgrade brooks to read it", path.display()));
     }
-    let why = format!("damaged ({why}); remove it and run the sweep again with --resume");
+    let plan = path.ancestors().nth(2).and_then(|folder| PlanFile::read(folder).ok().flatten());
+    let advice = match plan {
+        Some(plan) if !plan.can_resume() => plan.how_to_finish(),
+        _ => "run the sweep again with --resume",
+    };
+    let why = format!("damaged ({why}); remove it and {advice}");
     Failure::Io { path: path.to_owned(), error: Error::other(why) }
 }

@@ -12,6 +12,7 @@ use crate::experiment::sweep::fingerprint::fingerprint;
 use crate::experiment::{Sweep, SweepResult};
 use crate::problem::one_line;
 use crate::report::{SCHEMA_VERSION, VERSION};
+use crate::scenario::{BuiltIns, UsedBuiltIns};
 
 /// Contents of `plan.json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -47,6 +48,9 @@ pub(in crate::cli) struct PlanFile {
     /// The metric in question and the corrections of the profile, for the advice.
     #[serde(default)]
     pub(in crate::cli) focus: Focus,
+    /// The built-in profiles and prices that the scenario resolved; empty in folders of earlier versions.
+    #[serde(default, skip_serializing_if = "UsedBuiltIns::is_empty")]
+    pub(in crate::cli) built_in: UsedBuiltIns,
 }
 
 /// Options of `sweep` that change no row.
@@ -81,6 +85,7 @@ impl PlanFile {
             baseline: head.baseline,
             scaled: head.scaled,
             width: head.width,
+            built_in: focus.source.scenario().map(UsedBuiltIns::new).unwrap_or_default(),
             focus,
             points: sweep.points(),
             replications: sweep.replications(),
@@ -102,13 +107,23 @@ impl PlanFile {
         })
     }
 
+    /// Returns true if `--resume` accepts this folder.
+    pub(in crate::cli) fn can_resume(&self) -> bool {
+        self.model_version == MODEL_VERSION && self.brooks == VERSION
+    }
+
     /// Returns the advice for completing an unfinished sweep.
     pub(in crate::cli) fn how_to_finish(&self) -> &'static str {
-        if self.model_version == MODEL_VERSION {
+        if self.can_resume() {
             "rerun the sweep with --resume to finish it"
         } else {
             "finish the sweep with the version that started it, or run it again in another folder"
         }
+    }
+
+    /// Returns the built-in profiles and prices of the rows; `None` if the stored ones are damaged.
+    pub(in crate::cli) fn built_ins(&self) -> Option<BuiltIns> {
+        self.built_in.restored(self.model_version).ok()
     }
 
     /// Returns the result without rows.
@@ -198,6 +213,8 @@ impl PlanFile {
             let keys: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
             plan.model_version = if keys.get("width").is_some() { 2 } else { 1 };
         }
+        plan.focus.source =
+            plan.built_ins().map(|built_ins| plan.focus.source.with_built_ins(&built_ins)).unwrap_or_default();
         let PlanFile { scenario, question, axes, baseline, command, .. } = &mut plan;
         for text in [scenario, baseline].into_iter().chain(question).chain(axes).chain(command) {
             *text = one_line(text).into_owned();

@@ -8,14 +8,15 @@ use crate::cli::sweep::plan::PlanFile;
 use crate::cli::threads::on_threads;
 use crate::commands::{Answer, Job};
 use crate::engine::MODEL_VERSION;
-use crate::experiment::SweepResult;
+use crate::experiment::{SweepResult, corrections};
 use crate::plan::ReadOptions;
-use crate::scenario::{Node, ScenarioFile, to_yaml};
+use crate::report::checks::terms::outdated_built_ins;
+use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
 use crate::trace::native;
 use crate::trace::read::{self, CallerFiles};
 
-/// The earliest model that simulates workflows as this one does.
-const FIRST_EQUAL_MODEL: u32 = 7;
+/// Workflows that were stored before this model have other results in any case, and may not open.
+const FIRST_READ_MODEL: u32 = 7;
 
 fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
     folder.join(format!("workflow-{}.yaml", plan.plan))
@@ -24,20 +25,34 @@ fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
 /// Opens the scenario that a sweep has stored in `folder`. Its answer takes a few more runs, so it needs an equal model.
 pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Result<Option<Job>, Failure> {
     let path = path(folder, plan);
-    if !path.is_file() || !(FIRST_EQUAL_MODEL..=MODEL_VERSION).contains(&plan.model_version) {
+    if !path.is_file() || !(FIRST_READ_MODEL..=MODEL_VERSION).contains(&plan.model_version) {
         return Ok(None);
     }
+
     let file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
-    Ok(Some(Job::from(file).repeated_by(command)))
+    match plan.built_ins() {
+        Some(built_ins) if corrections::is_unchanged_since(plan.model_version, &file) => {
+            Ok(Some(Job::from(file.with_built_ins(&built_ins)?).repeated_by(command)))
+        }
+        _ => Ok(None),
+    }
 }
 
-/// Says what an answer lacks if an earlier model made its rows, and this one cannot repeat them.
+/// Says what an answer lacks if this version cannot repeat its runs, or with which former values it repeats them.
 pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, plan: &PlanFile) {
-    if plan.model_version != MODEL_VERSION && job.is_none() && !plan.focus.source.is_known() {
-        console.note(
+    match job.map(Job::scenario).or(plan.focus.source.scenario()) {
+        Some(file) => {
+            if let Some(outdated) = outdated_built_ins(&UsedBuiltIns::new(file)) {
+                console.note(&format!(
+                    "these results and their causes use {outdated}; this release has newer values, which a new sweep uses"
+                ));
+            }
+        }
+        None if plan.model_version != MODEL_VERSION => console.note(
             "causes, tests of the advice and checks for overload are left out: they need more runs of this scenario, \
              which this version cannot repeat; run the sweep again to get them",
-        );
+        ),
+        None => {}
     }
 }
 

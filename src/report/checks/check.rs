@@ -1,20 +1,18 @@
 //! Report of `brooks check` and `brooks baseline review`: verdict, differences, advice.
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::baseline::{
-    AssertOutcome, BestTeam, CheckVerdict, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
+    AssertOutcome, BestTeam, CheckVerdict, MetricOutcome, Overall, PointOutcome, RuleOutcome,
 };
-use crate::problem::plural;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::tolerance;
-use crate::report::checks::{check_curves, findings, steps};
+use crate::report::checks::steps;
+use crate::report::checks::summary::{COMMENT_BYTES, summary};
+use crate::report::checks::tables::{MOST_ROWS, claims, rules};
 use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint, markdown};
+use crate::report::render::table::{TERMINAL_WIDTH, Table};
+
+pub(crate) use crate::report::checks::tables::points;
 
 #[cfg(feature = "cli")]
 pub(crate) use crate::report::checks::scenario::first_few;
@@ -25,135 +23,9 @@ pub use crate::report::checks::scenario::{
 #[doc(hidden)]
 pub use crate::compat::paths::report_check::*;
 
-/// The start of every summary.
-pub(crate) const SUMMARY_START: &str = "### brooks check";
-/// Most rows of a printed table; files have all.
-const MOST_ROWS: usize = 40;
-/// Most rows of a table in a job summary.
-#[cfg(feature = "cli")]
-const SUMMARY_ROWS: usize = 200;
-
 /// Builds a table with a row a figure of a point; all, or only the gravest verdicts.
 pub fn table(entries: &[CheckedScenario], all: bool) -> Table {
     points(&CheckResult::all(entries), all)
-}
-
-/// Like [`table`]. With `all`, the findings of recordings follow their points.
-pub(crate) fn points(entries: &[CheckResult], all: bool) -> Table {
-    let mut table = Table::new(vec![
-        Column::text("scenario", "scenario"),
-        Column::text("point", "point"),
-        Column::text("figure", "figure"),
-        Column::number("recorded", "recorded"),
-        Column::number("now", "now"),
-        Column::number("difference", "difference [90 %]"),
-        Column::number("ci90_low", "low"),
-        Column::number("ci90_high", "high"),
-        Column::number("tolerance", "tolerance"),
-        Column::number("runs", "runs"),
-        Column::text("method", "method"),
-        Column::text("verdict", "verdict"),
-    ]);
-    // Equivalent figures are shown if there is no graver verdict.
-    let gravest = entries.iter().flat_map(CheckResult::judged_points).map(|point| point.verdict).max();
-    for entry in entries {
-        let mut points: Vec<&PointOutcome> = if all { entry.points() } else { entry.judged_points() }.iter().collect();
-        // A table that will be cut short starts with the gravest points.
-        if !all && points.len() > MOST_ROWS {
-            points.order_by_key(|point| std::cmp::Reverse(point.verdict));
-        }
-        for point in points {
-            let wanted = |metric: &&MetricOutcome| {
-                all || metric.verdict >= CheckVerdict::Inconclusive
-                    || gravest == Some(CheckVerdict::Equivalent)
-                        && metric.verdict == CheckVerdict::Equivalent
-                        && point.most_moved().is_some_and(|most| most.held == metric.held)
-            };
-            for metric in point.metrics.iter().filter(wanted) {
-                table.push(row(entry, point, metric));
-            }
-        }
-        for row in entry.steps.iter().filter(|_| all).flat_map(|steps| findings::csv_rows(&entry.scenario, steps)) {
-            table.push(row);
-        }
-    }
-    table.retain(|column, _| all || !matches!(column.key.as_str(), "ci90_low" | "ci90_high"));
-    table.retain(|column, _| all || entries.len() > 1 || column.key != "scenario");
-    table
-}
-
-fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec<Cell> {
-    let value = |value: Option<f64>| Cell::shown(value, |value| shown(metric.held.metric, value));
-    let of = |part: fn(&Difference) -> f64| {
-        Cell::shown(metric.difference.as_ref().map(part), |value| format!("{value:+.4}"))
-    };
-    let shown_difference = difference(metric).unwrap_or_else(|| number::NONE.to_owned());
-    let tint = match metric.verdict {
-        CheckVerdict::Worse => Tint::Bad,
-        CheckVerdict::Better => Tint::Good,
-        _ => Tint::Plain,
-    };
-    vec![
-        Cell::text(entry.scenario.as_str()),
-        Cell::text(entry.place(point)),
-        Cell::text(metric.held.metric),
-        value(metric.recorded),
-        value(metric.now),
-        Cell::number(metric.difference.map_or(f64::NAN, |d| d.estimate), shown_difference),
-        of(|d| d.low),
-        of(|d| d.high),
-        Cell::number(metric.held.tolerance, tolerance(metric.held.tolerance)),
-        Cell::count(point.runs as u64),
-        Cell::optional(metric.difference, |difference| Cell::text(difference.method.name())),
-        Cell::text(entry.verdict_in_files(metric.verdict)).tinted(tint),
-    ]
-}
-
-/// Builds the table of rules that changed or have a reason to be looked at.
-fn rules(entries: &[CheckResult]) -> Table {
-    let names = ["scenario", "curve", "rule", "recorded", "now", "verdict"];
-    let titles = ["scenario", "curve", "rule", "recorded [95 %]", "now [95 %]", "verdict"];
-    let mut table = Table::new(names.iter().zip(titles).map(|(name, title)| Column::text(name, title)).collect());
-    for entry in entries {
-        for rule in entry.rules().iter().filter(|rule| rule.verdict.is_change() || !rule.reason.is_empty()) {
-            let verdict = if rule.verdict.is_change() { "changed" } else { rule.verdict.name() };
-            let verdict =
-                if rule.reason.is_empty() { verdict.to_owned() } else { format!("{verdict}: {}", rule.reason) };
-            let cells = [&entry.scenario, &rule.curve, &rule.rule, &rule.recorded, &rule.now, &verdict];
-            table.push(cells.map(|text| Cell::text(text.as_str())).to_vec());
-        }
-    }
-    table.retain(|column, _| entries.len() > 1 || column.key != "scenario");
-    table.retain(|column, cells| column.key != "curve" || cells.iter().any(|cell| !cell.raw.is_empty()));
-    table
-}
-
-fn claims(entries: &[CheckResult]) -> Table {
-    let names = ["scenario", "claim", "found", "runs", "verdict"];
-    let titles = ["scenario", "claim", "found [95 %]", "runs", "verdict"];
-    let mut table = Table::new(names.iter().zip(titles).map(|(name, title)| Column::text(name, title)).collect());
-    for entry in entries {
-        for claim in &entry.claims {
-            let cells = [entry.scenario.clone(), claim_name(claim), claim_found(claim), number::count(claim.runs)];
-            let mut cells: Vec<Cell> = cells.into_iter().map(Cell::text).collect();
-            let tint = if claim.status == ClaimStatus::Violated { Tint::Bad } else { Tint::Plain };
-            cells.push(Cell::text(claim.status.name()).tinted(tint));
-            table.push(cells);
-        }
-    }
-    table.retain(|column, _| entries.len() > 1 || column.key != "scenario");
-    table
-}
-
-fn skipped(entries: &[CheckResult]) -> Table {
-    let mut table = Table::new(["scenario", "what", "why"].map(|name| Column::text(name, name)).into());
-    for entry in entries {
-        for skipped in &entry.skipped {
-            table.push([&entry.scenario, &skipped.name, &skipped.reason].map(|text| Cell::text(text.as_str())).into());
-        }
-    }
-    table.retain(|column, _| entries.len() > 1 || column.key != "scenario");
-    table
 }
 
 /// Returns the gravest verdict of all scenarios.
@@ -227,85 +99,9 @@ fn document(entries: &[CheckResult], headline: Vec<String>, most_points: usize) 
     document
 }
 
-/// Returns Markdown for a comment or a summary.
+/// Returns Markdown that fits a comment on GitHub.
 pub fn to_markdown(entries: &[CheckedScenario], strict: bool) -> String {
-    summary(&CheckResult::all(entries), strict)
-}
-
-pub(crate) fn summary(entries: &[CheckResult], strict: bool) -> String {
-    summary_with(entries, strict, usize::MAX)
-}
-
-/// Returns the summary of a check that has no results. A problem is its file, line and text.
-#[cfg(feature = "cli")]
-pub(crate) fn summary_of_problems(problems: &[(String, u32, String)]) -> String {
-    let mut text = format!("{SUMMARY_START}: error\n\nThe check did not finish.\n\n");
-    for line in problems.iter().flat_map(|(_, _, problem)| problem.lines()) {
-        let _ = writeln!(text, "- {}", markdown(line));
-    }
-    text
-}
-
-/// Returns a summary of at most `room` bytes, which ends with a whole line.
-#[cfg(feature = "cli")]
-pub(crate) fn job_summary(entries: &[CheckResult], strict: bool, room: usize) -> String {
-    const CUT: &str = "\nThe rest does not fit into a job summary; `--markdown FILE` writes all.\n";
-    let mut text = summary_with(entries, strict, SUMMARY_ROWS) + "\n";
-    if text.len() > room {
-        let Some(room) = room.checked_sub(CUT.len()) else { return String::new() };
-        text.truncate(text.as_bytes()[..room].iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1));
-        if let Some(chart) = text.rfind("\n```mermaid").filter(|&chart| !text[chart..].contains("\n```\n")) {
-            text.truncate(chart);
-        }
-        text += CUT;
-    }
-    text
-}
-
-fn summary_with(entries: &[CheckResult], strict: bool, most_rows: usize) -> String {
-    let overall = gravest(entries, strict);
-    let is_undecided = overall == Overall::Pass && entries.iter().any(CheckResult::is_excused);
-    let mut text = format!("{SUMMARY_START}: {}\n\n", if is_undecided { "undecided" } else { overall.name() });
-    let mut gravest_first: Vec<&CheckResult> = entries.iter().collect();
-    gravest_first.order_by_key(|entry| std::cmp::Reverse(entry.overall(strict)));
-    for entry in &gravest_first {
-        let _ = writeln!(text, "- **{}**", markdown(&entry.verdict(strict)));
-        if let Some(change) = entry.change.headline(entry.rules()) {
-            let _ = writeln!(text, "  - {}", markdown(&change));
-        }
-    }
-    for entry in gravest_first {
-        if let Some(found) = entry.steps.as_ref().filter(|_| entry.shows_steps() || !entry.has_judged_points()) {
-            let table = steps::table(found, MOST_ROWS).to_markdown();
-            let _ = write!(text, "\n#### {}: steps of a request\n\n{table}", markdown(&entry.scenario));
-        }
-        if let Some(checked) = entry.checked.as_ref().filter(|_| entry.shows_curves()) {
-            text += &check_curves::to_markdown(&entry.scenario, &entry.axes, checked);
-            if !entry.has_judged_points() {
-                text +=
-                    "\nThese times include the provider's speed and the luck of each recording, so the steps decide.\n";
-            }
-        }
-    }
-    for (title, mut table) in [
-        ("Differences", points(entries, false)),
-        ("Fits", rules(entries)),
-        ("Claims", claims(entries)),
-        ("Not checked", skipped(entries)),
-    ] {
-        if !table.rows().is_empty() {
-            let more = table.rows().len().saturating_sub(most_rows);
-            table.truncate(most_rows);
-            let _ = write!(text, "\n#### {title}\n\n{}", table.to_markdown());
-            if more > 0 {
-                let _ = writeln!(text, "\nNot shown: {}. `--markdown FILE` writes all.", plural(more, "more row"));
-            }
-        }
-    }
-    for line in entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)) {
-        let _ = write!(text, "\n{}\n", markdown(line));
-    }
-    text
+    summary(&CheckResult::all(entries), &[], strict, COMMENT_BYTES)
 }
 
 /// Returns the JSON that is added to a document.
@@ -313,7 +109,19 @@ pub fn to_json(entries: &[CheckedScenario], strict: bool) -> Value {
     json(&CheckResult::all(entries), strict)
 }
 
-pub(crate) fn json(entries: &[CheckResult], strict: bool) -> Value {
+/// Like [`json`], with the `problems` of the scenarios that have no result. A check with problems has not passed.
+#[cfg(feature = "cli")]
+pub(crate) fn json_with_errors(entries: &[CheckResult], problems: &[(String, u32, String)], strict: bool) -> Value {
+    let mut json = json(entries, strict);
+    if !problems.is_empty() {
+        json["verdict"] = gravest(entries, strict).max(Overall::Inconclusive).name().into();
+        json["errors"] =
+            problems.iter().map(|(file, line, text)| json!({ "file": file, "line": line, "message": text })).collect();
+    }
+    json
+}
+
+fn json(entries: &[CheckResult], strict: bool) -> Value {
     let number = |value: f64| if value.is_finite() { Value::from(value) } else { Value::Null };
     let percent = |value: f64| number(100.0 * value);
     let of_metric = |entry: &CheckResult, metric: &MetricOutcome| {
@@ -361,6 +169,8 @@ pub(crate) fn json(entries: &[CheckResult], strict: bool) -> Value {
             "replications": entry.replications, "verdict": entry.overall(strict).name(), "notes": entry.notes,
         });
         json["not_checked"] = entry.skipped.iter().map(|it| json!({ "name": it.name, "reason": it.reason })).collect();
+        json["edits"] = json!(entry.edits);
+        json["reservations"] = entry.omissions.iter().map(|(_, text)| text.as_str()).collect();
         json["best_teams"] = entry.change.teams.iter().map(best_team_json).collect();
         if entry.is_excused() {
             json["undecided"] = true.into();

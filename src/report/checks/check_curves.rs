@@ -16,8 +16,14 @@ const MOST_CURVES: usize = 6;
 const CHART_START: &str = "```mermaid\n%%{init: {\"themeVariables\": {\"xyChart\": {\"plotColorPalette\": \"#8c959f, #d55e00\"}}, \
     \"xyChart\": {\"height\": 300}}}%%\nxychart-beta";
 
-/// Returns a section for each curve of a scenario whose runs differ from the baseline.
-pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &Checked) -> String {
+/// Returns a section for each of the curves that have moved most, and the number of all curves whose runs differ from the
+/// baseline. A table has at most `most_rows`.
+pub(in crate::report) fn to_markdown(
+    scenario: &str,
+    axes: &[String],
+    checked: &Checked,
+    most_rows: usize,
+) -> (Vec<String>, usize) {
     let mut curves: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
     for point in &checked.points {
         curves.entry(curve_of(axes, &point.axes)).or_default().push(point);
@@ -27,8 +33,9 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
     let law = |curve: &str| checked.rules.iter().find(|rule| rule.curve == curve && rule.rule == "law");
     let has_new_law = |curve: &str| law(curve).is_some_and(|rule| rule.verdict.is_change());
     curves.order_by(|a, b| has_new_law(&b.0).cmp(&has_new_law(&a.0)).then(movement(&b.1).total_cmp(&movement(&a.1))));
-    let mut text = String::new();
+    let mut sections = Vec::new();
     for (curve, points) in curves.iter().take(MOST_CURVES) {
+        let mut text = String::new();
         let title = if curve.is_empty() { scenario.to_owned() } else { format!("{scenario}: {curve}") };
         let _ = writeln!(text, "\n#### {}\n", markdown(&title));
         if let Some(rule) = law(curve) {
@@ -46,14 +53,16 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
         }
         if let Some(metric) = deciding_metric(points) {
             text.push_str(&chart(points, metric).unwrap_or_default());
-            text.push_str(&table(points, metric).to_markdown());
+            let mut table = table(points, metric);
+            table.truncate(most_rows);
+            text.push_str(&table.to_markdown());
+            if points.len() > most_rows {
+                let _ = writeln!(text, "\nNot shown: {}.", plural(points.len() - most_rows, "larger team"));
+            }
         }
+        sections.push(text);
     }
-    if curves.len() > MOST_CURVES {
-        let more = plural(curves.len() - MOST_CURVES, "more curve");
-        let _ = writeln!(text, "\nNot shown: {more}. `--format csv` lists every point.");
-    }
-    text
+    (sections, curves.len())
 }
 
 /// Returns the figure to draw: the time, unless another figure has a graver verdict.

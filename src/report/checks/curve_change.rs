@@ -5,7 +5,7 @@ use crate::experiment::causes::StackSize;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_PLACE;
 use crate::report::listed;
-use crate::report::sweeps::sweep_summary::stacks::gain_clause;
+use crate::report::sweeps::sweep_summary::stacks::main_gain;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
 
@@ -47,15 +47,32 @@ impl CurveChange {
         (!sentences.is_empty()).then(|| sentences.join("; "))
     }
 
-    /// Spells out the stack.
+    /// Spells out the stack. The rounded parts add up to the gap between the rounded law and speedup.
     pub(crate) fn losses(&self) -> Option<String> {
         let stack = self.stack.as_ref().filter(|stack| !stack.main_losses().is_empty())?;
-        let parts: Vec<String> =
-            stack.main_losses().iter().map(|(cause, part)| format!("{part:.1} to {}", causes::name(cause))).collect();
-        let (team, speedup, law) = (plural(stack.agents, "agent"), stack.speedup, stack.law);
-        let (relation, losses) = (if speedup > law { ", above" } else { " of" }, listed(&parts));
-        let gain = gain_clause(stack).unwrap_or_default();
-        Some(format!("with {team} the speedup is now {speedup:.1}{relation} Amdahl's {law:.1}, losing {losses}{gain}"))
+        let [law, speedup] = [stack.law, stack.speedup].map(tenths);
+
+        let named = stack.main_losses().into_iter().filter(|(cause, _)| !cause.is_other());
+        let mut losses: Vec<(i64, String)> =
+            named.map(|(cause, part)| (tenths(*part), format!("to {}", causes::name(cause)))).collect();
+        let mut gains = Vec::from_iter(main_gain(stack).map(|(gain, reason)| (tenths(gain), format!("as {reason}"))));
+
+        let sum = |parts: &[(i64, String)]| parts.iter().map(|(part, _)| part).sum::<i64>();
+        let rest = law - speedup - sum(&losses) + sum(&gains);
+        match losses.first_mut() {
+            // So small a rest comes from the rounding.
+            Some((largest, _)) if rest.abs() <= 1 && *largest > 1 => *largest += rest,
+            _ if rest > 0 => losses.push((rest, "to other causes".to_owned())),
+            _ => gains.push((-rest, "from other causes".to_owned())),
+        }
+
+        let relation = if speedup > law { ", above" } else { " of" };
+        let team = plural(stack.agents, "agent");
+        let mut text =
+            format!("with {team} the speedup is now {}{relation} Amdahl's {}", in_tenths(speedup), in_tenths(law));
+        text += &clause(", losing", &losses)?;
+        text += &clause(", but gaining", &gains).unwrap_or_default();
+        Some(text)
     }
 
     /// Lists the conditions whose best team has moved, unless the headline says it all.
@@ -65,6 +82,21 @@ impl CurveChange {
         }
         self.moved().map(|team| format!("{} ({})", movement(team), team.condition)).collect()
     }
+}
+
+fn tenths(value: f64) -> i64 {
+    (10.0 * value).round() as i64
+}
+
+fn in_tenths(tenths: i64) -> String {
+    format!("{:.1}", tenths as f64 / 10.0)
+}
+
+/// Lists the parts, given in tenths, that are not zero.
+fn clause(verb: &str, parts: &[(i64, String)]) -> Option<String> {
+    let parts = parts.iter().filter(|(part, _)| *part != 0);
+    let parts: Vec<String> = parts.map(|(part, reason)| format!("{} {reason}", in_tenths(*part))).collect();
+    (!parts.is_empty()).then(|| format!("{verb} {}", listed(&parts)))
 }
 
 fn main_limit(stack: &StackSize) -> Option<String> {

@@ -12,11 +12,12 @@ const MOST: usize = 10;
 
 /// Returns workflow commands, a line each: `::error file=..,line=..,title=..::..`.
 pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
-    of_results(&CheckResult::all(entries), strict)
+    of_results(&CheckResult::all(entries), &[], strict)
 }
 
-pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
-    let mut lines = Vec::new();
+/// `problems` are those of the scenarios that have no result.
+pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, String)], strict: bool) -> String {
+    let mut lines: Vec<String> = problems.iter().map(failure).collect();
     for entry in entries {
         let mut add = |overall: Overall, line: u32, text: String| {
             let level = match overall {
@@ -49,12 +50,12 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
             add(overall_of(claim.status), claim.claim.line.max(1), text);
         }
     }
-    limited(lines)
+    limited(lines) + &entries.iter().map(removed_points).collect::<String>()
 }
 
-/// Returns a warning that these recorded points were not checked; empty if there are none.
-#[cfg(feature = "cli")]
-pub(crate) fn removed_points(entry: &CheckResult, points: &[String]) -> String {
+/// Returns a warning that recorded points were not checked; empty if there are none.
+fn removed_points(entry: &CheckResult) -> String {
+    let points = &entry.dropped_points;
     if points.is_empty() {
         return String::new();
     }
@@ -77,12 +78,13 @@ fn annotation(level: &str, entry: &CheckResult, line: u32, text: &str) -> String
 /// Returns the problems that kept a check from its results as errors: file, line and text; an empty file and line 0 if there
 /// is none.
 pub fn failures(problems: &[(String, u32, String)]) -> String {
-    let line = |(file, line, text): &(String, u32, String)| {
-        let file = if file.is_empty() { String::new() } else { format!("file={},", property(file)) };
-        let line = if *line > 0 { format!("line={line},") } else { String::new() };
-        format!("::error {file}{line}title=brooks check::{}", data(text))
-    };
-    limited(problems.iter().map(line).collect())
+    limited(problems.iter().map(failure).collect())
+}
+
+fn failure((file, line, text): &(String, u32, String)) -> String {
+    let file = if file.is_empty() { String::new() } else { format!("file={},", property(file)) };
+    let line = if *line > 0 { format!("line={line},") } else { String::new() };
+    format!("::error {file}{line}title=brooks check::{}", data(text))
 }
 
 /// Joins the first annotations, errors first, as GitHub stops after ten.

@@ -8,11 +8,15 @@ use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, 
 
 /// Returns `JUnit` XML; the same results give the same bytes.
 pub fn to_xml(entries: &[CheckedScenario], strict: bool) -> String {
-    of_results(&CheckResult::all(entries), strict)
+    of_results(&CheckResult::all(entries), &[], strict)
 }
 
-pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
+/// `problems` are those of the scenarios that have no result: their file, line and text.
+pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, String)], strict: bool) -> String {
     let mut report = Report::new("brooks check");
+    if !problems.is_empty() {
+        report.add_test_suite(of_problems(problems));
+    }
     for entry in entries {
         let mut suite = TestSuite::new(entry.scenario.as_str());
         for (name, overall, text) in entry.step_cases(strict) {
@@ -51,11 +55,17 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
         report.add_test_suite(suite);
     }
     // Writing to memory does not fail.
-    report.to_string().unwrap_or_default()
+    let xml = report.to_string().unwrap_or_default();
+    xml.replace(|c| !is_allowed_in_xml(c), "\u{fffd}")
 }
 
-/// Returns the report of a check that has no results, with an error for each problem: its file, line and text.
-pub(crate) fn of_problems(problems: &[(String, u32, String)]) -> String {
+/// XML 1.0 cannot hold other characters, not even as references.
+fn is_allowed_in_xml(c: char) -> bool {
+    matches!(c, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..)
+}
+
+/// Returns a suite with an error for each problem.
+fn of_problems(problems: &[(String, u32, String)]) -> TestSuite {
     let mut suite = TestSuite::new("setup");
     for (file, line, text) in problems {
         let name = match (file.as_str(), line) {
@@ -69,9 +79,7 @@ pub(crate) fn of_problems(problems: &[(String, u32, String)]) -> String {
         case.set_classname("setup");
         suite.add_test_case(case);
     }
-    let mut report = Report::new("brooks check");
-    report.add_test_suite(suite);
-    report.to_string().unwrap_or_default()
+    suite
 }
 
 fn skipped(class: &str, name: &str, reason: &str) -> TestCase {

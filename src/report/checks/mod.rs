@@ -10,3 +10,7 @@ pub mod junit;
 pub(crate) mod result;
 mod scenario;
 pub(crate) mod steps;
+pub(crate) mod summary;
+mod tables;
+#[cfg(feature = "cli")]
+pub(crate) mod terms;

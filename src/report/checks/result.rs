@@ -57,7 +57,13 @@ pub(crate) struct CheckResult {
     pub(crate) change: CurveChange,
     /// The path of [`CheckedScenario::file`] from the root of the repository, if that is known.
     pub(crate) repository_path: Option<String>,
-    /// The advice that is also annotated.
+    /// What has been edited since the baseline: settings, tolerances and assertions.
+    pub(crate) edits: Vec<String>,
+    /// The corrected results of brooks that may explain why the check does not pass.
+    pub(crate) corrections: Vec<String>,
+    /// The names of the recorded points that have left the sweep.
+    pub(crate) dropped_points: Vec<String>,
+    /// The notes and the advice that are also annotated.
     pub(super) warnings: Vec<String>,
 }
 
@@ -105,6 +111,9 @@ impl CheckResult {
             unwatched: Vec::new(),
             omissions: overload.map(|text| (Overall::Inconclusive, text)).into_iter().collect(),
             repository_path: None,
+            edits: Vec::new(),
+            corrections: Vec::new(),
+            dropped_points: Vec::new(),
             warnings: Vec::new(),
         }
     }
@@ -117,6 +126,12 @@ impl CheckResult {
     pub(crate) fn warn(&mut self, advice: String) {
         self.warnings.push(advice.clone());
         self.advice.push(advice);
+    }
+
+    /// Adds a note that is also annotated.
+    pub(crate) fn annotate(&mut self, note: String) {
+        self.warnings.push(note.clone());
+        self.notes.push(note);
     }
 
     pub(crate) fn skip(&mut self, name: &str, reason: &str) {
@@ -150,7 +165,7 @@ impl CheckResult {
     }
 
     /// Returns the points that count towards the verdict.
-    pub(super) fn judged_points(&self) -> &[PointOutcome] {
+    pub(crate) fn judged_points(&self) -> &[PointOutcome] {
         if self.has_judged_points() { self.points() } else { &[] }
     }
 
@@ -252,10 +267,16 @@ impl CheckResult {
         format!("{word}: {}: {}{omissions}{unwatched}{strictly}", self.scenario, self.summary())
     }
 
-    /// Returns the verdict, and what has happened to the curve.
+    /// Returns the lines below the verdict: what has happened to the curve, and what in brooks may have caused it.
+    pub(super) fn explanation(&self) -> Vec<String> {
+        let corrections = self.corrections.iter().map(|text| format!("possibly because of a result that was {text}"));
+        self.change.headline(self.rules()).into_iter().chain(corrections).collect()
+    }
+
+    /// Returns the verdict and its explanation.
     pub(super) fn headline(&self, strict: bool) -> Vec<String> {
-        let change = self.change.headline(self.rules()).map(|line| format!("  {line}"));
-        std::iter::once(self.verdict(strict)).chain(change).collect()
+        let explanation = self.explanation().into_iter().map(|line| format!("  {line}"));
+        std::iter::once(self.verdict(strict)).chain(explanation).collect()
     }
 
     /// Returns the name, verdict and text of each clear finding, or else of the steps as a whole.

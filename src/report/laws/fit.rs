@@ -695,7 +695,7 @@ impl Report for FitAnswer<'_> {
     fn csv(&self) -> String {
         let (curves, mut all) = (self.curves(), None);
         if let [only] = &curves[..] {
-            return self.fit.points(only.study).to_csv();
+            return without_escapes(&self.fit.points(only.study).to_csv());
         }
         for curve in &curves {
             let points = self.fit.points(curve.study);
@@ -713,6 +713,11 @@ impl Report for FitAnswer<'_> {
                 all.push(cells);
             }
         }
-        all.unwrap_or_default().to_csv()
+        without_escapes(&all.unwrap_or_default().to_csv())
     }
+}
+
+/// Names come from the user's table, and may hold characters that a terminal would obey.
+fn without_escapes(csv: &str) -> String {
+    csv.replace(|c| c != '\n' && crate::problem::is_obeyed(c), "")
 }

@@ -86,11 +86,14 @@ fn new_axis_is_compared_at_its_default_despite_another_change() {
     assert_eq!(count(&run(&folder, "check --strict --format json").json()["points"]), 4);
 }
 
+/// Returns a number from 0 to 3.
+fn draw(what: &str, seed: &str) -> usize {
+    (brooks::engine::key_of(&format!("{what} {seed}")).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 62) as usize
+}
+
 /// Returns a sweep with a random subset of these axes and of their values. Any swept latency is `percent` of the usual.
 fn random_sweep(seed: &str, percent: u32) -> String {
-    let is_drawn = |what: &str, of_four: u64| {
-        brooks::engine::key_of(&format!("{what} {seed}")).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 62 < of_four
-    };
+    let is_drawn = |what: &str, of_four: usize| draw(what, seed) < of_four;
     let latencies = [30, 60, 120].map(|seconds| format!("{}s", seconds * percent / 100));
     let axes: [(&str, &[&str]); 5] = [
         ("agents", &["1", "2", "3", "6"]),
@@ -123,6 +126,61 @@ fn slow_no_random_edit_of_the_axes_hides_a_slowdown() {
         }
     }
     assert!(failed >= 40, "only {failed} of 120 checks were decided");
+}
+
+/// Returns random options of `baseline record`.
+fn random_overrides(seed: &str) -> String {
+    let sizes = ["", "-n 1,2", "-n 3", "-n 2,6"][draw("-n", seed)];
+    let architectures = ["", "", "-a self_claim", "-a preassigned,self_claim"][draw("-a", seed)];
+    let settings = ["", "--set team.profile.latency=30s", "--set error_rate=0", "--set team.profile=quick"];
+    format!("{sizes} {architectures} {}", settings[draw("--set", seed)])
+}
+
+/// Returns random tolerances and assertions. The tolerances are `percent` for each figure, or the defaults.
+fn random_terms(seed: &str, percent: u32) -> String {
+    let assertions =
+        ["", "{ makespan: { at_most: 1h } }", "{ makespan: { at_most: 2h } }", "{ quality: { at_least: 0.1 } }"];
+    let mut terms = format!("assert: [{}]\n", assertions[draw("assert", seed)]);
+    if draw("tolerance", seed) < 2 {
+        let share = f64::from(percent) / 100.0;
+        writeln!(terms, "check: {{ tolerance: {{ makespan_s: {share}, cost: {share}, quality: {share} }} }}").unwrap();
+    }
+    terms
+}
+
+#[test]
+fn slow_no_override_or_looser_contract_hides_a_slowdown() {
+    let mut remarked = [0, 0];
+    for baseline in 0..16 {
+        let seed = baseline.to_string();
+        let sweep = random_sweep(&seed, 100);
+        let before = scenario(30, &sweep) + &random_terms(&seed, 3);
+        let options = random_overrides(&seed);
+        let folder = TempDir::new().unwrap();
+        write(&folder, &before);
+        run(
+            &folder,
+            &format!("baseline record job.yaml -t 1 {}", options.split_whitespace().collect::<Vec<_>>().join(" ")),
+        )
+        .done();
+        assert_eq!(check(&folder, &before)["scenarios"][0]["reservations"], json!([]), "{options}\n{before}");
+
+        for edit in 0..5 {
+            let edited = format!("{baseline} {edit}");
+            let sweep = random_sweep(if edit < 3 { &seed } else { &edited }, 110);
+            let after = scenario(33, &sweep) + &random_terms(&edited, 50);
+            write(&folder, &after);
+            let output = run(&folder, "check -t 1").stdout;
+            let headline = output.lines().next().unwrap_or_else(|| panic!("{options}\n{before}{after}"));
+            if headline.starts_with("pass") {
+                let remarks = ["latency", "needed a wider tolerance"].map(|remark| headline.contains(remark));
+                let is_remarked = remarks.contains(&true) || headline.contains("overridden");
+                assert!(is_remarked, "{options}\n{before}{after}{output}");
+                remarked = [0, 1].map(|kind| remarked[kind] + usize::from(remarks[kind]));
+            }
+        }
+    }
+    assert!(remarked.iter().all(|count| *count >= 5), "too few passes were tried: {remarked:?}");
 }
 
 #[test]

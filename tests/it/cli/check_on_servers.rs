@@ -30,14 +30,14 @@ fn errors_replace_earlier_reports_but_no_other_file() {
 }
 
 #[test]
-fn reports_list_skipped_points_and_claims() {
+fn reports_list_skipped_points_and_test_claims_outside_the_baseline() {
     let claim = "assert: [{ speedup: { agents: 4, at_least: 1 } }]";
     let folder = recorded(&(scenario(30, SWEEP) + claim));
     run(&folder, "baseline record job.yaml -n 1,2").done();
     write(&folder, &(scenario(30, &SWEEP.replace(", 0.2", "")) + claim));
     let (counts, summary) = reports(&folder, "", 0);
-    assert_eq!(counts, [0, 0, 3]);
-    assert!(summary.contains("0.2, 2 agents") && summary.contains(".speedup"), "{summary}");
+    assert_eq!(counts, [0, 0, 2]);
+    assert!(summary.contains("0.2, 2 agents") && summary.contains("its claim holds"), "{summary}");
 }
 
 #[test]

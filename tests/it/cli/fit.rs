@@ -370,3 +370,15 @@ fn unit_column_is_applied_or_named() {
     let rates = fit("threads,throughput,unit\n1,400,ops/s\n2,700,ops/s\n4,1.2,kops/s\n8,1.9,kops/s\n");
     assert!(rates.stderr.contains("the column unit has several values"), "{rates:?}");
 }
+
+#[test]
+fn csv_drops_the_escape_characters_of_names() {
+    let mut table = "model,agents,seconds\n".to_owned();
+    for model in ["a\x1b[2J\u{9b}b", "c"] {
+        for agents in [1, 2, 4, 8] {
+            writeln!(table, "{model},{agents},{}", 5 + 80 / agents).unwrap();
+        }
+    }
+    let (code, out, err) = run("table.csv", &table, "--format csv");
+    assert!(code == 0 && out.contains("a[2Jb") && !out.contains(['\x1b', '\u{9b}']), "{out:?}{err}");
+}

@@ -227,14 +227,23 @@ fn merging_old_shards_reproduces_every_cell() {
 }
 
 #[test]
-fn old_sweep_of_a_changed_profile_says_what_its_report_lacks() {
+fn old_sweep_keeps_its_causes_unless_a_correction_concerns_it() {
     let folder = fixtures("ad496efb");
-    let lacks_causes = || brooks("report finished").within(&folder).run().exits(0).stderr.contains("are left out");
-    assert!(!lacks_causes());
     let plan = folder.path().join("finished/plan.json");
     let text = fs::read_to_string(&plan).unwrap();
-    fs::write(&plan, text.replace("{ base: plain, error_rate: 0.1 }", "gpt-5.2")).unwrap();
-    assert!(lacks_causes());
+    let notes = |text: &str| {
+        fs::write(&plan, text).unwrap();
+        brooks("report finished").within(&folder).run().exits(0).stderr
+    };
+    assert!(!notes(&text).contains("are left out"));
+
+    let refitted = notes(&text.replace("{ base: plain, error_rate: 0.1 }", "gpt-5.2"));
+    assert!(refitted.contains("the former profile gpt-5.2") && !refitted.contains("are left out"), "{refitted}");
+
+    let older = text.replace("\"model_version\": 7", "\"model_version\": 6");
+    assert!(!notes(&older).contains("are left out"));
+    let with_person = older.replace("\\nteam:", "\\nescalation: { person: { time: 1m } }\\nteam:");
+    assert!(notes(&with_person).contains("are left out"));
 }
 
 #[test]
@@ -250,7 +259,16 @@ fn interrupted_old_sweep_stays_readable_and_is_not_resumed() {
             brooks(&line).within(&folder).run().fails(2, &format!("from model {model}"));
         }
         brooks("report shards").within(&folder).run().fails(3, "of 4 points are missing");
-        assert!(folder.path().join("shards/report.html").is_file());
+        for line in ["report shards", "merge shards -o merged"] {
+            let ran = brooks(line).within(&folder).run().exits(3);
+            assert!(
+                !ran.stdout.contains("--resume") && !ran.stderr.contains("--resume"),
+                "{}{}",
+                ran.stdout,
+                ran.stderr
+            );
+        }
+        assert!(!fs::read_to_string(folder.path().join("shards/report.html")).unwrap().contains("--resume"));
     }
 }
 
@@ -392,6 +410,7 @@ fn baseline_of_teams_shows_only_the_corrected_conflicts_of_its_person() {
     let headline = check.stdout.lines().next().unwrap();
     assert_eq!(check.code, 1, "{}", check.stderr);
     assert!(headline.contains("of 144 points better") && !headline.contains("worse"), "{headline}");
+    assert!(check.stdout.contains("corrected in model 7: a person does not conflict"), "{}", check.stdout);
     assert!(check.stdout.contains("the model changed from version 6") && !check.stdout.contains("its defaults differ"));
 }
 

@@ -3,7 +3,6 @@
 use crate::problem::quantity;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::keys::{Expects, expected_at};
-use crate::scenario::library::{self, PROFILES};
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::canonical;
 use crate::scenario::syntax::read::read;
@@ -96,8 +95,8 @@ impl Collector<'_> {
     }
 
     fn profile(&self, name: &str) -> Option<Node> {
-        match library::find(PROFILES, name) {
-            Some(built_in) => read(name, built_in.text.as_bytes()).ok(),
+        match self.file.built_ins().profile(name) {
+            Some(text) => read(name, text.as_bytes()).ok(),
             None => read(name, &self.file.files()(name).ok()?).ok(),
         }
     }

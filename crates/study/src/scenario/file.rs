@@ -10,8 +10,9 @@ use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::axes::{self, Axis};
+use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::checks::{idle_mechanisms, job_kinds, member_notes};
-use crate::scenario::from_plan::workload_file::NamedPlan;
+use crate::scenario::from_plan::workload_file::{NamedPlan, reprice};
 use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::{Expects, SCENARIO, expected_at};
 use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
@@ -54,6 +55,7 @@ pub struct ScenarioFile {
     file: String,
     root: Node,
     files: Files,
+    built_ins: BuiltIns,
     registry: Registry,
     parts: Parts,
     axes: Vec<Axis>,
@@ -151,7 +153,7 @@ impl ScenarioFile {
     ) -> Result<ScenarioFile, Problems> {
         if options == ReadOptions::default() && Pilot::is_table(file, bytes) {
             let table = SourceFile { path: file.to_owned(), bytes: unmarked_file(bytes.to_vec()) };
-            return ScenarioFile::of_pilot(Pilot::from_table(&table)?, files, registry);
+            return ScenarioFile::of_pilot(Pilot::from_table(&table, BuiltIns::default().prices())?, files, registry);
         }
         if plan::is_plan(file, bytes) {
             return ScenarioFile::with_defaults(&Plan::parse_beside(file, bytes, &**files, options)?, files, registry);
@@ -360,11 +362,34 @@ impl ScenarioFile {
         Some(root)
     }
 
+    /// Returns the profiles and list prices that its names stand for.
+    #[doc(hidden)]
+    pub fn built_ins(&self) -> &BuiltIns {
+        &self.built_ins
+    }
+
+    /// Resolves the document again. A plan and a pilot were priced when they were read, so they are priced anew.
+    pub(super) fn resolved_with(mut self, built_ins: &BuiltIns) -> Result<ScenarioFile, Problems> {
+        let mut root = self.root.clone();
+        if let Some(plan) = &self.plan {
+            reprice(&mut root, plan, built_ins.prices())?;
+        }
+        if let Some(bytes) = self.pilot.as_ref().and_then(|_| (self.files)(&self.file).ok())
+            && let Ok(bytes) = unpacked(bytes, MAX_UNPACKED_BYTES)
+        {
+            let table = SourceFile { path: self.file.clone(), bytes: unmarked_file(bytes) };
+            self.pilot = Some(Arc::new(Pilot::from_table(&table, built_ins.prices())?));
+        }
+
+        self.built_ins = built_ins.clone();
+        self.with_root(root)
+    }
+
     pub(super) fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
-        let mut file = ScenarioFile::from_tree(
+        let mut file = ScenarioFile::from_tree_with(
             &self.file,
             root,
-            &self.files,
+            (&self.files, &self.built_ins),
             self.registry.clone(),
             self.plan_options,
             self.runs(),
@@ -385,6 +410,18 @@ impl ScenarioFile {
         runs: Option<&Arc<RecordedRuns>>,
         pilot: Option<Arc<Pilot>>,
     ) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::from_tree_with(file, root, (files, &BuiltIns::default()), registry, plan_options, runs, pilot)
+    }
+
+    fn from_tree_with(
+        file: &str,
+        root: Node,
+        (files, built_ins): (&Files, &BuiltIns),
+        registry: Registry,
+        plan_options: ReadOptions,
+        runs: Option<&Arc<RecordedRuns>>,
+        pilot: Option<Arc<Pilot>>,
+    ) -> Result<ScenarioFile, Problems> {
         let mut root = typed_numbers::converted(root, &SCENARIO);
         short_paths::complete_axes(file, &mut root)?;
         architecture::translate(&mut root, false, &registry);
@@ -397,8 +434,9 @@ impl ScenarioFile {
         let completed = completed_by(pilot.as_deref(), &root)?;
         let organised = organisation::organised(file, &completed)?;
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
-        let listed = with_tasks_of(named.as_ref(), ScenarioDocument { file, root: &organised, files }, &registry)?;
-        let source = ScenarioDocument { file, root: &listed, files };
+        let listed =
+            with_tasks_of(named.as_ref(), ScenarioDocument { file, root: &organised, files, built_ins }, &registry)?;
+        let source = ScenarioDocument { file, root: &listed, files, built_ins };
         match (resolve::parts(source, &root, None, (&registry, runs.as_ref())), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
@@ -408,6 +446,7 @@ impl ScenarioFile {
                     file: file.to_owned(),
                     root,
                     files: files.clone(),
+                    built_ins: built_ins.clone(),
                     registry,
                     parts,
                     axes,
@@ -656,7 +695,7 @@ impl ScenarioFile {
     }
 
     fn source<'a>(&'a self, root: &'a Node) -> ScenarioDocument<'a> {
-        ScenarioDocument { file: &self.file, root, files: &self.files }
+        ScenarioDocument { file: &self.file, root, files: &self.files, built_ins: &self.built_ins }
     }
 }
 

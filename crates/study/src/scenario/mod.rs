@@ -6,6 +6,7 @@
 mod assumptions;
 mod axes;
 mod axis_values;
+mod built_ins;
 mod checks;
 pub mod compatibility;
 mod defaults;
@@ -17,6 +18,7 @@ pub mod learned_profile;
 pub mod library;
 mod measured;
 mod memo;
+mod mentions;
 mod model_axis;
 #[doc(hidden)]
 pub mod pilot;
@@ -27,12 +29,15 @@ mod resolver;
 mod schema;
 mod sections;
 mod syntax;
+mod used_built_ins;
 mod work;
 mod workflow;
 
 pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
+#[doc(hidden)]
+pub use built_ins::BuiltIns;
 #[doc(hidden)]
 pub use checks::concepts::concept_hint;
 pub(crate) use checks::unused_keys::is_given;
@@ -42,6 +47,7 @@ pub use defaults::assumed_defaults;
 pub use file::{Baseline, ScenarioFile, about, given_by};
 pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
+pub(crate) use mentions::Mentions;
 pub use price_file::{PriceFile, PriceMatch};
 pub use schema::schema;
 #[doc(hidden)]
@@ -54,6 +60,8 @@ pub use syntax::path::TEAM_SIZE;
 pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 #[doc(hidden)]
 pub use syntax::write::to_yaml;
+#[doc(hidden)]
+pub use used_built_ins::UsedBuiltIns;
 pub(crate) use workflow::role_key;
 #[doc(hidden)]
 pub use workflow::{ModelSharing, NamedStep, PromptJump, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals};

@@ -246,7 +246,7 @@ impl Parts {
         let mut prices = workflow.map_or(self.prices, ResolvedWorkflow::prices);
         if self.limits.cost.is_some() {
             let own = team.iter().map(|agent| agent.profile.prices);
-            let assumed = prices::assumed(source.root, &TeamPrices::new(prices, own.clone()));
+            let assumed = prices::assumed(source, &TeamPrices::new(prices, own.clone()));
             prices = assumed.filter(|_| workflow.is_none()).unwrap_or(prices);
             prices::check_limit(&TeamPrices::new(prices, own), source)?;
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::engine::{Dist, Time};
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
+use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::keys::Section;
 use crate::scenario::library::Files;
 use crate::scenario::syntax::distribution::{self, Written};
@@ -19,6 +20,7 @@ pub(super) struct ScenarioDocument<'a> {
     pub(super) file: &'a str,
     pub(super) root: &'a Node,
     pub(super) files: &'a Files,
+    pub(super) built_ins: &'a BuiltIns,
 }
 
 impl ScenarioDocument<'_> {
@@ -38,6 +40,7 @@ pub(super) struct Resolver<'a> {
     pub(super) file: String,
     pub(super) root: &'a Node,
     pub(super) files: &'a Files,
+    pub(super) built_ins: &'a BuiltIns,
     pub(super) problems: Problems,
     /// Keys of the current profile that describe a lead only if it has a learned policy.
     pub(super) of_a_lead: Vec<GivenKey>,
@@ -56,9 +59,9 @@ pub(super) struct GivenKey {
 }
 
 impl<'a> Resolver<'a> {
-    pub(super) fn new(ScenarioDocument { file, root, files }: ScenarioDocument<'a>) -> Resolver<'a> {
+    pub(super) fn new(ScenarioDocument { file, root, files, built_ins }: ScenarioDocument<'a>) -> Resolver<'a> {
         let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
-        Resolver { file, root, files, problems, of_a_lead, tool_loop: None, runs: None }
+        Resolver { file, root, files, built_ins, problems, of_a_lead, tool_loop: None, runs: None }
     }
 
     /// Returns a validated distribution; its values may be in a file.

@@ -141,10 +141,16 @@ pub(crate) fn missing(sweep: &SweepResult, origin: &Provenance) -> String {
         Some((shards, of)) if *of > 1 => format!(" Shards {shards} of {of} are missing or unfinished."),
         _ => String::new(),
     };
-    format!(
-        "Incomplete: these results cover only {there} of {points} points.{shards} Rerun the sweep with --resume to \
-         finish it."
-    )
+    // Only the version that started a sweep can resume it.
+    let advice = if origin.brooks == crate::report::VERSION {
+        "Rerun the sweep with --resume to finish it.".to_owned()
+    } else {
+        format!(
+            "Finish the sweep with brooks {}, or run it again in another folder.",
+            crate::problem::one_line(&origin.brooks)
+        )
+    };
+    format!("Incomplete: these results cover only {there} of {points} points.{shards} {advice}")
 }
 
 /// Assumptions, and definitions of the figures.

@@ -51,7 +51,7 @@ pub(in crate::report) fn gain_clause(size: &StackSize) -> Option<String> {
 }
 
 /// Returns the gain that best explains a speedup, and its reason.
-fn main_gain(size: &StackSize) -> Option<(f64, String)> {
+pub(in crate::report) fn main_gain(size: &StackSize) -> Option<(f64, String)> {
     let gains = size.main_gains();
     for (cause, part) in &gains {
         if let Some((_, reason)) = GAINS.iter().find(|(key, _)| *key == cause.kind.key) {

@@ -3,6 +3,7 @@
 //! | edit | a recorded point is compared with |
 //! |---|---|
 //! | other team sizes | the scenario at the recorded size |
+//! | another only team size | the scenario at the new size |
 //! | a replaced value | its successor, if `successors` finds one |
 //! | a new axis | the scenario at the recorded value |
 //! | a removed axis | the scenario at its one remaining value |
@@ -154,12 +155,24 @@ impl<'a> Alignment<'a> {
 
     /// Returns the recorded size of a point. If neither sweep varies the size, it is a setting like any other.
     fn size_of(&self, point: &RecordedPoint) -> Option<u32> {
+        if self.replaced_size().is_some() {
+            let axis = self.file.axes().iter().find(|axis| axis.path == SIZE)?;
+            return axis.values.first()?.whole().and_then(|size| u32::try_from(size).ok());
+        }
         let written = match self.stored.recorded.axes.iter().position(|name| is_agents(name)) {
             Some(index) => point.axes.get(index),
             None if self.grid.axes.iter().any(|name| is_agents(name)) => self.stored.details.values.get(SIZE),
             None => return None,
         };
         Some(written.and_then(|size| size.parse().ok()).unwrap_or(point.agents))
+    }
+
+    /// Returns the recorded and the present size, if each sweep has only one. Such a size is the team that is deployed,
+    /// not a sample of a curve.
+    fn replaced_size(&self) -> Option<[u32; 2]> {
+        let recorded = only_size(self.stored.recorded.points.iter().map(|point| point.agents))?;
+        let present = only_size(self.grid.points.iter().map(|point| point.agents))?;
+        (recorded != present).then_some([recorded, present])
     }
 
     fn counterpart(&self, point: &RecordedPoint, occurrence: usize, identifier: &mut Identifier) -> Option<GridPoint> {
@@ -181,6 +194,9 @@ impl<'a> Alignment<'a> {
 
     fn edits_of_axes(&self) -> SweepEdits {
         let mut edits = SweepEdits::default();
+        edits
+            .replaced
+            .extend(self.replaced_size().map(|[old, new]| [SIZE.to_owned(), old.to_string(), new.to_string()]));
         for axis in &self.axes {
             for (old, fate) in &axis.fates {
                 match fate {
@@ -290,4 +306,9 @@ fn distinct(values: &[String]) -> Vec<String> {
 
 fn sizes(points: &[GridPoint]) -> SortedSet<u32> {
     points.iter().map(|point| point.agents).collect()
+}
+
+fn only_size(mut sizes: impl Iterator<Item = u32>) -> Option<u32> {
+    let first = sizes.next()?;
+    sizes.all(|size| size == first).then_some(first)
 }

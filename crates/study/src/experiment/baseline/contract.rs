@@ -3,7 +3,7 @@
 //! A claim holds if the 95 % interval of its figure lies inside the bound, and is violated if it lies outside.
 //! Inconclusive points get more replications up to a limit.
 
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
@@ -128,10 +128,13 @@ const OF_LOADS: [(&str, &str, BoundedFigure); 3] = [
 ];
 
 /// A claim, with the metric that it bounds in place of its figure if it is one of [`OF_LOADS`].
+#[derive(Clone)]
 #[doc(hidden)]
 pub struct Assertion {
     claim: Claim,
     metric: Option<&'static str>,
+    /// Its key in `assert`.
+    kind: String,
 }
 
 impl AssertOutcome {
@@ -157,41 +160,89 @@ pub fn claims(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Claim>, Prob
 /// Like [`claims`], with those on response times and requests.
 #[doc(hidden)]
 pub fn assertions(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Assertion>, Problems) {
-    let (mut claims, mut problems) = (Vec::new(), Problems::default());
+    let mut claims = Vec::new();
+    let mut problems = Problems::default();
     for (index, (kind, node)) in file.asserts().enumerate() {
-        let Some(claim) = claim(index, kind, node) else { continue };
-        let metric = OF_LOADS.iter().find(|(key, ..)| *key == kind).map(|(_, metric, _)| *metric);
-        let report = |message: String, expected: String| {
-            Problem::new("assert", name, node.line, &format!("assert[{index}].{kind}"), message, &expected)
-        };
-        let about: Vec<&GridPoint> = grid.points.iter().filter(|point| claim.is_about(point)).collect();
-        let sizes = || grid.points.iter().map(|point| point.agents).collect::<crate::engine::SortedSet<_>>();
-        let listed = || sizes().iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        match claim.kind {
-            _ if about.is_empty() => {
-                let expected = format!("a point of the sweep: team sizes {}", listed());
-                problems.push(report("applies to no point of the sweep".to_owned(), expected));
-            }
-            ClaimKind::PeakBetween(low, high) if !about.iter().any(|point| (low..=high).contains(&point.agents)) => {
-                let message = format!("no team size of the sweep is from {low} to {high}");
-                problems.push(report(message, format!("some of {}", listed())));
-            }
-            ClaimKind::Within(BoundedFigure::Cost, ..) if !has_prices(file) => {
-                problems.push(report("bounds a cost, but the scenario has no prices".to_owned(), "prices".to_owned()));
-            }
-            _ if metric.is_some_and(|metric| metric != WAITING_TIMES[0]) && file.workflow().is_none() => {
-                let message = "bounds requests, but the workload is no workflow".to_owned();
-                problems.push(report(message, "response, for the tasks of a stream".to_owned()));
-            }
-            // The tasks of a workflow are its steps, whose mean response is shorter than a request.
-            _ if metric == Some(WAITING_TIMES[0]) && file.workflow().is_some() => {
-                let message = "bounds the tasks of a stream, but the workload is a workflow".to_owned();
-                problems.push(report(message, "request_p95, for its requests".to_owned()));
-            }
-            _ => claims.push(Assertion { claim, metric }),
+        match Assertion::new(index, kind, node).map(|assertion| (assertion.problem(file, name, grid), assertion)) {
+            Some((None, assertion)) => claims.push(assertion),
+            Some((Some(problem), _)) => problems.push(problem),
+            None => {}
         }
     }
     (claims, problems)
+}
+
+impl Assertion {
+    /// Reads an entry of `assert`. Returns `None` for one that is switched off.
+    #[doc(hidden)]
+    pub fn new(index: usize, kind: &str, node: &Node) -> Option<Assertion> {
+        let claim = claim(index, kind, node)?;
+        let metric = OF_LOADS.iter().find(|(key, ..)| *key == kind).map(|(_, metric, _)| *metric);
+        Some(Assertion { claim, metric, kind: kind.to_owned() })
+    }
+
+    #[doc(hidden)]
+    pub fn claim(&self) -> &Claim {
+        &self.claim
+    }
+
+    /// Returns why the points of `grid` cannot test this assertion. `name` is that of the file in messages.
+    #[doc(hidden)]
+    pub fn problem(&self, file: &ScenarioFile, name: &str, grid: &Grid) -> Option<Problem> {
+        let Assertion { claim, metric, kind } = self;
+        let about: Vec<&GridPoint> = grid.points.iter().filter(|point| claim.is_about(point)).collect();
+        let sizes: SortedSet<u32> = grid.points.iter().map(|point| point.agents).collect();
+        let sizes = sizes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+
+        let (message, expected) = match claim.kind {
+            _ if about.is_empty() => {
+                ("applies to no point of the sweep".to_owned(), format!("a point of the sweep: team sizes {sizes}"))
+            }
+            ClaimKind::PeakBetween(low, high) if !about.iter().any(|point| (low..=high).contains(&point.agents)) => {
+                (format!("no team size of the sweep is from {low} to {high}"), format!("some of {sizes}"))
+            }
+            ClaimKind::Within(BoundedFigure::Cost, ..) if !has_prices(file) => {
+                ("bounds a cost, but the scenario has no prices".to_owned(), "prices".to_owned())
+            }
+            _ if metric.is_some_and(|metric| metric != WAITING_TIMES[0]) && file.workflow().is_none() => {
+                let message = "bounds requests, but the workload is no workflow".to_owned();
+                (message, "response, for the tasks of a stream".to_owned())
+            }
+            // The tasks of a workflow are its steps, whose mean response is shorter than a request.
+            _ if *metric == Some(WAITING_TIMES[0]) && file.workflow().is_some() => {
+                let message = "bounds the tasks of a stream, but the workload is a workflow".to_owned();
+                (message, "request_p95, for its requests".to_owned())
+            }
+            _ => return None,
+        };
+        Some(Problem::new("assert", name, claim.line, &format!("assert[{}].{kind}", claim.index), message, &expected))
+    }
+
+    /// Returns true if this assertion holds wherever all of `others` do.
+    pub(super) fn follows_from(&self, others: &[Assertion]) -> bool {
+        let covering = others.iter().filter(|other| other.kind == self.kind && other.claim.covers(&self.claim));
+        let kinds: Vec<&ClaimKind> = covering.map(|other| &other.claim.kind).collect();
+
+        match self.claim.kind {
+            ClaimKind::WithinAmdahl => !kinds.is_empty(),
+            ClaimKind::PeakBetween(low, high) => {
+                kinds.iter().any(|kind| matches!(kind, ClaimKind::PeakBetween(from, to) if *from >= low && *to <= high))
+            }
+            // The two bounds may come from two assertions.
+            ClaimKind::Within(_, at_least, at_most) => {
+                let has_lower =
+                    |low| kinds.iter().any(|kind| matches!(kind, ClaimKind::Within(_, Some(own), _) if *own >= low));
+                let has_upper =
+                    |high| kinds.iter().any(|kind| matches!(kind, ClaimKind::Within(_, _, Some(own)) if *own <= high));
+                at_least.is_none_or(has_lower) && at_most.is_none_or(has_upper)
+            }
+        }
+    }
+
+    /// Returns true if both bound the same figure, and one of them at all points of the other.
+    pub(super) fn overlaps(&self, other: &Assertion) -> bool {
+        self.kind == other.kind && (self.claim.covers(&other.claim) || other.claim.covers(&self.claim))
+    }
 }
 
 fn claim(index: usize, kind: &str, node: &Node) -> Option<Claim> {
@@ -219,6 +270,12 @@ fn claim(index: usize, kind: &str, node: &Node) -> Option<Claim> {
 }
 
 impl Claim {
+    /// Returns true if this claim is about every point that `other` is about.
+    fn covers(&self, other: &Claim) -> bool {
+        (self.agents.is_none() || self.agents == other.agents)
+            && (self.architecture.is_none() || self.architecture == other.architecture)
+    }
+
     /// A name without parameters matches any parameters of the architecture.
     fn is_about(&self, point: &GridPoint) -> bool {
         let meant = |named: &String| point.architecture == *named || point.scenario.architecture_name == *named;
@@ -236,7 +293,7 @@ pub fn judge(
     done: &(dyn Fn(u64) + Sync),
 ) -> Vec<AssertOutcome> {
     let assertions: Vec<Assertion> =
-        claims.iter().map(|claim| Assertion { claim: claim.clone(), metric: None }).collect();
+        claims.iter().map(|claim| Assertion { claim: claim.clone(), metric: None, kind: String::new() }).collect();
     judge_assertions(&assertions, grid, seed, [replications, most], done)
 }
 
@@ -298,7 +355,7 @@ struct ClaimFinding {
 }
 
 fn outcome(
-    Assertion { claim, metric }: &Assertion,
+    Assertion { claim, metric, .. }: &Assertion,
     grid: &Grid,
     measured: &[Measured<'_>],
     runs: u64,

@@ -7,8 +7,9 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::engine::{Digest, OrderBy};
+use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::problem::one_line;
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, ScenarioFile, UsedBuiltIns};
 use crate::trace::workflow::RequestRecord;
 
 /// Settings that change no run of a recording, or that follow from the recording.
@@ -53,6 +54,10 @@ pub struct BaselineDetails {
     pub import: BTreeMap<String, String>,
     /// The scenario that a failed check ran, if it is not the source of the baseline.
     pub checked: Option<String>,
+    /// Since brooks 0.8.0.
+    pub contract: Option<ContractTerms>,
+    /// The built-in profiles and prices that the scenario resolved. Since brooks 0.8.0.
+    pub built_in: UsedBuiltIns,
 }
 
 impl BaselineDetails {
@@ -60,11 +65,7 @@ impl BaselineDetails {
     #[doc(hidden)]
     pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> BaselineDetails {
         let settings = if requests.is_empty() { String::new() } else { settings(file).to_string() };
-        let mut values = BTreeMap::new();
-        for (key, node) in file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str()))
-        {
-            add_values(key.name.clone(), node, &mut values);
-        }
+        let values = values_of(file);
         BaselineDetails { tasks: file.task_names(), settings, requests, values, ..BaselineDetails::default() }
     }
 
@@ -77,14 +78,18 @@ impl BaselineDetails {
     #[doc(hidden)]
     pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
         let paths: BTreeSet<&String> = self.values.keys().chain(now.values.keys()).collect();
-        let change = |path: &String| {
-            let [old, new] = [self, now].map(|details| details.values.get(path));
-            let is_hashed = old.into_iter().chain(new).any(|value| value.starts_with(HASHED));
-            let [from, to] = [old, new].map(|value| value.map_or(NOT_SET, String::as_str));
-            (old != new).then(|| if is_hashed { path.clone() } else { format!("{path} {from} -> {to}") })
-        };
-        let changes = paths.into_iter().filter(|_| !self.values.is_empty()).filter_map(change);
-        changes.map(|change| one_line(&change).into_owned()).collect()
+        let paths =
+            paths.into_iter().filter(|path| !self.values.is_empty() && self.values.get(*path) != now.values.get(*path));
+        paths.map(|path| describe_change(path, self.values.get(path), now.values.get(path))).collect()
+    }
+
+    /// Returns the changes to tolerances and assertions; none if the baseline is too old to hold them.
+    #[doc(hidden)]
+    pub fn term_changes(&self, now: &BaselineDetails) -> Vec<TermChange> {
+        match (&self.contract, &now.contract) {
+            (Some(recorded), Some(present)) => recorded.changes(present),
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the changes among [`changed_settings`](Self::changed_settings) to a price that both have.
@@ -94,6 +99,24 @@ impl BaselineDetails {
         changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
         changes
     }
+}
+
+/// Returns the values that affect the runs of a scenario, by their paths.
+pub(super) fn values_of(file: &ScenarioFile) -> BTreeMap<String, String> {
+    let mut values = BTreeMap::new();
+    for (key, node) in file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str())) {
+        add_values(key.name.clone(), node, &mut values);
+    }
+    values
+}
+
+/// Formats `team.agents 4 -> 8`, or only the path if a value is too long to have been kept.
+pub(super) fn describe_change(path: &str, old: Option<&String>, new: Option<&String>) -> String {
+    if old.into_iter().chain(new).any(|value| value.starts_with(HASHED)) {
+        return one_line(path).into_owned();
+    }
+    let [from, to] = [old, new].map(|value| value.map_or(NOT_SET, String::as_str));
+    one_line(&format!("{path} {from} -> {to}")).into_owned()
 }
 
 /// Adds the values in a node. The items of a list go by their names if they have any, so that an insertion shifts no others.

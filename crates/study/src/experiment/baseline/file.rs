@@ -62,6 +62,12 @@ fn write_for_model(recorded: &RecordedBaseline, details: &BaselineDetails, model
             details.values.iter().map(|(path, value)| format!("{}:{}", text(path), text(value))).collect();
         lines.push(format!("\"values\": {{\n{}\n}}", values.join(",\n")));
     }
+    if let Some(terms) = &details.contract {
+        lines.push(format!("\"contract\": {}", json!(terms)));
+    }
+    if !details.built_in.is_empty() {
+        lines.push(format!("\"built_in\": {}", json!(details.built_in)));
+    }
     if !details.requests.is_empty() {
         lines.push(format!("\"settings\": {}", text(&details.settings)));
         lines.push(list("requests", details.requests.iter().map(|request| json!(request)).collect()));
@@ -161,6 +167,12 @@ pub struct StoredBaseline {
 }
 
 impl StoredBaseline {
+    /// Returns the model version that recorded it.
+    #[doc(hidden)]
+    pub fn model(&self) -> u32 {
+        self.older_model.and_then(|model| u32::try_from(model).ok()).unwrap_or(MODEL)
+    }
+
     /// Returns true if brooks 0.6.0 or an earlier release recorded it.
     #[doc(hidden)]
     pub fn is_up_to_0_6(&self) -> bool {

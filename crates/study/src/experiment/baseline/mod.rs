@@ -16,12 +16,14 @@ pub mod file;
 pub mod grid;
 pub mod identity;
 mod outcome;
+mod overrides;
 mod recorded;
 mod recording;
 #[doc(hidden)]
 pub mod requests;
 mod settings_text;
 mod successors;
+mod terms;
 #[doc(hidden)]
 pub mod traffic;
 pub mod values;
@@ -41,8 +43,12 @@ pub use identity::Identity;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};
 #[doc(hidden)]
 pub use outcome::{FAILED_REQUESTS, WAITING_TIMES};
+#[doc(hidden)]
+pub use overrides::OverriddenEdits;
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
+#[doc(hidden)]
+pub use terms::{ContractTerms, TermChange, stated_assertions};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline::*;

@@ -48,8 +48,17 @@ impl Held {
 
     /// Returns the compared figures of a scenario; `given` overrides the scenario's tolerances.
     pub fn for_scenario(file: &ScenarioFile, given: &[(String, f64)]) -> Vec<Held> {
-        let mut tolerances: SortedMap<&str, f64> = file.tolerances().collect();
-        tolerances.extend(given.iter().map(|(name, tolerance)| (name.as_str(), *tolerance)));
+        let given = given.iter().map(|(name, tolerance)| (name.as_str(), *tolerance));
+        Held::with_tolerances(file, &file.tolerances().chain(given).collect::<Vec<_>>())
+    }
+
+    /// Returns the compared figures of a scenario as if it stated these tolerances. The last one of a metric counts.
+    #[doc(hidden)]
+    pub fn with_tolerances(file: &ScenarioFile, stated: &[(&str, f64)]) -> Vec<Held> {
+        let mut tolerances: SortedMap<&str, f64> = SortedMap::new();
+        for &(metric, tolerance) in stated {
+            tolerances.insert(metric, tolerance);
+        }
         let (prices, time) = (has_prices(file), Focus::new(file, None).time());
         let held = CAN_BE_HELD.iter().filter_map(|&(metric, usual)| {
             let usual = match metric {

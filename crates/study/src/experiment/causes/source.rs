@@ -8,20 +8,13 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::causes::subject::Subject;
+use crate::experiment::corrections;
 use crate::experiment::sweep::settings_of;
 use crate::scenario::library::no_files;
-use crate::scenario::{ScenarioFile, to_yaml};
+use crate::scenario::{BuiltIns, ScenarioFile, to_yaml};
 
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
-/// The earliest model that differs from model 7 only for workflows and for [`CHANGED_KEYS`].
-const FIRST_SIMILAR_MODEL: u32 = 5;
-/// The earliest model that differs from this one only for [`CHANGED_PROFILES`].
-const FIRST_EQUAL_MODEL: u32 = 7;
-/// The built-in profiles that changed in model 8.
-const CHANGED_PROFILES: [&str; 3] = ["claude-sonnet-4.6", "gemini-3-flash", "gpt-5.2"];
-/// Keys of the mechanisms whose results changed in model 7.
-const CHANGED_KEYS: [&str; 4] = ["person", "when_locked", "acquire", "trace"];
 
 /// The scenario of a sweep, if it is at hand. A stored sweep has none if this model would give other results, or if
 /// its scenario names other files.
@@ -39,6 +32,19 @@ impl SweepSource {
     #[doc(hidden)]
     pub fn new(file: &ScenarioFile) -> SweepSource {
         SweepSource(Some(Arc::new(AssertUnwindSafe(file.clone()))))
+    }
+
+    /// Returns the scenario, if it is at hand.
+    #[doc(hidden)]
+    pub fn scenario(&self) -> Option<&ScenarioFile> {
+        self.0.as_deref().map(|file| &file.0)
+    }
+
+    /// Returns the source under the profiles and prices that its stored rows used.
+    #[doc(hidden)]
+    pub fn with_built_ins(&self, built_ins: &BuiltIns) -> SweepSource {
+        let file = self.scenario().and_then(|file| file.clone().with_built_ins(built_ins).ok());
+        file.as_ref().map(SweepSource::new).unwrap_or_default()
     }
 
     /// Returns true if the scenario is at hand.
@@ -91,12 +97,7 @@ impl<'de> Deserialize<'de> for SweepSource {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SweepSource, D::Error> {
         let open = |stored: StoredSource| {
             let file = ScenarioFile::parse("sweep.yaml", stored.scenario.as_bytes(), &no_files()).ok()?;
-            let is_spared_by_model_7 = file.workflow().is_none()
-                && !CHANGED_KEYS.iter().any(|key| stored.scenario.contains(&format!("{key}:")));
-            let first = if is_spared_by_model_7 { FIRST_SIMILAR_MODEL } else { FIRST_EQUAL_MODEL };
-            let is_unchanged = (first..MODEL_VERSION).contains(&stored.model_version)
-                && !CHANGED_PROFILES.iter().any(|name| stored.scenario.contains(name));
-            (stored.model_version == MODEL_VERSION || is_unchanged).then_some(file)
+            corrections::is_unchanged_since(stored.model_version, &file).then_some(file)
         };
         let file = Option::<StoredSource>::deserialize(deserializer)?.and_then(open);
         Ok(file.as_ref().map(SweepSource::new).unwrap_or_default())

@@ -8,7 +8,7 @@ use crate::prediction::what_if::as_workload::error;
 use crate::prediction::what_if::{Reproduction, WhatIf};
 use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
-use crate::scenario::{Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{Trace, TraceStep, native, work_of};
 
@@ -82,9 +82,16 @@ pub struct RunPicker {
     /// Its work and its number, from 1.
     session: Option<(Time, usize, Trace)>,
     counts: RunCounts,
+    built_ins: BuiltIns,
 }
 
 impl RunPicker {
+    /// Returns a picker that bills a session at the list prices of stored results.
+    #[doc(hidden)]
+    pub fn with_built_ins(built_ins: BuiltIns) -> RunPicker {
+        RunPicker { built_ins, ..RunPicker::default() }
+    }
+
     #[doc(hidden)]
     pub fn add(&mut self, trace: Trace) {
         if self.counts.add(&trace) == RunKind::Request {
@@ -138,7 +145,7 @@ impl RunPicker {
                 "using run {number} of {count}, the one with the most work ({run}); pass FILE#N for another"
             ));
         }
-        let bill = prices.unwrap_or(PriceFile::built_in()).bill(&trace);
+        let bill = prices.unwrap_or(self.built_ins.prices()).bill(&trace);
         let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
         Ok(Recording {
             file: what_if.file.clone(),

@@ -13,7 +13,7 @@ impl ScenarioFile {
         let Some(notes) = &runs.notes else { return Vec::new() };
         let own = self.root().get("workload.prices").map(PriceFile::of_models);
         let is_repriced = self.root().key("prices").is_some();
-        let table = own.as_ref().unwrap_or(PriceFile::built_in());
+        let table = own.as_ref().unwrap_or(self.built_ins().prices());
         let caveats = if is_repriced { Vec::new() } else { table.caveats(&runs.billed, "workload.prices") };
         [&notes[..], &caveats].concat()
     }
@@ -41,7 +41,7 @@ impl ScenarioFile {
     pub(crate) fn check_bill(&self) -> BillCheck {
         let Some(runs) = self.workflow().and_then(|workflow| workflow.recording()) else { return BillCheck::default() };
         let own = self.root().get("workload.prices").map(PriceFile::of_models);
-        let check = own.as_ref().unwrap_or(PriceFile::built_in()).check_bill(&runs.billed);
+        let check = own.as_ref().unwrap_or(self.built_ins().prices()).check_bill(&runs.billed);
         if self.root().key("prices").is_some() { BillCheck { cost: None, ..check } } else { check }
     }
 }

@@ -5,6 +5,7 @@ use crate::problem::Problems;
 use crate::scenario::from_plan::document::PlanScenario;
 use crate::scenario::from_plan::settings::PlanSettings;
 use crate::scenario::library::Files;
+use crate::scenario::price_file::PriceFile;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::read::read_generated;
 
@@ -72,4 +73,22 @@ impl NamedPlan {
             }
         }
     }
+}
+
+/// Takes the prices that `plan` has brought into a document from another table. Prices that the user wrote stay.
+pub(in crate::scenario) fn reprice(root: &mut Node, plan: &Plan, table: &PriceFile) -> Result<(), Problems> {
+    let Some(position) = root.key("prices").map(|prices| (prices.line, prices.column)) else { return Ok(()) };
+    // The values of a named plan have the position of its name.
+    if root.get("workload.file").is_some_and(|name| (name.line, name.column) != position) {
+        return Ok(());
+    }
+
+    let settings = PlanSettings { prices: Some(table.clone()), ..PlanSettings::default() };
+    let alone = read_generated(plan.path(), &PlanScenario::new(plan, &settings).yaml)?;
+    if let Some(mut prices) = alone.key("prices").cloned() {
+        prices.set_position(position.0, position.1);
+        // The key exists, so this does not fail.
+        let _ = root.set("prices", prices);
+    }
+    Ok(())
 }

@@ -39,6 +39,8 @@ pub struct Pilot {
 #[doc(hidden)]
 pub struct PilotModel {
     pub name: String,
+    /// The name under which its prices are looked up.
+    pub(in crate::scenario) listed_as: String,
     pub(crate) answers: usize,
     /// The mean over its tasks.
     pub(crate) error_rate: f64,
@@ -124,15 +126,24 @@ impl Pilot {
     }
 
     /// Reads a table of graded answers.
-    pub(crate) fn from_table(file: &SourceFile) -> Result<Pilot, Problems> {
+    pub(crate) fn from_table(file: &SourceFile, prices: &PriceFile) -> Result<Pilot, Problems> {
         let mut reading = ImportContext::default();
         let (answers, columns) = answers::read(file, &mut reading);
-        Ok(Pilot { columns, ..Pilot::new(&file.path, &answers, reading)? })
+        Ok(Pilot { columns, ..Pilot::priced(&file.path, &answers, reading, prices)? })
     }
 
     /// Collects the answers that a reader has found, unless it has reported problems.
     #[doc(hidden)]
-    pub fn new(path: &str, answers: &[GradedAnswer], mut reading: ImportContext) -> Result<Pilot, Problems> {
+    pub fn new(path: &str, answers: &[GradedAnswer], reading: ImportContext) -> Result<Pilot, Problems> {
+        Pilot::priced(path, answers, reading, PriceFile::built_in())
+    }
+
+    fn priced(
+        path: &str,
+        answers: &[GradedAnswer],
+        mut reading: ImportContext,
+        prices: &PriceFile,
+    ) -> Result<Pilot, Problems> {
         let stem = naming::stem(path);
         let mut by_model: SortedMap<String, Vec<&GradedAnswer>> = SortedMap::new();
         for answer in answers {
@@ -145,7 +156,8 @@ impl Pilot {
                 own.order_by_key(|answer| answer.is_right);
             }
         }
-        let mut models: Vec<PilotModel> = by_model.iter().map(|(name, own)| PilotModel::new(name, own)).collect();
+        let mut models: Vec<PilotModel> =
+            by_model.iter().map(|(name, own)| PilotModel::new(name, own, prices)).collect();
         let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
         models.order_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
         let mut tasks: SortedMap<&str, Vec<CodedAnswer>> = SortedMap::new();
@@ -306,7 +318,7 @@ impl Pilot {
 }
 
 impl PilotModel {
-    fn new(name: &str, answers: &[&GradedAnswer]) -> PilotModel {
+    fn new(name: &str, answers: &[&GradedAnswer], table: &PriceFile) -> PilotModel {
         let mut by_task: SortedMap<&str, Vec<&GradedAnswer>> = SortedMap::new();
         for &answer in answers {
             by_task.entry(&answer.task).or_default().push(answer);
@@ -321,7 +333,8 @@ impl PilotModel {
         };
         let (wrong, usages): (Vec<f64>, Vec<AnswerUsage>) = by_task.values().map(of_task).unzip();
         let mut usage = AnswerUsage::combined(&usages, mean);
-        let listed = PriceFile::built_in().find(answers[0].model.as_deref().unwrap_or(name));
+        let listed_as = answers[0].model.as_deref().unwrap_or(name).to_owned();
+        let listed = table.find(&listed_as);
         let listed = listed.filter(|it| !it.by_prefix && usage.cost.is_none() && usage.output_tokens.is_some());
         let prices = listed.map(|it| it.prices.at(0, 0.0));
         usage.cost = usage.cost.or_else(|| Pilot::cost_of(&usage, &prices?));
@@ -337,7 +350,16 @@ impl PilotModel {
         let (name, error_rate) =
             (name.to_owned(), (wrong.iter().sum::<f64>() / wrong.len() as f64 * 1e12).round() / 1e12);
         let has_list_price = prices.is_some();
-        PilotModel { name, answers: answers.len(), error_rate, usage, has_list_price, first_answers, retry_usage }
+        PilotModel {
+            name,
+            listed_as,
+            answers: answers.len(),
+            error_rate,
+            usage,
+            has_list_price,
+            first_answers,
+            retry_usage,
+        }
     }
 }
 

@@ -6,9 +6,17 @@ use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms};
 
 /// Returns the date of the table and its models.
 pub(super) fn read() -> (Option<String>, Vec<(String, ModelPrices)>) {
-    let date = PRICES.lines().find_map(|line| line.strip_prefix("date: ")).map(str::to_owned);
-    let rows = PRICES.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(": {"));
-    (date, rows.map(|(name, row)| (name.to_owned(), model_prices(row))).collect())
+    (date(PRICES), rows(PRICES).filter_map(|(name, prices)| Some((name.to_owned(), prices?))).collect())
+}
+
+pub(super) fn date(table: &str) -> Option<String> {
+    table.lines().find_map(|line| line.strip_prefix("date: ")).map(str::to_owned)
+}
+
+/// Returns each model with its prices. A former table lists the models that it lacked as `null`.
+pub(super) fn rows(table: &str) -> impl Iterator<Item = (&str, Option<ModelPrices>)> {
+    let rows = table.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(": "));
+    rows.map(|(name, row)| (name, row.strip_prefix('{').map(model_prices)))
 }
 
 /// Reads a row such as `input: 1, output: 5, tiers: [{ above: 200k, input: 2 }] }`.

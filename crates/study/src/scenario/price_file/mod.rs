@@ -3,16 +3,13 @@
 mod built_in;
 mod catalogues;
 mod notes;
+mod parse;
 
 use std::sync::LazyLock;
 
 use crate::engine::SortedMap;
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, Problems};
-use crate::scenario::keys::prices::PRICE_FILE;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
-use crate::scenario::{checks::check, syntax::read, syntax::typed_numbers};
-use crate::table::encoding;
 use crate::team::model_name;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms, Prices};
 use crate::trace::{Bill, Trace, TraceStep};
@@ -60,40 +57,21 @@ impl PriceFile {
         &TABLE
     }
 
-    /// Reads a price file: YAML, or the JSON of `LiteLLM` or models.dev. `file` is its name in errors.
-    ///
-    /// # Errors
-    ///
-    /// All errors of the file, each with its line.
-    pub fn parse(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
-        let fail = |code, line, message: String, expected: &str| {
-            Err(Problems::one(Problem::new(code, file, line, "", message, expected)))
-        };
-        if bytes.len() > PriceFile::MAX_BYTES {
-            return fail("too-large", 0, format!("more than {} bytes", PriceFile::MAX_BYTES), "");
+    /// Returns the table that preceded this one, from the rows in which the two differ.
+    pub(super) fn with_former_rows(&self, differences: &str) -> PriceFile {
+        let mut models = self.models.clone();
+        for (name, prices) in built_in::rows(differences) {
+            replace_entry(&mut models, name, prices);
         }
-        let bytes = encoding::unmarked(bytes);
-        match serde_json::from_slice::<serde_json::Value>(&bytes) {
-            Ok(document) if document.get("models").is_none() => match catalogues::read(&document) {
-                models if models.is_empty() => {
-                    let expected = "the key \"models\", or a catalogue of LiteLLM or models.dev";
-                    fail("missing-key", 0, "no model has an input and an output price".to_owned(), expected)
-                }
-                models => Ok(PriceFile { has_offers: true, ..PriceFile::new(models) }),
-            },
-            Err(error) if bytes.windows(14).any(|window| window == b"cost_per_token") && bytes.starts_with(b"{") => {
-                fail("syntax", error.line() as u32, format!("invalid JSON: {error}"), "")
-            }
-            _ => PriceFile::from_yaml(file, &bytes),
-        }
+        PriceFile { date: built_in::date(differences), ..PriceFile::new(models) }
     }
 
-    fn from_yaml(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
-        let root = typed_numbers::converted(read::read(file, bytes)?, &PRICE_FILE);
-        check::check(file, &root, &PRICE_FILE).or(())?;
-        let models = root.key("models").map(PriceFile::of_models).unwrap_or_default();
-        let date = root.key("date").and_then(Node::text).map(str::to_owned);
-        Ok(PriceFile { date, matches_prefixes: true, ..models })
+    /// Returns a copy in which a model has these prices, or none.
+    pub(super) fn with_model(&self, model: &str, prices: Option<ModelPrices>) -> PriceFile {
+        let entry = if prices.is_some() { model } else { self.find(model).map_or(model, |found| found.name) };
+        let mut models = self.models.clone();
+        replace_entry(&mut models, entry, prices);
+        PriceFile { date: self.date.clone(), ..PriceFile::new(models) }
     }
 
     /// Returns the table in a validated map of models.
@@ -216,6 +194,15 @@ impl PriceFile {
 
     pub(super) fn names(&self) -> impl Iterator<Item = &str> + Clone {
         self.models.iter().map(|(name, _)| name.as_str())
+    }
+}
+
+/// Sets or removes an entry of a table that is sorted by name. The order decides which entry a short name stands for.
+fn replace_entry(models: &mut Vec<(String, ModelPrices)>, name: &str, prices: Option<ModelPrices>) {
+    models.retain(|(listed, _)| listed != name);
+    if let Some(prices) = prices {
+        let index = models.partition_point(|(listed, _)| listed.as_str() < name);
+        models.insert(index, (name.to_owned(), prices));
     }
 }
 

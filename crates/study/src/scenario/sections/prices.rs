@@ -52,7 +52,7 @@ impl Resolver<'_> {
     }
 
     fn built_in_prices(&mut self, model: &Node, path: &str) -> Option<ModelPrices> {
-        let (table, name) = (PriceFile::built_in(), model.text()?);
+        let (table, name) = (self.built_ins.prices(), model.text()?);
         let found = table.find(name);
         if found.is_none() {
             let expected = "a model of the built-in price table, or prices.file as well";
@@ -89,9 +89,10 @@ impl Resolver<'_> {
 }
 
 /// Returns the prices of a scenario that limits its cost but states no price anywhere: those of the default model.
-pub(in crate::scenario) fn assumed(root: &Node, team: &TeamPrices) -> Option<Prices> {
+pub(in crate::scenario) fn assumed(source: ScenarioDocument<'_>, team: &TeamPrices) -> Option<Prices> {
+    let root = source.root;
     let is_needed = root.get("limits.cost").is_some() && root.key("prices").is_none() && *team == TeamPrices::default();
-    is_needed.then(|| PriceFile::built_in().of(PriceFile::DEFAULT_MODEL))?
+    is_needed.then(|| source.built_ins.prices().of(PriceFile::DEFAULT_MODEL))?
 }
 
 /// Returns a warning if the `prices` that a scenario resolved to are assumed, or are those of a similarly named model.

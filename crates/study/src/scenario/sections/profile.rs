@@ -96,7 +96,7 @@ impl Resolver<'_> {
             return fallback();
         }
         let (file, bytes) = if let Some(built_in) = library::find(PROFILES, name) {
-            (built_in.path, built_in.text.as_bytes().to_vec())
+            (built_in.path, self.built_ins.profile(name).unwrap_or(built_in.text).as_bytes().to_vec())
         } else if name.contains(['/', '.']) {
             let Some(bytes) = self.read_file(name, node.line, path) else { return fallback() };
             (name, bytes)

@@ -1,0 +1,155 @@
+//! Edits of a scenario that its check does not simulate, because the recorded `-a`, `-n` or `--set` replaces them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::experiment::baseline::details::{BaselineDetails, describe_change, values_of};
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::grid::Grid;
+use crate::experiment::baseline::recorded::ScenarioSource;
+use crate::experiment::baseline::terms::ContractTerms;
+use crate::experiment::result::is_agents;
+use crate::scenario::{ScenarioFile, TEAM_SIZE};
+
+/// A sweep with more points takes too long to resolve only for its fingerprint.
+const MOST_POINTS: usize = 10_000;
+
+type Values = BTreeMap<String, String>;
+
+impl ScenarioSource {
+    /// Returns true if the command line changes the scenario.
+    #[doc(hidden)]
+    pub fn has_overrides(&self) -> bool {
+        !self.options().is_empty()
+    }
+
+    /// Returns the options that change the scenario.
+    #[doc(hidden)]
+    pub fn options(&self) -> Vec<&'static str> {
+        let all = [("-a", self.architecture.is_some()), ("-n", self.agents.is_some()), ("--set", !self.set.is_empty())];
+        all.into_iter().filter(|(_, is_given)| *is_given).map(|(option, _)| option).collect()
+    }
+}
+
+impl BaselineDetails {
+    /// Adds the terms of `file`, whose values these details hold. `written` is the scenario before the command line changed it.
+    #[doc(hidden)]
+    pub fn add_terms(&mut self, file: &ScenarioFile, written: Option<&ScenarioFile>) {
+        let mut terms = ContractTerms::new(file, written.unwrap_or(file));
+
+        if let Some(written) = written {
+            let values = values_of(written);
+            for path in changed_paths(&values, &self.values) {
+                terms.overridden.insert(path.clone(), values.get(path).cloned());
+            }
+            if written.axes().iter().map(|axis| axis.values.len()).product::<usize>() <= MOST_POINTS {
+                terms.written = Grid::new(written).ok().map(|grid| grid.identity().whole().to_string());
+            }
+        }
+        self.contract = Some(terms);
+    }
+
+    /// Returns the values of the file, as far as they are known.
+    fn written_values(&self) -> Values {
+        let mut values = self.values.clone();
+        for (path, written) in self.contract.iter().flat_map(|terms| &terms.overridden) {
+            match written {
+                Some(value) => values.insert(path.clone(), value.clone()),
+                None => values.remove(path),
+            };
+        }
+        values
+    }
+}
+
+/// The edits that a check does not see.
+#[derive(Debug, Default)]
+#[doc(hidden)]
+pub struct OverriddenEdits {
+    /// Such as `architecture self_claim -> lead_dynamic`.
+    pub settings: Vec<String>,
+    /// True if the scenario is the same, but a file that it names has changed.
+    pub is_in_named_file: bool,
+    /// The options that override them, such as `-a`.
+    pub options: Vec<&'static str>,
+}
+
+impl OverriddenEdits {
+    /// Compares a baseline with the scenario that has the details `now` and the points `grid`.
+    #[doc(hidden)]
+    pub fn find(stored: &StoredBaseline, now: &BaselineDetails, grid: &Grid) -> OverriddenEdits {
+        let before = &stored.details;
+        let source = &stored.recorded.source;
+        if !source.has_overrides() || before.values.is_empty() {
+            return OverriddenEdits::default();
+        }
+
+        // Fingerprints include defaults, which may change with the model.
+        let has_other_sweep = match [before, now].map(|details| details.contract.as_ref()?.written.as_ref()) {
+            [Some(recorded), Some(present)] if stored.older_model.is_none() => Some(recorded != present),
+            _ => None,
+        };
+        if has_other_sweep == Some(false) {
+            return OverriddenEdits::default();
+        }
+        let is_all_hidden = has_other_sweep == Some(true) && grid.identity() == stored.recorded.identity;
+
+        let [old, new] = [before, now].map(BaselineDetails::written_values);
+        let mut edited = changed_paths(&old, &new);
+        if let (None, Some(terms)) = (&before.contract, &now.contract) {
+            // An older baseline only has the values that replaced these.
+            edited.retain(|path| !terms.overridden.contains_key(*path));
+        }
+
+        let simulated = changed_paths(&before.values, &now.values);
+        edited.retain(|path| is_all_hidden || is_hidden(path, &simulated, source));
+
+        let mut options = source.options();
+        let causes: Option<Vec<&str>> = edited.iter().map(|path| overriding_option(path, source)).collect();
+        if let Some(causes) = causes.filter(|causes| !causes.is_empty()) {
+            options.retain(|option| causes.contains(option));
+        }
+        OverriddenEdits {
+            options,
+            is_in_named_file: is_all_hidden && edited.is_empty(),
+            settings: edited.into_iter().map(|path| describe_change(path, old.get(path), new.get(path))).collect(),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn is_empty(&self) -> bool {
+        self.settings.is_empty() && !self.is_in_named_file
+    }
+}
+
+/// Returns true if the edit at `path` has no part in the changes that are `simulated`.
+fn is_hidden(path: &str, simulated: &[&String], source: &ScenarioSource) -> bool {
+    // The axes of `-a` and `-n` leave the file's own value in place, but no point uses it.
+    if source.architecture.is_some() && is_within(path, "architecture") {
+        return !simulated.iter().any(|changed| is_within(changed, "sweep.architecture"));
+    }
+    if source.agents.is_some() && path == TEAM_SIZE {
+        return true;
+    }
+    !simulated.iter().any(|changed| is_within(changed, path) || is_within(path, changed))
+}
+
+/// Returns the option that replaces the value at `path`; `None` if it only leaves out the points that use the value.
+fn overriding_option(path: &str, source: &ScenarioSource) -> Option<&'static str> {
+    let key = path.strip_prefix("sweep.").unwrap_or(path);
+    if source.architecture.is_some() && is_within(key, "architecture") {
+        Some("-a")
+    } else if source.agents.is_some() && is_agents(key) {
+        Some("-n")
+    } else {
+        (!source.set.is_empty()).then_some("--set")
+    }
+}
+
+fn is_within(path: &str, outer: &str) -> bool {
+    path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+fn changed_paths<'a>(old: &'a Values, new: &'a Values) -> Vec<&'a String> {
+    let paths: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
+    paths.into_iter().filter(|path| old.get(*path) != new.get(*path)).collect()
+}

@@ -1,0 +1,162 @@
+//! The terms under which a baseline was recorded: tolerances, assertions, and the values that the command line replaced.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::baseline::contract::Assertion;
+use crate::scenario::{Node, NodeKind, ScenarioFile, to_yaml};
+
+/// The tolerance of a figure for which a scenario states none.
+const USUAL_TOLERANCE: f64 = 0.02;
+
+/// What a check demands besides the curve. Baselines have it since brooks 0.8.0.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[doc(hidden)]
+pub struct ContractTerms {
+    /// The values of `check.tolerance`.
+    pub tolerances: BTreeMap<String, f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_replications: Option<u64>,
+    /// The entries of `assert`, as YAML.
+    assertions: Vec<String>,
+    /// The values of the file by their paths, where `-a`, `-n` or `--set` made them differ; null for a path that it lacks.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) overridden: BTreeMap<String, Option<String>>,
+    /// The fingerprint of the sweep without those options, which also covers the files that it names.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) written: Option<String>,
+}
+
+/// A difference between the recorded terms and the present ones. Assertions are given as YAML.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub enum TermChange {
+    Tolerance {
+        metric: String,
+        before: Option<f64>,
+        now: Option<f64>,
+    },
+    MaxReplications {
+        before: Option<u64>,
+        now: Option<u64>,
+    },
+    AssertionRemoved(String),
+    AssertionWeakened {
+        before: String,
+        now: String,
+    },
+    /// Also one that has become stricter.
+    AssertionAdded(String),
+}
+
+impl TermChange {
+    /// Returns true if a result can pass that would have failed before.
+    #[doc(hidden)]
+    pub fn is_looser(&self) -> bool {
+        match self {
+            // Calls are only compared if they have a tolerance.
+            TermChange::Tolerance { metric, before, now } if metric == "llm_calls" => {
+                now.unwrap_or(f64::INFINITY) > before.unwrap_or(f64::INFINITY)
+            }
+            TermChange::Tolerance { before, now, .. } => {
+                now.unwrap_or(USUAL_TOLERANCE) > before.unwrap_or(USUAL_TOLERANCE)
+            }
+            TermChange::AssertionRemoved(_) | TermChange::AssertionWeakened { .. } => true,
+            TermChange::MaxReplications { .. } | TermChange::AssertionAdded(_) => false,
+        }
+    }
+
+    /// Returns the recorded assertion that the present ones no longer imply.
+    #[doc(hidden)]
+    pub fn lost_assertion(&self) -> Option<Assertion> {
+        match self {
+            TermChange::AssertionRemoved(before) | TermChange::AssertionWeakened { before, .. } => parse(before),
+            _ => None,
+        }
+    }
+}
+
+impl ContractTerms {
+    /// Returns the terms of a scenario. `written` is the same scenario without the options of the command line.
+    pub(super) fn new(file: &ScenarioFile, written: &ScenarioFile) -> ContractTerms {
+        ContractTerms {
+            tolerances: file.tolerances().map(|(metric, tolerance)| (metric.to_owned(), tolerance)).collect(),
+            max_replications: file.max_replications(),
+            assertions: stated_assertions(file, written).into_iter().map(|(text, _)| text).collect(),
+            ..ContractTerms::default()
+        }
+    }
+
+    /// Returns what differs in the terms of `now`.
+    pub(super) fn changes(&self, now: &ContractTerms) -> Vec<TermChange> {
+        let mut changes = Vec::new();
+
+        for metric in self.tolerances.keys().chain(now.tolerances.keys()).collect::<BTreeSet<_>>() {
+            let [before, now] = [self, now].map(|terms| terms.tolerances.get(metric).copied());
+            if before != now {
+                changes.push(TermChange::Tolerance { metric: metric.clone(), before, now });
+            }
+        }
+        if self.max_replications != now.max_replications {
+            changes.push(TermChange::MaxReplications { before: self.max_replications, now: now.max_replications });
+        }
+
+        changes.extend(self.changed_assertions(now));
+        changes
+    }
+
+    fn changed_assertions(&self, now: &ContractTerms) -> Vec<TermChange> {
+        let [recorded, present] = [self, now].map(ContractTerms::parsed_assertions);
+        let [all_recorded, all_present] =
+            [&recorded, &present].map(|list| list.iter().map(|(_, assertion)| assertion.clone()).collect::<Vec<_>>());
+        let mut unseen: Vec<_> = present.iter().filter(|(text, _)| !self.assertions.contains(text)).collect();
+
+        let mut changes = Vec::new();
+        for (text, lost) in recorded.iter().filter(|(_, assertion)| !assertion.follows_from(&all_present)) {
+            changes.push(match unseen.iter().position(|(_, assertion)| assertion.overlaps(lost)) {
+                Some(index) => {
+                    TermChange::AssertionWeakened { before: text.clone(), now: unseen.remove(index).0.clone() }
+                }
+                None => TermChange::AssertionRemoved(text.clone()),
+            });
+        }
+
+        let added = unseen.into_iter().filter(|(_, assertion)| !assertion.follows_from(&all_recorded));
+        changes.extend(added.map(|(text, _)| TermChange::AssertionAdded(text.clone())));
+        changes
+    }
+
+    fn parsed_assertions(&self) -> Vec<(String, Assertion)> {
+        self.assertions.iter().filter_map(|text| Some((text.clone(), parse(text)?))).collect()
+    }
+}
+
+/// Returns the assertions of a scenario with their YAML, followed by those that `--set` has taken out of the `written` one.
+#[doc(hidden)]
+pub fn stated_assertions(file: &ScenarioFile, written: &ScenarioFile) -> Vec<(String, Assertion)> {
+    let own = entries(file);
+    let mut others = entries(written);
+    others.retain(|(text, ..)| own.iter().all(|(known, ..)| known != text));
+
+    let all = own.into_iter().chain(others).enumerate();
+    all.filter_map(|(index, (text, kind, node))| Some((text, Assertion::new(index, kind, node)?))).collect()
+}
+
+/// Returns the YAML, the key and the value of each entry of `assert`.
+fn entries(file: &ScenarioFile) -> Vec<(String, &str, &Node)> {
+    let items = file.root().key("assert").map_or(&[][..], Node::items);
+    let mut entries = Vec::new();
+    for (key, node) in items.iter().flat_map(Node::entries) {
+        let alone = Node::new(NodeKind::Map(vec![(key.clone(), node.clone())]));
+        entries.push((to_yaml(&alone).trim_end().to_owned(), key.name.as_str(), node));
+    }
+    entries
+}
+
+fn parse(text: &str) -> Option<Assertion> {
+    let (_, entry) = ScenarioFile::setting("assert", text).ok()?;
+    let (key, node) = entry.entries().first()?;
+    Assertion::new(0, &key.name, node)
+}

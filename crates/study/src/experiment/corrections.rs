@@ -1,0 +1,98 @@
+//! The results that each model version has corrected, and the scenarios that they concern.
+//!
+//! `check` names a correction that may have moved an older baseline, and `report` does not add runs to stored rows that
+//! it concerns. Built-in profiles and prices are not listed, because stored results keep their own.
+
+use crate::engine::MODEL_VERSION;
+use crate::scenario::{Mentions, ScenarioFile};
+
+/// The table lists every change since this model. Earlier ones changed nearly all results.
+const FIRST_LISTED_MODEL: u32 = 5;
+
+/// The keys that let a step fail, or make it wait for a resource or a review.
+const FAULTS_AND_REVIEWS: [&str; 15] = [
+    "agreement",
+    "conflict_probability",
+    "crash_rate",
+    "equivocation",
+    "error_correlation",
+    "error_rate",
+    "escalation",
+    "no_progress",
+    "omission",
+    "orphan_rate",
+    "premature_completion",
+    "propagation",
+    "resources",
+    "stall_rate",
+    "verification",
+];
+/// The keys with which an agent reads more than the input of its step.
+const READING: [&str; 4] = ["profile.tokens", "base.tokens", "input_tokens_per_second", "cached_tokens_per_second"];
+
+/// A change to the results of unchanged scenarios.
+#[doc(hidden)]
+pub struct Correction {
+    /// The first model version that has it.
+    pub model: u32,
+    /// What holds since then.
+    pub text: &'static str,
+    /// May be true for a scenario whose results stay the same, but is never false for one whose results change.
+    concerns: fn(&ScenarioFile, &Mentions) -> bool,
+}
+
+static CORRECTIONS: &[Correction] = &[
+    Correction {
+        model: 7,
+        text: "a person does not conflict with their own work",
+        concerns: |_, mentions| mentions.has_any(&["escalation.person"]),
+    },
+    Correction {
+        model: 7,
+        text: "waiting for a lock causes no conflict, and only one agent waits for each task",
+        concerns: |_, mentions| mentions.has_any(&["when_locked", "acquire"]),
+    },
+    Correction {
+        model: 7,
+        text: "a recorded subagent's work is one task",
+        concerns: |_, mentions| mentions.has_any(&["trace"]),
+    },
+    Correction {
+        model: 7,
+        text: "a workflow's tools and capped loops keep their recorded times",
+        concerns: |file, _| file.workflow().is_some(),
+    },
+    Correction {
+        model: 9,
+        text: "a workflow's hidden steps are not reviewed and make no errors",
+        concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&FAULTS_AND_REVIEWS),
+    },
+    Correction {
+        model: 9,
+        text: "a workflow with the key tokens bills earlier outputs once",
+        concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&READING),
+    },
+    Correction {
+        model: 9,
+        text: "an escalated step of a workflow keeps its input and has the stronger profile's prices",
+        concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["escalation.profile"]),
+    },
+    Correction {
+        model: 9,
+        text: "a coding agent's cache expires after prices.cache_lifetime",
+        concerns: |_, mentions| mentions.has_any(&["prices.cache_lifetime"]) && mentions.has_any(&["tool_loop"]),
+    },
+];
+
+/// Returns the corrections since an older model that concern a scenario.
+#[doc(hidden)]
+pub fn since(model: u32, file: &ScenarioFile) -> Vec<&'static Correction> {
+    let mentions = Mentions::new(file);
+    CORRECTIONS.iter().filter(|correction| correction.model > model && (correction.concerns)(file, &mentions)).collect()
+}
+
+/// Returns true if this version simulates a scenario as another model did, given the same profiles and prices.
+#[doc(hidden)]
+pub fn is_unchanged_since(model: u32, file: &ScenarioFile) -> bool {
+    model == MODEL_VERSION || (FIRST_LISTED_MODEL..MODEL_VERSION).contains(&model) && since(model, file).is_empty()
+}

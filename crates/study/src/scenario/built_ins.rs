@@ -1,0 +1,61 @@
+//! The profiles and list prices that a scenario can name: those of this release, or those that stored results used.
+
+use std::sync::Arc;
+
+use brooks_scenarios::{FORMER_PRICES, FORMER_PROFILES};
+
+use crate::scenario::library::{self, PROFILES};
+use crate::scenario::price_file::PriceFile;
+
+/// Built-in profiles and prices. The default is those of this release.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct BuiltIns {
+    /// The names and texts of the profiles that replace the present ones.
+    profiles: Vec<(String, Arc<str>)>,
+    prices: Option<Arc<PriceFile>>,
+}
+
+impl BuiltIns {
+    /// Returns the profiles and prices of the release that had this model version.
+    pub(super) fn of_model(model: u32) -> BuiltIns {
+        let mut built_ins = BuiltIns::default();
+
+        // Going back in time, each older version replaces the newer one.
+        for (name, _, text) in FORMER_PROFILES.iter().rev().filter(|(_, last, _)| model <= *last) {
+            built_ins.set_profile(name, text);
+        }
+        for (_, differences) in FORMER_PRICES.iter().rev().filter(|(last, _)| model <= *last) {
+            built_ins.set_prices(built_ins.prices().with_former_rows(differences));
+        }
+        built_ins
+    }
+
+    /// Returns true if nothing has been replaced.
+    #[doc(hidden)]
+    pub fn is_present(&self) -> bool {
+        self.profiles.is_empty() && self.prices.is_none()
+    }
+
+    /// Returns the text of a profile.
+    pub(super) fn profile(&self, name: &str) -> Option<&str> {
+        match self.profiles.iter().find(|(replaced, _)| replaced == name) {
+            Some((_, text)) => Some(text),
+            None => library::find(PROFILES, name).map(|profile| profile.text),
+        }
+    }
+
+    /// Returns the list prices.
+    pub(crate) fn prices(&self) -> &PriceFile {
+        self.prices.as_deref().unwrap_or(PriceFile::built_in())
+    }
+
+    pub(super) fn set_profile(&mut self, name: &str, text: &str) {
+        self.profiles.retain(|(replaced, _)| replaced != name);
+        self.profiles.push((name.to_owned(), text.into()));
+    }
+
+    pub(super) fn set_prices(&mut self, prices: PriceFile) {
+        self.prices = Some(Arc::new(prices));
+    }
+}

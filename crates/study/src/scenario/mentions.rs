@@ -1,0 +1,86 @@
+//! The keys, built-in profiles and models that a scenario names: in its document, on its axes and in its profiles.
+
+use crate::engine::SortedSet;
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::path::MODEL_AXIS;
+use crate::scenario::syntax::read::read;
+
+/// The keys whose value is a profile.
+const PROFILE_KEYS: [&str; 3] = ["profile", "base", "pace"];
+
+/// What a scenario names.
+#[derive(Default)]
+pub(crate) struct Mentions {
+    /// Each key below the key that contains it, such as `prices.cache_lifetime`, and by itself.
+    keys: SortedSet<String>,
+    /// Built-in profiles.
+    pub(super) profiles: SortedSet<String>,
+    /// Models that take their prices from the built-in table.
+    pub(super) models: SortedSet<String>,
+    /// The profile files that have been read, so that a cycle ends.
+    files: SortedSet<String>,
+}
+
+impl Mentions {
+    pub(crate) fn new(file: &ScenarioFile) -> Mentions {
+        let mut mentions = Mentions::default();
+        mentions.add(file, "", file.root());
+        if file.root().get("team.profile").is_none() && file.workflow().is_none() {
+            mentions.add_profile(file, "plain");
+        }
+        mentions
+    }
+
+    /// Returns true if one of the keys is stated at any depth, such as `escalation` or `prices.cache_lifetime`.
+    pub(crate) fn has_any(&self, keys: &[&str]) -> bool {
+        keys.iter().any(|key| self.keys.contains(*key))
+    }
+
+    /// `key` is the innermost key that contains `node`.
+    fn add(&mut self, file: &ScenarioFile, key: &str, node: &Node) {
+        match &node.kind {
+            NodeKind::Text(name) if PROFILE_KEYS.contains(&key) => self.add_profile(file, name),
+            NodeKind::Text(name) if key == "model" => {
+                self.models.insert(name.clone());
+            }
+            NodeKind::List(items) => items.iter().for_each(|item| self.add(file, key, item)),
+            NodeKind::Map(entries) => {
+                for (inner, value) in entries {
+                    let innermost = self.add_path(key, &inner.name);
+                    // Neither the model of a price file nor the one that a profile was learned from is looked up.
+                    let is_listed_elsewhere = innermost == "model" && (node.key("file").is_some() || key == "profile");
+                    if !is_listed_elsewhere && innermost != "behaviour" {
+                        self.add(file, innermost, value);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds the keys of a path, which an axis writes with dots, and returns the last one.
+    fn add_path<'a>(&mut self, mut outer: &'a str, path: &'a str) -> &'a str {
+        for key in path.split('.') {
+            self.keys.insert(format!("{outer}.{key}"));
+            self.keys.insert(key.to_owned());
+            outer = key;
+        }
+        if path == MODEL_AXIS { "profile" } else { outer }
+    }
+
+    /// Follows the name of a built-in profile, or the path of a file.
+    fn add_profile(&mut self, file: &ScenarioFile, name: &str) {
+        let bytes = match file.built_ins().profile(name) {
+            Some(text) if self.profiles.insert(name.to_owned()) => text.as_bytes().to_vec(),
+            None if name.contains(['/', '.']) && self.files.insert(name.to_owned()) => {
+                file.files()(name).unwrap_or_default()
+            }
+            _ => return,
+        };
+
+        if let Ok(profile) = read(name, &bytes) {
+            self.add(file, "profile", &profile);
+        }
+    }
+}

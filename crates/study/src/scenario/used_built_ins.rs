@@ -1,0 +1,225 @@
+//! The built-in profiles and prices that a scenario has resolved. Baselines and sweep folders store them, so that a later
+//! release compares like with like.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::problem::Problems;
+use crate::scenario::built_ins::BuiltIns;
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::mentions::Mentions;
+use crate::scenario::price_file::PriceFile;
+use crate::scenario::syntax::read::read;
+
+/// The keys of a profile that only describe it.
+const DESCRIPTIONS: [&str; 2] = ["about", "origin"];
+
+/// The built-in profiles and prices of one scenario.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+#[doc(hidden)]
+pub struct UsedBuiltIns {
+    /// The text of each profile.
+    profiles: BTreeMap<String, String>,
+    /// The prices of each model, under the name that the scenario uses; null if the table had none.
+    prices: BTreeMap<String, Value>,
+}
+
+impl UsedBuiltIns {
+    /// Returns what any point of a scenario uses.
+    #[doc(hidden)]
+    pub fn new(file: &ScenarioFile) -> UsedBuiltIns {
+        let mut used = UsedBuiltIns::default();
+        used.add(file);
+        used
+    }
+
+    /// Adds what another version of the scenario uses.
+    #[doc(hidden)]
+    pub fn add(&mut self, file: &ScenarioFile) {
+        let built_ins = file.built_ins();
+        let root = file.root();
+        let mentions = Mentions::new(file);
+
+        for name in &mentions.profiles {
+            self.profiles.extend(built_ins.profile(name).map(|text| (name.clone(), text.to_owned())));
+        }
+
+        let has_own_table = root.get("workload.prices").is_some();
+        for model in mentions.models.iter().filter(|model| !has_own_table && built_ins.prices().find(model).is_some()) {
+            self.add_model(built_ins, model);
+        }
+        if file.plan().is_some() || root.get("limits.cost").is_some() && root.key("prices").is_none() {
+            self.add_model(built_ins, PriceFile::DEFAULT_MODEL);
+        }
+        for model in file.pilot().into_iter().flat_map(|pilot| &pilot.models) {
+            self.add_model(built_ins, &model.listed_as);
+        }
+
+        let recording = file.workflow().and_then(|workflow| workflow.recording());
+        if let Some(runs) = recording.filter(|_| !has_own_table && root.key("prices").is_none()) {
+            for model in runs.billed.models.keys().chain(runs.billed.embeddings.keys()) {
+                self.add_model(built_ins, model);
+            }
+        }
+    }
+
+    /// Adds the list prices of a model, or the fact that it has none.
+    #[doc(hidden)]
+    pub fn add_model(&mut self, built_ins: &BuiltIns, model: &str) {
+        if !model.is_empty() {
+            self.prices.insert(model.to_owned(), prices_of(built_ins.prices(), model));
+        }
+    }
+
+    /// Returns true if the scenario uses nothing that is built in.
+    #[doc(hidden)]
+    pub fn is_empty(&self) -> bool {
+        self.profiles.is_empty() && self.prices.is_empty()
+    }
+
+    /// Returns the built-ins of stored results: these, and for all other names those of their model version.
+    ///
+    /// # Errors
+    ///
+    /// Stored prices that are invalid.
+    #[doc(hidden)]
+    pub fn restored(&self, model_version: u32) -> Result<BuiltIns, Problems> {
+        let mut built_ins = BuiltIns::of_model(model_version);
+
+        for (name, text) in &self.profiles {
+            if built_ins.profile(name) != Some(text) {
+                built_ins.set_profile(name, text);
+            }
+        }
+
+        for (model, prices) in &self.prices {
+            if prices_of(built_ins.prices(), model) == *prices {
+                continue;
+            }
+            let mut stored = None;
+            if !prices.is_null() {
+                let document = json!({ "models": { "stored": prices } }).to_string();
+                let table = PriceFile::parse("built_in.prices", document.as_bytes())?;
+                stored = table.find("stored").map(|found| found.prices.clone());
+            }
+            built_ins.set_prices(built_ins.prices().with_model(model, stored));
+        }
+        Ok(built_ins)
+    }
+
+    /// Returns the profiles that this release has replaced.
+    #[doc(hidden)]
+    pub fn outdated_profiles(&self) -> Vec<&str> {
+        let present = BuiltIns::default();
+        let profiles = self.profiles.iter();
+        let outdated = profiles.filter(|(name, text)| present.profile(name).map(parameters) != Some(parameters(text)));
+        outdated.map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Returns the models that have other prices in this release.
+    #[doc(hidden)]
+    pub fn outdated_prices(&self) -> Vec<&str> {
+        let prices = self.prices.iter();
+        let outdated = prices.filter(|(model, used)| is_repriced(used, &prices_of(PriceFile::built_in(), model)));
+        outdated.map(|(model, _)| model.as_str()).collect()
+    }
+}
+
+impl ScenarioFile {
+    /// Returns this scenario under the built-ins of stored results.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the scenario with these profiles and prices.
+    #[doc(hidden)]
+    pub fn with_built_ins(self, built_ins: &BuiltIns) -> Result<ScenarioFile, Problems> {
+        if built_ins.is_present() {
+            return Ok(self);
+        }
+
+        // The earlier release would have refused a model that its table lacks, so that model has been named since.
+        let mut built_ins = built_ins.clone();
+        for model in &Mentions::new(&self).models {
+            if let (None, Some(present)) = (built_ins.prices().find(model), PriceFile::built_in().find(model)) {
+                built_ins.set_prices(built_ins.prices().with_model(model, Some(present.prices.clone())));
+            }
+        }
+        self.resolved_with(&built_ins)
+    }
+}
+
+fn prices_of(table: &PriceFile, model: &str) -> Value {
+    table.find(model).map_or(Value::Null, |found| found.prices.to_json())
+}
+
+/// Returns false if the present entry only adds prices for special calls, such as those of a batch.
+fn is_repriced(used: &Value, present: &Value) -> bool {
+    match used.as_object() {
+        Some(prices) => prices.iter().any(|(key, price)| present[key] != *price) || used["tiers"] != present["tiers"],
+        None => !present.is_null(),
+    }
+}
+
+/// Returns the values of a profile without its comments and descriptions.
+fn parameters(text: &str) -> Vec<String> {
+    let Ok(profile) = read("profile", text.as_bytes()) else { return Vec::new() };
+    let entries = profile.entries().iter().filter(|(key, _)| !DESCRIPTIONS.contains(&key.name.as_str()));
+    entries.map(|(key, value)| format!("{}: {value}", key.name)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::MODEL_VERSION;
+    use crate::scenario::library::{PROFILES, no_files};
+
+    fn scenario(settings: &str) -> ScenarioFile {
+        let text = format!("workload: {{ tasks: 2 }}\n{settings}");
+        ScenarioFile::parse("job.yaml", text.as_bytes(), &no_files()).unwrap()
+    }
+
+    #[test]
+    fn finds_bases_and_values_on_axes() {
+        let used = UsedBuiltIns::new(&scenario(
+            "team: { profile: strong }\nprices: { model: sonnet }\nsweep: { prices.model: [gpt-4o, sonnet] }",
+        ));
+        assert_eq!(used.profiles.keys().collect::<Vec<_>>(), ["plain", "strong"]);
+        assert_eq!(used.prices.keys().collect::<Vec<_>>(), ["gpt-4o", "sonnet"]);
+        assert!(used.restored(MODEL_VERSION).unwrap().is_present());
+    }
+
+    #[test]
+    fn stored_values_replace_the_present_ones() {
+        let file = scenario("team: { profile: strong }\nprices: { model: sonnet }");
+        let mut used = UsedBuiltIns::new(&file);
+        used.prices.get_mut("sonnet").unwrap()["input"] = json!(77.0);
+        used.profiles.insert("plain".to_owned(), "tokens: { system: 77 }".to_owned());
+        assert_eq!((used.outdated_profiles(), used.outdated_prices()), (vec!["plain"], vec!["sonnet"]));
+
+        let restored = file.with_built_ins(&used.restored(MODEL_VERSION).unwrap()).unwrap();
+        let point = restored.with(&[("team.agents".to_owned(), "2".to_owned())]).unwrap().scenario().unwrap();
+        assert_eq!((point.prices.input, point.team[0].profile.tokens.system), (77.0, 77));
+        assert_eq!(UsedBuiltIns::new(&restored), used);
+    }
+
+    #[test]
+    fn every_former_profile_resolves() {
+        for model in 1..MODEL_VERSION {
+            let built_ins = BuiltIns::of_model(model);
+            for profile in PROFILES {
+                scenario(&format!("team: {{ profile: {} }}", profile.name)).with_built_ins(&built_ins).unwrap();
+            }
+        }
+    }
+
+    #[test]
+    fn former_table_lacks_later_models_unless_the_scenario_names_them() {
+        let former = BuiltIns::of_model(6);
+        assert!(former.prices().find("claude-2.1").is_none());
+        let file = scenario("prices: { model: claude-2.1 }").with_built_ins(&former).unwrap();
+        assert_eq!(file.scenario().unwrap().prices.input, 8.0);
+    }
+}

@@ -1,0 +1,113 @@
+//! The points at which assertions are tested. A baseline may cover fewer points than its scenario, but the assertions are
+//! about the scenario.
+
+use crate::cli::baseline_input::Prepared;
+use crate::cli::input;
+use crate::engine::{OrderBy, SortedSet};
+use crate::experiment::baseline::contract::{self, Assertion};
+use crate::experiment::baseline::{AssertOutcome, Grid, ScenarioSource};
+use crate::problem::Problems;
+use crate::scenario::ScenarioFile;
+
+/// The keys with which `--set` chooses points or assertions, rather than changing a value.
+const CHOOSING_KEYS: [&str; 2] = ["sweep", "assert"];
+
+/// Assertions, grouped by the sweep that tests them. One assertion may be in several groups.
+#[derive(Default)]
+pub(super) struct Claims {
+    groups: Vec<(Grid, Vec<Assertion>)>,
+}
+
+/// The scenario of a check, with the points of its baseline's command line.
+pub(super) struct ClaimScope<'a> {
+    pub(super) now: &'a Prepared,
+    pub(super) grid: &'a Grid,
+    pub(super) source: &'a ScenarioSource,
+    /// False if the command line hides an edit, which the assertions must then see.
+    pub(super) keeps_settings: bool,
+}
+
+impl ClaimScope<'_> {
+    /// Assigns each assertion to the sweeps that can test it, and reports those that none can.
+    pub(super) fn assign(&self, assertions: Vec<Assertion>) -> (Claims, Problems) {
+        let mut claims = Claims::default();
+        let mut problems = Problems::default();
+        if assertions.is_empty() {
+            return (claims, problems);
+        }
+
+        let own_sweep = self.own_sweep();
+        let is_covered = own_sweep.as_ref().is_some_and(|(_, own)| includes(own, self.grid));
+        let mut on_own_sweep = Vec::new();
+        let mut on_recorded_sweep = Vec::new();
+        for assertion in assertions {
+            let fits_own = own_sweep.as_ref().is_some_and(|(file, grid)| self.fits(&assertion, file, grid));
+            if fits_own {
+                on_own_sweep.push(assertion.clone());
+            }
+            match assertion.problem(&self.now.file, &self.source.scenario, self.grid) {
+                None if !(fits_own && is_covered) => on_recorded_sweep.push(assertion),
+                Some(problem) if !fits_own => match self.named_points(&assertion) {
+                    Some(grid) => claims.groups.push((grid, vec![assertion])),
+                    None => problems.push(problem),
+                },
+                _ => {}
+            }
+        }
+
+        claims.groups.extend(own_sweep.map(|(_, grid)| (grid, on_own_sweep)));
+        if !on_recorded_sweep.is_empty() {
+            let grid = Grid { axes: self.grid.axes.clone(), points: self.grid.points.clone() };
+            claims.groups.push((grid, on_recorded_sweep));
+        }
+        (claims, problems)
+    }
+
+    fn fits(&self, assertion: &Assertion, file: &ScenarioFile, grid: &Grid) -> bool {
+        assertion.problem(file, &self.source.scenario, grid).is_none()
+    }
+
+    /// Returns the sweep that the file itself describes, if the command line has changed it.
+    fn own_sweep(&self) -> Option<(ScenarioFile, Grid)> {
+        let written = self.now.written.as_ref()?;
+        let mut settings = self.source.set.clone();
+        settings.retain(|set| self.keeps_settings && !CHOOSING_KEYS.iter().any(|key| set.trim().starts_with(key)));
+
+        // A setting may fit only the teams that were recorded.
+        let with_settings = input::with_settings(written.clone(), &settings, &[], None).ok();
+        with_settings.into_iter().chain([written.clone()]).find_map(|file| {
+            let grid = Grid::new(&file).ok()?;
+            Some((file, grid))
+        })
+    }
+
+    /// Returns the points that an assertion names, for a scenario whose sweep comes from the command line.
+    fn named_points(&self, assertion: &Assertion) -> Option<Grid> {
+        if !self.source.has_overrides() {
+            return None;
+        }
+        let claim = assertion.claim();
+        let agents = claim.agents.map(|agents| agents.to_string());
+        let file =
+            input::with_axes(self.now.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
+        Grid::new(&file).ok().filter(|grid| self.fits(assertion, &file, grid))
+    }
+}
+
+impl Claims {
+    /// Returns the worst outcome of each assertion. `runs` are the first and the greatest number of runs of a point.
+    pub(super) fn judge(&self, seed: u64, runs: [u64; 2], done: &(dyn Fn(u64) + Sync)) -> Vec<AssertOutcome> {
+        let mut outcomes = Vec::new();
+        for (grid, assertions) in &self.groups {
+            outcomes.extend(contract::judge_assertions(assertions, grid, seed, runs, done));
+        }
+        outcomes.order_by_key(|outcome| (outcome.claim.index, std::cmp::Reverse(outcome.status)));
+        outcomes.dedup_by_key(|outcome| outcome.claim.index);
+        outcomes
+    }
+}
+
+fn includes(whole: &Grid, part: &Grid) -> bool {
+    let points: SortedSet<u64> = whole.points.iter().map(|point| point.identity.whole().value()).collect();
+    part.points.iter().all(|point| points.contains(&point.identity.whole().value()))
+}

@@ -1,0 +1,160 @@
+//! Changes to what a check demands: edits that it does not simulate, tolerances and assertions.
+
+use super::claims::{ClaimScope, Claims};
+use super::job::CheckJob;
+use crate::cli::baseline_input::compare_under;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::requests::Tolerances;
+use crate::experiment::baseline::{
+    AssertOutcome, CheckVerdict, ClaimStatus, Held, MetricOutcome, Overall, Settings, TermChange,
+};
+use crate::report::check::{claim_found, first_few};
+use crate::report::checks::result::CheckResult;
+use crate::report::checks::terms as words;
+use crate::report::listed;
+
+/// Adds the changes to a result. If it passes only because of one, the headline says so. `judge` tests assertions.
+pub(super) fn add_changes(
+    job: &CheckJob,
+    stored: &StoredBaseline,
+    settings: &Settings,
+    judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
+    result: &mut CheckResult,
+) {
+    let name = result.scenario.clone();
+    add_overridden_edits(job, result);
+
+    let described: Vec<String> = job.term_changes.iter().map(words::change).collect();
+    if !described.is_empty() {
+        let note = format!("{name}: the contract changed since the baseline was recorded: {}", described.join("; "));
+        if job.term_changes.iter().any(TermChange::is_looser) {
+            result.annotate(note);
+        } else {
+            result.notes.push(note);
+        }
+        result.edits.extend(described);
+    }
+    if stored.details.contract.is_none() {
+        result.notes.push(format!("{name}: {}", words::unknown_terms(&stored.recorded)));
+    }
+
+    if result.overall(false) != Overall::Fail {
+        add_wider_tolerances(job, stored, settings, result);
+        add_lost_assertions(job, judge, result);
+    }
+}
+
+fn add_overridden_edits(job: &CheckJob, result: &mut CheckResult) {
+    let edits = words::overridden_edits(&job.overridden);
+    if edits.is_empty() {
+        return;
+    }
+
+    let reason = format!("overridden by the recorded {}", listed(&job.overridden.options));
+    for edit in &edits {
+        result.skip(edit, &reason);
+        result.edits.push(format!("{edit} ({reason})"));
+    }
+    result.omissions.push((Overall::Pass, format!("not compared: {} ({reason})", first_few(&edits))));
+    result.annotate(format!(
+        "{}: {reason}, so not compared with the baseline: {}. To cover such edits, record the scenario as it is written",
+        result.scenario,
+        first_few(&edits)
+    ));
+}
+
+/// Judges the results again under the recorded tolerances, or under the defaults if the baseline has none.
+fn add_wider_tolerances(job: &CheckJob, stored: &StoredBaseline, settings: &Settings, result: &mut CheckResult) {
+    let terms = stored.details.contract.as_ref();
+    let recorded: Vec<(&str, f64)> =
+        terms.iter().flat_map(|terms| &terms.tolerances).map(|(metric, share)| (metric.as_str(), *share)).collect();
+    let present = Held::for_scenario(&job.now.file, &settings.tolerances);
+
+    let mut needed = Vec::new();
+    for former in Held::with_tolerances(&job.now.file, &recorded) {
+        let points = result.judged_points();
+        match present.iter().find(|held| held.metric == former.metric) {
+            Some(held) if held.tolerance > former.tolerance => {
+                let mut outcomes = points.iter().filter_map(|point| point.metric(former.metric));
+                if outcomes.any(|outcome| needs_more_than(outcome, former.tolerance)) {
+                    needed.push(words::widening(former.metric, Some(former.tolerance), Some(held.tolerance)));
+                }
+            }
+            None if points.iter().any(|point| point.verdict != CheckVerdict::Identical) => {
+                let text = format!("{} is not compared, because its tolerance was removed", former.metric);
+                result.omissions.push((Overall::Pass, text));
+                result.skip(former.metric, "its tolerance was removed");
+            }
+            _ => {}
+        }
+    }
+    if needed.is_empty() {
+        needed = needed_by_steps(job, stored, &recorded, settings);
+    }
+
+    if !needed.is_empty() {
+        let reference = if terms.is_some() { "the recorded one" } else { "the default" };
+        let text = format!("this needed a wider tolerance than {reference}: {}", needed.join(", "));
+        result.skip(&format!("the narrower tolerance of {}", needed.join(", ")), "the results are not within it");
+        result.omissions.push((Overall::Pass, text));
+    }
+}
+
+fn needs_more_than(outcome: &MetricOutcome, tolerance: f64) -> bool {
+    outcome.verdict == CheckVerdict::Equivalent && outcome.difference.is_some_and(|found| !found.is_within(tolerance))
+}
+
+/// Returns the changed tolerances if two recordings pass under them, but not under the `recorded` ones.
+fn needed_by_steps(
+    job: &CheckJob,
+    stored: &StoredBaseline,
+    recorded: &[(&str, f64)],
+    settings: &Settings,
+) -> Vec<String> {
+    if job.steps.as_ref().is_none_or(|steps| steps.overall() != Overall::Pass) {
+        return Vec::new();
+    }
+
+    let given = settings.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share));
+    let present: Vec<(&str, f64)> = job.now.file.tolerances().chain(given).collect();
+    let mut changed = Vec::new();
+    for metric in Held::names() {
+        let [before, now] = [recorded, &present].map(|stated| stated.iter().rfind(|it| it.0 == metric).map(|it| it.1));
+        if before != now {
+            changed.push(words::widening(metric, before, now));
+        }
+    }
+    if changed.is_empty() {
+        return changed;
+    }
+
+    let tolerances = Tolerances(recorded.iter().map(|&(metric, share)| (metric.to_owned(), share)).collect());
+    let recordings = [&stored.details.requests[..], &job.now.details.requests];
+    if compare_under(Some(&job.now), recordings, &tolerances).overall() == Overall::Pass {
+        changed.clear();
+    }
+    changed
+}
+
+/// Tests the recorded assertions that have been removed or weakened.
+fn add_lost_assertions(job: &CheckJob, judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>, result: &mut CheckResult) {
+    let scope =
+        ClaimScope { now: &job.now, grid: &job.grid, source: &job.source, keeps_settings: job.overridden.is_empty() };
+    let mut needed = Vec::new();
+    for change in &job.term_changes {
+        let Some(assertion) = change.lost_assertion() else { continue };
+        let (claims, _) = scope.assign(vec![assertion]);
+        let finding = match judge(&claims).first() {
+            Some(outcome) if outcome.status == ClaimStatus::Satisfied => continue,
+            Some(outcome) if outcome.status == ClaimStatus::Violated => format!("violated: {}", claim_found(outcome)),
+            Some(outcome) => format!("undecided: {}", claim_found(outcome)),
+            None => "the scenario cannot test it".to_owned(),
+        };
+        result.skip(&words::change(change), &format!("as recorded, {finding}"));
+        needed.push(format!("{} (as recorded, {finding})", words::change(change)));
+    }
+
+    if !needed.is_empty() {
+        result.omissions.push((Overall::Pass, format!("this needed a looser contract: {}", first_few(&needed))));
+    }
+}

@@ -1,0 +1,184 @@
+//! `check` after edits to what it demands: assertions, tolerances, and values that the recorded options override.
+
+use std::fs;
+
+use tempfile::TempDir;
+
+use super::check_edited_sweeps::{recorded, write};
+use crate::binary::run_outside_ci as run;
+
+pub(super) const JOB: &str = "\
+name: job
+workload: { tasks: 16 }
+team: { profile: { latency: 30s } }
+architecture: self_claim
+replications: 10
+sweep: { agents: [1, 2, 4, 8] }
+";
+const SPEEDUP: &str = "assert: [{ speedup: { agents: 8, at_least: 6 } }]\n";
+/// Limits the speedup to 4.
+const FOUR_SLOTS: &str = "resources: { slots: { capacity: 4 } }\n";
+
+pub(super) fn recorded_with(scenario: &str, options: &str) -> TempDir {
+    let folder = TempDir::new().unwrap();
+    write(&folder, scenario);
+    run(&folder, format!("baseline record job.yaml -t 1 {options}").trim_end()).done();
+    folder
+}
+
+/// Checks an edited scenario, and returns the output.
+fn check(folder: &TempDir, scenario: &str, code: i32) -> String {
+    write(folder, scenario);
+    run(folder, "check -t 1").exits(code).stdout
+}
+
+fn headline(output: &str) -> &str {
+    output.lines().next().unwrap()
+}
+
+#[test]
+fn assertions_are_tested_at_points_that_the_baseline_lacks() {
+    for (options, assertion) in [
+        ("-n 1,4", SPEEDUP),
+        ("--set sweep.agents=[1,4]", SPEEDUP),
+        ("--set agents=4", SPEEDUP),
+        ("--set assert=[] -n 1,4", SPEEDUP),
+        ("--set resources.slots.capacity=99", SPEEDUP),
+        ("-n 1,4 -a preassigned", "assert: [{ speedup: { agents: 8, architecture: self_claim, at_least: 6 } }]\n"),
+        ("-n 1,4", "assert: [{ speedup: { agents: 16, at_least: 6 } }]\n"),
+        ("-n 1,4", "assert: [{ peak_agents: { between: [8, 8] } }, { makespan: { agents: 8, at_most: 70s } }]\n"),
+    ] {
+        let before = format!("{JOB}{assertion}");
+        let folder = recorded_with(&before, options);
+        assert!(headline(&check(&folder, &before, 0)).contains("hold"), "{options}");
+        let output = check(&folder, &format!("{before}{FOUR_SLOTS}"), 1);
+        assert!(headline(&output).contains("violated"), "{options}: {output}");
+    }
+}
+
+#[test]
+fn assertion_without_a_size_covers_both_sweeps() {
+    let folder = recorded_with(JOB, "-n 4,16");
+    for (bound, place) in [("at_most: 5m", "at 1 agent"), ("at_least: 45s", "at 16 agents")] {
+        let output = check(&folder, &format!("{JOB}assert: [{{ makespan: {{ {bound} }} }}]"), 1);
+        assert!(output.contains(place), "{output}");
+    }
+}
+
+#[test]
+fn assertions_keep_the_recorded_settings() {
+    let scenario = format!("{JOB}assert: [{{ makespan: {{ agents: 8, at_most: 30s }} }}]");
+    check(&recorded_with(&scenario, "-n 1,4 --set latency=10s"), &scenario, 0);
+}
+
+#[test]
+fn assertion_that_no_point_can_test_is_an_error() {
+    let folder = recorded_with(JOB, "-n 1,4");
+    write(&folder, &format!("{JOB}assert: [{{ cost: {{ at_most: 1 }} }}]"));
+    run(&folder, "check").fails(2, "has no prices");
+}
+
+#[test]
+fn overridden_edit_is_in_the_headline() {
+    for (options, from, to, expected) in [
+        (
+            "-n 1,8 -a self_claim",
+            "self_claim",
+            "lead_dynamic",
+            "self_claim -> lead_dynamic (overridden by the recorded -a)",
+        ),
+        ("-n 1,8", "4, 8]", "4]", "sweep.agents [1, 2, 4, 8] -> [1, 2, 4] (overridden by the recorded -n)"),
+        ("--set latency=30s", "30s", "60s", "team.profile.latency 30s -> 60s (overridden by the recorded --set)"),
+        ("--set team.profile=quick", "30s", "60s", "team.profile.latency 30s -> 60s"),
+    ] {
+        let folder = recorded_with(JOB, options);
+        assert!(!check(&folder, JOB, 0).contains("overridden"), "{options}");
+        let output = check(&folder, &JOB.replace(from, to), 0);
+        assert!(headline(&output).contains(expected), "{output}");
+        run(&folder, "check --refuse-changes").fails(2, " -> ");
+    }
+}
+
+#[test]
+fn edits_that_are_simulated_or_change_nothing_are_not_called_overridden() {
+    let folder = recorded_with(JOB, "-n 1,8 -a self_claim --set error_rate=0");
+    assert!(!check(&folder, &JOB.replace("30s", "0.5m"), 0).contains("overridden"));
+    assert!(!check(&folder, &JOB.replace("30s", "40s"), 1).contains("overridden"));
+}
+
+#[test]
+fn overridden_edit_of_a_profile_file_is_reported() {
+    let folder = TempDir::new().unwrap();
+    let scenario = JOB.replace("{ latency: 30s }", "agent.yaml");
+    let write_profile = |text: &str| fs::write(folder.path().join("agent.yaml"), text).unwrap();
+    write(&folder, &scenario);
+    write_profile("latency: 30s");
+    run(&folder, "baseline record job.yaml --set team.profile.latency=30s").done();
+
+    write_profile("latency: 60s");
+    let output = check(&folder, &scenario, 0);
+    assert!(headline(&output).contains("a file that the scenario names"), "{output}");
+}
+
+#[test]
+fn wider_tolerance_is_in_the_headline_only_if_it_was_needed() {
+    let folder = recorded(JOB);
+    let wide = format!("{JOB}check: {{ tolerance: {{ makespan_s: 0.5 }} }}");
+
+    let output = check(&folder, &wide.replace("30s", "30.3s"), 0);
+    assert!(output.contains("check.tolerance.makespan_s (default) -> 50 %"), "{output}");
+    assert!(!headline(&output).contains("tolerance"), "{output}");
+    run(&folder, "check --refuse-changes").exits(2);
+
+    let output = check(&folder, &wide.replace("30s", "36s"), 0);
+    assert!(headline(&output).ends_with("than the recorded one: makespan_s 2 % -> 50 %"), "{output}");
+    assert!(run(&folder, "check --github").done().contains("::warning file=job.yaml"));
+
+    let folder = recorded(&wide);
+    assert!(!check(&folder, &wide.replace("30s", "36s"), 0).contains("wider"));
+}
+
+#[test]
+fn removed_tolerance_of_calls_is_in_the_headline() {
+    let folder = recorded(&format!("{JOB}check: {{ tolerance: {{ llm_calls: 0.01 }} }}"));
+    let output = check(&folder, &JOB.replace("30s", "30.3s"), 0);
+    assert!(headline(&output).contains("llm_calls is not compared"), "{output}");
+}
+
+#[test]
+fn lost_assertion_is_in_the_headline_only_if_it_would_fail() {
+    let folder = recorded_with(&format!("{JOB}{SPEEDUP}"), "-n 1,4");
+    for (assertion, change) in [
+        (String::new(), "removed the assertion"),
+        (SPEEDUP.replace('6', "3"), "weakened the assertion"),
+        ("assert: [{ speedup: { agents: 4, at_least: 3 } }]\n".to_owned(), "removed the assertion"),
+    ] {
+        let output = check(&folder, &format!("{JOB}{assertion}"), 0);
+        assert!(output.contains(change) && !headline(&output).contains(change), "{output}");
+        let output = check(&folder, &format!("{JOB}{assertion}{FOUR_SLOTS}"), 0);
+        assert!(headline(&output).contains(change) && headline(&output).contains("violated: 4.00"), "{output}");
+    }
+
+    let output = check(&folder, &format!("{JOB}{}", SPEEDUP.replace('6', "7")), 0);
+    assert!(output.contains("added the assertion") && !output.contains("weakened"), "{output}");
+    run(&folder, "check --refuse-changes").done();
+}
+
+#[test]
+fn only_team_size_is_compared_with_its_replacement() {
+    let stream = "\
+name: job
+workload: { stream: { tasks: 40, interarrival: 5s } }
+team: { profile: { latency: 18s } }
+replications: 10
+sweep: { agents: [4] }
+";
+    let folder = recorded(stream);
+    let output = check(&folder, &stream.replace("[4]", "[3]"), 1);
+    assert!(headline(&output).contains("response_s") && output.contains("team.agents 4 -> 3"), "{output}");
+    assert_eq!(run(&folder, "baseline review --format json").json()["points"][0]["verdict"], "worse");
+
+    check(&folder, &stream.replace("sweep: { agents: [4] }", "").replace("team: {", "team: { agents: 3,"), 1);
+    check(&folder, &stream.replace("[4]", "[2, 3]"), 4);
+    check(&folder, &stream.replace("[4]", "[3, 4]"), 0);
+}

@@ -1,0 +1,138 @@
+//! Baselines and sweep folders of earlier releases, whose built-in profiles, prices or results have changed since.
+
+use std::fs;
+
+use brooks::engine::Digest;
+use serde_json::Value;
+use tempfile::TempDir;
+
+use super::check_contract::{JOB, recorded_with};
+use super::check_edited_sweeps::{recorded, write};
+use crate::binary::run_outside_ci as run;
+
+/// Replaces a text in the baseline, as if another release had written it.
+fn rewrite_baseline(folder: &TempDir, edit: impl Fn(&str) -> String) {
+    let path = folder.path().join("baselines/job.json");
+    let text = fs::read_to_string(&path).unwrap();
+    let body = edit(text.rsplit_once("\"checksum\"").unwrap().0);
+    let mut checksum = Digest::default();
+    checksum.add_text(&body);
+    fs::write(path, format!("{body}\"checksum\": \"{checksum}\"\n}}\n")).unwrap();
+}
+
+/// Labels the baseline with an earlier model, and removes what those did not store.
+fn age_baseline(folder: &TempDir, model: u32) {
+    rewrite_baseline(folder, |text| {
+        let lines = text.lines().filter(|line| !line.starts_with("\"contract\"") && !line.starts_with("\"built_in\""));
+        let text = lines.collect::<Vec<_>>().join("\n") + "\n";
+        text.replace(
+            &format!("\"model_version\": {}", brooks::engine::MODEL_VERSION),
+            &format!("\"model_version\": {model}"),
+        )
+    });
+}
+
+#[test]
+fn baseline_of_model_7_is_compared_under_its_own_profile() {
+    let former = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/profiles/former/gpt-5.2-0.6.yaml");
+    let scenario = JOB.replace("{ latency: 30s }", "gpt-5.2").replace("2, 4, 8", "4");
+    let folder = TempDir::new().unwrap();
+    fs::copy(former, folder.path().join("former.yaml")).unwrap();
+    write(&folder, &scenario.replace("gpt-5.2", "former.yaml"));
+    run(&folder, "baseline record job.yaml -t 1").done();
+    age_baseline(&folder, 7);
+
+    write(&folder, &scenario);
+    let output = run(&folder, "check --strict --refuse-changes -t 1").done();
+    assert!(output.contains("the former profile gpt-5.2, as recorded; this release has newer"), "{output}");
+
+    // Accepting an edit does not bring in the newer profile unseen.
+    write(&folder, &scenario.replace("tasks: 16", "tasks: 40"));
+    run(&folder, "check -t 1").exits(1);
+    run(&folder, "baseline accept").done();
+    assert!(run(&folder, "check --strict -t 1").done().contains("the former profile gpt-5.2"));
+
+    run(&folder, "baseline record job.yaml -t 1").done();
+    assert!(!run(&folder, "check -t 1").done().contains("former"));
+}
+
+#[test]
+fn stored_prices_and_profiles_replace_the_present_ones() {
+    let scenario = JOB.replace("{ latency: 30s }", "quick") + "prices: { model: gpt-4o }";
+    for (from, to, former) in [
+        ("\"output\":10.0", "\"output\":20.0", "the former list prices of gpt-4o"),
+        ("system: 1500", "system: 3000", "the former profile plain"),
+    ] {
+        let folder = recorded(&scenario);
+        rewrite_baseline(&folder, |text| text.replace(from, to));
+        // The recorded runs had the present values, so the stored ones now show as a change.
+        let output = run(&folder, "check -t 1").exits(1).stdout;
+        assert!(output.contains(former) && output.contains("cost +"), "{output}");
+    }
+}
+
+#[test]
+fn plan_is_billed_at_the_stored_prices() {
+    let folder = TempDir::new().unwrap();
+    fs::write(folder.path().join("job.md"), "# job\n\n- [ ] Add a login page\n- [ ] Add a search page\n").unwrap();
+    run(&folder, "baseline record job.md -n 1 --reps 10 -t 1 -o baselines/job.json").done();
+    rewrite_baseline(&folder, |text| text.replace("\"output\":10.0", "\"output\":50.0"));
+    let output = run(&folder, "check -t 1").exits(1).stdout;
+    assert!(output.contains("the former list prices of claude-sonnet-5") && output.contains("cost +"), "{output}");
+}
+
+#[test]
+fn older_baseline_says_what_it_cannot_tell() {
+    let folder = recorded_with(JOB, "-n 1,4 -a self_claim");
+    age_baseline(&folder, 8);
+    let output = run(&folder, "check").done();
+    assert!(output.starts_with("pass: job: both points identical\n"), "{output}");
+    assert!(output.contains("cannot tell whether a tolerance was widened or an assertion removed"), "{output}");
+
+    let edited = JOB.replace("30s", "36s").replace("self_claim", "lead_dynamic");
+    write(&folder, &format!("{edited}check: {{ tolerance: {{ makespan_s: 0.5 }} }}"));
+    let output = run(&folder, "check").done();
+    let headline = output.lines().next().unwrap();
+    assert!(headline.contains("self_claim -> lead_dynamic") && headline.contains("than the default"), "{output}");
+}
+
+#[test]
+fn sweep_folder_stores_what_it_resolved_and_report_uses_it() {
+    let folder = TempDir::new().unwrap();
+    write(&folder, &(JOB.replace("{ latency: 30s }", "quick") + "prices: { model: gpt-4o }"));
+    run(&folder, "sweep job.yaml -n 1,4 -o out -t 1").done();
+    assert!(!run(&folder, "report out").exits(0).stderr.contains("former"));
+
+    let path = folder.path().join("out/plan.json");
+    let mut plan: Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
+    assert!(plan["built_in"]["profiles"]["plain"].as_str().unwrap().contains("latency"));
+    plan["built_in"]["prices"]["gpt-4o"]["output"] = 20.0.into();
+    fs::write(&path, plan.to_string()).unwrap();
+    assert!(run(&folder, "report out").exits(0).stderr.contains("the former list prices of gpt-4o"));
+}
+
+#[test]
+fn correction_is_named_only_if_it_concerns_a_baseline_that_has_moved() {
+    let workflow = "\
+name: job
+workload: { workflow: [{ role: writer, time: 10s }] }
+replications: 10
+sweep: { agents: [1] }
+";
+    let reviewed = format!("{workflow}resources: {{ review: {{ capacity: 1, service: 60s }} }}\n");
+    for (scenario, is_concerned) in [(workflow, false), (reviewed.as_str(), true)] {
+        let folder = recorded(scenario);
+        age_baseline(&folder, 8);
+        assert!(!run(&folder, "check").done().contains("corrected"));
+
+        write(&folder, &scenario.replace("10s", "20s"));
+        let output = run(&folder, "check").exits(1).stdout;
+        assert_eq!(output.contains("corrected in model 9: a workflow's hidden steps"), is_concerned, "{output}");
+
+        run(&folder, "sweep job.yaml -o out -t 1").done();
+        let plan = folder.path().join("out/plan.json");
+        let present = format!("\"model_version\": {}", brooks::engine::MODEL_VERSION);
+        fs::write(&plan, fs::read_to_string(&plan).unwrap().replace(&present, "\"model_version\": 8")).unwrap();
+        assert_eq!(run(&folder, "report out").exits(0).stderr.contains("are left out"), is_concerned);
+    }
+}
