@@ -17,21 +17,49 @@ import { appendFileSync } from "node:fs";
 import { SpanStatusCode, trace } from "@opentelemetry/api";
 import { NodeTracerProvider } from "@opentelemetry/sdk-trace-node";
 
-/** Appends every span to a file as it ends. */
+/** Appends every span to a file as it ends. If the application has registered a provider, its spans are recorded too. */
 export function record(path = "spans.jsonl") {
-  const writer = {
+  const writer = spanWriter(path);
+  // By default a span keeps 128 attributes, and a long chat would lose its tokens.
+  const own = new NodeTracerProvider({ spanProcessors: [writer], spanLimits: { attributeCountLimit: Infinity } });
+  own.register();
+
+  const registered = trace.getTracerProvider().getDelegate?.();
+  if (registered === own) {
+    return;
+  }
+
+  // Since version 2, the SDK has no public way to add a processor to a provider.
+  const processors = registered?._activeSpanProcessor?._spanProcessors;
+  if (registered?.addSpanProcessor) {
+    registered.addSpanProcessor(writer);
+  } else if (Array.isArray(processors)) {
+    processors.push(writer);
+  } else {
+    process.emitWarning(`nothing is recorded: add spanWriter("${path}") to the spanProcessors of your tracer provider`);
+  }
+}
+
+/** Returns a span processor that appends to a file, for an application that configures its own provider. */
+export function spanWriter(path = "spans.jsonl") {
+  let hasWarned = false;
+  return {
     onStart() {},
     onEnd(span) {
+      if (span.droppedAttributesCount > 0 && !hasWarned) {
+        hasWarned = true;
+        process.emitWarning("a span lost attributes, perhaps its tokens; raise OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT");
+      }
+
       const { name, startTime, endTime, status, attributes } = span;
       const { traceId, spanId } = span.spanContext();
-      const parentSpanId = span.parentSpanContext?.spanId ?? null;
+      const parentSpanId = span.parentSpanContext?.spanId ?? span.parentSpanId ?? null;
       const line = JSON.stringify({ traceId, spanId, parentSpanId, name, startTime, endTime, status, attributes });
       appendFileSync(path, line + "\n");
     },
     async forceFlush() {},
     async shutdown() {},
   };
-  new NodeTracerProvider({ spanProcessors: [writer] }).register();
 }
 
 /** Makes one request of everything that `work` does, and returns its result. */

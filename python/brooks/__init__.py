@@ -16,7 +16,6 @@ import json
 import operator
 import os
 import shlex
-import tempfile
 import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Union
@@ -31,6 +30,7 @@ from brooks._forecast import forecast
 from brooks._frames import Frame, csv_text, is_frame, json_lines
 from brooks._host import protocols_in, with_names
 from brooks._protocol import Context, Protocol, ProtocolError
+from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
 from brooks._story import Exploration, Story
 
 __all__ = [
@@ -56,6 +56,7 @@ __all__ = [
     "merge",
     "narrate",
     "prepare",
+    "replay",
     "simulate",
     "states",
     "sweep",
@@ -69,14 +70,13 @@ ArchitectureLike = str | type[Protocol] | Mapping[Any, Any]
 
 Step = tuple[str, str, str]
 
-_FRAME_FILE = "data-frame.csv"
-
 
 def load(
     scenario: ScenarioLike,
     *,
     set: Mapping[str, Any] | None = None,
     protocols: Sequence[type[Protocol]] = (),
+    columns: Columns | None = None,
     **overrides: Any,
 ) -> Scenario:
     """Reads and checks a scenario once, for many calls of `simulate` and `sweep`.
@@ -87,11 +87,12 @@ def load(
     by path, like `--set`:
     `agents=4`, `consistency="lock"`, `set={"team.profile.error_rate": 0.2}`. Text is parsed as on the command line
     (`"1..8"`, `"lognormal(mean=4s, cv=0.5)"`); numbers, lists and dicts are used directly. `protocols` are classes
-    that the text of the scenario names as its `architecture`.
+    that the text of the scenario names as its `architecture`. `columns` is the mapping of a recording, as in `replay`.
 
     Raises `ScenarioError` with all problems.
     """
-    return _changed(_open(scenario, protocols, set, overrides), _set_steps({**(set or {}), **overrides}))
+    opened = _open(scenario, protocols, set, overrides, columns=columns)
+    return _changed(opened, _set_steps({**(set or {}), **overrides}))
 
 
 def simulate(
@@ -101,18 +102,20 @@ def simulate(
     architecture: ArchitectureLike | None = None,
     seed: int | None = None,
     replication: int = 0,
+    columns: Columns | None = None,
     set: Mapping[str, Any] | None = None,
     **overrides: Any,
 ) -> dict[str, Any]:
     """Simulates one run. Returns the document of `brooks run --format json` as a dict.
 
     `metrics` and `time_budget` contain the results, `speedup` is relative to one agent, `digest` is a hash. For
-    `scenario`, `set` and `overrides` see `load`. An incomplete run is not an error: `ending` is its end state, and
-    `witness` explains it.
+    `scenario`, `columns`, `set` and `overrides` see `load`. An incomplete run is not an error: `ending` is its end
+    state, and `witness` explains it.
     """
     named = {"team.agents": agents, "architecture": architecture, "seed": seed}
     given = {path: value for path, value in named.items() if value is not None}
-    loaded = _changed(_open(scenario, architecture, set), _set_steps({**(set or {}), **overrides, **given}))
+    opened = _open(scenario, architecture, set, columns=columns)
+    loaded = _changed(opened, _set_steps({**(set or {}), **overrides, **given}))
     replication = _whole("replication", replication, 0)
     document: dict[str, Any] = json.loads(loaded.run(replication, _command("run", loaded, replication)))
     return document
@@ -128,6 +131,7 @@ def advise(
     axes: Mapping[str, Iterable[Any]] | None = None,
     measured: Any = None,
     threads: int | None = None,
+    columns: Columns | None = None,
     set: Mapping[str, Any] | None = None,
     **overrides: Any,
 ) -> dict[str, Any]:
@@ -139,7 +143,7 @@ def advise(
     runs: dict[str, Any] = {} if adaptive is None else {"adaptive": adaptive}
     if reps is not None:
         runs.update(replications=_whole("reps", reps, 1), adaptive=bool(adaptive))
-    loaded = _with_axes(scenario, {**(set or {}), **overrides, **runs}, agents, architecture, axes)
+    loaded = _with_axes(scenario, {**(set or {}), **overrides, **runs}, agents, architecture, axes, columns)
     loaded = _with_measurements(loaded, measured)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     document: dict[str, Any] = json.loads(loaded.advise(workers, _command("sweep", loaded)))
@@ -190,6 +194,7 @@ def prepare(
     independent: bool = False,
     adaptive: bool | None = None,
     seed: int | None = None,
+    columns: Columns | None = None,
     set: Mapping[str, Any] | None = None,
     **overrides: Any,
 ) -> Sweep:
@@ -215,7 +220,7 @@ def prepare(
         raise ValueError("adaptive and precision: expected one of them")
     if adaptive and times is not None:
         settings["replications"], times = times, None
-    loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes), measured)
+    loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes, columns), measured)
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
 
 
@@ -310,26 +315,26 @@ def fit(
     return document
 
 
-def _open(scenario: ScenarioLike, *settings: Any, stacklevel: int = 3) -> Scenario:
+def _open(scenario: ScenarioLike, *settings: Any, columns: Columns | None = None, stacklevel: int = 3) -> Scenario:
     """Opens a scenario that knows the protocol classes in it and in `settings`."""
     protocols = list(dict.fromkeys(protocols_in([scenario, settings])))
+    mapping = columns_text(columns)
     if isinstance(scenario, Scenario):
+        if mapping is not None:
+            raise ValueError("columns: the scenario is loaded already; pass columns= to brooks.load")
         return scenario.with_protocols(protocols) if protocols else scenario
     if isinstance(scenario, Mapping):
         text = _text("scenario", scenario)
-        return Scenario.open("<dict>", os.curdir, {"<dict>": text.encode()}, False, [], protocols)
+        return Scenario.open("<dict>", os.curdir, {"<dict>": text.encode()}, False, [], protocols, mapping)
     if isinstance(scenario, str) and ("\n" in scenario or scenario.lstrip().startswith("{")):
-        return Scenario.open("<text>", os.curdir, {"<text>": scenario.encode()}, True, [], protocols)
+        return Scenario.open("<text>", os.curdir, {"<text>": scenario.encode()}, True, [], protocols, mapping)
     if isinstance(scenario, (str, os.PathLike)):
         path = os.fspath(scenario)
-        opened = Scenario.open(path, os.path.dirname(path), {}, True, [], protocols)
+        opened = Scenario.open(path, os.path.dirname(path), {}, True, [], protocols, mapping)
     elif is_frame(scenario):
-        # The importers read only files. The scenario keeps what it has read.
-        with tempfile.TemporaryDirectory() as folder:
-            path = os.path.join(folder, _FRAME_FILE)
-            with open(path, "w", encoding="utf-8", newline="") as file:
-                file.write(csv_text(scenario))
-            opened = Scenario.open(path, os.curdir, {}, True, [], protocols)
+        # The scenario keeps what it has read.
+        with frame_file(scenario) as path:
+            opened = Scenario.open(path, os.curdir, {}, True, [], protocols, mapping)
     else:
         expected = "a built-in name, a path, the text of a scenario file, a dict, or a brooks.Scenario"
         raise TypeError(f"scenario: {type(scenario).__name__} given; expected {expected}")
@@ -339,13 +344,18 @@ def _open(scenario: ScenarioLike, *settings: Any, stacklevel: int = 3) -> Scenar
 
 
 def _with_axes(
-    scenario: ScenarioLike, settings: Mapping[str, Any], agents: Any, architecture: Any, axes: Mapping[str, Any] | None
+    scenario: ScenarioLike,
+    settings: Mapping[str, Any],
+    agents: Any,
+    architecture: Any,
+    axes: Mapping[str, Any] | None,
+    columns: Columns | None,
 ) -> Scenario:
     steps = _set_steps(settings)
     for path, values in {**(axes or {}), "architecture": architecture, "agents": agents}.items():
         if values is not None:
             steps.append(("axis", path, _axis(path, values)))
-    loaded = _changed(_open(scenario, architecture, axes, settings, stacklevel=4), steps)
+    loaded = _changed(_open(scenario, architecture, axes, settings, columns=columns, stacklevel=4), steps)
     for note in loaded.axis_notes:
         warnings.warn(note.removeprefix("warning: "), stacklevel=3)
     return loaded
@@ -426,8 +436,9 @@ def _plain(value: Any) -> Any:
 
 def _command(name: str, scenario: Scenario, replication: int = 0) -> str:
     """Returns the command that repeats an answer; a scenario without a file is read from stdin."""
-    source = _FRAME_FILE if os.path.basename(scenario.source) == _FRAME_FILE else scenario.source
+    source = FRAME_FILE if os.path.basename(scenario.source) == FRAME_FILE else scenario.source
     words = ["brooks", name, "-" if source.startswith("<") else source]
+    words += ["--columns", scenario.columns] if scenario.columns else []
     for kind, path, text in scenario.steps:
         flag = {"team.agents": "--agents", "agents": "--agents", "architecture": "--architecture"}.get(path)
         if kind == "measured":

@@ -20,6 +20,7 @@ class Scenario:
         lines: bool,
         steps: list[tuple[str, str, str]],
         protocols: list[Any] = ...,
+        columns: str | None = None,
     ) -> Scenario: ...
     def with_protocols(self, protocols: list[Any]) -> Scenario: ...
     def changed(self, steps: list[tuple[str, str, str]]) -> Scenario: ...
@@ -29,6 +30,9 @@ class Scenario:
     @property
     def source(self) -> str:
         """Built-in name, path, `<text>` or `<dict>`."""
+    @property
+    def columns(self) -> str | None:
+        """The mapping with which the recording was read."""
     @property
     def axis_notes(self) -> list[str]:
         """Notes on axes that mislead, such as a range that stops short of its end."""
@@ -145,6 +149,9 @@ def fit(
     resamples: int,
     command: str,
 ) -> tuple[str, list[str]]: ...
+def replay(
+    path: str, columns: str | None, format: str | None, skip_bad: bool, prices: str | None, command: str
+) -> str: ...
 def forecast(arguments: list[str], text: str | None) -> str: ...
 def agent_states(loaded: Scenario, replication: int) -> list[tuple[float, int, list[tuple[str, str]]]]: ...
 def narrate_run(loaded: Scenario, replication: int, clocks: bool) -> tuple[str, str, str | None, bool]: ...

@@ -11,6 +11,7 @@ from typing import Any
 
 from brooks._brooks import forecast as _native
 from brooks._frames import Frame, csv_text, is_frame
+from brooks._replay import Columns, columns_text
 
 PathLike = str | os.PathLike[str]
 Duration = str | float | timedelta
@@ -48,6 +49,7 @@ def forecast(
     set: Mapping[str, Any] | None = None,
     schedule: PathLike | None = None,
     tasks_at: int | None = None,
+    columns: Columns | None = None,
 ) -> dict[str, Any]:
     """Forecasts a plan. Returns the document of `brooks forecast --format json`, with the terminal output in `text`.
 
@@ -56,7 +58,7 @@ def forecast(
 
     The options are those of the command. Plain numbers are seconds, dollars, and dollars per hour. `rate_limit` may be
     a dict such as `{"tokens": 2_000_000, "cached": True}`. `quota` is one window or several, such as `"5h=40usd"`.
-    `set` maps scenario keys to values.
+    `set` maps scenario keys to values. `columns` is the mapping of the logs in `sessions`, as in `replay`.
 
     Raises `ScenarioError` for an invalid plan and `ValueError` for an invalid option. Unknown dependencies only warn.
     """
@@ -84,6 +86,7 @@ def forecast(
         "ci": _with_unit(ci, "s"),
         "error-rate": error_rate,
         "shared-files": shared_files,
+        "columns": columns_text(columns),
     }
     paths = [("repo", repo), ("prices", prices), ("html", html), ("save", save)]
     paths += [("history", history), ("schedule", schedule)]

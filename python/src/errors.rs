@@ -28,6 +28,9 @@ pub(crate) fn raise(py: Python<'_>, problems: &Problems, kind: InputKind) -> PyE
     if problems.more() > 0 {
         text = format!("{text}\nand {} more", problems.more());
     }
+    if !problems.details().is_empty() {
+        text = format!("{text}\n{}", problems.details());
+    }
     let fields = list.into_iter().map(|Problem { code, file, line, path, message, expected }| {
         (code, file, (line > 0).then_some(line), path, message, expected)
     });

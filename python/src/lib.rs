@@ -9,6 +9,7 @@ mod fit;
 mod forecast;
 mod protocol;
 mod random;
+mod replay;
 mod scenario;
 mod shelf;
 mod story;
@@ -27,6 +28,8 @@ mod _brooks {
     use crate::fit::fit;
     #[pymodule_export]
     use crate::forecast::forecast;
+    #[pymodule_export]
+    use crate::replay::replay;
     #[pymodule_export]
     use crate::scenario::Scenario;
     #[pymodule_export]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use brooks::Job;
 use brooks::commands::{Changes, RunAnswer};
-use brooks::problem::Problems;
+use brooks::problem::{Problem, Problems};
 use brooks::scenario::ScenarioFile;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
@@ -65,6 +65,10 @@ impl Scenario {
         let open = || -> Result<(Job, Vec<String>), Problems> {
             let (job, mut notes): (Job, Vec<String>) = match shelf.recording()? {
                 Some((runs, import_notes)) => (Job::from_recording(&source, runs, shelf.files())?, import_notes),
+                None if shelf.columns.is_some() => {
+                    let message = "columns= applies only to a recording; a scenario has the key workload.columns";
+                    return Err(Problems::one(Problem::new("combination", &source, 0, "", message, "")));
+                }
                 None => (ScenarioFile::open_with(&source, &shelf.files(), registry)?.into(), Vec::new()),
             };
             // The runs store their warnings, so both lists have those.
@@ -102,7 +106,8 @@ fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
 impl Scenario {
     /// Opens a built-in scenario, a path, or the entry of `kept` with this name; `folder` contains its files.
     #[staticmethod]
-    #[pyo3(signature = (source, folder, kept, lines, steps, protocols = Vec::new()))]
+    #[pyo3(signature = (source, folder, kept, lines, steps, protocols = Vec::new(), columns = None))]
+    #[expect(clippy::too_many_arguments, reason = "the arguments of a pickle")]
     fn open(
         py: Python<'_>,
         source: String,
@@ -111,8 +116,9 @@ impl Scenario {
         lines: bool,
         steps: Vec<Step>,
         protocols: Vec<Py<PyAny>>,
+        columns: Option<String>,
     ) -> PyResult<Scenario> {
-        let shelf = Shelf::new(&source, folder, kept);
+        let shelf = Shelf::new(&source, folder, columns, kept);
         Scenario::from_shelf(py, source, shelf, lines, steps, protocols)
     }
 
@@ -148,6 +154,12 @@ impl Scenario {
     #[getter]
     fn source(&self) -> &str {
         &self.source
+    }
+
+    /// The mapping with which the recording was read.
+    #[getter]
+    fn columns(&self) -> Option<&str> {
+        self.shelf.columns.as_deref()
     }
 
     /// Changes to the scenario.
@@ -228,7 +240,8 @@ impl Scenario {
             kept.set_item(name, PyBytes::new(py, &bytes))?;
         }
         let open = slf.get_type().getattr("open")?;
-        let arguments = (&this.source, None::<PathBuf>, kept, this.lines, this.steps.clone(), &this.protocols.classes)
+        let classes = &this.protocols.classes;
+        let arguments = (&this.source, None::<PathBuf>, kept, this.lines, this.steps.clone(), classes, this.columns())
             .into_pyobject(py)?;
         Ok((open, arguments))
     }

@@ -27,12 +27,14 @@ pub(crate) struct Shelf {
     scenario: String,
     /// Folder of the files; none for an unpickled scenario, which contains its files.
     folder: Option<PathBuf>,
+    /// The mapping with which a recording is read.
+    pub(crate) columns: Option<String>,
     kept: Mutex<Kept>,
 }
 
 impl Shelf {
-    pub(crate) fn new(scenario: &str, folder: Option<PathBuf>, kept: Kept) -> Arc<Shelf> {
-        Arc::new(Shelf { scenario: scenario.to_owned(), folder, kept: Mutex::new(kept) })
+    pub(crate) fn new(scenario: &str, folder: Option<PathBuf>, columns: Option<String>, kept: Kept) -> Arc<Shelf> {
+        Arc::new(Shelf { scenario: scenario.to_owned(), folder, columns, kept: Mutex::new(kept) })
     }
 
     /// Returns the file reader for the library, which does no IO itself.
@@ -47,7 +49,7 @@ impl Shelf {
         if self.folder.is_none() || !kept.is_empty() {
             return Ok(kept.get(RECORDING).map(|runs| (runs.clone(), Vec::new())));
         }
-        let recorded = brooks::cli::recorded_runs(&self.scenario)?;
+        let recorded = brooks::cli::mapped_runs(&self.scenario, self.columns.as_deref())?;
         kept.extend(recorded.as_ref().map(|(runs, _)| (RECORDING.to_owned(), runs.clone())));
         Ok(recorded)
     }

@@ -19,8 +19,7 @@ pub(super) fn analyze(console: &Console, args: &AnalyzeArgs) -> CommandResult {
     traces::each(console, &args.traces, |trace| {
         let mut run = RecordedRun::from_trace(&trace, Prices::default());
         // Summaries leave out NaN, so an unknown cost does not lower a mean.
-        run.metrics.cost =
-            billing.bill(&trace).filter(|bill| bill.calls > bill.unpriced).map_or(f64::NAN, |bill| bill.cost());
+        run.metrics.cost = billing.bill(&trace).and_then(|bill| bill.total()).unwrap_or(f64::NAN);
         runs.push(run);
         counts.add(&trace);
         Ok(())

@@ -188,7 +188,8 @@ fn is_table_of_requests(args: &TraceArgs) -> bool {
 /// Returns the runs of the recording that a scenario names as its workflow.
 fn recorded_traces(file: &ScenarioFile) -> Result<Vec<Trace>, Failure> {
     let Some(name) = file.root().get("workload.workflow").and_then(Node::text) else { return Ok(Vec::new()) };
-    Ok(read::runs(&CallerFiles::new(&**file.files()), name)?.traces)
+    let columns = file.root().get("workload.columns").and_then(Node::text);
+    Ok(read::runs_of_scenario(&CallerFiles::new(&**file.files()), name, columns)?.traces)
 }
 
 /// Compares two recordings under the prices and tolerances of their scenario, if it is known. `given` overrides those

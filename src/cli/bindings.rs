@@ -2,15 +2,21 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::TraceArgs;
-use crate::cli::console::Console;
-use crate::cli::input::{self, Input};
+use serde_json::Value;
+
+use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::console::{Console, Failure};
+use crate::cli::input::{self, Input, InputKind};
+use crate::cli::prices::Billing;
 use crate::cli::{regular_file, traces};
 use crate::commands::Job;
 use crate::plan::ReadOptions;
-use crate::problem::Problems;
-use crate::trace::native;
-use crate::trace::read::with_import_hint;
+use crate::problem::{Note, Problems};
+use crate::report::document::Report;
+use crate::report::replay::ReplayReport;
+use crate::report::with_header;
+use crate::trace::read::{lacks_durations, missing_durations, with_import_hint};
+use crate::trace::{native, replay};
 
 /// Runs in the native format, and the notes of their importers.
 type ImportedRuns = (Vec<u8>, Vec<String>);
@@ -21,18 +27,93 @@ type ImportedRuns = (Vec<u8>, Vec<String>);
 ///
 /// If it is a recording that cannot be read.
 pub fn recorded_runs(name: &str) -> Result<Option<ImportedRuns>, Problems> {
+    import_runs(name, None, input::is_recording, with_import_hint)
+}
+
+/// Like [`recorded_runs`], for Python, whose argument `columns` has the value of `--columns`. The draft of a mapping is the
+/// last note.
+///
+/// # Errors
+///
+/// If it is a recording that cannot be read, or a table that may be one.
+#[doc(hidden)]
+pub fn mapped_runs(name: &str, columns: Option<&str>) -> Result<Option<ImportedRuns>, Problems> {
+    let is_recording = |name: &str| match InputKind::of(name) {
+        InputKind::Scenario | InputKind::Plan => false,
+        _ => columns.is_some() || input::is_recording(name) || input::may_be_calls(name),
+    };
+    import_runs(name, columns, is_recording, with_python_hint)
+}
+
+fn with_python_hint(message: &str) -> String {
+    if message.contains("--columns") {
+        return format!("{message} (in Python, columns= takes the value of --columns)");
+    }
+    with_import_hint(message)
+}
+
+fn import_runs(
+    name: &str,
+    columns: Option<&str>,
+    is_recording: impl Fn(&str) -> bool,
+    hint: fn(&str) -> String,
+) -> Result<Option<ImportedRuns>, Problems> {
     regular_file::scoped(|| {
-        if !input::is_recording(name) {
+        if !is_recording(name) {
             return Ok(None);
         }
-        let (args, mut runs) = (TraceArgs { traces: vec![PathBuf::from(name)], ..TraceArgs::default() }, String::new());
+
+        let columns = columns.map(str::to_owned);
+        let args = TraceArgs { traces: vec![PathBuf::from(name)], columns, ..TraceArgs::default() };
+        let mut runs = String::new();
+        let mut has_durations = false;
         let intake = traces::each(&Console::silent(), &args, |trace| {
             runs += &native::write(&trace);
+            has_durations |= !lacks_durations(&trace);
             Ok(())
         });
-        let intake = intake.map_err(|failure| failure.into_problems(name).grouped().map_advice(with_import_hint))?;
-        Ok(Some((runs.into_bytes(), intake.notes.iter().map(|note| with_import_hint(note)).collect())))
+        let intake = intake.map_err(|failure| failure.into_problems(name).grouped().map_advice(hint))?;
+
+        // The runs alone would be refused too, but without the draft.
+        if !has_durations && let Some(draft) = intake.draft {
+            return Err(missing_durations(name).map_advice(hint).with_details(draft));
+        }
+        let notes = intake.notes.iter().map(|note| hint(note)).chain(intake.draft);
+        Ok(Some((runs.into_bytes(), notes.collect())))
     })
+}
+
+/// Returns the JSON document of `brooks replay` for one file or folder, with the printed answer under `text`, and with the
+/// notes and the draft of a mapping under `warnings`.
+///
+/// # Errors
+///
+/// All problems of the recording, the mapping and the prices.
+#[doc(hidden)]
+pub fn replayed(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> Result<Value, Problems> {
+    let replay = || -> Result<Value, Failure> {
+        let mut billing = Billing::new(&PriceArgs { prices })?;
+        let mut report = ReplayReport::default();
+        let intake = traces::each(&Console::silent(), args, |trace| {
+            report.add(&trace, replay::replay(&trace, &mut ()), billing.bill(&trace));
+            report.itemize(&trace, &billing.table);
+            Ok(())
+        })?;
+        report.bill_check = billing.check();
+        report.rank_roles();
+
+        let mut document = with_header(None, command, report.json());
+        let skipped = (intake.bad > 0).then(|| format!("skipped as invalid:\n{}", intake.skipped.grouped()));
+        let notes: Vec<Note> = intake.notes.iter().map(|line| Note::from_line("recording", line)).collect();
+        let warnings = notes.iter().filter(|note| note.is_warning()).map(|note| with_python_hint(note.text()));
+        document["warnings"] = warnings.chain(skipped).chain(billing.caveats()).chain(intake.draft).collect();
+        document["notes"] = notes.iter().map(Note::to_json).collect();
+        document["text"] = report.to_text(false, command).into();
+        Ok(document)
+    };
+
+    let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    regular_file::scoped(replay).map_err(|failure| failure.into_problems(&name).grouped().map_advice(with_python_hint))
 }
 
 impl Job {

@@ -60,7 +60,11 @@ impl Failure {
         let (code, file, message) = match self {
             Failure::Problems(problems) => return problems,
             Failure::Io { path, error } => ("io", path.to_string_lossy().into_owned(), error.to_string()),
-            Failure::Usage(message) | Failure::Finding(message) => ("usage", subject.to_owned(), message),
+            Failure::Usage(message) | Failure::Finding(message) => {
+                // A problem has one line.
+                let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
+                return Problems::one(Problem::new("usage", subject, 0, "", first, "")).with_details(rest.to_owned());
+            }
             other => ("usage", subject.to_owned(), format!("{other:?}")),
         };
         Problems::one(Problem { code, file, line: 0, path: String::new(), message, expected: String::new() })
@@ -78,6 +82,7 @@ impl From<ReadError> for Failure {
         match error {
             ReadError::Io { path, error } => Failure::Io { path, error },
             ReadError::Refused(message) => Failure::Usage(message),
+            ReadError::Drafted { message, draft } => Failure::Usage(format!("{message}\n{draft}")),
             ReadError::Invalid(problems) => Failure::Problems(problems),
         }
     }
@@ -367,9 +372,9 @@ fn shortened(problems: &Problems) -> String {
     if !(are_all("trace") || are_all("plan-file") && problems.list().len() > MAX_REFUSAL_LINES) {
         return problems.to_string();
     }
-    let grouped = problems.grouped();
+    let grouped = problems.grouped().with_details(String::new());
     let shown = grouped.clone().within_lines(MAX_REFUSAL_LINES);
-    format!("{shown}{}", if shown == grouped { "" } else { "; -v lists them" })
+    format!("{shown}{}\n{}", if shown == grouped { "" } else { "; -v lists them" }, problems.details())
 }
 
 fn stdout_failure(error: Error) -> Failure {

@@ -38,6 +38,9 @@ pub(super) struct ForecastArgs {
     /// Learn task size, speed and token use from these agent logs (files or folders)
     #[arg(long, value_name = "PATH", num_args = 1..)]
     sessions: Vec<PathBuf>,
+    /// Where the logs of --sessions have their fields, or a file that says so (docs/calls.md)
+    #[arg(long, value_name = "FIELD=COLUMN,..", requires = "sessions")]
+    columns: Option<String>,
     /// Size tasks from earlier ones: a table with the columns id, time and optionally finished
     #[arg(long, value_name = "FILE", conflicts_with = "task_time")]
     history: Option<PathBuf>,
@@ -234,7 +237,7 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         _ => None,
     };
     on_threads(threads, || {
-        let origin = (!args.sessions.is_empty()).then(|| learn(console, &args.sessions, &mut settings)).transpose()?;
+        let origin = (!args.sessions.is_empty()).then(|| learn(console, args, &mut settings)).transpose()?;
         let mut forecast = Forecast::new(&plan, &settings, goal)?;
         if let Some(origin) = origin {
             forecast.assume(origin);
@@ -259,8 +262,9 @@ fn project(read: plan::ReadFile<'_>) -> String {
 }
 
 /// Calibrates the agent on the user's logs. Returns the assumption that describes the result.
-fn learn(console: &Console, paths: &[PathBuf], settings: &mut PlanSettings) -> Result<String, Failure> {
-    let learned = sessions::learn(console, paths, settings.prices.as_ref().unwrap_or_else(|| PriceFile::built_in()))?;
+fn learn(console: &Console, args: &ForecastArgs, settings: &mut PlanSettings) -> Result<String, Failure> {
+    let prices = settings.prices.as_ref().unwrap_or_else(|| PriceFile::built_in());
+    let learned = sessions::learn(console, &args.sessions, args.columns.clone(), prices)?;
     for note in learned.notes() {
         console.note(note);
     }

@@ -61,6 +61,8 @@ use crate::cli::command_line::{AnyCommand, CommandLine};
 use crate::cli::console::{CommandResult, Console};
 
 pub use bindings::recorded_runs;
+#[doc(hidden)]
+pub use bindings::{mapped_runs, replayed};
 pub use forecast::forecast_with;
 
 #[doc(hidden)]

@@ -16,6 +16,8 @@ use crate::trace::read::with_import_hint;
 pub(super) struct Recording {
     pub(super) scenario: what_if::Recording,
     import_notes: Vec<String>,
+    /// The draft of a mapping, if the calls lack their tokens or their model.
+    draft: Option<String>,
     billing: Billing,
 }
 
@@ -38,7 +40,12 @@ impl Recording {
             Ok(())
         })?;
         let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
-        let mut recording = Recording::of(&name, runs, prices, files)?;
+        let mut recording =
+            Recording::of(&name, runs, prices, files).map_err(|failure| match (failure, &intake.draft) {
+                (Failure::Problems(problems), Some(draft)) => problems.with_details(draft.clone()).into(),
+                (failure, _) => failure,
+            })?;
+        recording.draft = intake.draft;
         recording.import_notes = intake.notes;
         if intake.bad > 0 {
             recording
@@ -56,7 +63,7 @@ impl Recording {
         }
         let mut scenario = runs.recording(name, prices.prices.is_some().then_some(&*billing.table))?;
         scenario.file = scenario.file.with_more_files(files);
-        Ok(Recording { scenario, import_notes: Vec::new(), billing })
+        Ok(Recording { scenario, import_notes: Vec::new(), draft: None, billing })
     }
 
     /// Makes the notes fit a command without the options of `brooks import`.
@@ -82,6 +89,9 @@ impl Recording {
     /// Checks a session under the architectures that are `asked` for.
     pub(super) fn print_notes_under(&self, console: &Console, asked: &ScenarioFile) {
         traces::print_notes(console, &self.import_notes);
+        if let Some(draft) = &self.draft {
+            console.status(draft);
+        }
         self.billing.print_notes(console);
         for note in &self.scenario_notes(asked) {
             console.tell(Note::from_line("recording", note));

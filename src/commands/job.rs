@@ -107,7 +107,7 @@ impl Job {
         Job::of_runs(name, runs, files)
     }
 
-    fn of_runs(name: &str, Runs { traces, mut notes }: Runs, files: Files) -> Result<Job, Problems> {
+    fn of_runs(name: &str, Runs { traces, mut notes, .. }: Runs, files: Files) -> Result<Job, Problems> {
         let (recording, price_notes) = pick(name, traces)?;
         let file = recording.with_sizes()?.with_more_files(files);
         let reproduction = recording.session.as_ref().and_then(|session| session.reproduction.as_ref());

@@ -24,6 +24,7 @@ RELEASED_BEFORE = "2026-12-29T00:00:00Z"
 FRAMEWORKS = {
     "langgraph": ("LangGraph", ["langgraph", "langchain-openai"]),
     "openai_agents": ("OpenAI Agents SDK", ["openai-agents"]),
+    "openai_agents_chat": ("OpenAI Agents SDK", ["openai-agents"]),
     "pydantic_ai": ("Pydantic AI", ["pydantic-ai-slim[openai]"]),
     "google_adk": ("Google ADK", ["google-adk"]),
     "crewai": ("CrewAI", ["crewai"]),

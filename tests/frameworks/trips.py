@@ -53,6 +53,13 @@ def with_openai_agents() -> Ask:
     return ask
 
 
+def with_openai_agents_chat() -> Ask:
+    from agents import set_default_openai_api
+
+    set_default_openai_api("chat_completions")
+    return with_openai_agents()
+
+
 def with_pydantic_ai() -> Ask:
     from pydantic_ai import Agent
 
@@ -139,7 +146,7 @@ def refuse_other_hosts(event: str, arguments: tuple[Any, ...]) -> None:
 
 async def main(framework: str) -> None:
     sys.addaudithook(refuse_other_hosts)
-    if framework == "openai_agents":
+    if framework.startswith("openai_agents"):
         import agents
 
         # Its own processor would upload the traces.

@@ -300,7 +300,7 @@ fn columns_as_the_user_maps_them() {
         (vec![("began", "t0")], "unknown field"),
         (vec![("start:weeks", "t0")], "unknown field"),
         (vec![("agent:ms", "who")], "unknown field"),
-        (vec![("start", "when")], "unknown column"),
+        (vec![("start", "when")], "no row has the key when"),
     ] {
         let (traces, reading) = read_mapped("table", "t.csv", text.as_bytes(), &map);
         assert!(traces.is_empty() && reading.problems.to_string().contains(says), "{}", reading.problems);

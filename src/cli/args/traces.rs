@@ -18,7 +18,7 @@ pub struct TraceArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -43,7 +43,7 @@ pub struct ImportArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -160,7 +160,7 @@ pub struct ValidateArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }
@@ -228,7 +228,7 @@ pub struct AnomaliesArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }

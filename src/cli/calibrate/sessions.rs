@@ -63,13 +63,18 @@ impl Logs {
 pub(in crate::cli) fn learn(
     console: &Console,
     paths: &[PathBuf],
+    columns: Option<String>,
     prices: &PriceFile,
 ) -> Result<LoopCalibration, Failure> {
     let mut logs = Logs::default();
-    traces::each(console, &TraceArgs { traces: paths.to_vec(), skip_bad: true, ..TraceArgs::default() }, |trace| {
-        logs.add(&trace, None);
-        Ok(())
-    })?;
+    traces::each(
+        console,
+        &TraceArgs { traces: paths.to_vec(), skip_bad: true, columns, ..TraceArgs::default() },
+        |trace| {
+            logs.add(&trace, None);
+            Ok(())
+        },
+    )?;
     logs.calibrate(console, prices)
 }
 

@@ -26,7 +26,7 @@ pub(in crate::cli) struct RecordingFlags {
     /// Skip the invalid runs of a recording, and report how many were skipped
     #[arg(long)]
     skip_bad: bool,
-    /// Map trace fields to the columns of a table of calls: `start=begin_ms,end=end_ms,input_tokens=prompt`
+    /// Where a log has its fields, or a file that says so: `start=ts,input_tokens=usage.in` (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub(in crate::cli) columns: Option<String>,
     /// Decimal separator of the numbers in a table of calls [default: inferred]

@@ -16,10 +16,11 @@ use crate::cli::recording::Recording;
 use crate::cli::traces;
 pub(super) use crate::commands::InputKind;
 use crate::commands::Job;
-use crate::plan::{ONLY_FOR_PLANS, ReadOptions};
+use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};
 use crate::prediction::what_if::SavedScenario;
 use crate::problem::Problems;
 use crate::scenario::ScenarioFile;
+use crate::trace::read::draft_for_measured_rows;
 
 pub(super) use changes::{axes, fixed_axes, split_axis, variants, with_axes, with_axis, with_settings};
 use files::FileHashes;
@@ -216,7 +217,7 @@ fn unless_recorded(name: &str, options: &InputOptions, hashes: &FileHashes) -> R
             Some(ScenarioFile::parse_as("stdin", &stdin()?, &files, Registry::default(), options.plan)?)
         }
         InputKind::PlanOrRecording | InputKind::Unknown if given.from.is_some() || given.columns.is_some() => None,
-        kind => kind.open(|| read_scenario(name, options.plan, hashes))?,
+        kind => kind.open(|| read_scenario(name, options.plan, hashes)).map_err(|it| with_draft(name, kind, it))?,
     };
     if file.is_some() && options.is_for_recording() {
         return Err(Failure::Usage(format!(
@@ -224,6 +225,23 @@ fn unless_recorded(name: &str, options: &InputOptions, hashes: &FileHashes) -> R
         )));
     }
     Ok(file)
+}
+
+/// Adds the draft of a mapping to the refusal of a file that is not a plan, and may be a log of calls.
+fn with_draft(name: &str, kind: InputKind, problems: Problems) -> Problems {
+    if kind != InputKind::Unknown || !has_no_plan_format(&problems) {
+        return problems;
+    }
+    let Some(draft) = draft_for_measured_rows(&traces::Disk::default(), name) else { return problems };
+    problems.with_details(format!("if the rows are model calls, describe them with --columns\n{draft}"))
+}
+
+/// Returns true for a file that has no format of a plan or a recording, but whose rows may be calls.
+pub(super) fn may_be_calls(name: &str) -> bool {
+    let kind = InputKind::of(name);
+    let fails_with_draft = |problems| !with_draft(name, kind, problems).details().is_empty();
+    kind == InputKind::Unknown
+        && read_scenario(name, ReadOptions::default(), &FileHashes::default()).is_err_and(fails_with_draft)
 }
 
 fn read_scenario(name: &str, options: ReadOptions, hashes: &FileHashes) -> Result<ScenarioFile, Problems> {

@@ -73,7 +73,9 @@ pub(in crate::cli) fn write(console: &Console, file: &ScenarioFile, folder: &Pat
     let (path, mut root) = (path(folder, plan), file.root().clone());
     if let Some(source) = file.root().get(KEY).and_then(Node::text) {
         // Spans can contain prompts, which the native format drops.
-        let runs = read::runs(&CallerFiles::new(&**file.files()), source)?.traces;
+        let columns = file.root().get("workload.columns").and_then(Node::text);
+        let runs = read::runs_of_scenario(&CallerFiles::new(&**file.files()), source, columns)?.traces;
+        root.remove("workload", &|key| key == "columns");
         let copy = path.with_extension("steps.jsonl");
         console.write(&copy, runs.iter().map(native::write).collect::<String>().as_bytes())?;
         root.set(KEY, Node::from(&*copy.file_name().unwrap_or_default().to_string_lossy())).expect("the key exists");

@@ -68,14 +68,14 @@ fn read_files(
                        file; pass a file";
         return Err(Failure::Usage(message.to_owned()));
     }
+    let disk = args.output.as_deref().map(Disk::with_output).unwrap_or_default();
     let options = ImportOptions {
-        columns: args.columns.as_deref().map(columns).transpose()?.unwrap_or_default(),
+        columns: args.columns.as_deref().map(|value| read::columns(&disk, value)).transpose()?.unwrap_or_default(),
         importer: args.from.as_deref().filter(|name| *name != "auto").map(importer).transpose()?,
         decimal: args.decimal.map(Into::into),
         checksum: with_checksums.then_some(sha256 as fn(&[u8]) -> String),
         is_verbose: console.verbose,
     };
-    let disk = args.output.as_deref().map(Disk::with_output).unwrap_or_default();
     let inputs = read::discover(&disk, &args.traces, &options)?;
     let progress = Progress::by_files(console, inputs.files.iter().map(|input| input.paths().len() as u64).sum());
     let mut collector = Collector::new(&inputs, args.skip_bad);
@@ -104,6 +104,9 @@ fn read_files(
         console.status(&format!("skipped as invalid:\n{problems}"));
     }
     notes::print(console, &intake.notes);
+    if let Some(draft) = &intake.draft {
+        console.status(draft);
+    }
     Ok(intake)
 }
 
@@ -126,16 +129,5 @@ fn importer(name: &str) -> Result<&'static Importer, Failure> {
     import::find(name).ok_or_else(|| {
         let known: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
         Failure::Usage(format!("{name}: unknown importer; expected auto or one of {}", known.join(", ")))
-    })
-}
-
-/// Parses `start=ts,end=te`: a field and its column in the table.
-fn columns(text: &str) -> Result<Vec<(String, String)>, Failure> {
-    let pair = |pair: &str| {
-        let (field, column) = pair.split_once('=')?;
-        Some((field.trim().to_owned(), column.trim().to_owned()))
-    };
-    text.split(',').map(pair).collect::<Option<_>>().ok_or_else(|| {
-        Failure::Usage(format!("--columns {text}: expected FIELD=COLUMN,.. such as start=begin_ms,end=end_ms"))
     })
 }

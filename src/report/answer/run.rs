@@ -30,7 +30,13 @@ impl Report for RunAdvice<'_> {
     }
 
     fn json(&self) -> Value {
-        self.diagnosed.json()
+        let mut document = self.diagnosed.json();
+        // A cost of zero would pass for the price of the calls.
+        if self.workflow.advice.as_ref().is_some_and(|it| it.report.answer.is_unpriced.contains(&true)) {
+            document["metrics"]["cost"] = Value::Null;
+            document["metrics"]["request_cost"] = Value::Null;
+        }
+        document
     }
 
     fn csv(&self) -> String {

@@ -92,8 +92,9 @@ pub(super) fn table(found: &RequestComparison, most: usize) -> Table {
         Column::text("finding", "finding"),
     ]);
     let is_general = |it: &&StepFinding| it.step.is_none() && it.figure != StepFigure::Gaps;
+    let is_partial = found.has_prices && !found.unpriced.is_empty();
     let whole = Part {
-        name: "= request".to_owned(),
+        name: if is_partial { "= request, priced calls only" } else { "= request" }.to_owned(),
         row: StepRow::sum(&found.rows),
         findings: found.findings.iter().filter(is_general).collect(),
         is_counted: found.changed_counts().is_none(),

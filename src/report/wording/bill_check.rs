@@ -19,6 +19,13 @@ pub(crate) fn mismatches(check: &BillCheck) -> Vec<String> {
         sentences
             .push(format!("The log itself states {stated} for {calls}, but the tokens that were read cost {read}."));
     }
+    if let Some((cost, calls)) = check.without_tokens {
+        let calls = plural(calls, "call");
+        sentences.push(format!(
+            "The log states {} for {calls} without tokens, which simulated costs leave out.",
+            number::money(cost)
+        ));
+    }
     if let Some(tokens) = check.tokens {
         let (stated, read) = (number::count(tokens.stated as u64), number::count(tokens.read as u64));
         sentences.push(format!("The log itself states a total of {stated} tokens, but {read} were read."));

@@ -3,6 +3,7 @@
 mod faults;
 mod home_made;
 mod inspect_answers;
+mod mappings;
 mod read;
 mod spans;
 mod workflow;

@@ -195,9 +195,8 @@ fn the_options_that_a_refusal_advises_work() {
         run(&format!("{command} --columns start=von,end=bis")).exits(0);
     }
     run("sweep t.csv -n 1 --from table --columns start=von,end=bis").exits(0);
-    for command in ["sweep s.yaml", "explore t.csv"] {
-        run(command).fails(2, "give --columns in `brooks import");
-    }
+    run("explore t.csv").fails(2, "give --columns in `brooks import");
+    run("sweep s.yaml").fails(2, "workload.columns takes the value of --columns");
     run("sweep hello --columns start=von").fails(2, "apply only to recordings");
 }
 

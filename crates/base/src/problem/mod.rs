@@ -152,6 +152,8 @@ impl fmt::Display for Problem {
 pub struct Problems {
     list: Vec<Problem>,
     more: usize,
+    /// Lines that help to solve the problems, and that are printed after them.
+    details: String,
 }
 
 impl Problems {
@@ -163,7 +165,19 @@ impl Problems {
 
     /// Returns a list with one problem.
     pub fn one(problem: Problem) -> Problems {
-        Problems { list: vec![problem], more: 0 }
+        Problems { list: vec![problem], ..Problems::default() }
+    }
+
+    /// Sets the lines that are printed after the problems, such as the draft of a mapping.
+    #[doc(hidden)]
+    pub fn with_details(self, details: String) -> Problems {
+        Problems { details, ..self }
+    }
+
+    /// Returns the lines that are printed after the problems; empty without any.
+    #[doc(hidden)]
+    pub fn details(&self) -> &str {
+        &self.details
     }
 
     /// Returns the problems that are kept.
@@ -203,13 +217,21 @@ impl Problems {
                 "path": problem.path, "message": problem.message, "expected": problem.expected,
             })
         };
-        serde_json::json!({ "errors": self.list.iter().map(error).collect::<Vec<_>>(), "more": self.more })
+        let mut document =
+            serde_json::json!({ "errors": self.list.iter().map(error).collect::<Vec<_>>(), "more": self.more });
+        if !self.details.is_empty() {
+            document["details"] = self.details.as_str().into();
+        }
+        document
     }
 
     /// Adds the problems that the list does not contain yet.
     #[doc(hidden)]
     pub fn append(&mut self, other: Problems) {
         self.more += other.more;
+        if self.details.is_empty() {
+            self.details = other.details;
+        }
         for problem in other.list {
             if !self.list.contains(&problem) {
                 self.push(problem);
@@ -272,7 +294,7 @@ impl Problems {
                 list.push(first);
             }
         }
-        Problems { list, more: self.more }
+        Problems { list, more: self.more, details: self.details.clone() }
     }
 
     /// Rewrites the last part of each problem: what it expects, or else its message.
@@ -308,7 +330,10 @@ impl fmt::Display for Problems {
         for (index, problem) in self.list.iter().enumerate() {
             write!(f, "{}{problem}", if index > 0 { "\n" } else { "" })?;
         }
-        if self.more > 0 { write!(f, "\nand {} more", self.more) } else { Ok(()) }
+        if self.more > 0 {
+            write!(f, "\nand {} more", self.more)?;
+        }
+        if self.details.is_empty() { Ok(()) } else { write!(f, "\n{}", self.details) }
     }
 }
 

@@ -1,9 +1,9 @@
 //! Refuses logs whose rows have ids and names, and so would pass for tasks.
 
 use crate::plan::draft::problem;
-use crate::plan::fields;
 use crate::plan::input::PlanInput;
 use crate::plan::tree::Tree;
+use crate::plan::{fields, task_table};
 use crate::problem::Problems;
 use crate::table::RowSubject;
 
@@ -21,6 +21,12 @@ const EPOCH_SECONDS: f64 = 1e9;
 #[doc(hidden)]
 pub fn is_log(problems: &Problems) -> bool {
     matches!(problems.list(), [only] if only.message.starts_with(NOT_A_PLAN))
+}
+
+/// Returns true if a file failed as a plan because it has no format of one.
+#[doc(hidden)]
+pub fn has_no_plan_format(problems: &Problems) -> bool {
+    matches!(problems.list(), [only] if only.expected == task_table::EXPECTED)
 }
 
 pub(super) fn refuse(input: &PlanInput<'_>) -> Result<(), Problems> {

@@ -62,7 +62,7 @@ pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
 pub use history::RepoHistory;
 pub use listing::ReadFile;
 #[doc(hidden)]
-pub use logs::is_log;
+pub use logs::{has_no_plan_format, is_log};
 pub use model::{Plan, PlanTask};
 #[doc(hidden)]
 pub use read::{is_paper_file, is_plan};

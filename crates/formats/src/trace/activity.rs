@@ -88,8 +88,17 @@ impl AgentLifetime {
     }
 }
 
+/// Returns true if work that was asked for at `asked` began when other delegated work ended, so that it had waited for
+/// a free worker. `releases` are the sorted ends of delegated work.
+fn follows_release(releases: &[Time], asked: Time, began: Time) -> bool {
+    /// The longest time from the end of one worker to the start of the next.
+    const HANDOVER: Time = Time::from_us(250_000);
+    let earlier = &releases[..releases.partition_point(|end| *end <= began)];
+    earlier.last().is_some_and(|&end| end > asked && began - end <= HANDOVER)
+}
+
 /// Splits the lifetime of each agent by activity. Parallel tools count once. A tool that started a subagent counts as
-/// waiting while the subagent runs, and so does a gap in the parent's log.
+/// waiting while the subagent runs or waits for a free worker, and so does a gap in the parent's log.
 pub fn time_split(trace: &Trace) -> Vec<AgentLifetime> {
     let owners: SortedMap<&str, usize> = trace.steps.iter().map(|step| (&*step.id, step.agent.index())).collect();
     let mut last_ends = vec![Time::ZERO; trace.header.agents.len()];
@@ -106,6 +115,8 @@ pub fn time_split(trace: &Trace) -> Vec<AgentLifetime> {
             *known = (known.0.min(step.start), known.1.max(step.end));
         }
     }
+    let mut releases: Vec<Time> = delegated.values().map(|(_, end)| *end).collect();
+    releases.sort_unstable();
     let mut intervals = vec![Vec::new(); last_ends.len()];
     for step in &trace.steps {
         let Some(own) = intervals.get_mut(step.agent.index()) else { continue };
@@ -114,6 +125,7 @@ pub fn time_split(trace: &Trace) -> Vec<AgentLifetime> {
             own.push((step.start, step.end, activity));
             continue;
         };
+        let from = if follows_release(&releases, step.start, from) { step.start } else { from };
         let [from, to] = [from, to].map(|at| at.max(step.start).min(last_ends[step.agent.index()]));
         own.push((step.start, from.min(step.end), activity));
         own.push((from, to, AgentActivity::Agent));

@@ -28,6 +28,8 @@ pub struct BillCheck {
     pub cost: Option<(StatedAndRead, usize)>,
     /// All tokens, if the log states another total.
     pub tokens: Option<StatedAndRead>,
+    /// The cost that the log states for so many calls without tokens.
+    pub without_tokens: Option<(f64, usize)>,
     /// True if some calls lack their tokens.
     pub is_lower_bound: bool,
 }
@@ -79,6 +81,7 @@ impl BilledCalls {
         BillCheck {
             cost: self.stated.cost_mismatch(price),
             tokens: self.stated.token_mismatch(),
+            without_tokens: self.stated.without_tokens(),
             is_lower_bound: self.uncounted > 0,
         }
     }

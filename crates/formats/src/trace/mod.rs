@@ -56,7 +56,7 @@ pub use person_time::time_for_persons;
 #[doc(hidden)]
 pub use quota_reading::QuotaReading;
 #[doc(hidden)]
-pub use stated::StatedAndRead;
+pub use stated::{StatedAndRead, StatedRest};
 pub use summary::TraceSummary;
 #[doc(hidden)]
 pub use usage::ServiceTier;

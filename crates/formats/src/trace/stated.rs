@@ -105,11 +105,60 @@ impl StatedAndRead {
     }
 }
 
+/// What a log states for the calls that cannot be priced, because they lack their tokens or their model lacks a price.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct StatedRest {
+    pub amount: f64,
+    /// The calls that the amount covers.
+    pub calls: usize,
+    /// Answered calls that have neither a price nor a stated cost.
+    pub unknown: usize,
+}
+
+impl StatedRest {
+    #[doc(hidden)]
+    pub fn new(trace: &Trace, price: &dyn Fn(&str) -> Option<ModelPrices>) -> StatedRest {
+        let mut rest = StatedRest::default();
+        let mut prices = SortedMap::new();
+
+        for call in trace.steps.iter().filter(|step| step.is_call()) {
+            let model = trace.model_of(call).unwrap_or_default();
+            let own = prices.entry(model).or_insert_with(|| price(model));
+            let tokens = call.tokens().filter(|tokens| tokens.input() + tokens.output > 0);
+            if tokens.zip(own.as_ref()).is_some_and(|(tokens, own)| tokens.cost(own).is_some()) {
+                continue;
+            }
+
+            if let Some(amount) = stated_cost(&call.more().extra) {
+                rest.amount += amount;
+                rest.calls += 1;
+            } else if tokens.is_some() || call.tokens().is_none() && call.more().error.is_none() {
+                rest.unknown += 1;
+            }
+        }
+        rest
+    }
+
+    #[doc(hidden)]
+    pub fn add(&mut self, other: StatedRest) {
+        self.amount += other.amount;
+        self.calls += other.calls;
+        self.unknown += other.unknown;
+    }
+}
+
 /// A stated cost, with the model and the tokens of each call that it covers.
 #[derive(Clone)]
 struct StatedCost {
     amount: f64,
     calls: Vec<(String, TokenUsage)>,
+}
+
+impl StatedCost {
+    fn lacks_tokens(&self) -> bool {
+        matches!(&self.calls[..], [(_, tokens)] if tokens.input() + tokens.output == 0)
+    }
 }
 
 /// The stated figures of some runs.
@@ -151,6 +200,13 @@ impl StatedTotals {
         }
     }
 
+    /// Returns the stated cost and the number of the calls that have no tokens, if there are any.
+    pub(super) fn without_tokens(&self) -> Option<(f64, usize)> {
+        let costs = self.costs.iter().filter(|cost| cost.lacks_tokens());
+        let calls = costs.clone().count();
+        (calls > 0).then(|| (costs.map(|cost| cost.amount).sum(), calls))
+    }
+
     /// Returns both totals of tokens, if they differ.
     pub(super) fn token_mismatch(&self) -> Option<StatedAndRead> {
         Some(self.tokens).filter(|tokens| tokens.differ(0.0))
@@ -165,6 +221,9 @@ impl StatedTotals {
                 tokens.cost(prices.entry(model.as_str()).or_insert_with(|| price(model)).as_ref()?)
             });
             let Some(read) = costs.sum::<Option<f64>>() else { continue };
+            if stated.lacks_tokens() {
+                continue;
+            }
             sums.stated += stated.amount;
             sums.read += read;
             calls += stated.calls.len();

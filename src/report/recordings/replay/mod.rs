@@ -1,5 +1,6 @@
 //! Report of `brooks replay` on recorded runs that were replayed unchanged.
 
+mod cost;
 mod pictures;
 mod spending;
 mod streams;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 use crate::engine::{OrderBy, Time};
 use crate::experiment::causes::{Diagnosis, SweepSource};
 use crate::problem::plural;
-use crate::record::Log;
+use crate::record::{Log, Metrics};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::html::by_width;
@@ -32,7 +33,7 @@ use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::read::lacks_durations;
 use crate::trace::replay::{AgentTime, Replay};
-use crate::trace::{Bill, BillCheck, Trace};
+use crate::trace::{Bill, BillCheck, StatedRest, Trace};
 
 pub(crate) use pictures::log_timeline;
 use spending::{ACTIVITIES, Spending, Times};
@@ -66,6 +67,10 @@ struct ReplayedRun {
     is_untimed: bool,
     /// Bill, if prices are known.
     bill: Option<Bill>,
+    /// The costs that the log states for calls that the bill lacks.
+    stated: StatedRest,
+    /// True if a call has tokens.
+    has_tokens: bool,
     /// For logs of real agents only.
     spending: Option<Spending>,
     /// For recordings of frameworks only.
@@ -98,6 +103,7 @@ impl ReplayReport {
         });
         let workflow = WorkflowRun::of(trace);
         let is_untimed = lacks_durations(trace);
+        let has_tokens = trace.steps.iter().any(|step| step.tokens().is_some());
         let is_studied =
             self.runs.is_empty() && !is_untimed && workflow.is_some() && trace.steps.len() <= MOST_PATH_STEPS;
         let runs = is_studied.then(|| RecordedRuns::new("run", std::slice::from_ref(trace))).flatten();
@@ -110,6 +116,8 @@ impl ReplayReport {
             replay,
             is_untimed,
             bill,
+            stated: StatedRest::default(),
+            has_tokens,
             spending,
             workflow,
             critical_path,
@@ -120,6 +128,11 @@ impl ReplayReport {
 
     /// Breaks down the cost of the run that was added last by agent, model and role.
     pub(crate) fn itemize(&mut self, trace: &Trace, prices: &PriceFile) {
+        if let Some(run) = self.runs.last_mut() {
+            let price =
+                |model: &str| prices.find(model).filter(|_| !model.is_empty()).map(|found| found.prices.clone());
+            run.stated = StatedRest::new(trace, &price);
+        }
         if let Some(spending) = self.runs.last_mut().and_then(|run| run.spending.as_mut()) {
             spending.price(trace, prices);
         }
@@ -158,16 +171,7 @@ impl ReplayReport {
     /// Describes where time and money went.
     fn headline(&self, logs: &[&Spending]) -> String {
         let time = spending::time_line(&spending::elapsed(logs));
-        let cost = self.total_bill().as_ref().map_or_else(
-            || "cost unknown; no call has a model and tokens".to_owned(),
-            |bill| checked_bill(bill, &self.bill_check),
-        );
-        let cost = match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
-            0 => cost,
-            calls => {
-                format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
-            }
-        };
+        let cost = self.cost_lines(logs);
         match logs.len() {
             runs if self.is_untimed() => {
                 let calls: usize = self.runs.iter().map(|run| run.replay.metrics.llm_calls as usize).sum();
@@ -177,6 +181,32 @@ impl ReplayReport {
             1 => format!("{time}\n{cost}\n"),
             runs => format!("{} runs, total {time}\ntotal {cost}\n", number::count(runs as u64)),
         }
+    }
+
+    /// Describes the cost of all runs, or why it is unknown.
+    fn cost_lines(&self, logs: &[&Spending]) -> String {
+        let stated = self.total_stated();
+        if stated.calls > 0 {
+            return cost::with_stated(self.total_bill().as_ref(), stated, &self.bill_check);
+        }
+
+        let cost = match self.total_bill() {
+            Some(bill) => checked_bill(&bill, &self.bill_check),
+            None if self.runs.iter().any(|run| run.has_tokens) => cost::WITHOUT_MODEL.to_owned(),
+            None => return cost::WITHOUT_TOKENS.to_owned(),
+        };
+        match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
+            0 => cost,
+            calls => {
+                format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
+            }
+        }
+    }
+
+    fn total_stated(&self) -> StatedRest {
+        let mut total = StatedRest::default();
+        self.runs.iter().for_each(|run| total.add(run.stated));
+        total
     }
 
     /// Describes how well the replay reproduces the recordings.
@@ -212,7 +242,7 @@ impl ReplayReport {
                 Cell::count(run.agents.len() as u64),
                 Cell::count(u64::from(run.replay.metrics.llm_calls)),
                 Cell::number(run.replay.replayed.as_secs(), run.replay.replayed.to_string()),
-                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
+                Cell::shown(run.cost(), number::money),
             ]);
         }
         table
@@ -342,10 +372,12 @@ impl ReplayReport {
                 time(Some(replay.replayed)),
                 Cell::shown(replay.error_percent().filter(|_| !run.is_untimed), fine_percent),
                 equal,
-                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
+                Cell::shown(run.cost(), number::money),
             ]);
         }
-        table.retain(|column, _| column.key != "cost" || self.runs.iter().any(|run| run.bill.is_some()));
+        table.retain(|column, _| {
+            column.key != "cost" || self.runs.iter().any(|run| run.bill.is_some() || run.stated.calls > 0)
+        });
         table
     }
 
@@ -381,7 +413,7 @@ impl ReplayReport {
                 "counts": counted.collect::<serde_json::Map<_, _>>(), "contradictions": replay.contradictions,
                 "time_budget": budget.into_iter().collect::<serde_json::Map<_, _>>(),
                 "waiting_by_cause": run.waiting_json(),
-                "cost": run.bill.as_ref().and_then(Bill::total),
+                "cost": run.cost(),
                 "agents": agents.collect::<Vec<_>>(), "rounds": rounds.collect::<Vec<_>>(),
                 "priced_cost": run.bill.as_ref().and_then(priced_cost),
                 "unpriced_models": run.bill.as_ref().map(|bill| &bill.unknown),
@@ -392,10 +424,13 @@ impl ReplayReport {
         let errors = self.errors();
         let at = |share: f64| (!errors.is_empty()).then(|| quantile(&errors, share));
         let bill = self.total_bill();
+        let sum = |count: fn(&Metrics) -> u64| self.runs.iter().map(|run| count(&run.replay.metrics)).sum::<u64>();
         let summary = json!({
             "runs": self.runs.len(), "median_ape_percent": at(0.5), "p95_ape_percent": at(0.95),
             "max_ape_percent": at(1.0), "counts_equal": self.equal(),
-            "cost": bill.as_ref().and_then(Bill::total), "priced_cost": bill.as_ref().and_then(priced_cost),
+            "cost": cost::total(bill.as_ref(), self.total_stated()), "priced_cost": bill.as_ref().and_then(priced_cost),
+            "calls": sum(|metrics| metrics.llm_calls.into()), "input_tokens": sum(|metrics| metrics.input_tokens),
+            "output_tokens": sum(|metrics| metrics.output_tokens),
         });
         (runs.collect(), summary)
     }
@@ -462,6 +497,10 @@ fn times_json(times: &Times) -> Value {
 }
 
 impl ReplayedRun {
+    fn cost(&self) -> Option<f64> {
+        cost::total(self.bill.as_ref(), self.stated)
+    }
+
     /// Ranks the roles of a workflow, if its simulation takes about as long as the recording.
     fn ranked_roles(&self) -> Option<String> {
         let diagnosis = self.diagnosis.as_ref()?;
@@ -551,7 +590,12 @@ impl ReplayedRun {
         }
         if m.input_tokens + m.output_tokens > 0 {
             let (input, output) = (number::tokens(m.input_tokens as f64), number::tokens(m.output_tokens as f64));
-            figures.push(format!("tokens {input} in, {output} out"));
+            let has_input = m.input_tokens > 0;
+            figures.push(if has_input {
+                format!("tokens {input} in, {output} out")
+            } else {
+                format!("tokens {output} out")
+            });
         }
         let counts = [
             ("tests failed", m.failed_tests),

@@ -18,6 +18,7 @@ mod importer;
 pub mod inspect;
 mod literal;
 mod llm_teams;
+pub(crate) mod mapping;
 pub mod naming;
 mod observations;
 mod opencode;
@@ -33,12 +34,18 @@ mod swe_agent;
 mod table;
 
 pub use importer::{ImportUnit, Importer, connected};
-pub(crate) use table::{ANY_TABLE, WITHOUT_DURATIONS};
+pub(crate) use mapping::parts::Mapping;
+pub(crate) use table::{ANY_TABLE, Draft, WITHOUT_DURATIONS};
 
 #[doc(hidden)]
 pub use crate::compat::paths::trace_import::*;
 #[doc(hidden)]
 pub use crate::table::Head;
+
+/// The name of the importer of tables, which follows any mapping.
+pub(crate) const TABLE_FORMAT: &str = "table";
+/// The names of the importers of spans. The first follows a mapping that only names the keys of fields.
+pub(crate) const SPAN_FORMATS: [&str; 2] = ["observations", "otlp"];
 
 /// All importers, by number of users, largest first. Detection takes the first match.
 pub static IMPORTERS: &[&Importer] = &[

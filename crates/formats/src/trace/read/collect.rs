@@ -21,6 +21,8 @@ pub struct Intake {
     pub formats: Vec<String>,
     /// Notes of the importers, and the warnings that the traces store.
     pub notes: Vec<String>,
+    /// The draft of a mapping for the first file whose calls lack their times, tokens or model.
+    pub draft: Option<String>,
 }
 
 /// Sees the runs in order, and lets the valid ones pass.
@@ -50,10 +52,15 @@ impl Collector {
 
     /// Returns the valid runs of a unit, without the calls that earlier runs contain.
     #[doc(hidden)]
-    pub fn admit_imported(&mut self, Imported { traces, context }: Imported) -> Vec<Trace> {
+    pub fn admit_imported(&mut self, Imported { traces, context, draft }: Imported) -> Vec<Trace> {
         let has_problems = !context.problems.is_empty();
         self.intake.bad += context.problems.list().len() + context.problems.more();
-        self.intake.skipped.append(context.problems);
+        if has_problems && !self.skips_bad {
+            self.intake.skipped.append(context.problems.with_details(draft.unwrap_or_default()));
+        } else {
+            self.intake.skipped.append(context.problems);
+            self.intake.draft = self.intake.draft.take().or(draft);
+        }
         self.intake.notes.extend(context.notes);
         if has_problems && !self.skips_bad {
             return Vec::new();

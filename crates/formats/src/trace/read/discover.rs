@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use crate::engine::{SortedMap, SortedSet};
-use crate::problem::plural;
+use crate::problem::{Problems, plural};
 use crate::table::{RowSubject, empty_file, inner_extension};
-use crate::trace::import::{self, IMPORTERS, ImportUnit, Importer, WITHOUT_DURATIONS};
+use crate::trace::import::{
+    self, IMPORTERS, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, WITHOUT_DURATIONS,
+};
 use crate::trace::read::error::ReadError;
 use crate::trace::read::evidence::is_hidden;
 use crate::trace::read::file_ends::FileEnds;
-use crate::trace::read::import::ImportOptions;
+use crate::trace::read::import::{ImportOptions, draft};
 use crate::trace::read::source::{Entry, Source};
 
-/// The importer that `--columns` is for.
-const TABLE: &str = "table";
 /// Most skipped files that a note names.
 const MAX_NAMED: usize = 3;
 /// Maximum bytes of files that are read together because they have runs in common.
@@ -57,7 +57,8 @@ pub struct TraceInputs {
 /// A given file of unknown format, a folder without recorded runs, or an unreadable path.
 #[doc(hidden)]
 pub fn discover(source: &dyn Source, paths: &[PathBuf], options: &ImportOptions) -> Result<TraceInputs, ReadError> {
-    let mut search = Search { source, options, found: Found::default() };
+    let mapping = Mapping::parse(&options.columns).map_err(|problem| ReadError::Invalid(Problems::one(problem)))?;
+    let mut search = Search { source, options, mapping, found: Found::default() };
     for path in paths {
         search.add(path)?;
     }
@@ -69,6 +70,7 @@ pub fn discover(source: &dyn Source, paths: &[PathBuf], options: &ImportOptions)
 struct Search<'a> {
     source: &'a dyn Source,
     options: &'a ImportOptions,
+    mapping: Mapping,
     found: Found,
 }
 
@@ -129,7 +131,7 @@ impl Search<'_> {
                 Some(hint) => return Err(ReadError::Refused(hint)),
                 None if self.add_file(&name, &ends, !is_folder)? => recognized += 1,
                 None if is_folder => self.found.skip("unknown format", file.clone()),
-                None => return Err(self.unknown(&name, &ends)),
+                None => return Err(self.refusal(&name, &ends)),
             }
         }
         if recognized == 0 {
@@ -175,32 +177,58 @@ impl Search<'_> {
     fn format_of(&mut self, name: &str, ends: &FileEnds, is_explicit: bool) -> Option<usize> {
         let index_of = |wanted: &str| IMPORTERS.iter().position(|importer| importer.name == wanted);
         if let Some(wanted) = self.options.importer {
+            if ![TABLE_FORMAT, SPAN_FORMATS[0]].contains(&wanted.name) && !self.mapping.sets_only_model() {
+                self.note_unused_columns(name, wanted.name);
+            }
             return index_of(wanted.name);
         }
         let has_columns = !self.options.columns.is_empty();
-        let is_table = is_explicit || matches!(inner_extension(name).as_str(), "csv" | "tsv" | "xlsx" | "parquet");
-        let by_option = || index_of(TABLE).filter(|_| has_columns && is_table).zip(Some("--columns is given"));
-        let (index, why) = ends.detect(name).or_else(by_option)?;
+        let detected = ends.detect(name);
+        let is_mapped = has_columns && (is_explicit || self.is_described(name, ends));
+        let by_mapping =
+            if is_mapped { self.mapped_format(detected.map(|(index, _)| IMPORTERS[index].name)) } else { None };
+        let (index, why) = by_mapping.and_then(index_of).zip(Some("--columns is given")).or(detected)?;
         let format = IMPORTERS[index].name;
-        if format == TABLE && !has_columns && ends.row_subject(name).is_some_and(|rows| rows.is_trace_list()) {
+        if format == TABLE_FORMAT && !has_columns && ends.row_subject(name).is_some_and(|rows| rows.is_trace_list()) {
             return None;
         }
-        if format == TABLE && !has_columns && is_explicit && ends.team_runs_hint(name).is_some() {
+        if format == TABLE_FORMAT && !has_columns && is_explicit && ends.team_runs_hint(name).is_some() {
             return None;
         }
         if why == WITHOUT_DURATIONS && !is_explicit && !has_columns {
             self.found.untimed.insert(name.to_owned());
         }
-        if is_explicit && ![TABLE, "observations"].contains(&format) {
+        if ![TABLE_FORMAT, SPAN_FORMATS[0]].contains(&format) && !self.mapping.sets_only_model() {
             self.note_unused_columns(name, format);
         }
         self.found.formats.push(format!("{name} is read as {format}: {why}"));
         Some(index)
     }
 
+    /// Returns true if the mapping is meant for a file in a folder: a table, or a log with one of its keys.
+    fn is_described(&self, name: &str, ends: &FileEnds) -> bool {
+        match inner_extension(name).as_str() {
+            "csv" | "tsv" | "xlsx" | "parquet" => true,
+            "json" | "jsonl" | "ndjson" | "log" => ends.mentions_any(&self.mapping.paths()),
+            _ => false,
+        }
+    }
+
+    /// Returns the format in which the mapping is followed; none if that is the `detected` one.
+    fn mapped_format(&self, detected: Option<&str>) -> Option<&'static str> {
+        let Some(detected) = detected else { return Some(TABLE_FORMAT) };
+        if !self.mapping.describes_log() || self.mapping.sets_only_model() {
+            return None;
+        }
+
+        let is_spans = SPAN_FORMATS.contains(&detected) && self.mapping.fits_spans();
+        let format = if is_spans { SPAN_FORMATS[0] } else { TABLE_FORMAT };
+        (format != detected).then_some(format)
+    }
+
     fn note_unused_columns(&mut self, name: &str, format: &str) {
-        if self.options.columns.iter().any(|(field, _)| field != "as") {
-            let note = format!("{name}: --columns applies to the format {TABLE}, and this is read as {format}");
+        if self.mapping.describes_log() {
+            let note = format!("{name}: --columns applies to the format {TABLE_FORMAT}, and this is read as {format}");
             self.found.notes.push(note);
         }
     }
@@ -229,19 +257,35 @@ impl Search<'_> {
         Ok(())
     }
 
+    /// Refuses a file that no importer reads, with the draft of a mapping if its rows may be calls.
+    fn refusal(&self, name: &str, ends: &FileEnds) -> ReadError {
+        let message = self.unknown(name, ends);
+        let subject = ends.row_subject(name);
+        if subject.as_ref().is_some_and(RowSubject::is_trace_list) || ends.team_runs_hint(name).is_some() {
+            return ReadError::Refused(message);
+        }
+
+        // Traces without any numbers have nothing that a mapping could make a call of.
+        let needs_numbers = matches!(subject, Some(RowSubject::Traces(_)));
+        match draft(self.source, name).filter(|draft| draft.numeric_keys > 0 || !needs_numbers) {
+            Some(draft) => ReadError::Drafted { message, draft: draft.text() },
+            None => ReadError::Refused(message),
+        }
+    }
+
     /// Explains why no importer reads a file.
-    fn unknown(&self, name: &str, ends: &FileEnds) -> ReadError {
+    fn unknown(&self, name: &str, ends: &FileEnds) -> String {
         if self.source.entry(Path::new(name)).is_ok_and(|entry| entry == Entry::File(0)) {
             let advice = empty_file::advice(&inner_extension(name));
-            return ReadError::Refused(format!("{name}: unknown format, because the file is empty{advice}"));
+            return format!("{name}: unknown format, because the file is empty{advice}");
         }
         if let Some(hint) = ends.team_runs_hint(name) {
-            return ReadError::Refused(hint);
+            return hint;
         }
         let formats: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
         let formats = format!("supported formats (see `brooks list importers`): {}", formats.join(", "));
         let nearest = ends.nearest();
-        ReadError::Refused(match (ends.row_subject(name), nearest) {
+        match (ends.row_subject(name), nearest) {
             (Some(rows @ RowSubject::Traces(_)), Some(nearest)) if ends.is_json() && !rows.is_trace_list() => {
                 format!("{name}: {}\n  {nearest}", rows.refusal())
             }
@@ -252,7 +296,7 @@ impl Search<'_> {
             (None, None) => {
                 format!("{name}: unknown format; {formats}\n  for any other table, use --columns start=NAME,end=NAME")
             }
-        })
+        }
     }
 
     /// Groups the files into units.

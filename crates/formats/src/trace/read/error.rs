@@ -16,6 +16,11 @@ pub enum ReadError {
     },
     /// The input is no recording that brooks reads. The message names the file.
     Refused(String),
+    /// A refusal with the draft of a mapping that might make the file readable.
+    Drafted {
+        message: String,
+        draft: String,
+    },
     Invalid(Problems),
 }
 
@@ -37,16 +42,33 @@ impl ReadError {
     /// Converts the error for the library, which has no options. `name` is the recording that was asked for.
     #[doc(hidden)]
     pub fn into_problems(self, name: &str) -> Problems {
+        self.into_hinted_problems(name, with_import_hint)
+    }
+
+    /// Converts the error. `hint` tells the caller's user where to give an option that the error advises.
+    pub(super) fn into_hinted_problems(self, name: &str, hint: fn(&str) -> String) -> Problems {
         let (code, file, message) = match self {
-            ReadError::Invalid(problems) => return problems.grouped().map_advice(with_import_hint),
+            ReadError::Invalid(problems) => return problems.grouped().map_advice(hint),
+            ReadError::Drafted { message, draft } => {
+                return ReadError::Refused(message).into_hinted_problems(name, hint).with_details(draft);
+            }
             ReadError::Io { path, error } => ("io", path.to_string_lossy().into_owned(), error.to_string()),
             ReadError::Refused(message) => {
                 let rest = message.strip_prefix(name).and_then(|rest| rest.strip_prefix(": ")).unwrap_or(&message);
-                ("trace", name.to_owned(), with_import_hint(rest).lines().map(str::trim).collect::<Vec<_>>().join("; "))
+                ("trace", name.to_owned(), hint(rest).lines().map(str::trim).collect::<Vec<_>>().join("; "))
             }
         };
         Problems::one(Problem::new(code, &file, 0, "", message, ""))
     }
+}
+
+/// Like [`with_import_hint`], for a scenario, which has a key for `--columns`.
+#[doc(hidden)]
+pub fn with_scenario_hint(message: &str) -> String {
+    if message.contains("--columns") {
+        return format!("{message} (in a scenario, workload.columns takes the value of --columns)");
+    }
+    with_import_hint(message)
 }
 
 /// Says where the option that a message advises can be given, for a caller that does not have it.

@@ -9,6 +9,7 @@ use crate::table::json::MAX_LINE;
 use crate::table::{Head, RowSubject, SourceFile, TableFormat, names_of, team_runs};
 use crate::trace::hints;
 use crate::trace::import::{IMPORTERS, Importer};
+use crate::trace::read::banner;
 use crate::trace::read::import::text;
 use crate::trace::read::source::Source;
 
@@ -41,15 +42,24 @@ impl FileEnds {
         if let Some(order) = ByteOrder::marked(&mark) {
             end = order.to_utf8(&end);
         }
+        let is_cut = start.len() == HEAD;
+        let has_banner = banner::remove(&mut start).is_some();
         let mut ends = FileEnds { start, end };
-        if ends.start.len() == HEAD && matches!(ends.start.trim_ascii_start().first(), Some(b'{' | b'[')) {
+        if is_cut && matches!(ends.start.trim_ascii_start().first(), Some(b'{' | b'[')) {
+            let shortened = |limit: usize| -> io::Result<Vec<u8>> {
+                let mut start = shorten_strings(stream()?, limit);
+                if has_banner {
+                    banner::remove(&mut start);
+                }
+                Ok(start)
+            };
             // A long prompt or a long first record can hide the keys that identify the format and the session.
             if memchr::memchr_iter(b'\n', &ends.start).nth(3).is_none() {
-                ends.start = shorten_strings(stream()?, HEAD);
+                ends.start = shortened(HEAD)?;
             }
             let name = path.to_string_lossy();
             if !ends.is_native(&name) && ends.detect(&name).is_none() {
-                ends.start = shorten_strings(stream()?, LONG_HEAD);
+                ends.start = shortened(LONG_HEAD)?;
             }
         }
         Ok(ends)
@@ -83,6 +93,12 @@ impl FileEnds {
     #[doc(hidden)]
     pub fn has_format(&self, path: &str, format: &str) -> bool {
         IMPORTERS.iter().any(|importer| importer.name == format && (importer.sniff)(&self.head(path)).is_some())
+    }
+
+    /// Returns true if the start of the file has the last key of any of these paths.
+    pub(super) fn mentions_any(&self, paths: &[&str]) -> bool {
+        let mut keys = paths.iter().filter_map(|path| path.rsplit(['.', '|', '+']).next());
+        keys.any(|key| memchr::memmem::find(&self.start, key.as_bytes()).is_some())
     }
 
     pub(super) fn is_json(&self) -> bool {

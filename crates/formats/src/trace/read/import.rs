@@ -7,15 +7,20 @@ use crate::problem::{Problem, Problems};
 use crate::table::commas::DecimalMark;
 use crate::table::encoding::{ByteOrder, Utf16Source, unmarked_file};
 use crate::table::{ColumnMap, ImportContext, SourceFile};
-use crate::trace::import::{ImportUnit, Importer, decompress};
+use crate::trace::import::{Draft, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, decompress};
 use crate::trace::model::Trace;
 use crate::trace::read::error::ReadError;
 use crate::trace::read::source::Source;
+use crate::trace::read::{banner, completeness};
 use crate::trace::{check, native};
 
 /// Maximum bytes of a unit of files: importers read them whole.
 const MAX_BYTES: usize = 1 << 30;
 const BUFFER: usize = 1 << 16;
+/// A file has damaged lines, and not a wrong mapping, if fewer than one in so many are invalid.
+const RARE_DAMAGE: usize = 10;
+/// Bytes of an unknown file that are read for the draft of its mapping.
+const MAX_DRAFTED_BYTES: u64 = 64 << 20;
 
 /// What the user has said about the files.
 #[derive(Default)]
@@ -36,6 +41,8 @@ pub struct ImportOptions {
 pub struct Imported {
     pub(super) traces: Vec<Result<Trace, Problems>>,
     pub(super) context: ImportContext,
+    /// The draft of a mapping, if the files are refused or their calls are incomplete.
+    pub(super) draft: Option<String>,
 }
 
 /// Returns the text of a file as a stream: it decompresses zstd and gzip, and converts marked UTF-16.
@@ -92,23 +99,88 @@ pub fn import(
         let read = source.open(Path::new(path)).and_then(|file| file.take(room as u64 + 1).read_to_end(&mut bytes));
         if read.map_err(|error| ReadError::io(path, error))? > room {
             context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
-            return Ok(Imported { traces: Vec::new(), context });
+            return Ok(Imported { traces: Vec::new(), context, draft: None });
         }
         sums.extend(options.checksum.map(|checksum| (stored_path(path, unit), checksum(&bytes))));
         match decompress::decompress(path, bytes, room) {
             Ok(bytes) => {
                 room -= bytes.len().min(room);
-                files.push(SourceFile { path: path.clone(), bytes: unmarked_file(bytes) });
+                let mut bytes = unmarked_file(bytes);
+                banner::skip(path, &mut bytes, &mut context);
+                files.push(SourceFile { path: path.clone(), bytes });
             }
             Err(message) => context.bad(path, 0, "", message, "an undamaged file"),
         }
     }
-    let mut traces = (importer.read)(&files, &mut context);
+
+    let (mut traces, draft) = read_files(importer, &files, options, &mut context);
     drop(files);
     for trace in &mut traces {
         trace.header.source.files.clone_from(&sums);
     }
-    Ok(Imported { traces: traces.into_iter().map(|trace| checked(trace, unit)).collect(), context })
+    Ok(Imported { traces: traces.into_iter().map(|trace| checked(trace, unit)).collect(), context, draft })
+}
+
+/// Returns the traces of some files, and the draft of a mapping if one could improve the reading.
+fn read_files(
+    importer: &Importer,
+    files: &[SourceFile],
+    options: &ImportOptions,
+    context: &mut ImportContext,
+) -> (Vec<Trace>, Option<String>) {
+    let mut format = importer.name;
+    let mut traces = (importer.read)(files, context);
+    let Some(main) = files.first() else { return (traces, None) };
+
+    if options.importer.is_none()
+        && let Some((as_table, table_context)) = completeness::read_lookalike(importer, files, &traces)
+    {
+        format = TABLE_FORMAT;
+        traces = as_table;
+        *context = table_context;
+    }
+    if let Some(model) = Mapping::parse(&options.columns).unwrap_or_default().constant_model() {
+        traces.iter_mut().for_each(|trace| set_model(trace, model));
+    }
+    completeness::warn(&main.path, format, &traces, context);
+
+    // A few invalid lines among good ones are damage, which no mapping repairs.
+    let faults = context.problems.list().len() + context.problems.more();
+    let steps: usize = traces.iter().map(|trace| trace.steps.len()).sum();
+    let is_refused = completeness::is_general(format) && RARE_DAMAGE * faults >= steps;
+    let lacks_fields = !traces.is_empty() && completeness::needs_mapping(format, &traces);
+    let is_asked_for = options.is_verbose && format == TABLE_FORMAT;
+    if !is_refused && !lacks_fields && !is_asked_for {
+        return (traces, None);
+    }
+
+    let is_spans = SPAN_FORMATS.contains(&format) && !traces.is_empty();
+    let draft = Draft::new(main, &options.columns, &traces, is_spans).map(|draft| draft.text());
+    (traces, draft)
+}
+
+fn set_model(trace: &mut Trace, model: &str) {
+    let name = trace.names.add(model);
+    for call in trace.steps.iter_mut().filter(|step| step.is_call()) {
+        call.model = Some(name);
+    }
+}
+
+/// Drafts the mapping of a file that no importer recognizes.
+pub(super) fn draft(source: &dyn Source, path: &str) -> Option<Draft> {
+    let mut bytes = Vec::new();
+    let stream = source.peek(Path::new(path), 0).and_then(text).ok()?;
+    stream.take(MAX_DRAFTED_BYTES).read_to_end(&mut bytes).ok()?;
+    banner::remove(&mut bytes);
+    Draft::new(&SourceFile { path: path.to_owned(), bytes }, &ColumnMap::new(), &[], false)
+}
+
+/// Drafts the mapping of a file that is not a plan, if its rows have enough numbers to be calls.
+#[doc(hidden)]
+pub fn draft_for_measured_rows(source: &dyn Source, path: &str) -> Option<String> {
+    /// Two counts of tokens and a time or a duration.
+    const MEASURES: usize = 3;
+    draft(source, path).filter(|draft| draft.numeric_keys + draft.time_keys >= MEASURES).map(|draft| draft.text())
 }
 
 fn checked(trace: Trace, unit: &ImportUnit) -> Result<Trace, Problems> {

@@ -40,11 +40,17 @@ pub fn require_durations(name: &str, traces: &[Trace]) -> Result<(), Problems> {
     if traces.is_empty() || !traces.iter().all(lacks_durations) {
         return Ok(());
     }
+    Err(missing_durations(name))
+}
+
+/// Returns the refusal to simulate a log without durations.
+#[doc(hidden)]
+pub fn missing_durations(name: &str) -> Problems {
     let message = "no call has a duration, so latency, concurrency and capacity cannot be predicted; `brooks replay` \
                    gives the tokens and costs of this log";
     let expected =
         "the times of calls; if columns have them, --columns start=NAME,end=NAME or start=NAME,duration=NAME";
-    Err(Problems::one(Problem::new("trace", name, 0, "", message, expected)))
+    Problems::one(Problem::new("trace", name, 0, "", message, expected))
 }
 
 /// The runs of a recording, by kind.

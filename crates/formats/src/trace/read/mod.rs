@@ -5,13 +5,18 @@
 //! |---|---|
 //! | tell a recording from other files | `evidence.rs`, by the bytes in `file_ends.rs` |
 //! | find the files that belong together | `discover.rs` |
-//! | turn them into checked traces | `import.rs` |
+//! | read the user's mapping | `columns.rs` |
+//! | turn them into checked traces | `import.rs`, after `banner.rs` |
+//! | notice what the traces lack | `completeness.rs` |
 //! | count copied history once, and gather notes and problems | `collect.rs` |
 //! | sort the runs into requests and sessions | `kind.rs` |
 //!
 //! [`runs`] takes these steps in turn. The command line takes them itself, to import on several threads.
 
+mod banner;
 mod collect;
+mod columns;
+mod completeness;
 mod discover;
 mod error;
 mod evidence;
@@ -25,19 +30,21 @@ use std::path::PathBuf;
 #[doc(hidden)]
 pub use collect::{Collector, Intake};
 #[doc(hidden)]
+pub use columns::{columns, mapping_file};
+#[doc(hidden)]
 pub use discover::unpacked_size;
 #[doc(hidden)]
 pub use discover::{TraceInput, discover};
 #[doc(hidden)]
-pub use error::{ReadError, with_import_hint};
+pub use error::{ReadError, with_import_hint, with_scenario_hint};
 #[doc(hidden)]
 pub use evidence::Evidence;
 #[doc(hidden)]
 pub use file_ends::FileEnds;
 #[doc(hidden)]
-pub use import::{ImportOptions, import, native_runs};
+pub use import::{ImportOptions, draft_for_measured_rows, import, native_runs};
 #[doc(hidden)]
-pub use kind::{ApplicationRuns, RunCounts, RunKind, lacks_durations, require_durations};
+pub use kind::{ApplicationRuns, RunCounts, RunKind, lacks_durations, missing_durations, require_durations};
 #[doc(hidden)]
 pub use source::CallerFiles;
 #[doc(hidden)]
@@ -51,6 +58,8 @@ use crate::trace::model::Trace;
 pub struct Runs {
     pub traces: Vec<Trace>,
     pub notes: Vec<String>,
+    /// The draft of a mapping, if the calls lack their times, tokens or model.
+    pub draft: Option<String>,
 }
 
 /// Reads the file or folder `name`.
@@ -60,20 +69,45 @@ pub fn runs(source: &dyn Source, name: &str) -> Result<Runs, Problems> {
     inputs.and_then(|inputs| runs_of(source, inputs)).map_err(|error| error.into_problems(name))
 }
 
+/// Reads the recording that a scenario names. `mapping` is the value of `workload.columns`.
+#[doc(hidden)]
+pub fn runs_of_scenario(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, Problems> {
+    let read = || {
+        let columns = mapping.map(|value| columns(source, value)).transpose()?.unwrap_or_default();
+        let options = ImportOptions { columns, ..ImportOptions::default() };
+        let inputs = discover(source, &[PathBuf::from(name)], &options)?;
+        collect_runs(source, inputs, &options, with_scenario_hint)
+    };
+    read().map_err(|error| error.into_hinted_problems(name, with_scenario_hint))
+}
+
 /// Reads the files that were discovered.
 #[doc(hidden)]
 pub fn runs_of(source: &dyn Source, inputs: discover::TraceInputs) -> Result<Runs, ReadError> {
-    let (mut collector, mut traces) = (Collector::new(&inputs, false), Vec::new());
+    collect_runs(source, inputs, &ImportOptions::default(), with_import_hint)
+}
+
+/// `hint` tells the caller's user where to give an option that a note advises.
+fn collect_runs(
+    source: &dyn Source,
+    inputs: discover::TraceInputs,
+    options: &ImportOptions,
+    hint: fn(&str) -> String,
+) -> Result<Runs, ReadError> {
+    let mut collector = Collector::new(&inputs, false);
+    let mut traces = Vec::new();
+
     for input in inputs.files {
         match input {
             TraceInput::Native(path) => {
                 traces.extend(native_runs(source, &path)?.filter_map(|trace| collector.admit(trace)));
             }
             TraceInput::Foreign(importer, unit) => {
-                traces.extend(collector.admit_imported(import(source, importer, &unit, &ImportOptions::default())?));
+                traces.extend(collector.admit_imported(import(source, importer, &unit, options)?));
             }
         }
     }
-    let Intake { notes, .. } = collector.finish()?;
-    Ok(Runs { traces, notes: notes.iter().map(|note| with_import_hint(note)).collect() })
+
+    let Intake { notes, draft, .. } = collector.finish()?;
+    Ok(Runs { traces, notes: notes.iter().map(|note| hint(note)).collect(), draft })
 }

@@ -18,6 +18,8 @@ pub(in crate::scenario) const REQUESTS: Key =
     key("requests", Expects::Section(&LOAD), "(one)", "Requests that run a workflow side by side.");
 pub(in crate::scenario) const READING: Key =
     key("reading", READINGS, "likely", "Which steps of a recorded workflow may overlap.");
+pub(in crate::scenario) const COLUMNS: Key =
+    key("columns", Expects::Text, "(guessed)", "Mapping of a recorded workflow, or its file, as for --columns.");
 pub(in crate::scenario) const MODELS: Key = key(
     "prices",
     Expects::MapOf("the name of a model", &MODEL_PRICES),

@@ -198,7 +198,8 @@ impl Node {
     }
 
     /// Removes some keys from the map at a path of names, if there is one.
-    pub(in crate::scenario) fn remove(&mut self, path: &str, is_removed: &dyn Fn(&str) -> bool) {
+    #[doc(hidden)]
+    pub fn remove(&mut self, path: &str, is_removed: &dyn Fn(&str) -> bool) {
         let NodeKind::Map(entries) = &mut self.kind else { return };
         if path.is_empty() {
             return entries.retain(|(key, _)| !is_removed(&key.name));

@@ -32,7 +32,7 @@ const DEFAULTS: [(&str, &str); 3] = [
     ("baseline", "self"),
 ];
 /// Keys that only a workflow has a use for.
-const OWN_KEYS: [&str; 7] = [
+const OWN_KEYS: [&str; 8] = [
     "roles",
     "tools",
     "workload.items",
@@ -40,6 +40,7 @@ const OWN_KEYS: [&str; 7] = [
     "workload.requests",
     "workload.reading",
     "workload.prices",
+    "workload.columns",
 ];
 /// Top-level keys that add no randomness.
 const CERTAIN: &str = "name about question metric workload team architecture baseline roles tools prices servers sweep seed adaptive assert check";
@@ -74,8 +75,8 @@ pub(in crate::scenario) fn known_runs(
     known: Option<&Arc<RecordedRuns>>,
 ) -> Option<Arc<RecordedRuns>> {
     let name = root.get(PATH)?.text()?;
-    let read = || RecordedRuns::read(name, files).ok()?.map(Arc::new);
-    let runs = known.filter(|runs| runs.name == name).cloned().or_else(read)?;
+    let read = || RecordedRuns::read(name, root, files).ok()?.map(Arc::new);
+    let runs = known.filter(|runs| runs.is_named(name, root)).cloned().or_else(read)?;
     let servers = if root.key("servers").is_some() { servers::read(root) } else { runs.sharing.fitted() };
     Some(runs.on_servers(servers))
 }
@@ -326,10 +327,10 @@ impl Resolver<'_> {
     }
 
     fn recorded_runs(&mut self, name: &str, line: u32) -> Option<Arc<RecordedRuns>> {
-        if let Some(known) = self.runs.filter(|runs| runs.name == name) {
+        if let Some(known) = self.runs.filter(|runs| runs.is_named(name, self.root)) {
             return Some(Arc::clone(known));
         }
-        let runs = match RecordedRuns::read(name, self.files) {
+        let runs = match RecordedRuns::read(name, self.root, self.files) {
             Ok(runs) => runs,
             Err(problems) => {
                 // A missing file is an error of the scenario's line.
@@ -349,7 +350,7 @@ impl Resolver<'_> {
 
     /// Returns the steps of a list, and whether any of their times is random.
     fn listed_steps(&mut self, list: &Node) -> Option<(Runs, bool)> {
-        for path in ["workload.reading", "workload.prices"] {
+        for path in ["workload.reading", "workload.prices", "workload.columns"] {
             if let Some(given) = self.root.get(path) {
                 self.report("combination", given.line, path, "the workflow is no recording".to_owned(), "");
             }

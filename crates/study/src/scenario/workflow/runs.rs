@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::engine::{Digest, SortedSet};
 use crate::problem::Problems;
 use crate::scenario::library::Files;
+use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
 use crate::trace::read::{self, CallerFiles};
@@ -17,6 +18,8 @@ use crate::trace::{BilledCalls, Trace};
 pub struct RecordedRuns {
     /// The value of `workload.workflow`.
     pub(in crate::scenario) name: String,
+    /// The value of `workload.columns`.
+    columns: Option<String>,
     /// Each run in its readings: likely, as recorded and independent. Equal readings are shared.
     runs: Vec<[Arc<Workflow>; 3]>,
     /// Runs that ended in an error, if others did not. Only a load includes them.
@@ -43,6 +46,10 @@ fn drop_refuted_guesses(runs: &mut [[Arc<Workflow>; 3]]) {
     }
 }
 
+fn columns(root: &Node) -> Option<&str> {
+    root.get("workload.columns")?.text()
+}
+
 fn read_as([likely, as_recorded, independent]: &[Arc<Workflow>; 3], reading: OrderReading) -> &Workflow {
     match reading {
         OrderReading::Likely => likely,
@@ -53,10 +60,21 @@ fn read_as([likely, as_recorded, independent]: &[Arc<Workflow>; 3], reading: Ord
 
 impl RecordedRuns {
     /// Reads the recording that a scenario names. Returns `None` if no run has a model call.
-    pub(super) fn read(name: &str, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
-        let read::Runs { traces, notes } = read::runs(&CallerFiles::new(&**files), name)?;
-        read::require_durations(name, &traces).map_err(|problems| problems.map_advice(read::with_import_hint))?;
-        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns { notes: Some(notes), ..runs }))
+    pub(super) fn read(name: &str, root: &Node, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
+        let columns = columns(root);
+        let read::Runs { traces, notes, draft } = read::runs_of_scenario(&CallerFiles::new(&**files), name, columns)?;
+        read::require_durations(name, &traces).map_err(|problems| {
+            problems.map_advice(read::with_scenario_hint).with_details(draft.unwrap_or_default())
+        })?;
+
+        let columns = columns.map(str::to_owned);
+        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns { columns, notes: Some(notes), ..runs }))
+    }
+
+    /// Returns true if these are the runs of the recording `name`, under the mapping of a scenario. A scenario that is
+    /// made from runs in memory states no mapping.
+    pub(super) fn is_named(&self, name: &str, root: &Node) -> bool {
+        self.name == name && columns(root).is_none_or(|columns| self.columns.as_deref() == Some(columns))
     }
 
     /// Returns `None` if no run has a model call.
@@ -81,7 +99,17 @@ impl RecordedRuns {
         let broken: Vec<_> = runs.extract_if(.., |run| has_completed && run[0].failed).collect();
         let sharing = RecordedSharing::of(&runs.iter().chain(&broken).collect::<Vec<_>>());
         let (name, notes, billed) = (name.to_owned(), None, BilledCalls::of(traces));
-        (!runs.is_empty()).then_some(RecordedRuns { name, runs, broken, failed, without_calls, sharing, notes, billed })
+        (!runs.is_empty()).then_some(RecordedRuns {
+            name,
+            columns: None,
+            runs,
+            broken,
+            failed,
+            without_calls,
+            sharing,
+            notes,
+            billed,
+        })
     }
 
     /// Returns the runs for a scenario with these servers.

@@ -7,44 +7,13 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, json};
 use crate::trace::import::drift::WARNING;
+use crate::trace::import::mapping::parts::{FieldPart, Mapping};
+use crate::trace::import::mapping::{fields, path};
 use crate::trace::import::spans::dialects::{COLUMN_TABLE, DURATIONS, SpanField, folded};
 use crate::trace::import::spans::facts::SpanAttributes;
 use crate::trace::import::spans::moment::{self, Moment, NumberUnit};
 use crate::trace::import::spans::position::{DocumentPosition, shown};
 use crate::trace::import::spans::{self, Span};
-
-/// Fields to which columns can be mapped.
-const MAPPED: &[(&str, SpanField)] = &[
-    ("id", SpanField::Id),
-    ("trace", SpanField::Trace),
-    ("run", SpanField::Trace),
-    ("parent", SpanField::Parent),
-    ("name", SpanField::Name),
-    ("start", SpanField::Start),
-    ("start_us", SpanField::Start),
-    ("end", SpanField::End),
-    ("end_us", SpanField::End),
-    ("operation", SpanField::Operation),
-    ("gen_ai.operation.name", SpanField::Operation),
-    ("agent", SpanField::Agent),
-    ("gen_ai.agent.name", SpanField::Agent),
-    ("tool", SpanField::Tool),
-    ("gen_ai.tool.name", SpanField::Tool),
-    ("model", SpanField::Model),
-    ("gen_ai.request.model", SpanField::Model),
-    ("input_tokens", SpanField::Input),
-    ("gen_ai.usage.input_tokens", SpanField::Input),
-    ("output_tokens", SpanField::Output),
-    ("gen_ai.usage.output_tokens", SpanField::Output),
-    ("cache_read", SpanField::CacheRead),
-    ("gen_ai.usage.cache_read.input_tokens", SpanField::CacheRead),
-    ("cache_write", SpanField::CacheWrite),
-    ("gen_ai.usage.cache_write.input_tokens", SpanField::CacheWrite),
-    ("first_chunk", SpanField::FirstChunk),
-    ("gen_ai.response.time_to_first_chunk", SpanField::FirstChunk),
-    ("error", SpanField::Failed),
-    ("error.type", SpanField::ErrorType),
-];
 
 /// Keys of the lists of spans in a trace or a response. An object with such a list is no span, even if it has times.
 const LISTS: [&str; 5] = ["observations", "spans", "data", "runs", "calls"];
@@ -58,7 +27,7 @@ type JsonRow = Map<String, Value>;
 pub(super) struct ObservationRows<'a> {
     file: &'a SourceFile,
     /// Columns that the user mapped; true if any row has them.
-    mapped: Vec<(SpanField, String, bool)>,
+    mapped: Vec<(SpanField, FieldPart, bool)>,
     spans: Vec<Span>,
     /// Records that complete another one with their id, each with its output and its line.
     patches: Vec<(SpanAttributes, Option<Value>, usize)>,
@@ -90,18 +59,9 @@ struct RowContext<'a> {
 
 impl<'a> ObservationRows<'a> {
     pub(super) fn new(file: &'a SourceFile, reading: &mut ImportContext) -> ObservationRows<'a> {
-        let mut mapped = Vec::new();
-        for (name, column) in reading.columns.clone() {
-            if let Some((_, field)) = MAPPED.iter().find(|(known, _)| *known == name) {
-                mapped.push((*field, column, false));
-            } else {
-                let known: Vec<&str> = MAPPED.iter().map(|(known, _)| *known).collect();
-                reading.bad(&file.path, 0, &name, "unknown field", &format!("one of {}", known.join(", ")));
-            }
-        }
         ObservationRows {
             file,
-            mapped,
+            mapped: mapped_fields(&file.path, reading),
             spans: Vec::new(),
             patches: Vec::new(),
             bare: Vec::new(),
@@ -172,12 +132,14 @@ impl<'a> ObservationRows<'a> {
     /// Adds a row that is a span or a patch of one, and its children. Returns false for any other object.
     fn record(&mut self, row: &JsonRow, context: &RowContext<'_>, position: &mut DocumentPosition<'_>) -> bool {
         let mut facts = SpanAttributes::default();
-        for (field, column, is_present) in &mut self.mapped {
-            let below = || column.split_once('.').and_then(|(key, path)| json::at(row.get(key)?, path));
-            if let Some(value) = row.get(column.as_str()).or_else(below) {
-                facts.put(*field, 0, value);
-                *is_present = true;
+        for (field, part, is_present) in &mut self.mapped {
+            if let Some(value) = part.value(&|wanted| path::find_in(row, wanted)) {
+                facts.put(*field, 0, &value);
+                *is_present |= !value.is_object() || *field == SpanField::Failed;
             }
+            // Errors and parents may be null in every row.
+            let may_be_null = matches!(field, SpanField::Failed | SpanField::ErrorType | SpanField::Parent);
+            *is_present |= may_be_null && part.path().is_some_and(|wanted| path::find_in(row, wanted).is_some());
         }
         if self.mapped.is_empty() && !row.keys().any(|key| COLUMN_TABLE.wants(key)) {
             return false;
@@ -258,8 +220,8 @@ impl<'a> ObservationRows<'a> {
     /// Returns the spans of all documents.
     pub(super) fn finish(mut self, reading: &mut ImportContext) -> Vec<Span> {
         let path = &self.file.path;
-        for (_, column, _) in self.mapped.iter().filter(|(_, _, is_present)| !is_present) {
-            reading.bad(path, 0, column, "no row has this column", "a column of the file");
+        for (_, part, _) in self.mapped.iter().filter(|(_, _, is_present)| !is_present) {
+            reading.bad(path, 0, part.path().unwrap_or_default(), "no row has this column", "a column of the file");
         }
         if let Some(unit) = durations::settle(&mut self.spans, &self.bare) {
             let is_named = self.bare.iter().any(|(at, _)| self.spans[*at].facts.get(SpanField::Duration).is_some());
@@ -290,6 +252,25 @@ impl<'a> ObservationRows<'a> {
         }
         self.spans
     }
+}
+
+/// Returns the fields whose keys the user has named. The reader of recordings sets a constant model.
+fn mapped_fields(file: &str, reading: &mut ImportContext) -> Vec<(SpanField, FieldPart, bool)> {
+    let mapping =
+        Mapping::parse(&reading.columns).map_err(|problem| reading.problems.push(problem)).unwrap_or_default();
+    if mapping.changes_rows() {
+        reading.bad(file, 0, "--columns", "spans cannot be selected or paired", "--from table");
+    }
+
+    let mut mapped = Vec::new();
+    for part in mapping.fields {
+        match fields::in_spans(&part.name, &part.notation).filter(|_| part.fits_spans()) {
+            Some(field) if part.path().is_some() => mapped.push((field, part, false)),
+            Some(_) => {}
+            None => reading.bad(file, 0, &part.written(), "unknown field of spans", "a field that docs/calls.md lists"),
+        }
+    }
+    mapped
 }
 
 /// Returns true for an event around a whole span, which is the record to read.

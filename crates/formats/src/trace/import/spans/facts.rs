@@ -242,6 +242,9 @@ impl SpanAttributes {
             SpanField::AudioInput,
             SpanField::AudioOutput,
         ];
+        let is_same_input = self.tokens(SpanField::Input).is_some()
+            && self.tokens(SpanField::Input) == other.tokens(SpanField::Input)
+            && other.get(SpanField::Disjoint).is_none();
         let mut lend = |fields: &[SpanField]| {
             if fields.iter().all(|field| !self.0.contains_key(field)) {
                 let lent = fields.iter().filter_map(|field| Some((*field, other.0.get(field)?.clone())));
@@ -249,6 +252,10 @@ impl SpanAttributes {
             }
         };
         lend(&usage);
+        // Of two spans that count the same input, only one may know its cached part.
+        if is_same_input {
+            lend(&[SpanField::CacheRead, SpanField::CacheWrite]);
+        }
         for field in [
             SpanField::Model,
             SpanField::ResponseModel,

@@ -13,7 +13,7 @@
 //! | traces that are one run; clocks that differ | `joining`, `remote`, `split`; `clocks` |
 //! | what is read from prompts and replies | `texts`, `reply` |
 //! | agents and roles of spans | `attribution`, `agents`, `roles` |
-//! | tokens | `usage` |
+//! | tokens; replies without a duration | `usage`; `instant_replies` |
 //! | steps and header, dependencies | `steps`, `dependencies` |
 
 mod agents;
@@ -30,6 +30,7 @@ mod enclosing;
 mod event_spans;
 pub(super) mod facts;
 mod group;
+mod instant_replies;
 mod joining;
 pub(super) mod key_words;
 pub(super) mod kind;

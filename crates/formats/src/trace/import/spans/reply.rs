@@ -12,9 +12,16 @@ const RANK: u32 = 3000;
 pub(super) fn read(reply: &Value, facts: &mut SpanAttributes) {
     let has_tokens = facts.tokens(SpanField::Input).is_some_and(|tokens| tokens > 0);
     let asked_for_tier = facts.get(SpanField::RequestedTier).is_some();
+    let lacks_cache = facts.get(SpanField::CacheRead).is_none();
+    let adds_facts = |text: &str| {
+        text.contains("\"total_cost\"")
+            || !has_tokens && text.contains("sage")
+            || lacks_cache && text.contains("cached_")
+            || asked_for_tier
+    };
     let parsed: Value;
     let reply = match reply.as_str() {
-        Some(text) if text.contains("\"total_cost\"") || !has_tokens && text.contains("sage") || asked_for_tier => {
+        Some(text) if adds_facts(text) => {
             parsed = serde_json::from_str(text).unwrap_or_default();
             &parsed
         }
@@ -28,6 +35,9 @@ pub(super) fn read(reply: &Value, facts: &mut SpanAttributes) {
         }
         if let Some(tier) = usage.get("service_tier").or(around.get("service_tier")) {
             facts.put(SpanField::Tier, RANK, tier);
+        }
+        if has_tokens && lacks_cache {
+            add_cached_tokens(usage, facts);
         }
         if is_counted || !usage.keys().any(|key| REPLY_USAGE_TABLE.field(key) == Some(SpanField::Input)) {
             return;
@@ -45,6 +55,19 @@ pub(super) fn read(reply: &Value, facts: &mut SpanAttributes) {
             facts.put(SpanField::ResponseModel, RANK, model);
         }
     });
+}
+
+/// Adds the cached tokens that only the reply has, if the reply counts the same input as the attributes.
+fn add_cached_tokens(usage: &JsonObject, facts: &mut SpanAttributes) {
+    let mut of_reply = SpanAttributes::default();
+    usage.iter().for_each(|(key, count)| of_reply.offer(&REPLY_USAGE_TABLE, key, count));
+
+    // With Anthropic's key, the input leaves out the cached tokens, so they are not a part of it.
+    let is_same_input = of_reply.tokens(SpanField::Input) == facts.tokens(SpanField::Input)
+        && !usage.contains_key("cache_read_input_tokens");
+    if is_same_input && let Some(cached) = of_reply.get(SpanField::CacheRead) {
+        facts.put(SpanField::CacheRead, RANK, cached);
+    }
 }
 
 type JsonObject = Map<String, Value>;

@@ -10,7 +10,10 @@ use super::kind::SpanKind;
 use super::moment::Moment;
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
-use super::{agents, cached, calls, claude_code, clocks, dependencies, doubts, event_spans, nesting, tools, usage};
+use super::{
+    agents, cached, calls, claude_code, clocks, dependencies, doubts, event_spans, instant_replies, nesting, tools,
+    usage,
+};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
@@ -70,6 +73,7 @@ pub(super) fn classified(
     count.twins += calls::merge_fragments(&mut spans);
     count.twins += calls::merge_sendings(&mut spans);
     count.cached += cached::leave_out(&mut spans, &mut remarks);
+    instant_replies::extend(&mut spans, &tree, &mut remarks);
     SpanGroup { spans, tree, remarks }
 }
 

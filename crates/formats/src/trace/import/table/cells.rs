@@ -293,7 +293,8 @@ impl MappedTable<'_> {
         let (reasoning, total) = (tokens(StepField::ReasoningTokens), tokens(StepField::TotalTokens));
         let excludes_cache = usage.cache_read.is_some()
             && has_name(StepField::CachedTokens, "cachereadinputtokens")
-            && has_name(StepField::InputTokens, "inputtokens");
+            && has_name(StepField::InputTokens, "inputtokens")
+            && !self.column(StepField::InputTokens).contains('+');
         let excludes_reasoning = reasoning.is_some() && has_name(StepField::ReasoningTokens, "thoughtstokencount");
         ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning }.normalize()
     }

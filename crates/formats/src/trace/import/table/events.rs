@@ -183,6 +183,24 @@ pub(super) fn steps(source: &MappedTable<'_>) -> (Vec<Event>, usize) {
     (steps, unused)
 }
 
+/// Removes the rows that only name a model, from a log that has no durations and states the tokens of other calls. Such
+/// a row usually announces a call. Returns their number.
+pub(super) fn remove_mentions(source: &MappedTable<'_>, steps: &mut Vec<Event>) -> usize {
+    let amounts = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
+    let has_amount = |row| amounts.iter().any(|field| !source.cell(row, *field).is_nothing());
+    if source.has_ends() || !steps.iter().any(|step| has_amount(step.row)) {
+        return 0;
+    }
+
+    let is_mention = |step: &mut Event| {
+        step.kind == RowKind::Call
+            && step.opening.is_none()
+            && !has_amount(step.row)
+            && source.error(step.row).is_none()
+    };
+    steps.extract_if(.., is_mention).count()
+}
+
 fn event_names(source: &MappedTable<'_>) -> Vec<EventName> {
     let mut known: SortedMap<String, EventName> = SortedMap::new();
     let name = |row| match source.text(row, StepField::Kind) {

@@ -91,8 +91,12 @@ impl Guesses {
     }
 
     /// Gives up a field, which the user has mapped.
-    pub(super) fn forget(&mut self, field: StepField, column: &str) {
+    pub(super) fn forget(&mut self, field: StepField) {
         self.0.remove(&field);
+    }
+
+    /// Gives up a column, which the user has mapped.
+    pub(super) fn exclude(&mut self, column: &str) {
         self.0.values_mut().for_each(|columns| columns.retain(|own| own.name != column));
     }
 

@@ -4,22 +4,20 @@ use serde_json::Value;
 
 use super::nested;
 use crate::problem::plural;
-use crate::table::{ImportContext, SourceFile, timestamp};
+use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::drift::WARNING;
 use crate::trace::import::literal::literal;
-
-/// Length of a time stamp in whole seconds.
-const STAMP: usize = "2026-01-31 09:00:00".len();
+use crate::trace::import::mapping::text::{STAMP_KEY, STAMP_LENGTH, leading_stamp};
 
 /// Returns the objects at the ends of the lines; none unless the log starts with a time stamp and has such a line.
 pub(super) fn objects(path: &str, bytes: &[u8], reading: &mut ImportContext) -> Option<SourceFile> {
-    stamp(&String::from_utf8_lossy(bytes.get(..=STAMP)?))?;
+    leading_stamp(&String::from_utf8_lossy(bytes.get(..=STAMP_LENGTH)?))?;
     let (mut rows, mut broken, mut others) = (Vec::new(), 0, 0);
     for (number, line) in (1..).zip(String::from_utf8_lossy(bytes).lines()).filter(|(_, it)| !it.trim().is_empty()) {
         let object = line.find('{').and_then(|at| literal(line[at..].trim_end()));
         if let Some(Value::Object(mut row)) = object {
-            if let Some(stamp) = stamp(line) {
-                row.entry("logged_at").or_insert(stamp.into());
+            if let Some(stamp) = leading_stamp(line) {
+                row.entry(STAMP_KEY).or_insert(stamp.into());
             }
             rows.push((number, row));
         } else if line.contains("tokens") {
@@ -41,12 +39,4 @@ pub(super) fn objects(path: &str, bytes: &[u8], reading: &mut ImportContext) -> 
         reading.note(format!("{path}: left out {} without a JSON object", plural(others, "line")));
     }
     Some(nested::as_lines(&SourceFile { path: path.to_owned(), bytes: Vec::new() }, rows.into_iter()))
-}
-
-/// Returns the time stamp at the start of a line, which may be in brackets and have a decimal comma.
-fn stamp(line: &str) -> Option<String> {
-    let (seconds, rest) = line.strip_prefix('[').unwrap_or(line).split_at_checked(STAMP)?;
-    let rest = rest.split(|letter: char| !letter.is_ascii_digit() && !".,:+-Z".contains(letter)).next()?;
-    let text = format!("{seconds}{}", rest.trim_end_matches(['.', ',', ':', '+', '-']).replace(',', "."));
-    timestamp::parse(&text).map(|_| text)
 }

@@ -4,6 +4,8 @@ use crate::engine::SortedMap;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::local_time::DateOrder;
 use crate::table::timestamp::EpochUnit;
+use crate::trace::import::mapping::fields;
+use crate::trace::import::mapping::parts::FieldPart;
 
 /// A field of a step that a column can provide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -291,11 +293,10 @@ impl StepField {
     }
 }
 
-/// Parses a field as given by the user: `start` or `start:ms`.
-pub(super) fn field(text: &str) -> Option<(StepField, TimeUnit)> {
-    let (name, unit) = text.split_once(':').unwrap_or((text, ""));
-    let (field, ..) = FIELDS.iter().find(|(_, field, _)| *field == name.trim())?;
-    let unit = match unit.trim() {
+/// Returns the field and the unit of a part of a mapping, such as `start` or `start:ms`.
+pub(super) fn field_of(part: &FieldPart) -> Option<(StepField, TimeUnit)> {
+    let (field, ..) = FIELDS.iter().find(|(_, field, _)| *field == fields::in_tables(&part.name))?;
+    let unit = match part.notation.as_str() {
         "" => TimeUnit::Unknown,
         given => UNIT_NAMES.iter().find(|(name, _)| *name == given)?.1,
     };

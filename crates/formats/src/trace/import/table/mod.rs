@@ -3,7 +3,8 @@
 //!
 //! | to find | look in |
 //! |---|---|
-//! | the column of a field | `map`; in home-made logs, `guesses` and `merging` |
+//! | the column of a field | `layout`, which uses `map`; in home-made logs, `guesses` and `merging` |
+//! | what a mapping does to rows; the draft of one | `reshape`, `pairs`, `running_totals`; `draft` |
 //! | calls in lists or cells; in text logs; tables of spans | `nested`; `log_lines`; `span_rows` |
 //! | application or team | `subject` |
 //! | values of cells | `cells`, `dates`, `durations` |
@@ -12,30 +13,43 @@
 
 mod cells;
 mod dates;
+mod draft;
 mod durations;
 mod events;
 mod guesses;
 mod kv_cache;
+mod layout;
 mod log_lines;
 mod map;
 mod merging;
 mod nested;
+mod pairs;
 mod requests;
+mod reshape;
 mod rows;
+mod running_totals;
 mod sendings;
 mod span_rows;
 mod subject;
 mod wrappers;
 
+use std::borrow::Cow;
+
 use cells::MappedTable;
 use events::EventName;
 use guesses::Guesses;
-use map::{FIELDS, Map, MappedColumn, StepField, TablePreset};
+use layout::{FlatRows, Layout};
+use map::{FIELDS, Map, StepField, TablePreset};
+use reshape::Selection;
+
+pub(crate) use draft::Draft;
 
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::commas::{Commas, SETTLED_BY};
 use crate::table::{self, CellValue, DataTable, Head, ImportContext, SourceFile, TableFormat};
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::mapping::parts::{FieldPart, Mapping};
+use crate::trace::import::mapping::records;
 use crate::trace::import::{
     adk, atif, claude_code, cline, codex, copilot_cli, gemini_cli, llm_teams, observations, opencode, otlp, pi,
     swe_agent,
@@ -47,8 +61,8 @@ pub(super) static ROW: Importer = Importer {
     name: "table",
     about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
             BurstGPT are recognized by their columns",
-    obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Map columns to fields with \
-             --columns start=ts,end=te,agent=who (units as in start:ms=ts). The public traces are at \
+    obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
+             --columns, as docs/calls.md explains. The public traces are at \
              github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
     exact: "The values of columns: times, agents, models, tokens, tools, tasks, rounds, runs and parents. In \
             kv-cache-tester also subagents and the time to the first token.",
@@ -163,38 +177,104 @@ fn sniff_log(head: &Head<'_>, mut names: Vec<String>) -> Option<&'static str> {
 pub(crate) const WITHOUT_DURATIONS: &str = "records with the model and the tokens of calls, but no durations";
 /// Evidence for this format that tables of other things give too.
 pub(crate) const ANY_TABLE: [&str; 2] = ["an Excel workbook", "columns of times with common names"];
-/// The entry of `--columns` that reads a table as the log of a team, with the columns that brooks 0.5 matched.
-const AS_TEAM: (&str, &str) = ("as", "team");
 
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
+    let Some(mapping) = checked_mapping(reading) else { return Vec::new() };
+
     let mut traces = Vec::new();
     for file in files {
-        let logged = log_lines::objects(&file.path, &file.bytes, reading);
-        let file = logged.as_ref().unwrap_or(file);
-        let is_mapped = reading.columns.iter().any(|(field, _)| field != AS_TEAM.0);
-        if kv_cache::is_session(&file.bytes) && !is_mapped {
+        if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
             traces.extend(kv_cache::read(file, reading));
-        } else if let Some(names) = table::names(file, reading) {
-            match Some(&names).filter(|_| reading.columns.is_empty()).and_then(|it| span_rows::lines(file, it, reading))
-            {
-                Some((spans, kind)) => {
-                    reading.note(format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path));
-                    traces.extend((observations::ROW.read)(&[spans], reading));
-                }
-                None => match flattened(file, &names, reading) {
-                    Some((flat, names)) => traces.extend(read_table(&flat, &names, reading)),
-                    None => traces.extend(read_table(file, &names, reading)),
-                },
-            }
+        } else if let Some(found) = read_detected(file, &mapping, reading) {
+            traces.extend(found);
+        } else {
+            traces.extend(read_reshaped(file, &mapping, reading));
         }
     }
     traces
 }
 
+/// Returns the user's mapping; none after a reported error.
+fn checked_mapping(reading: &mut ImportContext) -> Option<Mapping> {
+    let mapping = Mapping::parse(&reading.columns).map_err(|problem| reading.problems.push(problem)).ok()?;
+    let Some(unknown) = mapping.fields.iter().find(|part| map::field_of(part).is_none()) else { return Some(mapping) };
+
+    let fields: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
+    let expected = format!(
+        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, pair, first:KEY, counter or as=team",
+        fields.join(", ")
+    );
+    reading.bad("--columns", 0, &unknown.written(), "unknown field", &expected);
+    None
+}
+
+/// Reads the rows that brooks finds by itself. Returns none if the mapping asks for other rows, or for keys that they lack.
+fn read_detected(file: &SourceFile, mapping: &Mapping, reading: &mut ImportContext) -> Option<Vec<Trace>> {
+    if !mapping.is_plain() {
+        return None;
+    }
+    let mut own = ImportContext { decimal: reading.decimal, ..ImportContext::default() };
+    let mut file = log_lines::objects(&file.path, &file.bytes, &mut own).map_or(Cow::Borrowed(file), Cow::Owned);
+    let Some(mut names) = table::names(&file, reading) else { return Some(Vec::new()) };
+
+    if reading.columns.is_empty()
+        && let Some((spans, kind)) = span_rows::lines(&file, &names, reading)
+    {
+        take_over(own, reading);
+        reading.note(format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path));
+        return Some((observations::ROW.read)(&[spans], reading));
+    }
+
+    if !mapping.is_team
+        && let Some((flat, flat_names)) = flattened(&file, &names, &mut own)
+    {
+        file = Cow::Owned(flat);
+        names = flat_names;
+    }
+    if !mapping.paths().iter().all(|path| names.iter().any(|name| name == path)) {
+        return None;
+    }
+
+    take_over(own, reading);
+    let layout = Layout::new(&FlatRows { file: &file, names: &names, is_reshaped: false }, mapping, reading);
+    Some(read_table(&file.path, &names, layout, mapping, reading))
+}
+
+fn take_over(own: ImportContext, reading: &mut ImportContext) {
+    reading.problems.append(own.problems);
+    own.notes.into_iter().for_each(|note| reading.note(note));
+}
+
+/// Reads the rows that a mapping describes.
+fn read_reshaped(file: &SourceFile, mapping: &Mapping, reading: &mut ImportContext) -> Vec<Trace> {
+    let records = records::read(file, &mapping.paths(), reading);
+    if records.list.is_empty() && !reading.problems.is_empty() {
+        return Vec::new();
+    }
+    let selection = Selection::new(&records, mapping);
+    if !selection.check(&file.path, mapping, reading) {
+        return Vec::new();
+    }
+    selection.describe(&file.path, mapping, reading);
+
+    let lines = selection.to_lines(&file.path, mapping);
+    let Some(names) = table::names(&lines, reading) else { return Vec::new() };
+    let mut layout = Layout::new(&FlatRows { file: &lines, names: &names, is_reshaped: true }, mapping, reading);
+    layout.table.separator = records.separator;
+
+    if mapping.pairs_rows() && !pairs::merge(&file.path, &mut layout, mapping, reading) {
+        return Vec::new();
+    }
+    if let Some(id) = &mapping.pair {
+        layout.reconsider_id(id);
+    }
+    read_table(&file.path, &names, layout, mapping, reading)
+}
+
 /// Returns the calls of a file as plain rows with their columns, unless its own rows are such.
 fn flattened(file: &SourceFile, names: &[String], reading: &mut ImportContext) -> Option<(SourceFile, Vec<String>)> {
     let (has_times, guesses) = nested::have_times(names, true);
-    if TablePreset::find(names).is_some() || is_read_as_team(reading) {
+    if TablePreset::find(names).is_some() {
         return None;
     }
     if has_times && !guesses.of(StepField::InputTokens).is_empty() && !guesses.of(StepField::Model).is_empty() {
@@ -226,64 +306,72 @@ fn with_token_details(
     Some((flat, flat_names))
 }
 
-fn is_read_as_team(reading: &ImportContext) -> bool {
-    reading.columns.iter().any(|(field, value)| (field.as_str(), value.as_str()) == AS_TEAM)
-}
-
-fn read_table(file: &SourceFile, names: &[String], reading: &mut ImportContext) -> Vec<Trace> {
-    let preset = TablePreset::find(names);
-    let Some((mut map, guesses)) = resolve(file, names, preset, reading) else { return Vec::new() };
-    let mut wanted: Vec<String> = map.values().map(|column| &column.name).chain(guesses.names()).cloned().collect();
-    let guesses_phase =
-        guesses.show_calls() && !reading.columns.iter().any(|(field, _)| field == StepField::Phase.name());
-    wanted.extend(names.iter().filter(|name| guesses_phase && sendings::may_hold_phase(name)).cloned());
-    wanted.sort_unstable();
-    wanted.dedup();
-    let mut table = table::read(file, &wanted, reading);
-    let indices = |map: &Map| -> SortedMap<StepField, usize> {
-        map.iter().filter_map(|(&field, column)| Some((field, wanted.binary_search(&column.name).ok()?))).collect()
-    };
-    let may_last =
-        [StepField::End, StepField::Duration].iter().any(|it| map.contains_key(it) || !guesses.of(*it).is_empty());
-    let is_team = preset.is_some()
-        || is_read_as_team(reading)
-        || (may_last || !guesses.show_calls()) && subject::is_team(&table, &map, &indices(&map));
-    if !is_team {
-        map.remove(&StepField::Round);
-        guesses.choose(&table, &wanted, &mut map);
-        if guesses_phase {
-            sendings::map_phase(&table, &wanted, &mut map);
-        }
-        merging::qualify_requests(&guesses, &map, &wanted, &mut table);
-        for note in merging::fill_gaps(&guesses, &map, &wanted, &mut table) {
-            reading.note(format!("{}: {note}", file.path));
-        }
-        if subject::can_price(&map) {
-            drop_unusable_times(&file.path, &table, &indices(&map), &mut map, reading);
-        }
+fn read_table(
+    file: &str,
+    names: &[String],
+    mut layout: Layout,
+    mapping: &Mapping,
+    reading: &mut ImportContext,
+) -> Vec<Trace> {
+    if !has_mapped_values(file, &layout, mapping, reading) {
+        return Vec::new();
     }
-    if !is_complete(&file.path, names, &map, reading)
-        || !is_team && !subject::has_calls(&file.path, names, &map, reading)
+    if !layout.is_team && subject::has_usage(&layout.map) {
+        drop_unusable_times(file, &layout.table, &layout.indices(), &mut layout.map, reading);
+    }
+    if !is_complete(file, names, &layout.map, reading)
+        || !layout.is_team && !subject::has_calls(file, names, &layout.map, reading)
     {
         return Vec::new();
     }
-    if table.rows() == 0 {
+    if layout.table.rows() == 0 {
         if reading.problems.is_empty() {
-            reading.bad(&file.path, 0, "", "the table has no rows", "one row per call");
+            reading.bad(file, 0, "", "the table has no rows", "one row per call");
         }
         return Vec::new();
     }
-    let columns = indices(&map);
-    drop_totals(&file.path, &columns, &mut table, reading);
-    let mut dates = dates::DateColumns { file: &file.path, table: &mut table, map: &mut map, columns: &columns };
-    if !dates.settle_text(reading) || !settle_numbers(&file.path, &columns, &wanted, dates.table, reading) {
+
+    let columns = layout.indices();
+    drop_totals(file, &columns, &mut layout.table, reading);
+    let mut dates = dates::DateColumns { file, table: &mut layout.table, map: &mut layout.map, columns: &columns };
+    if !dates.settle_text(reading) || !settle_numbers(file, &columns, &layout.wanted, dates.table, reading) {
         return Vec::new();
     }
     dates.settle_serials(reading);
+    if mapping.has_running_totals() {
+        running_totals::subtract(file, &mut layout, mapping, reading);
+    }
+
     // A list of bare starts holds arrivals.
-    let of_calls = [StepField::End, StepField::Duration, StepField::Kind, StepField::Model, StepField::InputTokens];
+    let of_calls = [
+        StepField::End,
+        StepField::Duration,
+        StepField::Kind,
+        StepField::Model,
+        StepField::InputTokens,
+        StepField::Cost,
+    ];
+    let Layout { map, table, preset, is_team, .. } = &layout;
     let is_application = !is_team && of_calls.iter().any(|field| map.contains_key(field));
-    rows::read(&MappedTable { file: &file.path, table: &table, map: &map, columns, preset, is_application }, reading)
+    rows::read(&MappedTable { file, table, map, columns, preset: *preset, is_application }, reading)
+}
+
+/// Reports the essential fields whose mapped column is empty in every row, and returns true if there are none.
+fn has_mapped_values(file: &str, layout: &Layout, mapping: &Mapping, reading: &mut ImportContext) -> bool {
+    // Other columns, such as that of errors, may well be empty.
+    let is_empty = |part: &&FieldPart| {
+        let Some((field, _)) = map::field_of(part) else { return false };
+        let is_essential = field.is_time() && field != StepField::FirstChunk
+            || matches!(field, StepField::Model | StepField::InputTokens | StepField::OutputTokens);
+        is_essential && layout.table.rows() > 0 && layout.is_explicit(field) && !layout.has_values(field)
+    };
+
+    let mut has_all = true;
+    for part in mapping.fields.iter().filter(is_empty) {
+        reading.bad(file, 0, &part.written(), "no row has a value there", "the key of a number, a time or a name");
+        has_all = false;
+    }
+    has_all
 }
 
 /// Unmaps empty columns of times, and a duration that no stamp places. A lone end becomes the stamp of its call.
@@ -378,41 +466,6 @@ fn settle_numbers(
     is_settled
 }
 
-/// Maps fields to columns by their names and by the user's entries. Also returns the candidates for the other fields.
-fn resolve(
-    file: &SourceFile,
-    names: &[String],
-    preset: Option<&TablePreset>,
-    reading: &mut ImportContext,
-) -> Option<(Map, Guesses)> {
-    let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
-    let is_fixed = preset.is_some() || is_read_as_team(reading);
-    let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
-    for (field, column) in reading.columns.clone().into_iter().filter(|(field, value)| (&**field, &**value) != AS_TEAM)
-    {
-        let Some((field, unit)) = map::field(&field) else {
-            let fields: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
-            let expected = format!("one of {}; times with a unit as in start:ms; or as=team", fields.join(", "));
-            reading.bad("--columns", 0, &field, "unknown field", &expected);
-            return None;
-        };
-        // Any column can also tell runs apart.
-        let taken = if field == StepField::Run { String::new() } else { column.clone() };
-        guesses.forget(field, &taken);
-        if column.is_empty() {
-            map.remove(&field);
-        } else if names.contains(&column) || TableFormat::infer(&file.bytes) == TableFormat::Json {
-            map.retain(|_, other| other.name != taken || other.is_explicit);
-            map.insert(field, MappedColumn { name: column, unit, is_explicit: true });
-        } else {
-            let expected = format!("one of {}", list(names));
-            reading.bad(&file.path, 0, &column, format!("unknown column for the field {}", field.name()), &expected);
-            return None;
-        }
-    }
-    Some((map, guesses))
-}
-
 /// Reports the matched columns, or a problem with the list of all columns if the times are missing.
 fn is_complete(file: &str, names: &[String], map: &Map, reading: &mut ImportContext) -> bool {
     let has = |field| map.contains_key(&field);
@@ -422,7 +475,7 @@ fn is_complete(file: &str, names: &[String], map: &Map, reading: &mut ImportCont
         (true, false, false) => {
             has(StepField::Kind) || subject::can_price(map) || map.values().any(|column| column.is_explicit)
         }
-        (false, false, false) => subject::can_price(map),
+        (false, false, false) => subject::has_usage(map),
         (false, false, true) => subject::can_chain(map),
         (false, true, false) => false,
     };

@@ -147,7 +147,7 @@ fn is_expanded(key: &str, text: &str) -> bool {
     text.starts_with('{') && (has_any(&words(key), HOLDERS) || has_any(&words(key), REPLIES) && text.contains("usage"))
 }
 
-fn expanded(mut row: Map<String, Value>) -> Map<String, Value> {
+pub(super) fn expanded(mut row: Map<String, Value>) -> Map<String, Value> {
     for (key, value) in &mut row {
         if let Some(inner) = value.as_str().filter(|it| is_expanded(key, it)).and_then(literal) {
             *value = inner;

@@ -32,7 +32,8 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
     let known = reading.problems.list().len();
     source.check_durations(&clock, reading);
     let plain = || ((0..rows).map(|row| Event::plain(source, row)).collect(), 0);
-    let (events, unused): (Vec<Event>, usize) = if source.is_application { events::steps(source) } else { plain() };
+    let (mut events, unused): (Vec<Event>, _) = if source.is_application { events::steps(source) } else { plain() };
+    let mentions = if source.is_application { source.drop_mentions(&mut events, reading) } else { 0 };
     let (mut ids, mut groups) = (Vec::<Option<String>>::new(), Vec::<Vec<TimedRow>>::new());
     let mut index_of: SortedMap<Option<String>, usize> = SortedMap::new();
     for row in events.into_iter().filter_map(|event| source.timed(event, &clock, reading)) {
@@ -45,7 +46,7 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
         groups[index].push(row);
     }
     if source.is_application {
-        let rows = rows - source.drop_cached(&mut groups, reading);
+        let rows = rows - mentions - source.drop_cached(&mut groups, reading);
         source.check_totals(&groups, reading);
         source.settle_times(&mut groups, reading);
         let used: usize = groups.iter().flatten().map(|row| 1 + usize::from(row.event.opening.is_some())).sum();
@@ -126,6 +127,20 @@ impl MappedTable<'_> {
         Some(TimedRow { event, start, end })
     }
 
+    /// Removes the rows that only name a model, and returns their number.
+    fn drop_mentions(&self, events: &mut Vec<Event>, reading: &mut ImportContext) -> usize {
+        let mentions = events::remove_mentions(self, events);
+        if mentions > 0 {
+            reading.note(format!(
+                "{WARNING}{}: left out {} with a model but no tokens; if such a row starts a call, --columns \
+                 first:KEY=VALUE gives the call its duration",
+                self.file,
+                plural(mentions, "row")
+            ));
+        }
+        mentions
+    }
+
     /// Removes the calls that a cache of the client answered, and returns their number.
     fn drop_cached(&self, groups: &mut [Vec<TimedRow>], reading: &mut ImportContext) -> usize {
         // A slow call with this mark only hit the provider's prompt cache.
@@ -196,15 +211,21 @@ impl MappedTable<'_> {
         let are_rounded = stamp.is_some() && requests::are_rounded(groups);
         let says_start =
             |name: &str| ["start", "begin", "arriv", "request"].iter().any(|it| map::plain(name).contains(it));
-        if let Some(stamp) = stamp.filter(|stamp| !stamp.is_explicit && !says_start(&stamp.name))
+        if let Some(stamp) = stamp.filter(|stamp| !says_start(&stamp.name))
             && requests::are_stamped_at_end(groups, are_rounded)
         {
-            groups.iter_mut().flatten().for_each(|row| *row = row.ending_at_stamp());
             let (file, name) = (self.file, &stamp.name);
-            reading.note(format!(
-                "{file}: {name} is read as the end of each call, which fits the order of the calls better; for their start \
-                 use --columns start={name}"
-            ));
+            if stamp.is_explicit {
+                reading.note(format!(
+                    "{file}: {name} is mapped to the start of each call, but would fit their order better as end={name}"
+                ));
+            } else {
+                groups.iter_mut().flatten().for_each(|row| *row = row.ending_at_stamp());
+                reading.note(format!(
+                    "{file}: {name} is read as the end of each call, which fits the order of the calls better; for their \
+                     start use --columns start={name}"
+                ));
+            }
         }
         let tokens = |row: &TimedRow| {
             let [input, output, total] = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens]

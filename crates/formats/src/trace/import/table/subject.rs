@@ -46,9 +46,17 @@ pub(super) fn can_price(map: &Map) -> bool {
     map::can_price(|field| map.contains_key(&field))
 }
 
-/// Returns true if calls without time stamps can be put in sequence: they belong to requests, and are not nested.
+/// Returns true if the calls can be priced, or if the user has said where their tokens or costs are.
+pub(super) fn has_usage(map: &Map) -> bool {
+    let amounts = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
+    can_price(map) || amounts.iter().any(|field| map.get(field).is_some_and(|column| column.is_explicit))
+}
+
+/// Returns true if calls without time stamps can be put in sequence: they belong to requests or the user has mapped
+/// their durations, and they are not nested.
 pub(super) fn can_chain(map: &Map) -> bool {
-    can_price(map) && map.contains_key(&StepField::Run) && !map.contains_key(&StepField::Parent)
+    let is_mapped = map.get(&StepField::Duration).is_some_and(|column| column.is_explicit);
+    (is_mapped || has_usage(map) && map.contains_key(&StepField::Run)) && !map.contains_key(&StepField::Parent)
 }
 
 /// Refuses a list of whole traces. Warns of rows that are sums, and of a column of tokens that is not read.

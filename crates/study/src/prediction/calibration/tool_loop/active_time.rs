@@ -19,6 +19,10 @@ const BREAK_FLOORS: [(AgentActivity, f64); 4] = [
     (AgentActivity::Compaction, 900.0),
     (AgentActivity::Tool, 3600.0),
 ];
+/// The longest time from the end of one agent's work to the start of the agent that waited for it.
+const HANDOVER: Time = Time::from_us(50_000);
+/// A shorter gap is the overhead of the harness.
+const SHORTEST_WAIT: Time = Time::from_us(250_000);
 /// Parts of the names of tools that edit files.
 const EDIT_TOOLS: [&str; 4] = ["edit", "write_file", "patch", "replace"];
 
@@ -75,7 +79,9 @@ impl ActiveTime {
                 own.extend(breaks.within(trace, step));
             }
         }
-        for (index, (agent, pauses)) in time_split(trace).iter().zip(pauses).enumerate() {
+        let agents = time_split(trace);
+        let releases = releases(&agents);
+        for (index, (agent, pauses)) in agents.iter().zip(pauses).enumerate() {
             let pauses = AgentLifetime::from_intervals(&pauses).spans;
             for &(start, end, activity) in &agent.spans {
                 let overlap = |kind: AgentActivity| {
@@ -97,6 +103,7 @@ impl ActiveTime {
                     }
                     AgentActivity::Person => time.recorded_waits += seconds,
                     AgentActivity::Agent => {}
+                    AgentActivity::Other if waits_for_worker(&releases, index, start, end) => {}
                     AgentActivity::Other if seconds > LONGEST_GAP_S => time.assumed_waits += seconds,
                     // Tools, and short gaps of any other kind.
                     _ => {
@@ -113,6 +120,25 @@ impl ActiveTime {
     pub(super) fn total(&self) -> f64 {
         self.model + self.tools + self.compaction
     }
+}
+
+/// Returns the sorted ends of all model calls and of all agents, each with its agent.
+fn releases(agents: &[AgentLifetime]) -> Vec<(Time, usize)> {
+    let mut ends = Vec::new();
+    for (index, agent) in agents.iter().enumerate() {
+        let calls = agent.spans.iter().filter(|span| span.2 == AgentActivity::Model);
+        ends.extend(calls.map(|span| (span.1, index)));
+        ends.push((agent.end, index));
+    }
+    ends.sort_unstable();
+    ends
+}
+
+/// Returns true if a gap in an agent's log ends when another agent gives up a worker or a connection.
+fn waits_for_worker(releases: &[(Time, usize)], agent: usize, start: Time, end: Time) -> bool {
+    let earlier = releases[..releases.partition_point(|(at, _)| *at <= end)].iter().rev();
+    let mut recent = earlier.take_while(|(at, _)| end - *at <= HANDOVER);
+    end - start > SHORTEST_WAIT && recent.any(|(_, other)| *other != agent)
 }
 
 /// Returns, for each agent, the intervals by which its tools exceed their limits.

@@ -1,0 +1,310 @@
+//! The parts of a mapping, and their syntax.
+
+use serde_json::Value;
+
+use super::{fields, path};
+use crate::problem::Problem;
+use crate::table::ColumnMap;
+
+/// The notation of counts that are running totals.
+const CUMULATIVE: &str = "cumulative";
+const SYNTAX: &str = "FIELD=COLUMN,.. such as start=begin_ms,end=end_ms";
+
+/// What the user has said about the rows of a log and their fields.
+#[derive(Clone, Default)]
+pub(crate) struct Mapping {
+    /// Path of the list of rows in a document.
+    pub(in crate::trace::import) rows: Option<String>,
+    pub(in crate::trace::import) keep: Vec<Condition>,
+    pub(in crate::trace::import) drop: Vec<Condition>,
+    /// Path of the id that the rows of one call share.
+    pub(in crate::trace::import) pair: Option<String>,
+    /// Marks the row with which a call starts.
+    pub(in crate::trace::import) first: Option<Condition>,
+    /// Path of the value that tells several running totals apart.
+    pub(in crate::trace::import) counter: Option<String>,
+    pub(in crate::trace::import) fields: Vec<FieldPart>,
+    /// True for `as=team`, which reads a table as the log of a team, with the columns that brooks 0.5 matched.
+    pub(in crate::trace::import) is_team: bool,
+}
+
+/// The source of one field.
+#[derive(Clone)]
+pub(in crate::trace::import) struct FieldPart {
+    /// The documented name.
+    pub(in crate::trace::import) name: String,
+    /// A unit or an order of dates; empty without one.
+    pub(in crate::trace::import) notation: String,
+    pub(in crate::trace::import) source: FieldSource,
+    pub(in crate::trace::import) is_cumulative: bool,
+}
+
+#[derive(Clone)]
+pub(in crate::trace::import) enum FieldSource {
+    Path(String),
+    Constant(String),
+    /// The field is not read, even if a column has its name.
+    Nothing,
+}
+
+/// A test of a row: the value at a path fits one of some patterns.
+#[derive(Clone)]
+pub(in crate::trace::import) struct Condition {
+    /// `keep`, `drop` or `first`.
+    word: &'static str,
+    pub(in crate::trace::import) path: String,
+    pub(in crate::trace::import) patterns: Vec<String>,
+}
+
+/// Splits the text of a mapping into its parts: at line ends if it has any, and otherwise at commas.
+///
+/// # Errors
+///
+/// A part without `=`. `origin` names the option or the file that has the text.
+pub(crate) fn split(origin: &str, text: &str) -> Result<ColumnMap, Problem> {
+    let has_lines = text.contains('\n');
+    let mut parts = Vec::new();
+
+    for (number, line) in (1..).zip(text.lines()) {
+        let line = line.trim();
+        if has_lines && (line.is_empty() || line.starts_with('#')) {
+            continue;
+        }
+
+        // A line of a file may hold a whole value of `--columns`, or one part whose column has a comma in its name.
+        let is_list = !has_lines || line.split(',').all(|part| part.contains('='));
+        let pieces = if is_list { line.split(',').collect() } else { vec![line] };
+        for piece in pieces {
+            let Some((left, right)) = piece.split_once('=') else {
+                let line = if has_lines { number } else { 0 };
+                return Err(Problem::new("trace", origin, line, piece, "this part has no =", SYNTAX));
+            };
+            parts.push((left.trim().to_owned(), right.trim().to_owned()));
+        }
+    }
+
+    if parts.is_empty() {
+        return Err(Problem::new("trace", origin, 0, "", "the mapping is empty", SYNTAX));
+    }
+    Ok(parts)
+}
+
+impl Mapping {
+    /// Interprets the parts. The importer checks the names of the fields.
+    ///
+    /// # Errors
+    ///
+    /// A part that is incomplete, or that has no use without another.
+    pub(crate) fn parse(parts: &ColumnMap) -> Result<Mapping, Problem> {
+        let mut mapping = Mapping::default();
+        for (left, right) in parts {
+            mapping.add(left, right).map_err(|expected| invalid(&format!("{left}={right}"), expected))?;
+        }
+
+        if let Some(counter) = &mapping.counter
+            && !mapping.has_running_totals()
+        {
+            let expected = "a running total beside it, as in input_tokens:cumulative=KEY";
+            return Err(invalid(&format!("counter={counter}"), expected));
+        }
+        Ok(mapping)
+    }
+
+    /// Adds a part. The error says what was expected instead.
+    fn add(&mut self, left: &str, right: &str) -> Result<(), &'static str> {
+        let (word, detail) = left.split_once(':').unwrap_or((left, ""));
+        let (word, detail) = (word.trim(), detail.trim());
+
+        match word {
+            "as" if right == "team" => self.is_team = true,
+            "keep" => self.keep.push(Condition::new("keep", detail, right)?),
+            "drop" => self.drop.push(Condition::new("drop", detail, right)?),
+            "first" => set_once(&mut self.first, Condition::new("first", detail, right)?)?,
+            "rows" | "pair" | "counter" if left != word || right.is_empty() => return Err("a key after the ="),
+            "rows" => set_once(&mut self.rows, right.to_owned())?,
+            "pair" => set_once(&mut self.pair, right.to_owned())?,
+            "counter" => set_once(&mut self.counter, right.to_owned())?,
+            _ => {
+                let part = FieldPart::new(left, right)?;
+                self.fields.retain(|earlier| earlier.name != part.name);
+                self.fields.push(part);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns true if the mapping says anything about rows or fields.
+    pub(crate) fn describes_log(&self) -> bool {
+        !self.fields.is_empty() || self.changes_rows()
+    }
+
+    /// Returns true if the mapping selects rows or merges them.
+    pub(in crate::trace::import) fn changes_rows(&self) -> bool {
+        self.rows.is_some() || self.has_filters() || self.pairs_rows()
+    }
+
+    pub(in crate::trace::import) fn has_filters(&self) -> bool {
+        !self.keep.is_empty() || !self.drop.is_empty()
+    }
+
+    pub(in crate::trace::import) fn pairs_rows(&self) -> bool {
+        self.pair.is_some() || self.first.is_some()
+    }
+
+    pub(in crate::trace::import) fn has_running_totals(&self) -> bool {
+        self.fields.iter().any(|part| part.is_cumulative)
+    }
+
+    /// Returns true if the mapping only names the columns of fields.
+    pub(in crate::trace::import) fn is_plain(&self) -> bool {
+        let has_constant = self.fields.iter().any(|part| matches!(part.source, FieldSource::Constant(_)));
+        !self.changes_rows() && !self.has_running_totals() && !has_constant
+    }
+
+    /// Returns the model of all calls, if it is a constant.
+    pub(crate) fn constant_model(&self) -> Option<&str> {
+        self.fields.iter().find_map(FieldPart::constant_model)
+    }
+
+    /// Returns true if the mapping sets the model and nothing else, which suits a log of any format.
+    pub(crate) fn sets_only_model(&self) -> bool {
+        self.constant_model().is_some() && self.fields.len() == 1 && !self.changes_rows()
+    }
+
+    /// Returns true if the importer of spans can follow every part.
+    pub(crate) fn fits_spans(&self) -> bool {
+        !self.changes_rows() && !self.is_team && self.fields.iter().all(FieldPart::fits_spans)
+    }
+
+    /// Returns the paths of all parts except `rows`.
+    pub(crate) fn paths(&self) -> Vec<&str> {
+        let mut paths: Vec<&str> = self.fields.iter().filter_map(FieldPart::path).collect();
+        paths.extend(self.conditions().map(|condition| condition.path.as_str()));
+        paths.extend(self.pair.as_deref());
+        paths.extend(self.counter.as_deref());
+        paths
+    }
+
+    pub(in crate::trace::import) fn conditions(&self) -> impl Iterator<Item = &Condition> {
+        self.keep.iter().chain(&self.drop).chain(&self.first)
+    }
+}
+
+fn invalid(part: &str, expected: &str) -> Problem {
+    Problem::new("trace", "--columns", 0, part, "invalid part", expected)
+}
+
+fn set_once<T>(slot: &mut Option<T>, value: T) -> Result<(), &'static str> {
+    if slot.replace(value).is_some() { Err("this part only once") } else { Ok(()) }
+}
+
+impl FieldPart {
+    fn new(left: &str, right: &str) -> Result<FieldPart, &'static str> {
+        let (name, notation) = left.split_once(':').unwrap_or((left, ""));
+        let name = fields::documented(name.trim()).to_owned();
+
+        let source = match (left.ends_with(':'), right.is_empty()) {
+            (true, true) => return Err("a value after the :="),
+            (true, false) => FieldSource::Constant(right.to_owned()),
+            (false, true) => FieldSource::Nothing,
+            (false, false) => FieldSource::Path(right.to_owned()),
+        };
+
+        let notation = notation.trim_end_matches(':').trim();
+        let is_cumulative = notation == CUMULATIVE;
+        if is_cumulative && (name == "duration" || !fields::is_amount(&name)) {
+            return Err("cumulative only for tokens and the cost");
+        }
+        let notation = if is_cumulative { String::new() } else { notation.to_owned() };
+        Ok(FieldPart { name, notation, source, is_cumulative })
+    }
+
+    pub(in crate::trace::import) fn path(&self) -> Option<&str> {
+        match &self.source {
+            FieldSource::Path(path) => Some(path),
+            FieldSource::Constant(_) | FieldSource::Nothing => None,
+        }
+    }
+
+    fn constant_model(&self) -> Option<&str> {
+        match &self.source {
+            FieldSource::Constant(model) if self.name == "model" => Some(model),
+            _ => None,
+        }
+    }
+
+    pub(in crate::trace::import) fn fits_spans(&self) -> bool {
+        let is_span_field = fields::in_spans(&self.name, &self.notation).is_some();
+        self.constant_model().is_some() || is_span_field && self.path().is_some() && !self.is_cumulative
+    }
+
+    /// Returns the name of the column that holds the field's values in a table.
+    pub(in crate::trace::import) fn column(&self) -> Option<String> {
+        match &self.source {
+            FieldSource::Path(path) => Some(path.clone()),
+            FieldSource::Constant(value) => Some(format!(":={value}")),
+            FieldSource::Nothing => None,
+        }
+    }
+
+    /// Returns the field's value in a row, whose keys `find` looks up.
+    pub(in crate::trace::import) fn value(&self, find: path::Lookup<'_>) -> Option<Value> {
+        match &self.source {
+            FieldSource::Path(expression) => path::evaluate(expression, fields::is_amount(&self.name), find),
+            FieldSource::Constant(value) => Some(value.as_str().into()),
+            FieldSource::Nothing => None,
+        }
+    }
+
+    /// Returns the part as the user would write it.
+    pub(in crate::trace::import) fn written(&self) -> String {
+        let notation = if self.is_cumulative { CUMULATIVE } else { &self.notation };
+        let left = if notation.is_empty() { self.name.clone() } else { format!("{}:{notation}", self.name) };
+        match &self.source {
+            FieldSource::Path(path) => format!("{left}={path}"),
+            FieldSource::Constant(value) => format!("{left}:={value}"),
+            FieldSource::Nothing => format!("{left}="),
+        }
+    }
+}
+
+impl Condition {
+    fn new(word: &'static str, path: &str, patterns: &str) -> Result<Condition, &'static str> {
+        if path.is_empty() {
+            return Err("a key and its value, as in keep:event=llm_call");
+        }
+        let patterns = patterns.split('|').map(|pattern| pattern.trim().to_owned()).collect();
+        Ok(Condition { word, path: path.to_owned(), patterns })
+    }
+
+    pub(in crate::trace::import) fn holds(&self, find: path::Lookup<'_>) -> bool {
+        let value = find(&self.path);
+        self.patterns.iter().any(|pattern| fits(pattern, value.as_ref()))
+    }
+
+    /// Returns the part as the user would write it.
+    pub(in crate::trace::import) fn written(&self) -> String {
+        format!("{}:{}={}", self.word, self.path, self.patterns.join("|"))
+    }
+}
+
+/// Returns true if a value fits a pattern, in which `*` stands for any text. Case is ignored. The empty pattern fits a
+/// missing value, and `*` every other.
+pub(in crate::trace::import) fn fits(pattern: &str, value: Option<&Value>) -> bool {
+    let Some(value) = value.filter(|value| path::is_filled(value)) else { return pattern.is_empty() };
+    if pattern == "*" {
+        return true;
+    }
+
+    let text = path::text_of(value).to_lowercase();
+    let pattern = pattern.to_lowercase();
+    let mut pieces = pattern.split('*');
+    let Some(mut rest) = text.strip_prefix(pieces.next().unwrap_or_default()) else { return false };
+    let Some(last) = pieces.next_back() else { return rest.is_empty() };
+
+    for piece in pieces {
+        let Some((_, after)) = rest.split_once(piece) else { return false };
+        rest = after;
+    }
+    rest.ends_with(last)
+}

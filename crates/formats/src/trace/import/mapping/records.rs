@@ -1,0 +1,231 @@
+//! The records of a file as JSON values, whatever its format: JSON, a table, or a log in text.
+
+use serde_json::{Map, Value};
+
+use super::text;
+use crate::table::{self, CellValue, ImportContext, SourceFile, TableFormat, json};
+use crate::trace::import::spans::position::values;
+
+/// Lines from which a log in text is told from a table.
+const MAX_EXAMINED: usize = 50;
+/// Bytes in which those lines are searched.
+const HEAD: usize = 64 << 10;
+
+/// A value at the top level of a file, or an element of the list that the file is.
+pub(in crate::trace::import) struct Record {
+    /// Its line, or its number if the format has no lines.
+    pub(super) line: u32,
+    pub(super) value: Value,
+}
+
+/// The records of a file.
+#[derive(Default)]
+pub(in crate::trace::import) struct Records {
+    pub(in crate::trace::import) list: Vec<Record>,
+    /// The separator of a CSV file, on which the meaning of a decimal comma depends.
+    pub(in crate::trace::import) separator: Option<u8>,
+}
+
+/// Reads the records of a file. `paths` are those that will be looked up in them.
+pub(in crate::trace::import) fn read(file: &SourceFile, paths: &[&str], reading: &mut ImportContext) -> Records {
+    let head = String::from_utf8_lossy(&file.bytes[..file.bytes.len().min(HEAD)]);
+    let list = match TableFormat::infer(&file.bytes) {
+        TableFormat::Json if !starts_with_tag(&head) => from_json(file, reading),
+        TableFormat::Json => from_text(&json::text_of(file, reading)),
+        TableFormat::Csv if is_text_log(&head) => from_text(&json::text_of(file, reading)),
+        TableFormat::Csv | TableFormat::Parquet => return from_table(file, paths, reading).unwrap_or_default(),
+    };
+    Records { list, separator: None }
+}
+
+/// Returns the first megabytes of a large file that has a record in each line.
+pub(in crate::trace::import) fn sample(file: &SourceFile) -> Option<SourceFile> {
+    const SAMPLE_BYTES: usize = 4 << 20;
+    let start = file.bytes.get(..SAMPLE_BYTES)?;
+    let has_lines = match TableFormat::infer(start) {
+        TableFormat::Json => json::is_value(start.split(|&byte| byte == b'\n').next()?),
+        TableFormat::Csv => !start.contains(&0),
+        TableFormat::Parquet => false,
+    };
+
+    let length = memchr::memrchr(b'\n', start)?;
+    has_lines.then(|| SourceFile { path: file.path.clone(), bytes: start[..=length].to_vec() })
+}
+
+/// Returns true for a text that starts like `[INFO]` or `[2026-03-02 ..]`, and not like a list in JSON.
+fn starts_with_tag(head: &str) -> bool {
+    head.trim_start().strip_prefix('[').is_some_and(|rest| rest.starts_with(char::is_alphanumeric))
+}
+
+/// Returns true for text that is not a table with a header.
+fn is_text_log(head: &str) -> bool {
+    // Workbooks and UTF-16 contain zeros.
+    if head.contains('\0') {
+        return false;
+    }
+    let lines: Vec<&str> = head.lines().filter(|line| !line.trim().is_empty()).take(MAX_EXAMINED).collect();
+    let Some(first) = lines.first() else { return false };
+    if text::stamp(first).is_some() {
+        return true;
+    }
+
+    // A table has as many separators in its rows as in its header, which may follow a title.
+    let is_table = [',', ';', '\t']
+        .into_iter()
+        .any(|separator| lines.windows(2).take(MAX_TITLE_LINES).any(|pair| is_header(pair[0], pair[1], separator)));
+    !is_table && lines.iter().any(|line| line.contains([':', '=', '{']))
+}
+
+/// Lines of titles and comments that may precede the header of a table.
+const MAX_TITLE_LINES: usize = 10;
+
+fn is_header(line: &str, next: &str, separator: char) -> bool {
+    let count = line.matches(separator).count();
+    count > 0 && !line.contains([':', '=', '{']) && (next.matches(separator).count() >= count || next.contains('"'))
+}
+
+fn from_json(file: &SourceFile, reading: &mut ImportContext) -> Vec<Record> {
+    let mut records = Vec::new();
+    let mut own = ImportContext::default();
+    values(file, &mut own, |line, value, _| match value {
+        Value::Array(list) if line == 0 => records.extend((1..).zip(list).map(|(line, value)| Record { line, value })),
+        value => records.push(Record { line: line.max(1) as u32, value }),
+    });
+
+    // Programs print other lines between their records, or Python dictionaries. Any other line like a record is damage, though.
+    let content = json::repair(&file.bytes);
+    let lines: Vec<&str> = content.lines().collect();
+    let is_plain_line = |line: u32| {
+        let text = (line as usize).checked_sub(1).and_then(|index| lines.get(index));
+        text.is_some_and(|text| text.starts_with("{'") || !text.trim_start().starts_with(['{', '}', '[', ']', '"']))
+    };
+    let problems = own.problems.list();
+    if !problems.is_empty() && problems.iter().all(|problem| is_plain_line(problem.line)) {
+        return from_text(&content);
+    }
+
+    reading.problems.append(own.problems);
+    reading.notes.append(&mut own.notes);
+    records
+}
+
+fn from_table(file: &SourceFile, paths: &[&str], reading: &mut ImportContext) -> Option<Records> {
+    let names = table::names(file, reading)?;
+    let mut cells = ImportContext::default();
+    let table = table::read(file, &names, &mut cells);
+
+    // A table drops long cells, but a path may lead into one.
+    let needs_long_cells = paths.is_empty() || paths.iter().any(|path| !names.iter().any(|name| name == path));
+    if needs_long_cells
+        && TableFormat::infer(&file.bytes) == TableFormat::Csv
+        && let Some(list) = from_whole_cells(file)
+        && cells.problems.is_empty()
+    {
+        return Some(Records { list, separator: table.separator });
+    }
+
+    reading.problems.append(cells.problems);
+    let mut list = Vec::new();
+    for (row, &line) in table.positions.iter().enumerate() {
+        let cells = names.iter().enumerate().map(|(column, name)| (name.clone(), value_of(table.cell(row, column))));
+        list.push(Record { line, value: Value::Object(cells.collect()) });
+    }
+    Some(Records { list, separator: table.separator })
+}
+
+/// Reads CSV with cells of any length; none if the file is too large for that.
+fn from_whole_cells(file: &SourceFile) -> Option<Vec<Record>> {
+    let mut own = ImportContext::default();
+    let (names, rows) = table::text_rows(file, &mut own)?;
+
+    let mut list = Vec::new();
+    for (line, cells) in rows {
+        let cells = names.iter().cloned().zip(cells.into_iter().map(Value::from));
+        list.push(Record { line, value: Value::Object(cells.collect()) });
+    }
+    own.problems.is_empty().then_some(list)
+}
+
+fn value_of(cell: &CellValue) -> Value {
+    match cell {
+        CellValue::Int(number) => (*number).into(),
+        CellValue::Number(number) => (*number).into(),
+        other => other.text().into(),
+    }
+}
+
+/// Reads a log in text. If its records start with a time stamp, a line without one continues the record above it.
+fn from_text(content: &str) -> Vec<Record> {
+    let mut records: Vec<(u32, Map<String, Value>)> = Vec::new();
+    let mut rest = content;
+    let mut number = 1;
+
+    while !rest.is_empty() {
+        let (entry, object) = next_entry(rest);
+        let stamp = text::stamp(entry);
+        let continues = stamp.is_none()
+            && !(entry.starts_with('{') && entry.trim_end().lines().count() == 1)
+            && records.last().is_some_and(|(_, keys)| keys.contains_key(text::STAMP_KEY));
+
+        if !entry.trim().is_empty() {
+            if !continues {
+                records.push((number, own_keys()));
+            }
+            if let Some((_, keys)) = records.last_mut() {
+                add_entry(entry, stamp, object, keys);
+            }
+        }
+
+        number += entry.matches('\n').count() as u32;
+        rest = &rest[entry.len()..];
+    }
+    records.into_iter().map(|(line, keys)| Record { line, value: Value::Object(keys) }).collect()
+}
+
+/// Returns the keys that every record of a text has. They come first, so that no label takes their names.
+fn own_keys() -> Map<String, Value> {
+    let mut keys = Map::new();
+    keys.insert(text::LINE_KEY.to_owned(), "".into());
+    keys.insert(text::NUMBERS_KEY.to_owned(), Value::Array(Vec::new()));
+    keys
+}
+
+/// Returns the next line with the object in it. An indented object extends the line to its end.
+fn next_entry(text: &str) -> (&str, Option<Map<String, Value>>) {
+    let end_of_line = |from: usize| text[from..].find('\n').map_or(text.len(), |at| from + at + 1);
+    let line = &text[..end_of_line(0)];
+    let Some(brace) = line.find('{') else { return (line, None) };
+
+    let mut stream = serde_json::Deserializer::from_str(&text[brace..]).into_iter::<Map<String, Value>>();
+    match stream.next() {
+        Some(Ok(object)) => (&text[..end_of_line(brace + stream.byte_offset())], Some(object)),
+        _ => (line, text::embedded_object(line)),
+    }
+}
+
+fn add_entry(
+    entry: &str,
+    stamp: Option<(String, &str)>,
+    object: Option<Map<String, Value>>,
+    keys: &mut Map<String, Value>,
+) {
+    let mut message = entry;
+    if let Some((stamp, rest)) = stamp {
+        keys.insert(text::STAMP_KEY.to_owned(), stamp.into());
+        message = rest;
+    }
+
+    if let Some(object) = object {
+        message = message.split('{').next().unwrap_or_default();
+        for (key, value) in object {
+            keys.entry(key).or_insert(value);
+        }
+    } else {
+        text::add_numbers(message, keys);
+    }
+    text::add_labelled(message, keys);
+
+    if let Some(Value::String(line)) = keys.get_mut(text::LINE_KEY) {
+        line.push_str(entry);
+    }
+}

@@ -1,0 +1,184 @@
+//! The objects that are the rows of a log: its records, or the elements of a list inside them.
+
+use std::cmp::Reverse;
+
+use serde_json::Value;
+
+use super::path;
+use super::records::Record;
+use crate::trace::import::spans::key_words::{counts_tokens, has_any, words};
+
+/// Starts a path that is looked up in the objects around a row.
+pub(super) const OUTER: &str = "outer.";
+/// The path of the key under which an object stores a row.
+pub(super) const OWN_KEY: &str = "_key";
+/// Levels of objects that are searched for a list of rows.
+const MAX_DEPTH: usize = 6;
+/// Lists that are compared.
+const MAX_CANDIDATES: usize = 60;
+/// Records, and elements of a list, in which lists are searched.
+const MAX_SEARCHED: usize = 50;
+/// Rows by which a list is judged.
+const MAX_EXAMINED: usize = 300;
+/// Words of the keys that calls have besides their tokens.
+const CALL_WORDS: &str = "model time timestamp ts start end duration latency elapsed cost";
+
+/// An object that may be a call.
+#[derive(Clone)]
+pub(in crate::trace::import) struct Row<'a> {
+    pub(in crate::trace::import) line: u32,
+    pub(in crate::trace::import) value: &'a Value,
+    /// Number of the outermost element that contains it.
+    pub(in crate::trace::import) group: Option<usize>,
+    pub(super) key: Option<&'a str>,
+    /// The objects around it, the innermost last.
+    pub(super) outer: Vec<&'a Value>,
+}
+
+impl Row<'_> {
+    pub(in crate::trace::import) fn find(&self, wanted: &str) -> Option<Value> {
+        if let Some(value) = path::find(self.value, wanted) {
+            return Some(value);
+        }
+        if wanted == OWN_KEY {
+            return self.key.map(Value::from);
+        }
+        let wanted = wanted.strip_prefix(OUTER)?;
+        self.outer.iter().rev().find_map(|object| path::find(object, wanted))
+    }
+}
+
+/// Returns the objects at a path. Lists on the way are entered, and `*` stands for every key of an object. The paths
+/// `.` and the empty one give the records themselves.
+pub(in crate::trace::import) fn at<'a>(records: &'a [Record], path: &str) -> Vec<Row<'a>> {
+    let path = path.replace("[]", "");
+    let steps: Vec<&str> = path.split('.').filter(|step| !step.is_empty()).collect();
+
+    let mut search = RowSearch { rows: Vec::new(), groups: 0 };
+    for record in records {
+        let row = Row { line: record.line, value: &record.value, group: None, key: None, outer: Vec::new() };
+        if records.len() > 1 {
+            search.enter_element(row, &steps);
+        } else {
+            search.enter(row, &steps);
+        }
+    }
+    search.rows
+}
+
+struct RowSearch<'a> {
+    rows: Vec<Row<'a>>,
+    groups: usize,
+}
+
+impl<'a> RowSearch<'a> {
+    /// Enters one of several values. If the rows are further inside, it is their group.
+    fn enter_element(&mut self, mut row: Row<'a>, steps: &[&str]) {
+        if row.group.is_none() && (!steps.is_empty() || row.value.is_array()) {
+            self.groups += 1;
+            row.group = Some(self.groups);
+        }
+        self.enter(row, steps);
+    }
+
+    fn enter(&mut self, mut row: Row<'a>, steps: &[&str]) {
+        let value = row.value;
+        match (value, steps) {
+            (Value::Array(list), _) => {
+                for element in list {
+                    self.enter_element(Row { value: element, ..row.clone() }, steps);
+                }
+            }
+            (Value::Object(_), []) => self.rows.push(row),
+            (Value::Object(map), ["*", rest @ ..]) => {
+                row.outer.push(value);
+                for (key, inner) in map {
+                    self.enter_element(Row { value: inner, key: Some(key), ..row.clone() }, rest);
+                }
+            }
+            (Value::Object(map), [step, rest @ ..]) => {
+                if let Some(inner) = map.get(*step) {
+                    row.outer.push(value);
+                    self.enter(Row { value: inner, ..row }, rest);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Returns the path of the rows that have most of the `wanted` paths, and else look most like calls. It is empty for the
+/// records themselves.
+pub(in crate::trace::import) fn guess(records: &[Record], wanted: &[&str]) -> String {
+    let mut candidates = vec![String::new()];
+    for record in records.iter().take(MAX_SEARCHED) {
+        add_lists(&record.value, "", 0, &mut candidates);
+    }
+
+    let sample = &records[..records.len().min(MAX_EXAMINED)];
+    let score = |path: &&String| {
+        let mut rows = at(sample, path);
+        rows.truncate(MAX_EXAMINED);
+        let terms = wanted.iter().flat_map(|expression| path::terms(expression));
+        let matched = terms.filter(|term| rows.iter().any(|row| row.find(term).is_some())).count();
+        let has_tokens = rows.iter().any(|row| has_key(row.value, &counts_tokens));
+        let has_call_word = rows.iter().any(|row| has_key(row.value, &|key| has_any(&words(key), CALL_WORDS)));
+        (matched, has_tokens, rows.len() > 1, has_call_word, Reverse(path.len()))
+    };
+    candidates.iter().max_by_key(score).cloned().unwrap_or_default()
+}
+
+/// Returns true if an object or one inside it has a wanted key. Lists are not entered.
+fn has_key(value: &Value, is_wanted: &dyn Fn(&str) -> bool) -> bool {
+    let mut entries = value.as_object().into_iter().flatten();
+    entries.any(|(key, inner)| if inner.is_object() { has_key(inner, is_wanted) } else { is_wanted(key) })
+}
+
+/// Adds the paths of the lists of objects in a value, and of the objects that store rows by their ids.
+fn add_lists(value: &Value, path: &str, depth: usize, paths: &mut Vec<String>) {
+    if depth > MAX_DEPTH || paths.len() >= MAX_CANDIDATES {
+        return;
+    }
+    let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+
+    match value {
+        Value::Array(list) => {
+            if list.iter().any(|element| element.is_object() && path::entry(element).is_none()) {
+                add_once(paths, path.to_owned());
+            }
+            for element in list.iter().take(MAX_SEARCHED) {
+                add_lists(element, path, depth, paths);
+            }
+        }
+        Value::Object(map) if stores_rows(map) => {
+            add_once(paths, below("*"));
+            for inner in map.values().take(MAX_SEARCHED) {
+                add_lists(inner, &below("*"), depth + 1, paths);
+            }
+        }
+        Value::Object(map) => {
+            for (key, inner) in map.iter().filter(|(key, _)| !key.contains(char::is_whitespace)) {
+                add_lists(inner, &below(key), depth + 1, paths);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn add_once(paths: &mut Vec<String>, path: String) {
+    if !paths.contains(&path) {
+        paths.push(path);
+    }
+}
+
+/// Returns true for an object whose values all have the same shape, such as calls by their ids.
+fn stores_rows(map: &serde_json::Map<String, Value>) -> bool {
+    let mut shapes = map.values().map(first_key);
+    let first = shapes.next().flatten();
+    map.len() > 1 && first.is_some() && shapes.all(|shape| shape == first)
+}
+
+/// Returns the first key of an object, or of the first object in a list.
+fn first_key(value: &Value) -> Option<&String> {
+    value.get(0).unwrap_or(value).as_object()?.keys().next()
+}

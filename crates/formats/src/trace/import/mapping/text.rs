@@ -1,0 +1,187 @@
+//! The keys in a line of text: its time stamp, and the values in `tokens=5` or `Input tokens: 5`.
+
+use serde_json::{Map, Value};
+
+use crate::table::timestamp;
+use crate::trace::import::literal::literal;
+
+/// Key of the time stamp that a logger wrote before a record.
+pub(in crate::trace::import) const STAMP_KEY: &str = "logged_at";
+/// Key of the text of a record.
+pub(super) const LINE_KEY: &str = "line";
+/// Key of the list of all numbers in that text.
+pub(super) const NUMBERS_KEY: &str = "numbers";
+/// Length of a time stamp in whole seconds.
+pub(in crate::trace::import) const STAMP_LENGTH: usize = "2026-01-31 09:00:00".len();
+/// A logger writes at most this many bytes, such as a level and its name, before the time stamp.
+const MAX_STAMP_OFFSET: usize = 32;
+/// Most words of a label before a colon, as in `Cached input tokens: 5`.
+const MAX_LABEL_WORDS: usize = 3;
+const LEVELS: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR"];
+
+/// Returns the time stamp at the start of a line, which may be in brackets and have a decimal comma.
+pub(in crate::trace::import) fn leading_stamp(line: &str) -> Option<String> {
+    stamp_at(line.strip_prefix('[').unwrap_or(line)).map(|(stamp, _)| stamp)
+}
+
+/// Returns the time stamp near the start of a line, and the text after it.
+pub(super) fn stamp(line: &str) -> Option<(String, &str)> {
+    let (offset, _) = line.match_indices("20").find(|(offset, _)| *offset <= MAX_STAMP_OFFSET)?;
+    // The stamp in a line of an indented object is a value of that object.
+    if line[..offset].contains(['{', '"', '\'']) {
+        return None;
+    }
+    stamp_at(&line[offset..])
+}
+
+fn stamp_at(text: &str) -> Option<(String, &str)> {
+    let (seconds, rest) = text.split_at_checked(STAMP_LENGTH)?;
+    let length = rest.find(|letter: char| !letter.is_ascii_digit() && !".,:+-Z".contains(letter)).unwrap_or(rest.len());
+    let fraction = rest[..length].trim_end_matches(['.', ',', ':', '+', '-']);
+
+    let whole = format!("{}{}", seconds.replace('/', "-"), fraction.replace(',', "."));
+    timestamp::parse(&whole)?;
+    Some((whole, &rest[fraction.len()..]))
+}
+
+/// Returns the object or the list in a text, or else its labelled values.
+pub(super) fn structure(text: &str) -> Value {
+    let text = text.trim();
+    if text.starts_with('[')
+        && let Some(list) = literal(text)
+    {
+        return list;
+    }
+    if let Some(object) = embedded_object(text) {
+        return Value::Object(object);
+    }
+
+    let mut values = Map::new();
+    add_labelled(text, &mut values);
+    add_numbers(text, &mut values);
+    Value::Object(values)
+}
+
+/// Returns the object from the first brace of a text to its last, in JSON or as Python prints it.
+pub(super) fn embedded_object(text: &str) -> Option<Map<String, Value>> {
+    match literal(text.get(text.find('{')?..=text.rfind('}')?)?)? {
+        Value::Object(object) => Some(object),
+        _ => None,
+    }
+}
+
+/// Adds the labelled values of a text. A label that is taken gets a number.
+pub(super) fn add_labelled(text: &str, values: &mut Map<String, Value>) {
+    // The end of the latest value, before which no label starts.
+    let mut done = 0;
+
+    for (at, sign) in text.match_indices(['=', ':']) {
+        if at < done {
+            continue;
+        }
+        let label = label(&text[done..at], sign == "=");
+        let rest = text[at + 1..].trim_start_matches([' ', '\t', '"', '\'']);
+        let value = value_at_start(rest);
+        // In `app.llm: Sending`, the word before the colon is the name of a logger.
+        let is_logger = sign == ":" && !typed(value).is_number() && last_word(&text[done..at]).contains('.');
+        done = at + 1;
+
+        // In `Usage: input=5`, the word after the colon is the next label.
+        if is_logger || label.is_empty() || value.is_empty() || is_label(value, &rest[value.len()..], sign == ":") {
+            continue;
+        }
+        done = text.len() - rest.len() + value.len();
+
+        let mut keys = std::iter::once(label.clone()).chain((2..10).map(|number| format!("{label}_{number}")));
+        if let Some(key) = keys.find(|key| !values.contains_key(key)) {
+            values.insert(key, typed(value));
+        }
+    }
+}
+
+fn last_word(text: &str) -> &str {
+    text.rsplit(char::is_whitespace).next().unwrap_or_default()
+}
+
+/// Returns the last words of a text as a key: `input_tokens` for `INFO - Input tokens`.
+fn label(before: &str, is_one_word: bool) -> String {
+    let before = before.trim_end_matches([' ', '"', '\'']);
+    let is_in_label = |letter: char| letter.is_alphanumeric() || letter == '_' || letter == ' ';
+    let phrase = before.rsplit(|letter| !is_in_label(letter)).next().unwrap_or_default();
+
+    let most = if is_one_word { 1 } else { MAX_LABEL_WORDS };
+    let is_word = |word: &&str| word.starts_with(char::is_alphabetic) && !LEVELS.contains(word);
+    let mut words: Vec<&str> = phrase.split_whitespace().rev().take(most).take_while(is_word).collect();
+    words.reverse();
+    words.join("_").to_lowercase()
+}
+
+/// Returns the value with which a text starts. A comma ends it, unless it separates digits.
+fn value_at_start(text: &str) -> &str {
+    let ends_value = |&(at, letter): &(usize, char)| match letter {
+        ',' => !text[at + 1..].starts_with(|next: char| next.is_ascii_digit()),
+        _ => letter.is_whitespace() || ";|()[]{}\"'=".contains(letter),
+    };
+    let length = text.char_indices().find(ends_value).map_or(text.len(), |(at, _)| at);
+    text[..length].trim_end_matches('.')
+}
+
+/// Returns true if a word is the start of a label. `rest` is the text after it.
+fn is_label(word: &str, rest: &str, may_be_phrase: bool) -> bool {
+    if rest.starts_with('=') || word.ends_with(':') {
+        return true;
+    }
+    let is_first_word = may_be_phrase && word.chars().all(char::is_alphabetic) && rest.starts_with(' ');
+    is_first_word && rest.split_whitespace().next().is_some_and(|next| next.eq_ignore_ascii_case("tokens:"))
+}
+
+/// Converts a number, also one with a dollar sign or with commas between its thousands.
+fn typed(value: &str) -> Value {
+    let number = value.trim_start_matches('$');
+    let is_grouped = number.split(',').skip(1).all(|group| group.len() == 3);
+    let plain = if is_grouped { number.replace(',', "") } else { number.to_owned() };
+    plain.parse::<serde_json::Number>().map_or_else(|_| value.into(), Value::Number)
+}
+
+/// Adds the numbers of a text in their order, for a line such as `used 120 + 45 tokens` that has no labels.
+pub(super) fn add_numbers(text: &str, values: &mut Map<String, Value>) {
+    let words = text.split(|letter: char| letter.is_whitespace() || "=:;|/()[]".contains(letter));
+    let words = words.flat_map(|word| {
+        // Commas separate either thousands or cells.
+        let word = word.trim_end_matches([',', '.']);
+        if typed(word).is_number() { vec![word] } else { word.split(',').collect() }
+    });
+    let numbers = words.map(|word| typed(word.trim_end_matches(char::is_alphabetic))).filter(Value::is_number);
+
+    if let Value::Array(list) = values.entry(NUMBERS_KEY).or_insert_with(|| Value::Array(Vec::new())) {
+        list.extend(numbers);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn labelled(text: &str) -> Value {
+        let mut values = Map::new();
+        add_labelled(text, &mut values);
+        Value::Object(values)
+    }
+
+    #[test]
+    fn labels_become_keys() {
+        assert_eq!(labelled("INFO usage: in=5, out=7 took=1.5s"), json!({ "in": 5, "out": 7, "took": "1.5s" }));
+        assert_eq!(labelled("Usage: Input tokens: 1,544 | Cost: $0.5"), json!({ "input_tokens": 1544, "cost": 0.5 }));
+        assert_eq!(labelled("app.llm: Sending n=1"), json!({ "n": 1 }));
+        assert_eq!(labelled("model=qwen2.5:7b model='o3'"), json!({ "model": "qwen2.5:7b", "model_2": "o3" }));
+    }
+
+    #[test]
+    fn stamp_may_follow_a_level() {
+        let found = stamp("[INFO] 2026/03/02 09:00:00,250 - done");
+        assert_eq!(found, Some(("2026-03-02 09:00:00.250".to_owned(), " - done")));
+        assert_eq!(stamp(r#"  "ts": "2026-03-02 09:00:00","#), None);
+    }
+}

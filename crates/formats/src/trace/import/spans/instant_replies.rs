@@ -1,0 +1,86 @@
+//! Calls whose span was opened and closed at once, as when a program records a reply after it has arrived.
+
+use super::dialects::SpanField;
+use super::group::Remarks;
+use super::moment::Moment;
+use super::span::Span;
+use super::tree::Tree;
+use crate::engine::Time;
+
+/// A model needs a noticeable time for so many output tokens.
+const LONG_REPLY: u32 = 50;
+/// Opening and closing a span takes less.
+const INSTANT: Time = Time::from_us(2_000);
+/// A gap is too short for a reply if the model would have written more tokens in a second.
+const FASTEST_MODEL: f64 = 2_000.0;
+/// A gap is too long if the model would have written fewer.
+const SLOWEST_MODEL: f64 = 2.0;
+/// The idle time is searched in traces of up to so many spans, because each search visits all of them.
+const MAX_SPANS: usize = 10_000;
+
+/// Lets each such call last for the unexplained time beside it, which would otherwise count as the program's.
+pub(super) fn extend(spans: &mut [Span], tree: &Tree, remarks: &mut Remarks) {
+    let mut extended = false;
+    let mut unexplained = false;
+
+    for at in 0..spans.len() {
+        let span = &spans[at];
+        let output = span.facts.tokens(SpanField::Output).unwrap_or(0);
+        if !span.kind.is_call()
+            || span.is_own()
+            || span.end.is_none()
+            || span.duration() > INSTANT
+            || output < LONG_REPLY
+        {
+            continue;
+        }
+
+        let is_plausible = |gap: Time| (SLOWEST_MODEL..=FASTEST_MODEL).contains(&(f64::from(output) / gap.as_secs()));
+        let (start, end) = (span.start.at, span.until());
+        match free_time(spans, tree, at) {
+            Some((from, _)) if is_plausible(start - from) => {
+                spans[at].start = Moment { at: from, is_inexact: true, ..spans[at].start };
+                extended = true;
+            }
+            Some((_, to)) if is_plausible(to - end) => {
+                spans[at].end = Some(Moment { at: to, is_inexact: true, ..spans[at].start });
+                extended = true;
+            }
+            // If there is no time for a reply, a cache has answered or the clock is not real.
+            Some((from, to)) => unexplained |= f64::from(output) / (to - from).as_secs() < FASTEST_MODEL,
+            None => unexplained |= start == end,
+        }
+    }
+
+    if extended {
+        let warning =
+            "a long reply is recorded without a duration, and is assumed to have taken the idle time beside it";
+        remarks.warnings.push(format!("{warning}; open the span of a call before sending it"));
+    }
+    if unexplained {
+        let warning = "a long reply is recorded without a duration, so its time counts as the program's";
+        remarks.warnings.push(format!("{warning}; open the span of a call before sending it"));
+    }
+}
+
+/// Returns the interval around a span in which its parent has no other child.
+fn free_time(spans: &[Span], tree: &Tree, at: usize) -> Option<(Time, Time)> {
+    if spans.len() > MAX_SPANS {
+        return None;
+    }
+
+    let parent = tree.parent[at]?;
+    let own = &spans[at];
+    let mut from = spans[parent].start.at;
+    let mut to = spans[parent].until();
+
+    let siblings = (0..spans.len()).filter(|&other| other != at && tree.parent[other] == Some(parent));
+    for sibling in siblings.map(|other| &spans[other]) {
+        if sibling.start.at < own.start.at {
+            from = from.max(sibling.until().min(own.start.at));
+        } else {
+            to = to.min(sibling.start.at);
+        }
+    }
+    Some((from, to))
+}

@@ -1,0 +1,268 @@
+//! The draft of a mapping, for a file that was refused or read incompletely: what brooks guessed, which keys are left,
+//! and the first rows as read. It contains no message text.
+
+use std::fmt::Write as _;
+
+use serde_json::Value;
+
+use super::cells::is_filled;
+use super::layout::{FlatRows, Layout};
+use super::map::{StepField, TimeUnit};
+use super::reshape::Selection;
+use crate::engine::Time;
+use crate::problem::{one_line, plural};
+use crate::table::{self, ColumnMap, ImportContext, SourceFile, timestamp};
+use crate::trace::import::mapping::parts::{Condition, FieldPart, Mapping};
+use crate::trace::import::mapping::records;
+use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample};
+use crate::trace::model::{Trace, TraceStep};
+
+/// Rows from which the mapping is guessed.
+const MAX_ROWS: usize = 2000;
+const SHOWN_ROWS: usize = 3;
+/// Unused keys that get a line.
+const MAX_KEYS: usize = 20;
+/// Keys of texts that are named.
+const MAX_TEXT_KEYS: usize = 8;
+/// The fields that a draft maps. The others rarely need a correction, and naming some would change the reading.
+const DRAFTED: [StepField; 14] = [
+    StepField::Run,
+    StepField::Agent,
+    StepField::Start,
+    StepField::End,
+    StepField::Duration,
+    StepField::Model,
+    StepField::InputTokens,
+    StepField::OutputTokens,
+    StepField::CachedTokens,
+    StepField::CacheWriteTokens,
+    StepField::ReasoningTokens,
+    StepField::TotalTokens,
+    StepField::Cost,
+    StepField::Tool,
+];
+/// The fields that a draft maps in spans, whose structure their importer knows better.
+const DRAFTED_IN_SPANS: [StepField; 4] =
+    [StepField::Model, StepField::InputTokens, StepField::OutputTokens, StepField::CachedTokens];
+/// The fields of the rows that are shown.
+const SHOWN: [StepField; 6] = [
+    StepField::Start,
+    StepField::End,
+    StepField::Duration,
+    StepField::Model,
+    StepField::InputTokens,
+    StepField::OutputTokens,
+];
+
+/// What a user needs to write the mapping of a file.
+pub(crate) struct Draft {
+    file: String,
+    parts: Vec<String>,
+    unused: Vec<KeySummary>,
+    /// The number of rows in which keys were counted.
+    surveyed: usize,
+    /// Cells for the fields in [`SHOWN`].
+    rows: Vec<[Option<String>; 6]>,
+    /// True for a log in text.
+    is_text: bool,
+    /// The number of keys, used or not, that hold numbers.
+    pub(crate) numeric_keys: usize,
+    /// The number of those that hold times.
+    pub(crate) time_keys: usize,
+}
+
+impl Draft {
+    /// Drafts the mapping of a file. `traces` are those that were read from it, if any. Returns none for a file without
+    /// numbers and times.
+    pub(crate) fn new(file: &SourceFile, columns: &ColumnMap, traces: &[Trace], is_spans: bool) -> Option<Draft> {
+        let ignored = &mut ImportContext::default();
+        let records = records::read(records::sample(file).as_ref().unwrap_or(file), &[], ignored);
+
+        // Parts that leave no rows would leave nothing to show.
+        let mut mapping = Mapping::parse(columns).unwrap_or_default();
+        let mut selection = Selection::new(&records, &mapping);
+        if selection.kept.is_empty() {
+            mapping = Mapping { fields: mapping.fields, ..Mapping::default() };
+            selection = Selection::new(&records, &mapping);
+        }
+        mapping.fields.retain(|part| selection.kept.iter().any(|row| has_value(part, &|path| row.find(path))));
+        selection.kept.truncate(MAX_ROWS);
+
+        let mut survey = KeySurvey::new(&selection.kept);
+        let is_text = survey.is_of_text();
+        if mapping.keep.is_empty() {
+            survey.hide_positions();
+        }
+        if !survey.keys.iter().any(|key| key.has_numbers() || key.has_times()) {
+            return None;
+        }
+
+        let lines = selection.to_lines(&file.path, &mapping);
+        let names = table::names(&lines, ignored)?;
+        let layout = Layout::new(&FlatRows { file: &lines, names: &names, is_reshaped: true }, &mapping, ignored);
+
+        let mut parts = if is_spans { Vec::new() } else { row_parts(&selection.path, &mapping) };
+        let mut used: Vec<&str> = mapping.fields.iter().filter_map(FieldPart::path).collect();
+        for &field in if is_spans { &DRAFTED_IN_SPANS[..] } else { &DRAFTED[..] } {
+            let Some(column) = layout.map.get(&field) else { continue };
+            let is_given = mapping.fields.iter().any(|part| part.name == field.name());
+            if !is_given && layout.has_values(field) && survey.keys.iter().any(|key| key.path == column.name) {
+                let unit =
+                    if column.unit == TimeUnit::Unknown { String::new() } else { format!(":{}", column.unit.name()) };
+                parts.push(format!("{}{unit}={}", field.name(), column.name));
+                used.push(&column.name);
+            }
+        }
+        parts.extend(mapping.fields.iter().map(FieldPart::written));
+
+        let numeric_keys = survey.keys.iter().filter(|key| key.has_numbers()).count();
+        let time_keys = survey.keys.iter().filter(|key| key.has_times()).count();
+        let unused = survey.keys.into_iter().filter(|key| !used.contains(&key.path.as_str())).collect();
+        let mut rows = rows_of_traces(traces);
+        if rows.is_empty() {
+            rows = rows_of_cells(&layout);
+        }
+        Some(Draft {
+            file: file.path.clone(),
+            parts,
+            unused,
+            surveyed: survey.rows,
+            rows,
+            is_text,
+            numeric_keys,
+            time_keys,
+        })
+    }
+
+    /// Returns the lines that are printed.
+    pub(crate) fn text(&self) -> String {
+        let mut text = format!("draft of a mapping for {} (docs/calls.md explains the parts):\n", one_line(&self.file));
+        if self.parts.is_empty() {
+            text.push_str("  no key was recognized; start from --columns start=KEY,end=KEY,model=KEY,input_tokens=KEY,output_tokens=KEY\n");
+        } else {
+            let _ = writeln!(text, "  --columns '{}'", one_line(&self.parts.join(",")).replace('\'', r"'\''"));
+        }
+
+        self.write_keys(&mut text);
+        self.write_rows(&mut text);
+        text.push_str(
+            "other parts: model:=NAME (a constant), keep:KEY=VALUE (only some rows), pair=ID or first:KEY=VALUE (a start and \
+             an end),\n  input_tokens:cumulative=KEY (a running total)",
+        );
+        if self.is_text {
+            text.push_str(", keep:line=*WORD* (lines of text, whose numbers are numbers.0 and so on)");
+        }
+        text
+    }
+
+    fn write_keys(&self, text: &mut String) {
+        let (texts, mut others): (Vec<&KeySummary>, Vec<&KeySummary>) =
+            self.unused.iter().partition(|key| key.samples == [Sample::Hidden]);
+        if self.unused.is_empty() {
+            text.push_str("unused keys: none\n");
+            return;
+        }
+
+        let left_out = others.len().saturating_sub(MAX_KEYS);
+        if left_out > 0 {
+            others.sort_by_key(|key| (!key.is_promising(), !key.has_numbers()));
+            others.truncate(MAX_KEYS);
+        }
+
+        text.push_str("unused keys:\n");
+        let lines: Vec<Vec<String>> = others.iter().map(|key| vec![key.path.clone(), self.samples(key)]).collect();
+        write_columns(&lines, text);
+        if left_out > 0 {
+            let _ = writeln!(text, "  and {}; keep:KEY=VALUE narrows them down", plural(left_out, "more key"));
+        }
+        if !texts.is_empty() {
+            let names: Vec<&str> = texts.iter().take(MAX_TEXT_KEYS).map(|key| key.path.as_str()).collect();
+            let more = if texts.len() > MAX_TEXT_KEYS { ", .." } else { "" };
+            let _ = writeln!(text, "  with text, which is not shown: {}{more}", one_line(&names.join(", ")));
+        }
+    }
+
+    fn samples(&self, key: &KeySummary) -> String {
+        let values = key.samples.iter().map(shown).collect::<Vec<_>>().join(", ");
+        if key.rows < self.surveyed { format!("{values} (in {} of {} rows)", key.rows, self.surveyed) } else { values }
+    }
+
+    fn write_rows(&self, text: &mut String) {
+        text.push_str("first rows as read:\n");
+        let mut lines = vec![SHOWN.map(|field| field.name().to_owned()).to_vec()];
+        for row in &self.rows {
+            lines.push(row.iter().map(|cell| cell.as_deref().unwrap_or("-").to_owned()).collect());
+        }
+        write_columns(&lines, text);
+    }
+}
+
+fn has_value(part: &FieldPart, find: &dyn Fn(&str) -> Option<Value>) -> bool {
+    part.path().is_none() || part.value(find).is_some()
+}
+
+/// Returns the parts that select and merge rows.
+fn row_parts(path: &str, mapping: &Mapping) -> Vec<String> {
+    let mut parts = Vec::new();
+    if !path.is_empty() {
+        parts.push(format!("rows={path}"));
+    }
+    parts.extend(mapping.conditions().map(Condition::written));
+    parts.extend(mapping.pair.iter().map(|id| format!("pair={id}")));
+    parts.extend(mapping.counter.iter().map(|key| format!("counter={key}")));
+    parts
+}
+
+fn shown(sample: &Sample) -> &str {
+    match sample {
+        Sample::Number(text) | Sample::Time(text) | Sample::Name(text) => text,
+        Sample::Hidden => "(text)",
+    }
+}
+
+fn safe(key: &str, text: &str) -> String {
+    shown(&survey::sample(key, &text.into())).to_owned()
+}
+
+fn rows_of_traces(traces: &[Trace]) -> Vec<[Option<String>; 6]> {
+    let calls =
+        traces.iter().flat_map(|trace| trace.steps.iter().filter(|step| step.is_call()).map(move |it| (trace, it)));
+    calls.take(SHOWN_ROWS).map(|(trace, call)| row_of_call(trace, call)).collect()
+}
+
+fn row_of_call(trace: &Trace, call: &TraceStep) -> [Option<String>; 6] {
+    let origin = timestamp::parse(&trace.header.origin).map(|origin| origin.at);
+    let moment = |at: Time| origin.map_or_else(|| at.to_string(), |origin| timestamp::rfc3339(origin + at));
+    let lasts = call.end > call.start;
+    let has_stamp = lasts || call.start > Time::ZERO || origin.is_some_and(|origin| origin > Time::ZERO);
+
+    [
+        has_stamp.then(|| moment(call.start)),
+        lasts.then(|| moment(call.end)),
+        lasts.then(|| (call.end - call.start).to_string()),
+        trace.model_of(call).map(|model| safe("model", model)),
+        call.usage.input.map(|tokens| tokens.to_string()),
+        call.usage.output.map(|tokens| tokens.to_string()),
+    ]
+}
+
+/// Returns the first rows, by preference those with tokens.
+fn rows_of_cells(layout: &Layout) -> Vec<[Option<String>; 6]> {
+    let mut rows: Vec<usize> = (0..layout.table.rows()).collect();
+    rows.sort_by_key(|&row| !is_filled(layout.cell(row, StepField::OutputTokens)));
+
+    let cell = |row: usize, field: StepField| layout.cell(row, field).text().map(|text| safe(field.name(), &text));
+    rows.into_iter().take(SHOWN_ROWS).map(|row| SHOWN.map(|field| cell(row, field))).collect()
+}
+
+/// Writes indented lines whose cells are aligned.
+fn write_columns(lines: &[Vec<String>], text: &mut String) {
+    let width = |column: usize| lines.iter().map(|cells| cells[column].chars().count()).max().unwrap_or(0);
+    for cells in lines {
+        let mut line = String::new();
+        for (column, cell) in cells.iter().enumerate() {
+            let _ = write!(line, "  {:width$}", one_line(cell), width = width(column));
+        }
+        let _ = writeln!(text, "{}", line.trim_end());
+    }
+}

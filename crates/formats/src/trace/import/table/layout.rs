@@ -1,0 +1,186 @@
+//! The cells of a table with the column of each field: as the user maps it, or else as its name and values suggest.
+
+use super::cells::is_blank;
+use super::guesses::Guesses;
+use super::map::{self, Map, MappedColumn, StepField, TablePreset};
+use super::reshape::{COUNTER, FIRST, PAIR};
+use super::{merging, sendings, subject};
+use crate::engine::{SortedMap, SortedSet};
+use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
+use crate::trace::import::mapping::parts::Mapping;
+
+/// Column for the time of the last row of a call that has several.
+pub(super) const PAIR_END: &str = "(end of pair)";
+
+/// A file whose rows are flat, with the names of its columns.
+pub(super) struct FlatRows<'a> {
+    pub(super) file: &'a SourceFile,
+    pub(super) names: &'a [String],
+    /// True if a mapping has made the rows.
+    pub(super) is_reshaped: bool,
+}
+
+pub(super) struct Layout {
+    pub(super) map: Map,
+    /// The sorted names of the columns of `table`.
+    pub(super) wanted: Vec<String>,
+    pub(super) table: DataTable,
+    pub(super) preset: Option<&'static TablePreset>,
+    /// True for the log of a team, and false for that of an application.
+    pub(super) is_team: bool,
+    guesses: Guesses,
+}
+
+impl Layout {
+    /// Reads the columns that may hold a field, and chooses among them.
+    pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, reading: &mut ImportContext) -> Layout {
+        let preset = TablePreset::find(rows.names);
+        let (map, guesses) = resolve(rows.names, preset, mapping);
+
+        let maps_phase = mapping.fields.iter().any(|part| part.name == StepField::Phase.name());
+        let guesses_phase = guesses.show_calls() && !maps_phase && !mapping.pairs_rows();
+        let mut wanted: Vec<String> = map.values().map(|column| &column.name).chain(guesses.names()).cloned().collect();
+        if guesses_phase {
+            wanted.extend(rows.names.iter().filter(|name| sendings::may_hold_phase(name)).cloned());
+        }
+        if mapping.pairs_rows() || mapping.counter.is_some() {
+            wanted.extend([PAIR, FIRST, COUNTER, PAIR_END].map(str::to_owned));
+        }
+        wanted.sort_unstable();
+        wanted.dedup();
+
+        let table = table::read(rows.file, &wanted, reading);
+        let mut layout = Layout { map, wanted, table, preset, is_team: false, guesses };
+        layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
+        if !layout.is_team {
+            layout.choose(&rows.file.path, guesses_phase, reading);
+            layout.drop_settled_kinds(mapping);
+        }
+        layout
+    }
+
+    fn looks_like_team(&self, is_reshaped: bool) -> bool {
+        if is_reshaped {
+            return [StepField::Task, StepField::Round].into_iter().any(|field| self.is_explicit(field));
+        }
+        let may_have = |field| self.map.contains_key(&field) || !self.guesses.of(field).is_empty();
+        let may_last = may_have(StepField::End) || may_have(StepField::Duration);
+        (may_last || !self.guesses.show_calls()) && subject::is_team(&self.table, &self.map, &self.indices())
+    }
+
+    fn choose(&mut self, file: &str, guesses_phase: bool, reading: &mut ImportContext) {
+        let Layout { map, wanted, table, guesses, .. } = self;
+        map.remove(&StepField::Round);
+        guesses.choose(table, wanted, map);
+        if guesses_phase {
+            sendings::map_phase(table, wanted, map);
+        }
+        merging::qualify_requests(guesses, map, wanted, table);
+        for note in merging::fill_gaps(guesses, map, wanted, table) {
+            reading.note(format!("{file}: {note}"));
+        }
+    }
+
+    /// Stops interpreting the names of events if the user has said which rows are calls.
+    fn drop_settled_kinds(&mut self, mapping: &Mapping) {
+        let kinds: SortedSet<String> = self.cells(StepField::Kind).iter().filter_map(CellValue::text).collect();
+        let is_settled = mapping.pairs_rows() || mapping.has_filters() && kinds.len() == 1;
+        if is_settled && !self.is_explicit(StepField::Kind) {
+            self.map.remove(&StepField::Kind);
+        }
+    }
+
+    /// Guesses again after pairing: the id of a pair repeats in the log, but it is neither a request nor always unique.
+    pub(super) fn reconsider_id(&mut self, pair: &str) {
+        let is_guessed_pair = |layout: &Layout, field| {
+            layout.map.get(&field).is_some_and(|column: &MappedColumn| !column.is_explicit && column.name == pair)
+        };
+        if is_guessed_pair(self, StepField::Id) && !self.map.contains_key(&StepField::Parent) {
+            self.map.remove(&StepField::Id);
+        }
+
+        let runs: SortedSet<String> = self.cells(StepField::Run).iter().filter_map(CellValue::text).collect();
+        if is_guessed_pair(self, StepField::Run) && runs.len() == self.table.rows() {
+            self.map.remove(&StepField::Run);
+            self.guesses.exclude(pair);
+            let mut again = self.map.clone();
+            self.guesses.choose(&self.table, &self.wanted, &mut again);
+            self.map.extend(again.remove(&StepField::Run).map(|column| (StepField::Run, column)));
+        }
+    }
+
+    pub(super) fn is_explicit(&self, field: StepField) -> bool {
+        self.map.get(&field).is_some_and(|column| column.is_explicit)
+    }
+
+    pub(super) fn index(&self, field: StepField) -> Option<usize> {
+        self.wanted.binary_search(&self.map.get(&field)?.name).ok()
+    }
+
+    /// Returns the index of the column of each field.
+    pub(super) fn indices(&self) -> SortedMap<StepField, usize> {
+        self.map.keys().filter_map(|&field| Some((field, self.index(field)?))).collect()
+    }
+
+    pub(super) fn cells(&self, field: StepField) -> &[CellValue] {
+        self.index(field).map_or(&[], |column| self.table.column(column))
+    }
+
+    pub(super) fn has_values(&self, field: StepField) -> bool {
+        !self.cells(field).iter().all(is_blank)
+    }
+
+    pub(super) fn cell(&self, row: usize, field: StepField) -> &CellValue {
+        self.table.cell(row, self.index(field).unwrap_or(usize::MAX))
+    }
+
+    pub(super) fn named_cell(&self, row: usize, name: &str) -> &CellValue {
+        let column = self.wanted.binary_search_by(|own| own.as_str().cmp(name));
+        self.table.cell(row, column.unwrap_or(usize::MAX))
+    }
+
+    /// Returns the rows in the order of the file, or backwards for an export that has its newest rows first.
+    pub(super) fn oldest_first(&self) -> Vec<usize> {
+        let field = if self.map.contains_key(&StepField::Start) { StepField::Start } else { StepField::End };
+        let time = |cell: &CellValue| cell.instant().map(|instant| instant.at.as_secs()).or_else(|| cell.number());
+        let times: Vec<f64> = self.cells(field).iter().filter_map(time).collect();
+        let falls = times.windows(2).filter(|pair| pair[1] < pair[0]).count();
+        let rises = times.windows(2).filter(|pair| pair[1] > pair[0]).count();
+
+        let mut rows: Vec<usize> = (0..self.table.rows()).collect();
+        if falls > rises {
+            rows.reverse();
+        }
+        rows
+    }
+
+    pub(super) fn keep_rows(&mut self, is_kept: &[bool]) {
+        let rows = self.table.positions.iter().zip(is_kept);
+        let lines: Vec<u32> = rows.filter(|(_, is_kept)| !**is_kept).map(|(line, _)| *line).collect();
+        self.table.remove_lines(&lines);
+    }
+}
+
+/// Maps fields to columns by their names and by the user's parts. Also returns the candidates for the other fields.
+fn resolve(names: &[String], preset: Option<&TablePreset>, mapping: &Mapping) -> (Map, Guesses) {
+    let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
+    let is_fixed = preset.is_some() || mapping.is_team;
+    let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
+
+    for part in &mapping.fields {
+        let Some((field, unit)) = map::field_of(part) else { continue };
+        guesses.forget(field);
+        let Some(name) = part.column() else {
+            map.remove(&field);
+            continue;
+        };
+
+        // Any column can also tell runs apart.
+        if field != StepField::Run {
+            guesses.exclude(&name);
+            map.retain(|_, other| other.name != name || other.is_explicit);
+        }
+        map.insert(field, MappedColumn { name, unit, is_explicit: true });
+    }
+    (map, guesses)
+}

@@ -1,0 +1,225 @@
+//! Merges the rows of one call, such as those of its start and its end, as `pair` and `first` describe them.
+
+use super::cells::{is_blank, is_filled};
+use super::layout::{Layout, PAIR_END};
+use super::map::{MappedColumn, StepField};
+use super::reshape::{FIRST, PAIR};
+use crate::engine::SortedMap;
+use crate::problem::plural;
+use crate::table::{CellValue, ImportContext};
+use crate::trace::import::drift::WARNING;
+use crate::trace::import::mapping::parts::{Condition, Mapping};
+
+/// The calls with one id.
+#[derive(Default)]
+struct Thread {
+    /// Calls without a reply, the latest last.
+    open: Vec<usize>,
+    latest: Option<usize>,
+}
+
+/// What is unusual about the calls.
+#[derive(Default)]
+struct Findings {
+    without_start: usize,
+    without_end: usize,
+    other_rows: usize,
+    /// Calls with several rows that disagree on the output.
+    conflicts: usize,
+}
+
+/// Leaves one row for each call. Returns false after a reported error.
+pub(super) fn merge(file: &str, layout: &mut Layout, mapping: &Mapping, reading: &mut ImportContext) -> bool {
+    let calls = if mapping.first.is_some() { by_first_rows(layout) } else { by_ids(layout) };
+    if calls.iter().all(|rows| rows.len() < 2) {
+        let by_first = mapping.first.as_ref().map(Condition::written);
+        let part = mapping.pair.as_ref().map(|id| format!("pair={id}")).or(by_first).unwrap_or_default();
+        reading.bad(file, 0, &part, "no two rows belong to one call", "a row for its start, and one for its end");
+        return false;
+    }
+
+    let times = map_times(layout);
+    let has_tokens = (0..layout.table.rows()).any(|row| has_usage(layout, row));
+    let mut findings = Findings::default();
+    let mut is_kept = vec![false; layout.table.rows()];
+
+    for rows in &calls {
+        let first = rows[0];
+        if rows.len() == 1 && !is_whole_call(layout, first, has_tokens, &mut findings) {
+            continue;
+        }
+        findings.conflicts += usize::from(has_conflict(layout, rows));
+        merge_rows(layout, rows, times);
+        is_kept[first] = true;
+    }
+
+    layout.keep_rows(&is_kept);
+    findings.report(file, layout.table.rows(), reading);
+    true
+}
+
+fn id(layout: &Layout, row: usize) -> Option<String> {
+    layout.named_cell(row, PAIR).text()
+}
+
+fn starts_call(layout: &Layout, row: usize) -> bool {
+    is_filled(layout.named_cell(row, FIRST))
+}
+
+fn has_usage(layout: &Layout, row: usize) -> bool {
+    has_reply(layout, row) || is_filled(layout.cell(row, StepField::InputTokens))
+}
+
+fn has_reply(layout: &Layout, row: usize) -> bool {
+    let fields = [StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
+    fields.into_iter().any(|field| is_filled(layout.cell(row, field)))
+}
+
+/// Returns the rows of each call, if all rows with an id are one call.
+fn by_ids(layout: &Layout) -> Vec<Vec<usize>> {
+    let mut calls: Vec<Vec<usize>> = Vec::new();
+    let mut call_of = SortedMap::new();
+
+    for row in layout.oldest_first() {
+        let call = id(layout, row).map_or(calls.len(), |id| *call_of.entry(id).or_insert(calls.len()));
+        if call == calls.len() {
+            calls.push(Vec::new());
+        }
+        calls[call].push(row);
+    }
+    calls
+}
+
+/// Returns the rows of each call, if marked rows start the calls. Another row belongs to the latest call with its id that
+/// has no reply, since an earlier one may never have ended.
+fn by_first_rows(layout: &Layout) -> Vec<Vec<usize>> {
+    let mut calls: Vec<Vec<usize>> = Vec::new();
+    let mut threads: SortedMap<Option<String>, Thread> = SortedMap::new();
+
+    for row in layout.oldest_first() {
+        let thread = threads.entry(id(layout, row)).or_default();
+        if starts_call(layout, row) {
+            thread.open.push(calls.len());
+            thread.latest = Some(calls.len());
+            calls.push(vec![row]);
+            continue;
+        }
+
+        let call = if has_reply(layout, row) { thread.open.pop() } else { thread.latest };
+        match call {
+            Some(call) => calls[call].push(row),
+            None => calls.push(vec![row]),
+        }
+    }
+    calls
+}
+
+/// Returns true if a row without a partner is a call, and counts what it lacks.
+fn is_whole_call(layout: &Layout, row: usize, log_has_tokens: bool, findings: &mut Findings) -> bool {
+    let has = |field| !is_blank(layout.cell(row, field));
+    let is_timed = has(StepField::Duration) || has(StepField::Start) && has(StepField::End);
+
+    if has_reply(layout, row) {
+        findings.without_start += usize::from(!is_timed);
+        return true;
+    }
+    if is_timed {
+        return true;
+    }
+
+    let may_be_start = id(layout, row).is_some() && (has(StepField::Model) || !log_has_tokens);
+    if starts_call(layout, row) || may_be_start || has_usage(layout, row) {
+        findings.without_end += 1;
+    } else {
+        findings.other_rows += 1;
+    }
+    false
+}
+
+fn has_conflict(layout: &Layout, rows: &[usize]) -> bool {
+    let mut outputs = rows.iter().map(|&row| layout.cell(row, StepField::OutputTokens)).filter(|cell| is_filled(cell));
+    let first = outputs.next();
+    outputs.any(|other| Some(other) != first)
+}
+
+/// The columns that hold the times of a merged call.
+#[derive(Clone, Copy)]
+struct TimeColumns {
+    start: usize,
+    /// None if the user has mapped a duration instead.
+    end: Option<usize>,
+}
+
+/// Makes the time of the last row the end of a call, unless the user has mapped a duration. Returns none without times.
+fn map_times(layout: &mut Layout) -> Option<TimeColumns> {
+    let map = &mut layout.map;
+    let stamp = map.get(&StepField::Start).or(map.get(&StepField::End))?.clone();
+    map.insert(StepField::Start, stamp.clone());
+    if map.get(&StepField::End).is_some_and(|end| end.name == stamp.name) {
+        map.remove(&StepField::End);
+    }
+
+    if !map.get(&StepField::Duration).is_some_and(|duration| duration.is_explicit) {
+        map.remove(&StepField::Duration);
+        let end = MappedColumn { name: PAIR_END.to_owned(), unit: stamp.unit, is_explicit: true };
+        map.entry(StepField::End).or_insert(end);
+    }
+    Some(TimeColumns { start: layout.index(StepField::Start)?, end: layout.index(StepField::End) })
+}
+
+/// Writes a call into its first row: the first time stamp, and the last value of every other column.
+fn merge_rows(layout: &mut Layout, rows: &[usize], times: Option<TimeColumns>) {
+    let first = rows[0];
+    // Rows after the reply complete the call, but do not prolong it.
+    let reply = rows.iter().rposition(|&row| has_reply(layout, row)).filter(|at| *at > 0);
+    let (during, after) = rows.split_at(reply.map_or(rows.len(), |at| at + 1));
+
+    let table = &mut layout.table;
+    let stamps: Vec<CellValue> = match times {
+        Some(times) => {
+            during.iter().map(|&row| table.cell(row, times.start).clone()).filter(|it| !is_blank(it)).collect()
+        }
+        None => Vec::new(),
+    };
+
+    for column in 0..layout.wanted.len() {
+        let mut cells = during.iter().rev().chain(after).map(|&row| table.cell(row, column));
+        // A start may have zeros for what only the reply knows, and the other way round.
+        let value = cells.clone().find(|cell| is_filled(cell)).or_else(|| cells.find(|cell| !is_blank(cell)));
+        let value = value.cloned().unwrap_or_default();
+        table.set(first, column, value);
+    }
+
+    let Some(times) = times else { return };
+    let own_end = times.end.map(|end| table.cell(first, end).clone()).filter(|cell| !is_blank(cell));
+    if let Some(start) = stamps.first().or(own_end.as_ref()) {
+        table.set(first, times.start, start.clone());
+    }
+    if let (Some(column), Some(last), None) = (times.end, stamps.last(), &own_end) {
+        table.set(first, column, last.clone());
+    }
+}
+
+impl Findings {
+    fn report(&self, file: &str, calls: usize, reading: &mut ImportContext) {
+        reading.note(format!("{file}: the rows are merged into {}", plural(calls, "step")));
+        if self.other_rows > 0 {
+            reading.note(format!("{file}: left out {} without a call", plural(self.other_rows, "row")));
+        }
+        if self.without_start > 0 {
+            let calls = plural(self.without_start, "call");
+            reading.note(format!("{WARNING}{file}: no row marks the start of {calls}, so times are too short"));
+        }
+        if self.without_end > 0 {
+            let calls = plural(self.without_end, "call");
+            reading.note(format!("{WARNING}{file}: left out {calls} with a start but no end"));
+        }
+        if self.conflicts > 0 {
+            reading.note(format!(
+                "{WARNING}{file}: the rows of {} differ in their output tokens, and the last count is used; if an id \
+                 serves several calls, mark their starts with --columns first:KEY=VALUE",
+                plural(self.conflicts, "call")
+            ));
+        }
+    }
+}

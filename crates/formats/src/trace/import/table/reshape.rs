@@ -1,0 +1,161 @@
+//! Applies the paths, constants and filters of a mapping. The result is a flat table in JSON lines.
+
+use serde_json::{Map, Value};
+
+use super::nested;
+use crate::problem::{plural, suggest};
+use crate::table::{ImportContext, MAX_CELL_TEXT, SourceFile};
+use crate::trace::import::mapping::parts::{self, Condition, Mapping};
+use crate::trace::import::mapping::path;
+use crate::trace::import::mapping::records::Records;
+use crate::trace::import::mapping::rows::{self, Row};
+use crate::trace::import::mapping::survey::KeySurvey;
+
+/// Column with the id that the rows of a call share.
+pub(super) const PAIR: &str = "(pair)";
+/// Column that is true in the row with which a call starts.
+pub(super) const FIRST: &str = "(first)";
+/// Column that tells running totals apart.
+pub(super) const COUNTER: &str = "(counter)";
+
+/// The rows of a file that a mapping selects.
+pub(super) struct Selection<'a> {
+    /// The path of the rows, as given or guessed.
+    pub(super) path: String,
+    /// The rows before the filters.
+    pub(super) all: Vec<Row<'a>>,
+    pub(super) kept: Vec<Row<'a>>,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn new(records: &'a Records, mapping: &Mapping) -> Selection<'a> {
+        let path = mapping.rows.clone().unwrap_or_else(|| rows::guess(&records.list, &mapping.paths()));
+        let all = rows::at(&records.list, &path);
+        let kept = all.iter().filter(|row| is_kept(row, mapping)).cloned().collect();
+        Selection { path, all, kept }
+    }
+
+    /// Reports the parts that match no row, and returns true if there are none.
+    pub(super) fn check(&self, file: &str, mapping: &Mapping, reading: &mut ImportContext) -> bool {
+        if self.all.is_empty() {
+            match &mapping.rows {
+                Some(path) => reading.bad(file, 0, &format!("rows={path}"), "no objects are at this path", "a list"),
+                None => reading.bad(file, 0, "", "the table has no rows", "one row per call"),
+            }
+            return false;
+        }
+
+        let mut faults: Vec<(String, String)> = Vec::new();
+        for condition in mapping.conditions() {
+            faults.extend(self.condition_fault(condition).map(|fault| (condition.written(), fault)));
+        }
+        if faults.is_empty() && self.kept.is_empty() {
+            faults.push((String::new(), "no row passes all of keep and drop".to_owned()));
+        }
+        if faults.is_empty() {
+            let fields = mapping.fields.iter().filter_map(|part| Some((part.written(), part.path()?)));
+            let pair = mapping.pair.as_deref().map(|path| (format!("pair={path}"), path));
+            let counter = mapping.counter.as_deref().map(|path| (format!("counter={path}"), path));
+            for (part, expression) in fields.chain(pair).chain(counter) {
+                faults.extend(self.path_fault(expression).map(|fault| (part, fault)));
+            }
+        }
+
+        for (part, fault) in &faults {
+            reading.bad(file, 0, part, fault, "");
+        }
+        faults.is_empty()
+    }
+
+    fn condition_fault(&self, condition: &Condition) -> Option<String> {
+        if !has_path(&self.all, &condition.path) {
+            return Some(self.missing(&condition.path));
+        }
+        let matches =
+            |pattern: &str| self.all.iter().any(|row| parts::fits(pattern, row.find(&condition.path).as_ref()));
+        let unmatched = condition.patterns.iter().find(|pattern| !matches(pattern))?;
+        Some(format!("no row has the value {unmatched:?} in {}", condition.path))
+    }
+
+    fn path_fault(&self, expression: &str) -> Option<String> {
+        if has_path(&self.kept, expression) {
+            return None;
+        }
+        let term = path::terms(expression).find(|term| !has_path(&self.kept, term))?;
+        if has_path(&self.all, term) {
+            return Some(format!("only rows that keep or drop leaves out have the key {term}"));
+        }
+        Some(self.missing(term))
+    }
+
+    fn missing(&self, path: &str) -> String {
+        let survey = KeySurvey::new(&self.all);
+        let suggestion = suggest::suggestion(path, survey.keys.iter().map(|key| key.path.as_str()));
+        format!("no row has the key {path}{suggestion}")
+    }
+
+    /// Says which rows are read, unless they are all the records of the file.
+    pub(super) fn describe(&self, file: &str, mapping: &Mapping, reading: &mut ImportContext) {
+        if mapping.rows.is_none() && !self.path.is_empty() {
+            reading.note(format!("{file}: the rows are those in {}; change them with --columns rows=KEY", self.path));
+        }
+        if mapping.has_filters() {
+            let rows = plural(self.all.len(), "row");
+            reading.note(format!("{file}: the mapping keeps {} of {rows}", self.kept.len()));
+        }
+    }
+
+    /// Returns the kept rows with a column for each part of the mapping.
+    pub(super) fn to_lines(&self, file: &str, mapping: &Mapping) -> SourceFile {
+        let rows = self.kept.iter().map(|row| (row.line, flat_row(row, mapping)));
+        nested::as_lines(&SourceFile { path: file.to_owned(), bytes: Vec::new() }, rows)
+    }
+}
+
+fn has_path(rows: &[Row<'_>], path: &str) -> bool {
+    rows.iter().any(|row| row.find(path).is_some())
+}
+
+fn is_kept(row: &Row<'_>, mapping: &Mapping) -> bool {
+    let holds = |condition: &Condition| condition.holds(&|path| row.find(path));
+    mapping.keep.iter().all(holds) && !mapping.drop.iter().any(holds)
+}
+
+fn flat_row(row: &Row<'_>, mapping: &Mapping) -> Map<String, Value> {
+    let find = |path: &str| row.find(path);
+
+    // The row's own keys stay, for the fields that the mapping leaves to be guessed.
+    let mut flat = nested::expanded(row.value.as_object().cloned().unwrap_or_default());
+    drop_bulk(&mut flat);
+    if let Some(group) = row.group {
+        flat.entry("run_id").or_insert_with(|| format!("run {group}").into());
+    }
+
+    for part in &mapping.fields {
+        if let Some(column) = part.column() {
+            flat.insert(column, part.value(&find).unwrap_or_default());
+        }
+    }
+    for (column, expression) in [(PAIR, &mapping.pair), (COUNTER, &mapping.counter)] {
+        if let Some(value) = expression.as_ref().and_then(|expression| path::evaluate(expression, false, &find)) {
+            flat.insert(column.to_owned(), value);
+        }
+    }
+    if let Some(first) = &mapping.first {
+        flat.insert(FIRST.to_owned(), first.holds(&find).into());
+    }
+    flat
+}
+
+/// Removes lists and long texts, which no column holds.
+fn drop_bulk(object: &mut Map<String, Value>) {
+    object.retain(|_, value| match value {
+        Value::Array(_) => false,
+        Value::String(text) => text.len() <= MAX_CELL_TEXT,
+        Value::Object(inner) => {
+            drop_bulk(inner);
+            true
+        }
+        _ => true,
+    });
+}

@@ -1,0 +1,100 @@
+//! What a reading lacks, and what to do about it: read the file as a table, warn, or draft a mapping.
+
+use crate::engine::Time;
+use crate::problem::plural;
+use crate::table::{ImportContext, SourceFile};
+use crate::trace::import::drift::WARNING;
+use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
+use crate::trace::model::{Trace, TraceStep};
+
+/// The formats of agents that record the input tokens of every call.
+const WITH_INPUT: [&str; 6] = ["claude-code", "codex", "gemini-cli", "opencode", "cline", "pi"];
+/// The formats that may record them.
+const MAY_HAVE_INPUT: [&str; 2] = ["adk", "atif"];
+/// A model needs a noticeable time for so many output tokens.
+const LONG_REPLY: u32 = 50;
+
+fn calls(traces: &[Trace]) -> impl Iterator<Item = &TraceStep> + Clone {
+    traces.iter().flat_map(|trace| &trace.steps).filter(|step| step.is_call())
+}
+
+fn calls_with_input(traces: &[Trace]) -> usize {
+    calls(traces).filter(|call| call.usage.input.is_some_and(|tokens| tokens > 0)).count()
+}
+
+/// Reads a file as a table if it only resembles an agent's log: the agent's importer found no input tokens, but the table
+/// has them.
+pub(super) fn read_lookalike(
+    importer: &Importer,
+    files: &[SourceFile],
+    traces: &[Trace],
+) -> Option<(Vec<Trace>, ImportContext)> {
+    let is_of_agent = WITH_INPUT.contains(&importer.name) || MAY_HAVE_INPUT.contains(&importer.name);
+    if !is_of_agent || calls_with_input(traces) > 0 {
+        return None;
+    }
+
+    let mut context = ImportContext::default();
+    let as_table = (import::find(TABLE_FORMAT)?.read)(files, &mut context);
+    // A single row with tokens among many calls is more likely their total.
+    let counted = calls_with_input(&as_table);
+    if !context.problems.is_empty() || counted == 0 || 2 * counted < calls(traces).count() {
+        return None;
+    }
+
+    let (file, format) = (&files.first()?.path, importer.name);
+    context.note(format!(
+        "{WARNING}{file}: it resembles a log of {format}, but has its tokens under other keys, so it is read as a table \
+         of calls"
+    ));
+    Some((as_table, context))
+}
+
+/// Returns true for a format that a mapping can correct.
+pub(super) fn is_general(format: &str) -> bool {
+    format == TABLE_FORMAT || SPAN_FORMATS.contains(&format)
+}
+
+/// Returns true if a mapping could supply what the calls lack: their times, tokens or model.
+pub(super) fn needs_mapping(format: &str, traces: &[Trace]) -> bool {
+    // Known tables, such as lists of arrivals, are complete as they are.
+    if traces.iter().any(|trace| !is_general(&trace.header.source.format)) && is_general(format) {
+        return false;
+    }
+    if !is_general(format) {
+        return lacks_expected_input(format, traces);
+    }
+
+    let mut calls = calls(traces);
+    let has_model = traces.iter().any(|trace| trace.steps.iter().any(|step| trace.model_of(step).is_some()));
+    let has_durations = calls.clone().any(|call| call.end > call.start);
+    let has_output = calls.any(|call| call.usage.output.is_some());
+    !(has_durations && has_model && has_output && calls_with_input(traces) > 0)
+}
+
+fn lacks_expected_input(format: &str, traces: &[Trace]) -> bool {
+    let is_answered = |call: &TraceStep| call.more().error.is_none() && call.usage.input.is_none();
+    WITH_INPUT.contains(&format) && calls_with_input(traces) == 0 && calls(traces).any(is_answered)
+}
+
+/// Warns of an agent's log without input tokens, and of long replies that take no time in a table with durations.
+pub(super) fn warn(file: &str, format: &str, traces: &[Trace], reading: &mut ImportContext) {
+    if lacks_expected_input(format, traces) {
+        reading.note(format!(
+            "{WARNING}{file}: no call has input tokens, although {format} records them; if another program wrote this \
+             log, describe it with --columns"
+        ));
+    }
+
+    let is_instant = |call: &&TraceStep| {
+        call.end - call.start == Time::ZERO && call.usage.output.is_some_and(|tokens| tokens >= LONG_REPLY)
+    };
+    let instant = calls(traces).filter(is_instant).count();
+    if format == TABLE_FORMAT && instant > 0 && calls(traces).any(|call| call.end > call.start) {
+        reading.note(format!(
+            "{WARNING}{file}: the duration of {} with a long reply is missing or zero, so that time counts as the \
+             program's and not the model's",
+            plural(instant, "call")
+        ));
+    }
+}

@@ -1,0 +1,58 @@
+//! The draft of a mapping that a refusal or an incomplete reading prints.
+
+use serde_json::json;
+
+use super::{Totals, at, lines, run, totals};
+
+/// Returns a log whose keys brooks does not know, with private text under several keys.
+fn unknown_log() -> String {
+    let row = |start| {
+        json!({ "ts": at(start), "type": "reply", "dauer": 3, "ein": 1000, "aus": 500, "q": "PRIVATE",
+            "messages": [{ "role": "user", "name": "PRIVATE", "content": "PRIVATE words, tokens: PRIVATE" }],
+            "api_key": "PRIVATE", "answer": 424_242 })
+    };
+    lines(&[row(0), row(10), row(20), row(30)])
+}
+
+fn drafted_columns(stderr: &str) -> &str {
+    let line = stderr.lines().find_map(|line| line.strip_prefix("  --columns '")).expect("a draft");
+    line.trim_end_matches('\'')
+}
+
+#[test]
+fn refusal_shows_guess_unused_keys_and_rows() {
+    for command in ["replay", "sweep"] {
+        let stderr = run(command, "log.jsonl", &unknown_log(), &[]).exits(2).stderr;
+        let has_line = |words: &[&str]| stderr.lines().any(|line| line.split_whitespace().eq(words.iter().copied()));
+
+        assert_eq!(drafted_columns(&stderr), "start=ts", "{stderr}");
+        assert!(has_line(&["ein", "1000"]) && has_line(&["type", "reply"]), "{stderr}");
+        assert!(stderr.contains(&at(20)) && !stderr.contains(&at(30)), "{stderr}");
+    }
+}
+
+#[test]
+fn draft_has_no_message_text() {
+    let text_log = "2026-03-02 09:00:00 INFO prompt: PRIVATE\nPRIVATE label: 5\nused=7\n".repeat(3);
+    for (name, log) in [("log.jsonl", unknown_log()), ("app.log", text_log)] {
+        let stderr = run("replay", name, &log, &[]).exits(2).stderr;
+        assert!(stderr.contains("draft of a mapping"), "{stderr}");
+        assert!(!stderr.to_uppercase().contains("PRIVATE") && !stderr.contains("424242"), "{stderr}");
+    }
+}
+
+#[test]
+fn drafted_mapping_reads_the_file() {
+    let log = "2026-03-02 09:00:00 INFO model=gpt-4.1 prompt_tokens=1000 completion_tokens=500 latency_ms=3000\n";
+    let stderr = run("replay", "app.log", log, &[]).exits(2).stderr;
+    assert_eq!(totals("app.log", log, drafted_columns(&stderr)), Totals::standard(1));
+}
+
+#[test]
+fn only_an_incomplete_reading_gets_a_draft() {
+    let log = "start,end,model,ein,aus\n0,3,gpt-4.1,1000,500\n";
+    let stderr = |options: &[&str]| run("replay", "calls.csv", log, options).exits(0).stderr;
+
+    assert_eq!(drafted_columns(&stderr(&[])), "start=start,end=end,model=model");
+    assert!(!stderr(&["--columns", "input_tokens=ein,output_tokens=aus"]).contains("draft"));
+}
