@@ -113,7 +113,8 @@ impl Mapping {
     /// Adds a part. The error says what was expected instead.
     fn add(&mut self, left: &str, right: &str) -> Result<(), &'static str> {
         let (word, detail) = left.split_once(':').unwrap_or((left, ""));
-        let (word, detail) = (word.trim(), detail.trim());
+        let word = word.trim();
+        let detail = detail.trim();
 
         match word {
             "as" if right == "team" => self.is_team = true,

@@ -63,7 +63,7 @@ fn is_text_log(head: &str) -> bool {
     if head.contains('\0') {
         return false;
     }
-    let lines: Vec<&str> = head.lines().filter(|line| !line.trim().is_empty()).take(MAX_EXAMINED).collect();
+    let lines: Vec<&str> = head.split(['\n', '\r']).filter(|line| !line.trim().is_empty()).take(MAX_EXAMINED).collect();
     let Some(first) = lines.first() else { return false };
     if text::stamp(first).is_some() {
         return true;
