@@ -299,6 +299,7 @@ impl Table {
     }
 
     /// The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
+    /// `findings` has what the runs support, each with its `kind`, `rows`, `value`, `ci95` and `text`.
     /// `speedup_stacks` divides the gap between a law and each team among its causes.
     /// For a pilot, `headline` and `advice` are those of `brooks.advise`.
     fn summary<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {

@@ -90,9 +90,12 @@ fn print(
     let (report, seed) = (SweepReport { sweep: answer.sweep(), origin }, answer.sweep().seed);
     let more = format!("charts, all points and assumptions: {}", output.display());
     if answer.overview().is_some() && console.is_prose() {
-        let more = format!("Charts and all points: {}", output.display());
-        let mut screen = answer.screen(&more, &footer(seed, &command()), console.detail());
-        console.show(screen.extend_opening(&whole.measured_sentences()).warn_first(gaps));
+        let mut screen = answer.parts(console.detail());
+        screen.closing.extend(whole.assumed_line());
+        screen.closing.push(format!("Charts and all points: {}", output.display()));
+        let mut document = screen.document(console.detail());
+        document.footer(&footer(seed, &command()));
+        console.show(document.extend_opening(&whole.measured_sentences()).warn_first(gaps));
         return Ok(());
     }
     let mut verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };

@@ -44,7 +44,7 @@ pub(super) enum Causes {
     InJson,
     /// JSON and the tables of a folder.
     InData,
-    /// JSON names the diagnosed row, and nothing shows the gaps to the laws.
+    /// All formats have the bottleneck, and none shows the gaps to the laws.
     RowInJson,
 }
 
@@ -246,8 +246,10 @@ impl<'a> Answer<'a> {
     }
 
     fn study_for_people(&self) {
-        if let Some(findings) = self.findings.as_ref().filter(|_| self.shown == Causes::Everywhere) {
-            findings.study(false);
+        match (&self.findings, self.shown) {
+            (Some(findings), Causes::Everywhere) => findings.study(false),
+            (Some(findings), Causes::RowInJson) => findings.study_bottleneck(),
+            _ => {}
         }
     }
 

@@ -1,9 +1,12 @@
 //! The questions of `compare` and `optimal`. Their advice follows the same policy as that of a sweep.
 
+use std::sync::LazyLock;
+
 use crate::commands::answer::{Answer, Causes};
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::experiment::advice::{Focus, Mismatch, Policy};
+use crate::experiment::causes::{Diagnosis, Subject};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
@@ -169,11 +172,15 @@ impl Job {
             doubts.push(doubts::of_stream_deadline());
         }
         let largest = result.teams.iter().map(|team| team.agents).max().unwrap_or(1);
-        let grounds =
-            Grounds::of_variants(&self.file, variants, chosen.zip(team.map(|it| it.agents)), largest, runs as u64);
+        let chosen = chosen.zip(team.map(|it| it.agents));
+        let grounds = Grounds::of_variants(&self.file, variants, chosen, largest, runs as u64);
+        // The answer on a workflow has its own diagnosis.
+        let studied = chosen.filter(|_| !is_answer && by_rule.is_some());
+        let studied = studied.map(|(variant, size)| (self.file.clone(), variants[variant].clone(), size));
         let report = OptimalReport {
             doubts,
             advised,
+            diagnosis: LazyLock::new(Box::new(move || diagnose(&studied?, runs as u64))),
             policy,
             terms: Terms { is_workflow: self.subject.is_workflow(), time: result.time() },
             workflow: self.view(workflow, is_answer, &Focus::default()),
@@ -219,6 +226,14 @@ impl Job {
             other_doubts: Vec::new(),
         }
     }
+}
+
+/// Studies a variant at one size. No remedy changes what the selection has compared.
+fn diagnose((file, variant, size): &(ScenarioFile, Variant, u32), runs: u64) -> Option<Diagnosis> {
+    let size = Node::from(*size);
+    let point = variant.at(&[(TEAM_SIZE, &size)]);
+    let compared: Vec<&str> = point.iter().map(|(path, _)| *path).chain(["architecture"]).collect();
+    Subject { file, point: &point, compared: &compared, runs }.diagnose()
 }
 
 fn advised_size(workflow: &WorkflowAnswer) -> Option<u32> {

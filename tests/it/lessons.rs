@@ -28,11 +28,12 @@ fn transcript(line: &str, excerpt: &str) -> String {
     let output: String = match excerpt {
         "" => lines.take(count.parse().expect("a count")).collect(),
         "table" => {
-            lines.skip_while(|line| !line.starts_with("    team")).take_while(|it| it.starts_with("  ")).collect()
+            let rows = lines.skip_while(|line| !line.starts_with("Job: ")).skip_while(|line| !line.starts_with("  "));
+            rows.take_while(|line| line.starts_with("  ") && !line.trim_end().ends_with('.')).collect()
         }
         "laws" => {
-            let laws = ran.stdout.rsplit("\n\n").next().unwrap_or_default().replace("\n  ", " ");
-            laws.split_inclusive('\n').take_while(|line| !line.contains("Details: -v")).collect()
+            let joined = ran.stdout.replace("\n  ", " ");
+            joined.split_inclusive('\n').filter(|line| line.starts_with("- ") && line.contains("'s law")).collect()
         }
         word => lines.filter(|line| line.contains(word)).collect(),
     };

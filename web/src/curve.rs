@@ -78,8 +78,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     // The stack of a single curve is the main chart. Several curves are compared first.
     let main_stack = law_chart.as_ref().filter(|_| curves.as_ref().is_some_and(SweepAnswer::is_about_speed));
     let stack = curves.as_ref().filter(|_| main_stack.is_none()).and_then(|it| it.stack_chart(question.is_narrow));
-    let laws = curves.as_ref().map(SweepAnswer::law_sentences).unwrap_or_default();
-    let told = curves.as_ref().filter(|_| !laws.is_empty());
+    let laws = curves.as_ref().map(SweepAnswer::finding_texts).unwrap_or_default();
+    let told = curves.as_ref();
     // The paper's answer has no curves beside the laws, but its points are those of any sweep.
     let has_points = curves.is_some() || answer.measured_json().is_some();
     Ok(json!({
@@ -91,7 +91,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "law_chart": law_chart,
         "stack": stack,
         "laws": laws,
-        "notes": told.map_or(outline.method, SweepAnswer::notes_beside_laws),
+        "notes": told.map_or(outline.method, SweepAnswer::notes_beside_findings),
         "warnings": Vec::from_iter(adaptive_note),
         "chart": main_stack.or(outline.pictures.last().map(|(_, chart)| chart)),
         "table": outline.tables.last().map(|(_, results)| table(results)),

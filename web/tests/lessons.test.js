@@ -163,10 +163,10 @@ test('"Find a failing run" searches all orders if chance finds nothing', async (
 
 test('a scaling lesson compares its speedup with the law', async () => {
   const { page } = await open(browser, `${server.address}#lesson=amdahl&guess=c`);
-  assert.match(await text(page, 'advice'), /^Speedup 1\.85 with 12 agents\. Amdahl's law gives 1\.85/);
+  assert.match(await text(page, 'advice'), /^Amdahl's law holds within \d+ % up to 12 agents/);
   assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
   await click(page, '#version-2');
-  assert.match(await text(page, 'advice'), /^Scaled speedup 13\.00 with 16 agents\. Gustafson's law gives 13\.00/);
+  assert.match(await text(page, 'advice'), /^Gustafson's law holds within \d+ % up to 16 agents/);
   await page.close();
 });
 

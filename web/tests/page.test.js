@@ -47,7 +47,7 @@ test('a slider moves the curve, and the link holds the state', async () => {
 
 test('the page opens on a speedup stack that three sliders reshape', async () => {
   const { page, faults } = await open(browser, server.address);
-  assert.match(await text(page, 'laws'), /caps 16 agents at 4\.0x.* to conflicts/);
+  assert.match(await text(page, 'laws'), /caps 16 agents at 4\.0x.* Without conflicts/);
   const bands = () => page.locator('#chart path.bar').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
     const before = await bands();

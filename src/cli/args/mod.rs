@@ -83,7 +83,7 @@ pub struct SweepArgs {
     /// Architectures, instead of those of the scenario: preassigned,self_claim
     #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
-    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv, stacks.csv and curve.svg; progress is also saved there
+    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv, stacks.csv, curve.svg and report.html; progress is also saved there
     #[arg(short, long, value_name = "DIR")]
     pub output: Option<PathBuf>,
     #[command(flatten)]

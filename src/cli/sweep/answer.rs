@@ -17,6 +17,9 @@ use crate::report::corrected_speedups;
 use crate::report::render::number;
 use crate::report::sweep_page::Provenance;
 
+/// The name of the page in the folder of a sweep.
+const PAGE: &str = "report.html";
+
 /// Checks that the sweep is small enough for a page, before it runs.
 pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResult {
     if path.is_none() || sweep.points() <= SUMMARISED {
@@ -30,9 +33,11 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
     let SweepJob { console, args, question, sweep, .. } = job;
     let page = args.page.html.as_deref();
+    let own_page = output.map(|folder| folder.join(PAGE));
+    let pages: Vec<&Path> = own_page.as_deref().into_iter().chain(page).collect();
     if total.points > SHOWN {
         let command = repeat(result.seed).replace(" --resume", "");
-        return show_totals(console, &result, total, output, &command, page);
+        return show_totals(console, &result, total, output, &command, page.or(own_page.as_deref()));
     }
     let note = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
     let answer = on_threads(args.threads, || question.answer(sweep, result))??;
@@ -44,9 +49,12 @@ pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, outp
     if !job.streams_csv() {
         show(console, &answer)?;
     }
-    let Some(path) = page else { return Ok(()) };
+    if pages.is_empty() {
+        return Ok(());
+    }
     let PlanFile { plan, brooks, points, command, .. } =
         PlanFile::new(sweep, question.focus(sweep), &job.input.files_read(), None, Shard::WHOLE);
     let origin = Provenance { plan, brooks, points, in_folder: output.is_some(), command, missing_shards: None };
-    console.write_html(path, answer.html(&origin, console.verbose))
+    let html = answer.html(&origin, console.verbose);
+    pages.into_iter().try_for_each(|path| console.write_html(path, html.clone()))
 }

@@ -15,6 +15,7 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweep_page::summary_page;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::wording::grounds;
 use crate::report::{self, sweeps::sweep_summary};
 
 /// Most curves of a plot in the terminal.
@@ -95,8 +96,17 @@ impl Report for FinishedSweep<'_> {
         });
         let footer = report::footer(self.result.seed, self.command);
         if let Some(summary) = &self.total.summary {
-            let notes = [format!("{} {rows}", sweep_summary::scope(summary))];
-            return sweep_summary::screen(summary, &sweep_summary::headline(summary), &notes, &footer, detail);
+            let mut screen = sweep_summary::screen(summary, &sweep_summary::headline(summary), detail);
+            screen.findings = sweep_summary::told(summary);
+            screen.warnings.extend(grounds::overload_line(summary));
+            screen.closing.push(rows);
+            let mut document = screen.document(detail);
+            if !detail.is_screen() {
+                document.paragraphs(grounds::lines(summary));
+                sweep_summary::add_laws(&mut document, summary);
+            }
+            document.footer(&footer);
+            return document;
         }
         let [points, most] = [self.total.points, SUMMARISED].map(|points| number::count(points as u64));
         let mut document = Document::default();

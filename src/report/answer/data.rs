@@ -44,7 +44,8 @@ fn by_settings(answer: &SweepAnswer<'_>, (rows, advised): &Contest, text: Option
     let (sweep, decision) = (answer.sweep(), &answer.findings().decision);
     let is_by_size = matches!(decision.policy, Policy::Concurrency { .. });
     let is_setting = |path: &&String| !is_agents(path) && (is_by_size || *path != "architecture");
-    let settings = sweep.axes.iter().zip(&sweep.rows[rows[0]].axes).filter(|(path, _)| is_setting(path));
+    let settings =
+        sweep.axes.iter().zip(&sweep.rows[advised.unwrap_or(rows[0])].axes).filter(|(path, _)| is_setting(path));
     let (paths, values): (Vec<String>, Vec<String>) =
         settings.map(|(path, value)| (path.clone(), value.clone())).unzip();
     let agents = decision.size(sweep, *advised);
@@ -63,7 +64,7 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
         let axes: Value = sweep.axes.iter().cloned().zip(row.axes.iter().cloned()).collect();
         let time = findings.teams.outcomes[index]
             .map(|team| json!({ "mean": team.time.mean, "p10": team.time.p10, "p90": team.time.p90 }));
-        let is_other = |tie: &&usize| answer.overview().is_some() || !answer.is_same_team(**tie, index);
+        let is_other = |tie: &&usize| !answer.is_same_team(**tie, index);
         json!({
             "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes, "time_s": time,
             "tied_rows": ties.iter().filter(is_other).collect::<Vec<_>>(), "settled": is_settled,
@@ -80,6 +81,7 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
         "stream_warning": findings.diagnosis().and_then(|(_, diagnosis)| diagnosis.stream).map(streams::warning),
         "rests_on": grounds::rests_on_json(&findings.summary),
         "tested_assumptions": grounds::tested_json(&findings.summary),
+        "findings": answer.findings_json(),
     })
 }
 
@@ -87,10 +89,12 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
 pub(crate) fn summary(answer: &SweepAnswer<'_>) -> Value {
     let summary = answer.summary();
     let conclusion = || sweep_summary::conclusion(summary);
-    match answer.findings().decision.policy {
+    let mut json = match answer.findings().decision.policy {
         Policy::Teams => sweep_summary::to_json(summary),
         // The conclusion is about teams of agents.
         Policy::Concurrency { .. } => sweep_summary::json_with_words(summary, &answer.headline(), None),
         _ => sweep_summary::json_with_words(summary, &answer.headline(), conclusion().as_deref()),
-    }
+    };
+    json["findings"] = answer.findings_json();
+    json
 }

@@ -80,7 +80,9 @@ impl Advice for TeamsAdvice {
         // The speedup of a stream only shows the rate of its arrivals.
         let is_stream = self.findings.focus.time() == TimeMetric::Response;
         let main = (has_one_size || is_stream || answer.overview().is_some()).then(|| answer.chart()).flatten();
-        main.or_else(|| (result.curves().len() <= MAX_CURVES).then(|| curve::to_svg(result)).flatten())
+        let speedups = || (result.curves().len() <= MAX_CURVES).then(|| curve::to_svg(result)).flatten();
+        // If one agent never finishes, there are no speedups, but there are times.
+        main.or_else(speedups).or_else(|| answer.chart())
     }
 
     fn html(&self, origin: &Provenance, _: bool) -> String {

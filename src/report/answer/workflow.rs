@@ -68,7 +68,7 @@ impl WorkflowView {
 
 impl Report for WorkflowAdvice {
     fn document(&self, detail: Detail) -> Document {
-        self.report.document(detail)
+        self.report.document(&self.answer(), detail)
     }
 
     fn json(&self) -> Value {
@@ -97,7 +97,7 @@ impl Advice for WorkflowAdvice {
     }
 
     fn outline(&self, _: bool) -> AnswerPage {
-        self.report.page()
+        self.report.page(&self.answer())
     }
 
     fn chart(&self) -> Option<String> {

@@ -5,9 +5,9 @@ use crate::experiment::causes::StackSize;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_PLACE;
 use crate::report::listed;
-use crate::report::sweeps::sweep_summary::stacks::main_gain;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
+use crate::report::wording::findings::gain_reason;
 
 /// A team that reaches this share of Amdahl's speedup is limited by the serial work.
 const NEAR_THE_LAW: f64 = 0.85;
@@ -55,7 +55,8 @@ impl CurveChange {
         let named = stack.main_losses().into_iter().filter(|(cause, _)| !cause.is_other());
         let mut losses: Vec<(i64, String)> =
             named.map(|(cause, part)| (tenths(*part), format!("to {}", causes::name(cause)))).collect();
-        let mut gains = Vec::from_iter(main_gain(stack).map(|(gain, reason)| (tenths(gain), format!("as {reason}"))));
+        let gain = stack.main_gain().map(|(cause, part)| (tenths(-part), format!("as {}", gain_reason(cause))));
+        let mut gains = Vec::from_iter(gain);
 
         let sum = |parts: &[(i64, String)]| parts.iter().map(|(part, _)| part).sum::<i64>();
         let rest = law - speedup - sum(&losses) + sum(&gains);

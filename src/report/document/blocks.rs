@@ -51,6 +51,8 @@ pub(super) enum ListStyle {
     Lines,
     /// Wrapped items, the first one after this label.
     Labelled(&'static str),
+    /// Wrapped items, each after a dash.
+    Bullets,
 }
 
 /// What to do with a table that is wider than the terminal.
@@ -166,6 +168,20 @@ impl Document {
     /// Adds a list whose items a terminal wraps. The label, such as `Assumed:`, may be empty.
     pub(crate) fn list(&mut self, label: &'static str, items: &[String]) -> &mut Document {
         self.push(Block::List { items: items.to_vec(), style: ListStyle::Labelled(label) })
+    }
+
+    /// Adds an item to the list of bullets that ends the document, or starts one.
+    pub(crate) fn bullet(&mut self, item: &str) -> &mut Document {
+        if let Some(Block::List { items, style: ListStyle::Bullets }) = self.blocks.last_mut() {
+            items.push(item.to_owned());
+            return self;
+        }
+        self.push(Block::List { items: vec![item.to_owned()], style: ListStyle::Bullets })
+    }
+
+    /// Adds a line that a terminal indents like the table above it, unless it is empty.
+    pub(crate) fn table_note(&mut self, note: &str) -> &mut Document {
+        if note.is_empty() { self } else { self.line(format!("  {note}")) }
     }
 
     /// Adds a table.

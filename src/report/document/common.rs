@@ -51,8 +51,9 @@ pub(crate) struct TableReport {
     pub(crate) json: Value,
 }
 
-impl Report for TableReport {
-    fn document(&self, detail: Detail) -> Document {
+impl TableReport {
+    /// Returns the document, with these findings below the table.
+    pub(crate) fn document_with(&self, detail: Detail, findings: &[String]) -> Document {
         let mut document = Document::titled(&self.title);
         document.headline(&self.verdict).gap();
         if let Some((heading, picture)) = &self.picture {
@@ -63,12 +64,23 @@ impl Report for TableReport {
             if !table.rows().is_empty() {
                 document.heading("Figures").table(table.clone(), TableFit::Whole);
             }
-            document.heading("Method");
         } else if let Some(table) = &self.table {
             document.table(table.clone(), TableFit::Wrap).gap();
         }
+        if !findings.is_empty() {
+            document.lines(findings).gap();
+        }
+        if detail.is_page() {
+            document.heading("Method");
+        }
         document.details(&self.method);
         document
+    }
+}
+
+impl Report for TableReport {
+    fn document(&self, detail: Detail) -> Document {
+        self.document_with(detail, &[])
     }
 
     fn json(&self) -> Value {

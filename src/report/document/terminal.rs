@@ -43,15 +43,10 @@ impl Document {
 
     /// Returns true if the text is short enough for a default screen.
     pub(crate) fn fits_screen(&self, width: usize) -> bool {
-        self.fits(width, SCREEN.0, SCREEN.1 - FOOTER_WORDS)
-    }
-
-    /// Returns true if the text has at most so many lines, and so many words before its footer.
-    pub(crate) fn fits(&self, width: usize, most_lines: usize, most_words: usize) -> bool {
         let text = self.to_text(false, width);
         let words = |text: &str| text.split_whitespace().count();
         let body = words(&text) - self.footer.as_deref().map_or(0, words);
-        text.lines().count() <= most_lines && body <= most_words
+        text.lines().count() <= SCREEN.0 && body <= SCREEN.1 - FOOTER_WORDS
     }
 
     /// Returns the first layout whose document fits a screen of the usual width, or else the last one.
@@ -69,6 +64,11 @@ impl Document {
                 Block::Heading(text) | Block::Text { text, .. } => push_lines(&mut out, [text]),
                 Block::List { items, style: ListStyle::Lines } => push_lines(&mut out, items),
                 Block::List { items, style: ListStyle::Labelled(label) } => push_list(&mut out, label, items, width),
+                Block::List { items, style: ListStyle::Bullets } => {
+                    for item in items {
+                        push_list(&mut out, "", &[format!("- {item}")], width);
+                    }
+                }
                 Block::Table { table, caption, fit } => {
                     if !caption.is_empty() {
                         push_lines(&mut out, broken(caption, width));

@@ -1,6 +1,7 @@
 //! The diagnosis of a forecast, with what the plan and the other teams add to it.
 
 use crate::experiment::causes::Cause;
+use crate::experiment::summary::findings::{Claim, of_diagnosis};
 use crate::prediction::forecast::Forecast;
 use crate::report::render::chart::svg::cut;
 use crate::report::wording::{causes, streams};
@@ -15,16 +16,23 @@ pub(super) fn lines(forecast: &Forecast) -> Vec<String> {
         format!(" with more agents ({})", team.agents)
     };
     let is_plain = diagnosis.runs > 0 && diagnosis.main_causes().next().is_none();
-    let first = match (measure.tasks, measure.width.value()) {
-        (1, _) if is_plain => "Bottleneck: there is only one task.".to_owned(),
-        (_, 1) if is_plain => "Bottleneck: each task waits for the one before.".to_owned(),
-        _ if is_plain && forecast.teams().iter().all(|other| other.workers <= team.workers) => {
-            format!("Bottleneck{which}: the team size. No larger team was tried (--max-agents).")
+    let plain = match (measure.tasks, measure.width.value()) {
+        _ if !is_plain => None,
+        (1, _) => Some("Bottleneck: there is only one task.".to_owned()),
+        (_, 1) => Some("Bottleneck: each task waits for the one before.".to_owned()),
+        _ if forecast.teams().iter().all(|other| other.workers <= team.workers) => {
+            Some(format!("Bottleneck{which}: the team size. No larger team was tried (--max-agents)."))
         }
-        _ => causes::bottleneck(diagnosis, &which, &|cause| describe(forecast, cause)),
+        _ => None,
     };
-    [Vec::from_iter(diagnosis.stream.map(streams::warning)), vec![first], causes::consequences(diagnosis, false)]
-        .concat()
+
+    let mut lines = Vec::from_iter(diagnosis.stream.map(streams::warning));
+    lines.extend(plain);
+    for finding in of_diagnosis(diagnosis, &[]).iter().filter(|it| !causes::is_inherent_cost(it, diagnosis)) {
+        let is_main = matches!(&finding.claim, Claim::Loss(loss) if loss.goal == diagnosis.goal());
+        lines.push(causes::text(finding, if is_main { &which } else { "" }, &|cause| describe(forecast, cause)));
+    }
+    lines
 }
 
 /// Names a cause, and for dependencies the longest chain.

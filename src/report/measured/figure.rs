@@ -50,7 +50,7 @@ pub(super) fn line_and_dots(label: String, colour: usize, mut points: [Vec<(f64,
     // A line of one point would be invisible.
     let ring = (line.len() == 1).then(|| (line[0], "simulated".to_owned()));
     [
-        FigureLine { label, colour, stroke: Stroke::Line, points: line, ring },
+        FigureLine { label, colour, stroke: Stroke::Line, points: line, ring, ..FigureLine::default() },
         FigureLine { colour, stroke: Stroke::Dots, points: dots, ..FigureLine::default() },
     ]
 }

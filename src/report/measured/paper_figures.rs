@@ -98,7 +98,7 @@ fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) ->
             colour: Some(colour),
             stroke: Stroke::Dashed,
             points: law.into(),
-            ring: None,
+            ..FigureLine::default()
         });
         let points = by_size(paper, model, SPEEDUP, architecture, &[percent]);
         panel.lines.extend(line_and_dots(format!("{percent} % parallel"), colour, points));

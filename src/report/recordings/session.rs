@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::experiment::Curve;
 use crate::experiment::doubts::{FigureDoubt, sentences};
 use crate::experiment::sweep::Sweep;
 use crate::prediction::answer::Findings;
@@ -17,15 +16,18 @@ use crate::report::footer;
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::what_if::{HERD, WhatIfReport};
 use crate::report::render::table::Table;
+use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
+use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page;
+use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
 
 /// The most curves that get a table each.
 const MOST_CURVES: usize = 3;
-/// The columns that a screen keeps.
+/// The columns that a narrow table keeps.
 const MAIN_COLUMNS: [&str; 5] = ["agents", "makespan_s", "speedup", "cost", "completed"];
-/// The most rows of a table and the most assumptions on a screen, in the order in which they are tried.
-const ON_SCREEN: [(usize, usize); 9] = [(8, 3), (6, 3), (5, 2), (4, 2), (4, 1), (3, 1), (2, 1), (0, 1), (0, 0)];
+/// The most assumptions on a screen.
+const MOST_ASSUMPTIONS: usize = 3;
 
 /// The report on other teams with the check of its simulation, as `sweep` and `replay` print it.
 pub(crate) struct SessionReport<'a> {
@@ -68,46 +70,43 @@ impl SessionReport<'_> {
         let result = &self.teams.answer.result;
         let curves = result.curves();
         if curves.len() > most {
-            return vec![("The best teams; -v shows all".to_owned(), self.answer().table())];
+            return vec![("All teams".to_owned(), self.answer().table())];
         }
         curves.iter().map(|curve| (curve.name().to_owned(), self.teams.table(curve))).collect()
     }
 
-    /// Returns the rows of a curve that a screen shows first: the advised team, one agent, the fastest team and the recorded one.
-    fn main_rows(&self, curve: &Curve<'_>) -> Vec<usize> {
-        let decision = &self.findings.decision;
-        let advised = decision.size(&self.teams.answer.result, decision.only);
-        let fastest = self.teams.fastest(curve).map(|row| row.agents);
-        let sizes = [advised, Some(1), fastest, self.reproduction.map(|it| it.agents)].into_iter().flatten();
-        sizes.filter_map(|size| curve.rows.iter().position(|row| row.agents == size)).collect()
-    }
+    /// Returns the default screen. Its ranges are those of the prediction, not of the simulated runs.
+    fn screen(&self, detail: Detail) -> Document {
+        let teams = &self.teams;
+        let answer = self.answer();
+        let mut points = answer.points();
+        points.columns.retain(|column| column.key != "range");
+        let ranges = teams.answer.result.rows.iter().map(|row| teams.range_cell(row)).collect();
+        points
+            .columns
+            .insert(1, FigureColumn::new("range", "95 % range", ColumnRole::Spare(SpareColumn::SecondTime), ranges));
 
-    /// Returns the default screen, with at most so many rows in each table and so many assumptions.
-    fn screen(&self, (rows, assumptions): (usize, usize)) -> Document {
-        let (teams, result) = (&self.teams, &self.teams.answer.result);
-        let curves = result.curves();
-        let mut document = Document::default();
-        document.wrapped_headline(self.headline()).gap();
-        let tables = if rows == 0 { Vec::new() } else { self.tables(MOST_CURVES) };
-        for ((caption, mut table), curve) in tables.into_iter().zip(&curves) {
-            if curves.len() > MOST_CURVES {
-                table = self.answer().table_within(rows);
-            } else {
-                let has_cost = table.columns().iter().any(|column| column.key == "cost");
-                table.retain(|column, _| MAIN_COLUMNS.contains(&&*column.key) || column.key == "tokens" && !has_cost);
-                table.thin_out(rows, &self.main_rows(curve));
-            }
-            document.captioned_table(if curves.len() > 1 { &caption } else { "" }, table, TableFit::Wrap).gap();
-        }
+        let mut legend = points.legend("advised");
+        legend.push(teams.runs());
+        let screen = Screen {
+            answer: self.headline(),
+            job: vec![format!("{} {}", teams.recorded(), teams.teams())],
+            points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
+            legend,
+            findings: answer.told(ON_SCREEN),
+            ..Screen::default()
+        };
+
         let mut assumed = teams.assumptions();
         // It explains a slow team and has a remedy, so it comes first.
         if assumed.last().is_some_and(|last| last == HERD) {
             assumed.rotate_right(1);
         }
-        let hidden = assumed.split_off(assumptions.min(assumed.len())).len();
-        document.paragraphs([teams.recorded(), teams.teams(), teams.runs()]).list("Assumed:", &assumed);
-        document.line(format!("Details and {}: -v.", plural(hidden, "more assumption")));
-        document.footer(&footer(result.seed, self.command));
+        let hidden = assumed.split_off(MOST_ASSUMPTIONS.min(assumed.len())).len();
+
+        let mut document = screen.document(detail);
+        document.list("Assumed:", &assumed).line(format!("Details and {}: -v.", plural(hidden, "more assumption")));
+        document.footer(&footer(teams.answer.result.seed, self.command));
         document
     }
 }
@@ -115,7 +114,7 @@ impl SessionReport<'_> {
 impl Report for SessionReport<'_> {
     fn document(&self, detail: Detail) -> Document {
         if detail.is_screen() && detail.width < usize::MAX {
-            return self.screen(Document::fullest(&ON_SCREEN, |room| self.screen(room)));
+            return self.screen(detail);
         }
         let (teams, result) = (&self.teams, &self.teams.answer.result);
         let mut document = Document::titled(teams.title());
@@ -129,6 +128,7 @@ impl Report for SessionReport<'_> {
             let fit = TableFit::Drop(MAIN_COLUMNS.to_vec());
             document.captioned_table(if has_captions { &caption } else { "" }, table, fit).gap();
         }
+        document.paragraphs(self.answer().told(usize::MAX).iter().map(ToldFinding::joined));
         document.paragraphs(teams.method()).list("Assumed:", &teams.assumptions());
         document.footer(&footer(result.seed, self.command));
         document

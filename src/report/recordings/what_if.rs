@@ -139,7 +139,13 @@ impl WhatIfReport<'_> {
         Some((row.metric("makespan_s")?.mean, range))
     }
 
-    pub(super) fn fastest<'r>(&self, curve: &Curve<'r>) -> Option<&'r PointResult> {
+    /// Returns the prediction range of a row's time.
+    pub(super) fn range_cell(&self, row: &PointResult) -> Cell {
+        let text = |(_, (low, high))| Cell::text(format!("{} to {}", number::seconds(low), number::seconds(high)));
+        Cell::optional(self.makespan(row), text)
+    }
+
+    fn fastest<'r>(&self, curve: &Curve<'r>) -> Option<&'r PointResult> {
         let rows = curve.rows.iter().filter_map(|row| Some((*row, self.makespan(row)?.0)));
         rows.reduce(|best, other| if other.1 < best.1 { other } else { best }).map(|(row, _)| row)
     }

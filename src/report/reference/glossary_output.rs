@@ -29,6 +29,12 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
         &["optimal"],
     ),
     ("simulated", "Mean time before the correction by a profile's recorded teams.", &["mean time"]),
+    ("finished", "Share of the runs that completed the job. Times and costs are those of these runs.", &["mean time"]),
+    (
+        "finding",
+        "A statement that the runs support: a gap exceeds its 95 % interval and 5 %, or both together stay within 5 %.",
+        &["advice"],
+    ),
     ("response time", "Mean time from the arrival of a task to its completion.", &[]),
     (
         "scaled speedup",

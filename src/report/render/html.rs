@@ -20,7 +20,7 @@ ul.key{list-style:none;padding:0;display:flex;flex-wrap:wrap;gap:.2em 1.2em}svg.
 .grid figure{display:grid;grid-row:span 2;grid-template-rows:subgrid;row-gap:.3em;align-items:start}\
 .maps{display:flex;flex-wrap:wrap;gap:1em 2em}.note{background:var(--note);border-left:4px solid var(--edge);padding:.5em .8em}dl{display:grid;grid-template-columns:max-content 1fr;gap:.2em 1em}dd{margin:0}\
 .narrow{display:none}@media screen and (max-width:44em){.broad{display:none}.narrow{display:block}table{font-size:.75em}\
-th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}summary{cursor:pointer;margin:.5em 0}.wide{overflow-x:auto}code{font-family:monospace;overflow-wrap:anywhere}.faint{color:var(--faint)}\
+th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inherit}summary{cursor:pointer;margin:.5em 0}.wide{overflow-x:auto}code{font-family:monospace;overflow-wrap:anywhere}.faint{color:var(--faint)}\
 @media print{body{margin:0;max-width:none;font-size:10pt}h2,h3,caption{break-after:avoid}figure,tr{break-inside:avoid}\
 .grid{grid-template-columns:1fr 1fr}.note{border:1px solid var(--edge)}.wide{overflow:visible}table{font-size:6.5pt}th,td{padding:.1em .3em;white-space:normal}td:not(.n){overflow-wrap:anywhere}.sheet{page:sheet}}\
 @page sheet{size:landscape;margin:12mm}";

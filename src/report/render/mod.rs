@@ -5,7 +5,6 @@ pub(crate) mod chart;
 pub(crate) mod html;
 pub mod number;
 pub mod shell;
-pub(in crate::report) mod small_plot;
 pub mod table;
 pub mod terminal_plot;
 pub(crate) mod waterfall;

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::experiment::causes::{Cause, Diagnosis, RemedyGoal};
+use crate::experiment::summary::findings::{Claim, of_diagnosis};
 use crate::report::render::number;
 use crate::report::wording::causes;
 
@@ -16,16 +17,22 @@ impl DelayReport {
     /// Returns the causes, and a remedy for the slower team, whose name is `label`.
     pub(crate) fn lines(&self, label: &str) -> Vec<String> {
         let mut named = self.causes.iter().map(|(cause, share)| (cause, *share));
-        let first = named.next().map_or("No single cause explains the difference.".to_owned(), |(cause, share)| {
+        let mut lines = Vec::new();
+        if let Some((cause, share)) = named.next() {
             let rest =
                 if share > 0.97 { "vanish".to_owned() } else { format!("be {} smaller", number::percent(share)) };
-            format!("Cause: {}. The difference would {rest} {}.", causes::name(cause), cause.kind.off)
-        });
-        let first = first + &causes::runners_up(named);
-        let remedy = self.slower.as_ref().and_then(|slower| causes::remedy(slower, RemedyGoal::Time));
-        std::iter::once(first)
-            .chain(remedy.map(|remedy| format!("For {label}, {}", remedy.replacen("Try", "try", 1))))
-            .collect()
+            let others = causes::runners_up(named);
+            lines.push(format!(
+                "Cause: {}. The difference would {rest} {}.{others}",
+                causes::name(cause),
+                cause.kind.off
+            ));
+        }
+
+        let findings = self.slower.as_ref().map(|slower| of_diagnosis(slower, &[])).unwrap_or_default();
+        let for_time = findings.iter().find(|it| matches!(it.claim, Claim::Remedy { goal: RemedyGoal::Time, .. }));
+        lines.extend(for_time.and_then(causes::remedy).map(|remedy| format!("For {label}, try {remedy}")));
+        lines
     }
 
     pub(crate) fn to_json(&self) -> Value {

@@ -9,7 +9,7 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::runs::run::RunReport;
 use crate::report::runs::run_page;
-use crate::report::wording::causes;
+use crate::report::wording::{causes, findings};
 
 /// What `brooks run` prints: one run, and what holds its team back.
 pub struct DiagnosedRun<'a> {
@@ -26,7 +26,7 @@ impl<'a> DiagnosedRun<'a> {
 
     /// Returns the bottleneck and the remedies that helped, a line each.
     pub fn causes(&self) -> Vec<String> {
-        self.diagnosis.as_ref().map(|diagnosis| causes::lines(diagnosis, "")).unwrap_or_default()
+        self.diagnosis.as_ref().map(causes::lines).unwrap_or_default()
     }
 
     /// Returns text for a terminal.
@@ -38,6 +38,7 @@ impl<'a> DiagnosedRun<'a> {
     pub fn to_json(&self) -> Value {
         let mut json = self.report.to_json();
         json["causes"] = causes::to_json(self.diagnosis.as_ref());
+        json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
         json
     }
 
@@ -55,7 +56,11 @@ impl<'a> DiagnosedRun<'a> {
 
 impl Report for DiagnosedRun<'_> {
     fn document(&self, detail: Detail) -> Document {
-        self.report.document_with(self.causes(), self.time, detail)
+        let mut lines = self.causes();
+        if detail.is_verbose {
+            lines.extend(self.diagnosis.as_ref().and_then(causes::without_bottleneck));
+        }
+        self.report.document_with(lines, self.time, detail)
     }
 
     fn json(&self) -> Value {

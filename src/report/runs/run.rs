@@ -63,6 +63,15 @@ pub struct RunReport {
 }
 
 impl RunReport {
+    /// Says how the run ended. Unlike the name in files, it tells the limits apart.
+    pub(crate) fn ending_in_words(&self) -> String {
+        match (self.run.ending, &self.limit) {
+            (Ending::OutOfTime, Some(limit)) => format!("stopped at {}", limit.name),
+            (Ending::OutOfTime, None) => "out of time".to_owned(),
+            (ending, _) => ending.name().to_owned(),
+        }
+    }
+
     /// Returns the report of a run of `scenario`, the point that `file` describes, and of its baseline.
     pub fn new(
         file: &ScenarioFile,
@@ -251,7 +260,7 @@ impl RunReport {
             row.push(cell);
         };
         put(Column::number("agents", "agents"), Cell::count(u64::from(run.agents)));
-        put(Column::text("ending", "ending"), Cell::text(run.ending.name()));
+        put(Column::text("ending", "ending"), Cell { shown: self.ending_in_words(), ..Cell::text(run.ending.name()) });
         let mut metrics = METRICS.iter().map(|metric| {
             let value = (metric.of)(run);
             (Column::number(metric.name, title(metric.name)), Cell::number(value, shown(metric.unit, value)))

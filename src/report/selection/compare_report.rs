@@ -53,12 +53,8 @@ impl CompareReport {
         if let Some(workflow) = self.workflow.shown() {
             return answer.with_headline(workflow.headline());
         }
-        let condition = self.workflow.condition();
-        let conditional = |line: String| match condition.as_ref().zip(line.strip_prefix("Use ")) {
-            Some((condition, advice)) => format!("{condition}, the best is {advice}"),
-            None => line,
-        };
-        let advice: Vec<String> = answer.headline().into_iter().map(conditional).collect();
+        let answer = answer.provided(self.workflow.condition());
+        let advice = answer.headline();
         let doubts = sentences(&self.workflow.doubts()).into_iter().filter(|doubt| !advice.contains(doubt)).collect();
         answer.with_headline([advice, doubts].concat())
     }
@@ -129,6 +125,10 @@ impl Report for CompareReport {
             document.heading("Figures");
         }
         document.table(self.table(sizes, terms, None), TableFit::Drop(compare::important(&self.comparisons))).gap();
+        let losses = answer.losses();
+        if !losses.is_empty() {
+            document.lines(losses).gap();
+        }
         if detail.is_page() {
             document.heading("Method");
         }

@@ -1,26 +1,35 @@
 //! The whole answer of `brooks optimal`.
 
+use std::sync::LazyLock;
+
 use serde_json::Value;
 
 use crate::experiment::advice::Policy;
+use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{FigureDoubt, sentences};
 use crate::experiment::optimal::{CandidateTeam, OptimalResult};
 use crate::problem::plural;
 use crate::report::answer::{Advice, Audience, WorkflowView};
-use crate::report::document::{Detail, Document, Report, TableReport, WithFooter};
+use crate::report::document::{Detail, Document, Report, TableReport};
 use crate::report::render::number;
 use crate::report::selection::{concurrency, front_picture, optimal, optimal_table, refused};
-use crate::report::wording::advice;
 use crate::report::wording::terms::Terms;
+use crate::report::wording::{advice, causes, findings};
+use crate::report::{footer, with_header};
 
 /// Most concurrencies on one screen.
 const MOST_ROWS: usize = 12;
+
+/// Takes further runs, which the first format that shows it makes.
+type LazyDiagnosis = LazyLock<Option<Diagnosis>, Box<dyn FnOnce() -> Option<Diagnosis> + Send>>;
 
 /// A selection, and the advice that follows from it.
 pub(crate) struct OptimalReport {
     pub(crate) result: OptimalResult,
     /// The index of the advised team.
     pub(crate) advised: Option<usize>,
+    /// The bottleneck of the advised team.
+    pub(crate) diagnosis: LazyDiagnosis,
     pub(crate) policy: Policy,
     pub(crate) terms: Terms,
     pub(crate) workflow: WorkflowView,
@@ -98,23 +107,25 @@ impl OptimalReport {
         }
         output
     }
-
-    fn with_footer<'a>(&self, report: &'a TableReport) -> WithFooter<'a> {
-        WithFooter { report, seed: Some(self.seed), command: self.command.clone() }
-    }
 }
 
 impl Report for OptimalReport {
     fn document(&self, detail: Detail) -> Document {
-        match self.workflow.shown() {
-            Some(workflow) => workflow.document(detail),
-            None => self.with_footer(&self.contents(detail)).document(detail),
+        if let Some(workflow) = self.workflow.shown() {
+            return workflow.document(detail);
         }
+
+        let losses = self.diagnosis.as_ref().map(causes::lines).unwrap_or_default();
+        let mut document = self.contents(detail).document_with(detail, &losses);
+        document.end_section().footer(&footer(self.seed, &self.command));
+        document
     }
 
     fn json(&self) -> Value {
-        let (subject, json) = (self.scenario.clone(), optimal_table::json_with(&self.result, self.team()));
-        self.with_footer(&TableReport { subject, verdict: self.verdict(true), json, ..TableReport::default() }).json()
+        let (subject, mut json) = (self.scenario.clone(), optimal_table::json_with(&self.result, self.team()));
+        json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
+        let report = TableReport { subject, verdict: self.verdict(true), json, ..TableReport::default() };
+        with_header(Some(self.seed), &self.command, report.json())
     }
 
     fn csv(&self) -> String {

@@ -5,13 +5,14 @@ pub mod crossover;
 pub mod curve;
 mod curve_list;
 pub mod fits;
-pub(super) mod idle_axes;
 #[cfg(feature = "parquet")]
 pub mod parquet;
+pub(crate) mod point_grid;
 pub(crate) mod point_table;
 #[cfg(test)]
 mod round_trip_tests;
 pub mod rows;
+pub(crate) mod screen;
 pub mod sensitivity;
 pub mod sweep;
 pub mod sweep_answer;

@@ -15,7 +15,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{incomplete_runs, largest_overhead, speedup_title, wide_table};
 use crate::report::wording::advice::above_amdahl;
-use crate::report::{footer, runs::token_parts, sweeps::fits, sweeps::idle_axes, sweeps::sweep_summary};
+use crate::report::{footer, runs::token_parts, sweeps::fits, sweeps::sweep_summary};
 
 /// A report in a terminal has fewer lines than this, unless it is `--wide`. The rest is room for the plot and for notes.
 const MAX_LINES: usize = 170;
@@ -60,21 +60,13 @@ pub(crate) fn document(answer: &SweepAnswer<'_>, command: &str, detail: Detail) 
 /// In Markdown, a large sweep starts with its summary, and its curves follow only under `--verbose`.
 fn detailed(answer: &SweepAnswer<'_>, command: &str, detail: Detail) -> Document {
     let sweep = answer.sweep();
-    let more = answer.overview().filter(|_| !detail.is_terminal() && !detail.is_verbose);
-    let more = more.map(|summary| format!("{} -v lists every curve.", sweep_summary::scope(summary)));
-    let mut document = Document::default();
-    if let Some(summary) = answer.overview() {
-        document = sweep_summary::whole(summary, &answer.headline(), detail);
-        document.lines(answer.causes()).paragraphs(&more).lines(idle_axes::sentences(sweep)).gap();
+    let mut document = answer.parts(detail).document(detail);
+    document.paragraphs(answer.remarks());
+    sweep_summary::add_laws(&mut document, answer.summary());
+
+    if answer.is_summarised() && !detail.is_terminal() && !detail.is_verbose {
+        document.line("-v lists every curve.");
     } else {
-        document.headline(answer.headline()).lines(answer.causes()).lines(answer.warnings()).gap();
-        if answer.summary().is_stream {
-            // The tables of the curves have neither response times nor overloads.
-            document.table(answer.table(), TableFit::Wrap).gap();
-        }
-        sweep_summary::add_laws(&mut document, answer.summary());
-    }
-    if more.is_none() {
         add_curves(&mut document, sweep, detail);
     }
     document.paragraphs(answer.tested_assumptions()).lines(method(sweep)).footer(&footer(sweep.seed, command));
@@ -161,9 +153,7 @@ mod tests {
     #[test]
     fn reports_advice_tables_and_incomplete_runs() {
         let text = to_text(&sweep(), "brooks sweep try", false, 110);
-        assert!(text.starts_with(
-            "Use 2 agents with tasks assigned up front (preassigned): about 1m 07s and $1.00 on average.\n"
-        ));
+        assert!(text.starts_with("Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.\n"));
         for part in [
             "  2  1m 07s [1m 05s, 1m 08s]    1.80 [1.76, 1.84]    1.82       2.00",
             "(n = 2) Where the time went: waiting at the barrier takes 20 %.",

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedEffect, Remedy, RemedyGoal};
+use crate::experiment::summary::findings::{Claim, DiagnosedTeam, Finding, Loss, of_diagnosis};
 use crate::problem::one_line;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
@@ -20,8 +21,6 @@ const RUNNERS_UP: usize = 2;
 const MOST_ROLES: usize = 4;
 /// Most bars in a picture.
 const MOST_BARS: usize = 8;
-/// A second cause with this share of the effect of the first is named with it.
-const ABOUT_EQUAL: f64 = 0.85;
 /// A smaller change is reported as none.
 const NEGLIGIBLE: f64 = 0.015;
 
@@ -36,19 +35,22 @@ pub(crate) fn name(cause: &Cause) -> String {
     }
 }
 
-/// Returns any warning on a stream, the bottleneck, the remedies, and the largest causes of cost and of lost quality, a line each. `team` follows
-/// the word "Bottleneck" if the reader would not know which team is meant.
-pub(crate) fn lines(diagnosis: &Diagnosis, team: &str) -> Vec<String> {
-    // The work of a workflow is broken down by role.
-    let is_named = diagnosis.roles.is_empty() || diagnosis.main_causes().next().is_some();
-    let first = is_named.then(|| bottleneck(diagnosis, team, &name));
-    let warning = diagnosis.stream.map(streams::warning);
-    warning
-        .into_iter()
-        .chain(first)
-        .chain(consequences(diagnosis, diagnosis.has_prices))
-        .chain(roles(diagnosis))
-        .collect()
+/// Returns any warning on a stream, the findings of a diagnosis, and the ranking of a workflow's roles, a line each.
+pub(crate) fn lines(diagnosis: &Diagnosis) -> Vec<String> {
+    let findings = of_diagnosis(diagnosis, &[]);
+    let told = findings.iter().filter(|finding| diagnosis.has_prices || !is_inherent_cost(finding, diagnosis));
+
+    let mut lines = Vec::from_iter(diagnosis.stream.map(streams::warning));
+    lines.extend(told.map(|finding| text(finding, "", &name)));
+    lines.extend(roles(diagnosis));
+    lines
+}
+
+/// Returns true for a cost that every agent pays and that no remedy lowers.
+pub(crate) fn is_inherent_cost(finding: &Finding, diagnosis: &Diagnosis) -> bool {
+    let Claim::Loss(Loss { goal: RemedyGoal::Cost, causes, .. }) = &finding.claim else { return false };
+    let cause = &causes[0].0;
+    cause.is_inherent() && diagnosis.findings.iter().all(|it| it.cause != *cause || it.remedies.is_empty())
 }
 
 /// Returns the sentence that ranks the roles and tools of a workflow.
@@ -56,7 +58,7 @@ pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
     let saved = |effect: &PairedEffect| percent(effect.time.estimate.max(0.0));
     let ((first, effect), others) = diagnosis.roles.split_first()?;
     if saved(effect) == percent(0.0) {
-        return Some("Halving the time of any one step saves nothing.".to_owned());
+        return None;
     }
     let named = others.iter().take(MOST_ROLES - 1).map(|(role, it)| format!("{role} {}", saved(it)));
     let named: Vec<_> = named.chain((others.len() >= MOST_ROLES).then(|| "others less".to_owned())).collect();
@@ -64,67 +66,84 @@ pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
     Some(format!("Halving the time of {first} saves {}{others}.", saved(effect)))
 }
 
-/// Returns the sentences on the largest cause, which `describe` names.
-pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&Cause) -> String) -> String {
-    if diagnosis.runs == 0 {
-        return format!("Bottleneck{team}: not studied for a job of this size; --set diagnosis.runs=2 studies it.");
-    }
-    let (goal, mut causes) = (diagnosis.goal(), diagnosis.main_causes().map(|(_, finding)| finding).peekable());
-    let finish = format!("{} of {} runs finish", diagnosis.completed, diagnosis.runs);
-    let Some(first) = causes.next() else {
-        return if diagnosis.fails_regardless {
-            format!("Bottleneck{team}: unknown. {finish}, and removing any one cause does not change that.")
-        } else if goal == RemedyGoal::Completion {
-            let more = format!("--set diagnosis.runs={} adds runs", diagnosis.runs.min(1000));
-            match &diagnosis.likely_failure {
-                Some(cause) => format!(
-                    "Bottleneck{team}: possibly {}. {finish}, and the others do {}. That is too few to be sure; {more}.",
-                    describe(cause),
-                    cause.kind.off
-                ),
-                None => format!("Bottleneck{team}: unknown. {finish}, and these runs are too few to tell why; {more}."),
-            }
-        } else {
-            format!("Bottleneck{team}: only the work itself. No overhead takes {} of the time.", percent(NOTABLE))
-        };
-    };
-    let is_as_large = |it: &&CauseFinding| {
-        let (own, other) = (first.effect.time.estimate, it.effect.time.estimate);
-        goal == RemedyGoal::Time && diagnosis.joint.is_none() && own.min(other) >= ABOUT_EQUAL * own.max(other)
-    };
-    let equal = causes.next_if(is_as_large);
-    let (what, effect, off) = match &diagnosis.joint {
-        Some(joint) => {
-            causes.next();
-            let [first, second] = joint.causes.each_ref().map(describe);
-            (format!("{first} and {second}, which hide each other"), &joint.effect, "without both")
+/// Words a finding of a diagnosis. `team` follows the word "Bottleneck" if the reader would not know which team is meant,
+/// and `describe` names the largest cause.
+pub(crate) fn text(finding: &Finding, team: &str, describe: &dyn Fn(&Cause) -> String) -> String {
+    match &finding.claim {
+        Claim::Loss(loss) => loss_text(loss, team, describe),
+        Claim::Remedy { .. } => format!("Try {}", remedy(finding).unwrap_or_default()),
+        Claim::Split { task, effect, team } => {
+            format!("Split \"{}\" into two parallel halves: {}.", one_line(task), gains(*team, effect))
         }
-        None => match equal {
-            Some(second) => {
-                let both = format!("{} and {}, about equally", describe(&first.cause), describe(&second.cause));
-                (both, &first.effect, "without the first")
-            }
-            None => (describe(&first.cause), &first.effect, first.cause.kind.off),
-        },
+        _ => String::new(),
+    }
+}
+
+fn loss_text(loss: &Loss, team: &str, describe: &dyn Fn(&Cause) -> String) -> String {
+    let (cause, own) = &loss.causes[0];
+    let (what, effect, off, named) = match (&loss.together, loss.causes.get(1)) {
+        (Some(together), Some((second, _))) => (
+            format!("{} and {}, which hide each other", describe(cause), describe(second)),
+            together,
+            "without both",
+            2,
+        ),
+        _ => (describe(cause), own, cause.kind.off, 1),
     };
-    let gain = if goal == RemedyGoal::Completion {
-        format!("{finish}; {} would", completed_after(diagnosis, effect))
+
+    let gain = match loss.goal {
+        RemedyGoal::Cost => {
+            return format!("Largest extra cost{team}: {what}. The job would {} {off}.", costs_less(loss.team, effect));
+        }
+        RemedyGoal::Quality => {
+            let gain = points(effect.quality.estimate);
+            return format!("Largest loss of quality{team}: {what}. Quality would be {gain} higher {off}.");
+        }
+        RemedyGoal::Completion => {
+            let DiagnosedTeam { completed, runs, .. } = loss.team;
+            format!("{completed} of {runs} runs finish; {} would", completed_after(loss.team, effect))
+        }
+        RemedyGoal::Time => less_time(loss.team, effect),
+    };
+    let others = loss.causes[named..].iter().map(|(cause, effect)| (cause, effect.on(loss.goal).estimate));
+    format!("Bottleneck{team}: {what}. {gain} {off}.{}", runners_up(others))
+}
+
+fn less_time(team: DiagnosedTeam, effect: &PairedEffect) -> String {
+    let subject = match (team.has_arrivals, team.is_workflow) {
+        (true, false) => "Tasks",
+        (true, true) => "The slowest requests",
+        (false, _) => "The job",
+    };
+    let cost = if effect.improves(RemedyGoal::Cost, 2.0 * NOTABLE) {
+        format!(" and {}", costs_less(team, effect))
     } else {
-        let subject = match (diagnosis.has_arrivals, diagnosis.roles.is_empty()) {
-            (true, true) => "Tasks",
-            (true, false) => "The slowest requests",
-            (false, _) => "The job",
-        };
-        let cost = if effect.improves(RemedyGoal::Cost, 2.0 * NOTABLE) {
-            format!(" and {}", costs_less(diagnosis, effect))
-        } else {
-            String::new()
-        };
-        format!("{subject} would take {} less time{cost}", percent(effect.time.estimate))
+        String::new()
     };
-    let others = runners_up(causes.map(|it| (&it.cause, it.effect.on(goal).estimate)));
-    let second = equal.map(|it| format!(", and {} less time without the second", percent(it.effect.time.estimate)));
-    format!("Bottleneck{team}: {what}. {gain} {off}{}.{others}", second.unwrap_or_default())
+    format!("{subject} would take {} less time{cost}", percent(effect.time.estimate))
+}
+
+/// Says why a diagnosis names no bottleneck. That is no finding, so only the details have it.
+pub(crate) fn without_bottleneck(diagnosis: &Diagnosis) -> Option<String> {
+    if diagnosis.main_causes().next().is_some() || !diagnosis.roles.is_empty() {
+        return None;
+    }
+    if diagnosis.runs == 0 {
+        return Some(
+            "The bottleneck is not studied for a job of this size; --set diagnosis.runs=2 studies it.".to_owned(),
+        );
+    }
+    if diagnosis.goal() == RemedyGoal::Time {
+        return Some(format!("No overhead takes {} of the time.", percent(NOTABLE)));
+    }
+
+    let finish = format!("{} of {} runs finish", diagnosis.completed, diagnosis.runs);
+    let more = format!("--set diagnosis.runs={} adds runs", diagnosis.runs.min(1000));
+    Some(match &diagnosis.likely_failure {
+        _ if diagnosis.fails_regardless => format!("{finish}, and removing any one cause does not change that."),
+        Some(cause) => format!("{finish}, possibly because of {}. That is too few to be sure; {more}.", name(cause)),
+        None => format!("{finish}, and these runs are too few to tell why; {more}."),
+    })
 }
 
 /// Returns the sentence on the causes that follow the first, after a space; empty without any.
@@ -134,59 +153,33 @@ pub(crate) fn runners_up<'a>(causes: impl Iterator<Item = (&'a Cause, f64)>) -> 
     if named.is_empty() { String::new() } else { format!(" Also: {}.", named.join(", ")) }
 }
 
-/// Returns the lines that follow the bottleneck. An inherent cause of cost is named only with a remedy, or if
-/// the report `names_inherent` ones.
-pub(crate) fn consequences(diagnosis: &Diagnosis, names_inherent: bool) -> Vec<String> {
-    let mut lines = Vec::from_iter(remedy(diagnosis, diagnosis.goal()));
-    if let Some((task, effect)) = &diagnosis.split {
-        lines.push(format!("Split \"{}\" into two parallel halves: {}.", one_line(task), gains(diagnosis, effect)));
-    }
-    let first = diagnosis.main_causes().next().map(|(index, _)| index).filter(|_| diagnosis.goal() == RemedyGoal::Time);
-    let is_news = |&(index, it): &(usize, &CauseFinding)| {
-        Some(index) != first && (names_inherent || !it.cause.is_inherent() || !it.remedies.is_empty())
-    };
-    if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Cost).filter(is_news) {
-        let less = costs_less(diagnosis, effect);
-        lines.push(format!("Largest extra cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
-    }
-    lines.extend(remedy(diagnosis, RemedyGoal::Cost));
-    if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Quality) {
-        let (cause, gain, off) = (name(cause), points(effect.quality.estimate), cause.kind.off);
-        lines.push(format!("Largest loss of quality: {cause}. Quality would be {gain} higher {off}."));
-    }
-    lines.extend(remedy(diagnosis, RemedyGoal::Quality));
-    lines
-}
+/// Returns the options of a remedy and what they gain, as the words after "try"; none for another finding.
+pub(crate) fn remedy(finding: &Finding) -> Option<String> {
+    let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
+    let options: Vec<String> = set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
 
-/// Returns the sentence on the remedy for a goal, if one helped.
-pub(crate) fn remedy(diagnosis: &Diagnosis, goal: RemedyGoal) -> Option<String> {
-    let remedy = diagnosis.findings.iter().flat_map(|finding| &finding.remedies).find(|remedy| remedy.goal == goal)?;
-    let options: Vec<String> = remedy.set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
-    let effect = if goal == RemedyGoal::Completion {
-        let (_, losses) = changes(diagnosis, &remedy.effect);
-        with_losses(
-            &[format!("{} of {} runs finish", completed_after(diagnosis, &remedy.effect), diagnosis.runs)],
-            &losses,
-        )
+    let effect = if *goal == RemedyGoal::Completion {
+        let (_, losses) = changes(*team, effect);
+        with_losses(&[format!("{} of {} runs finish", completed_after(*team, effect), team.runs)], &losses)
     } else {
-        gains(diagnosis, &remedy.effect)
+        gains(*team, effect)
     };
-    Some(format!("Try {}: {effect}.", options.join(" ")))
+    Some(format!("{}: {effect}.", options.join(" ")))
 }
 
-fn completed_after(diagnosis: &Diagnosis, effect: &PairedEffect) -> f64 {
-    let runs = diagnosis.runs as f64;
-    (diagnosis.completed as f64 + effect.completion.estimate * runs).round().min(runs)
+fn completed_after(team: DiagnosedTeam, effect: &PairedEffect) -> f64 {
+    let runs = team.runs as f64;
+    (team.completed as f64 + effect.completion.estimate * runs).round().min(runs)
 }
 
-fn costs_less(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
+fn costs_less(team: DiagnosedTeam, effect: &PairedEffect) -> String {
     let share = percent(effect.cost.estimate);
-    if diagnosis.has_prices { format!("cost {share} less") } else { format!("use {share} fewer tokens") }
+    if team.has_prices { format!("cost {share} less") } else { format!("use {share} fewer tokens") }
 }
 
 /// Describes an effect: what it improves or keeps, and then what it makes worse.
-fn gains(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
-    let (gains, losses) = changes(diagnosis, effect);
+fn gains(team: DiagnosedTeam, effect: &PairedEffect) -> String {
+    let (gains, losses) = changes(team, effect);
     with_losses(&gains, &losses)
 }
 
@@ -196,8 +189,8 @@ fn with_losses(gains: &[String], losses: &[String]) -> String {
 }
 
 /// Names the figures that an effect improves or keeps, and those that it makes worse.
-fn changes(diagnosis: &Diagnosis, effect: &PairedEffect) -> (Vec<String>, Vec<String>) {
-    let time = match (diagnosis.has_arrivals, diagnosis.roles.is_empty()) {
+fn changes(team: DiagnosedTeam, effect: &PairedEffect) -> (Vec<String>, Vec<String>) {
+    let time = match (team.has_arrivals, !team.is_workflow) {
         (false, _) => ["time", "less time", "more time"],
         (true, true) => ["response time", "shorter response time", "longer response time"],
         (true, false) => ["p95 latency", "lower p95 latency", "higher p95 latency"],
@@ -205,7 +198,7 @@ fn changes(diagnosis: &Diagnosis, effect: &PairedEffect) -> (Vec<String>, Vec<St
     let (money, tokens) = (["cost", "lower cost", "higher cost"], ["number of tokens", "fewer tokens", "more tokens"]);
     let (mut gains, mut losses) = (Vec::new(), Vec::new());
     for (saved, [same, less, more]) in
-        [(effect.time, time), (effect.cost, if diagnosis.has_prices { money } else { tokens })]
+        [(effect.time, time), (effect.cost, if team.has_prices { money } else { tokens })]
     {
         match saved.estimate {
             gain if gain.abs() < NEGLIGIBLE => gains.push(format!("the same {same}")),
@@ -213,7 +206,7 @@ fn changes(diagnosis: &Diagnosis, effect: &PairedEffect) -> (Vec<String>, Vec<St
             gain => losses.push(format!("{} {more}", percent(-gain))),
         }
     }
-    if diagnosis.has_arrivals && effect.makespan.estimate <= -NEGLIGIBLE {
+    if team.has_arrivals && effect.makespan.estimate <= -NEGLIGIBLE {
         losses.push(format!("the whole job takes {} longer", percent(-effect.makespan.estimate)));
     }
     match effect.quality.estimate {

@@ -48,43 +48,26 @@ const WASTE: [(&str, &str); 4] = [
 
 /// Returns the sentences on what the advice rests on and on the declines, as far as they were studied.
 pub(crate) fn lines(summary: &SweepSummary) -> Vec<String> {
-    [rests_on_line(summary), decline_line(summary), overload_line(summary)].into_iter().flatten().collect()
+    [rests_on_line(summary), decline_line(summary)].into_iter().flatten().collect()
 }
 
 /// Says what the advice rests on where it is weakest.
-pub(in crate::report) fn rests_on_line(summary: &SweepSummary) -> Option<String> {
+fn rests_on_line(summary: &SweepSummary) -> Option<String> {
     Some(one_line(&rests_on(weakest(summary)?)?).into_owned())
 }
 
-pub(in crate::report) fn decline_line(summary: &SweepSummary) -> Option<String> {
+fn decline_line(summary: &SweepSummary) -> Option<String> {
     let is_scaled = summary.parts.first().is_some_and(|part| part.is_scaled);
     Some(one_line(&decline(&summary.declines, is_scaled, summary.parts.len() > 1)?).into_owned())
 }
 
-pub(in crate::report) fn overload_line(summary: &SweepSummary) -> Option<String> {
+pub(crate) fn overload_line(summary: &SweepSummary) -> Option<String> {
     Some(one_line(&overload(summary.overload.as_ref()?)?).into_owned())
 }
 
-/// Returns true if some changed assumption calls for another team.
-pub(in crate::report) fn has_weak_point(summary: &SweepSummary) -> bool {
-    summary.rests_on.iter().any(|study| !weak_points(study).is_empty())
-}
-
-/// Returns the [`rests_on_line`] in few words, for a reader who has been given the `known` conditions.
-pub(in crate::report) fn brief_rests_on(summary: &SweepSummary, known: &[String]) -> Option<String> {
-    let study = weakest(summary)?;
-    let own: Vec<String> = study.conditions.iter().filter(|it| !known.contains(it)).cloned().collect();
-    // Twice a limit and half the tokens are nearly the same change, so noise must not choose between them.
-    let all = weak_points(study);
-    let limit = all.iter().find(|it| it.path.starts_with("rate_limits") && it.time_lost >= 0.8 * all[0].time_lost);
-    let point = limit.or(all.first()).filter(|_| !own.is_empty());
-    let Some((point, better)) = point.and_then(|it| Some((it, it.team?))) else {
-        return rests_on_line(summary);
-    };
-    let (change, name) = (if point.is_doubled { "twice" } else { "half" }, name(&point.path));
-    let name = if name.starts_with("the rate limit") { "the rate limit" } else { name };
-    let team = team(&study.teams[better], &study.teams[0]);
-    Some(one_line(&format!("With {}, {change} {name} would call for {team}.", conditions::phrase(&own))).into_owned())
+/// Names an assumption without its unit, as the words after "twice".
+pub(in crate::report) fn assumption_name(path: &str) -> &str {
+    if path.starts_with("rate_limits") && path.ends_with("_per_minute") { "the rate limit" } else { name(path) }
 }
 
 fn weak_points(study: &RestsOn) -> &[WeakPoint] {
@@ -229,7 +212,7 @@ fn decline(declines: &Declines, is_scaled: bool, has_both_kinds_of_work: bool) -
     let reasons: Vec<String> = declines.studied().filter_map(reason).collect();
     let times = |reason: &String| reasons.iter().filter(|other| *other == reason).count();
     let why = match reasons.iter().rev().map(|reason| (reason, times(reason))).max_by_key(|(_, times)| *times) {
-        None => "; the experiments found no single cause".to_owned(),
+        None => String::new(),
         Some((reason, times)) if times == declines.declining => format!(" because {reason}"),
         Some((reason, times)) if 2 * times > declines.declining => format!(", mostly because {reason}"),
         Some((reason, times)) => format!(", on at least {times} of them because {reason}"),

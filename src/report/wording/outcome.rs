@@ -6,7 +6,7 @@ use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::wording::terms::time_name;
 
 /// Fewest runs that give a range from the 10th to the 90th percentile.
-const RUNS_FOR_RANGE: usize = 10;
+pub(in crate::report) const RUNS_FOR_RANGE: usize = 10;
 
 /// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
@@ -47,8 +47,8 @@ pub(in crate::report) fn between(low: f64, high: f64, show: fn(f64) -> String) -
 
 /// Says that the runs do not settle some `choices`, and which option does.
 pub(in crate::report) fn unsettled(choices: &str, is_adaptive: bool) -> String {
-    let option = if is_adaptive { "--adaptive with a higher --max-reps" } else { "brooks sweep --adaptive" };
-    format!("Too few runs to settle {choices}; {option} adds runs where they are needed.")
+    let option = if is_adaptive { "--adaptive with a higher --max-reps" } else { "sweep --adaptive" };
+    format!("Too few runs to settle {choices}; try {option}.")
 }
 
 /// Says that recorded teams correct the times, if they do.

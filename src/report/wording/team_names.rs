@@ -62,15 +62,6 @@ pub(in crate::report) fn kind_in_words(kind: &str) -> String {
     }
 }
 
-/// Describes a way to organise a team in a few words: `claiming tasks (self_claim)`.
-pub(in crate::report) fn as_activity(kind: &str) -> String {
-    match kind {
-        "preassigned" => "assigning tasks beforehand (preassigned)".to_owned(),
-        "self_claim" => "claiming tasks (self_claim)".to_owned(),
-        _ => format!("using {}", one_line(kind)),
-    }
-}
-
 /// Names a team in a table or a chart: `4 agents, contract_net`.
 pub(in crate::report) fn in_short(agents: u32, architecture: &str) -> String {
     let size = plural(agents, "agent");

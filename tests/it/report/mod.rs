@@ -2,6 +2,7 @@
 
 mod answers;
 mod application;
+mod findings;
 mod lesson_exercises;
 mod screen;
 mod seeds;

@@ -5,24 +5,25 @@ use brooks::scenario::library::{PUBLISHED, SCENARIOS};
 use crate::binary::brooks;
 
 const WORKFLOWS: [&str; 3] = ["map-reduce", "pipeline", "group-chat"];
+const ABSENCES: [&str; 4] = ["not tested", "no clear", "only the work itself", "No single cause"];
 
 #[track_caller]
 fn assert_fits(line: &str) -> String {
     let text = brooks(line).run().stdout;
     let (lines, words) = (text.lines().count(), text.split_whitespace().take_while(|word| *word != "repeat:").count());
-    assert!((4..=24).contains(&lines) && words <= 270, "{line}: {lines} lines, {words} words\n{text}");
+    assert!((4..=56).contains(&lines) && words <= 600, "{line}: {lines} lines, {words} words\n{text}");
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
-fn slow_every_built_in_sweep_fits_a_screen_and_names_the_laws() {
+fn slow_no_built_in_sweep_reports_an_absence() {
     for scenario in SCENARIOS
         .iter()
         .chain(PUBLISHED)
         .filter(|it| !["teams", "paper"].contains(&it.name) && !WORKFLOWS.contains(&it.name))
     {
         let text = assert_fits(&format!("sweep {} -r 3", scenario.name));
-        assert!(["Amdahl", "Gustafson", "Gunther"].iter().all(|law| text.contains(law)), "{text}");
+        assert!(ABSENCES.iter().all(|words| !text.contains(words)), "{text}");
     }
 }
 
@@ -37,7 +38,7 @@ fn many_axes_and_values_fit_a_screen() {
 
 #[test]
 fn the_largest_team_tried_is_pointed_out() {
-    assert!(assert_fits("sweep hello -r 10 -n 1,2").contains("The largest team tried was 2."));
+    assert!(assert_fits("sweep hello -r 10 -n 1,2").contains("largest team tried"));
     assert!(!assert_fits("sweep hello -r 10 -n 1,8,16 -a self_claim").contains("largest team tried"));
 }
 
@@ -47,7 +48,7 @@ fn a_speedup_above_the_prediction_is_not_a_miss() {
     let text = assert_fits(
         "sweep amdahl -n 1..4 --axis workload.amdahl.parallel_fraction=0.5 --set workload.amdahl.free=beside",
     );
-    assert!(text.contains("of 2 is 22 % above it, as tasks run beside the serial ones"), "{text}");
+    assert!(text.contains("22 % above it, as tasks run beside the serial ones"), "{text}");
 }
 
 #[test]

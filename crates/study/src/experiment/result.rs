@@ -304,7 +304,8 @@ pub(crate) fn is_scaled_at(axes: &[String], values: &[String]) -> Option<bool> {
 pub fn axis_name(axes: &[String], axis: usize) -> &str {
     let path = &axes[axis];
     let namesakes = axes.iter().filter(|other| short(other) == short(path)).count();
-    if namesakes > 1 || short(path).len() < 4 || short(path) == "probability" {
+    let is_unclear = short(path).len() < 4 || matches!(short(path), "probability" | "after" | "held" | "time" | "cost");
+    if namesakes > 1 || is_unclear {
         path.trim_start_matches("workload.")
     } else if let Some(latency) = path.strip_prefix("team.profile.").filter(|_| matches!(short(path), "task" | "idle"))
     {

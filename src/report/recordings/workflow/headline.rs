@@ -14,6 +14,14 @@ pub(super) struct WorkflowWording<'a> {
     pub(super) answer: &'a WorkflowAnswer,
 }
 
+/// The sentences of the headline, by their place on the screen.
+pub(super) struct HeadlineParts {
+    pub(super) answer: Vec<String>,
+    /// The figures of the requests as they run today, if the answer is about another concurrency.
+    pub(super) job: Vec<String>,
+    pub(super) caveats: Vec<String>,
+}
+
 impl WorkflowWording<'_> {
     fn point(&self, row: usize) -> &PointResult {
         &self.answer.result.rows[row]
@@ -25,6 +33,11 @@ impl WorkflowWording<'_> {
 
     /// Returns the advice, or the reason why there is none, and what qualifies it.
     pub(super) fn headline(&self) -> Vec<String> {
+        let HeadlineParts { answer, job, caveats } = self.parts();
+        [answer, job, caveats].concat()
+    }
+
+    pub(super) fn parts(&self) -> HeadlineParts {
         let answer = self.answer;
         let (mut alarms, mut advice, mut caveats) = (Vec::new(), None, Vec::new());
         for remark in remarks::all(answer) {
@@ -36,13 +49,17 @@ impl WorkflowWording<'_> {
             }
         }
         if let Some(missed) = doubt::missed(answer) {
-            return [vec![missed], alarms, caveats].concat();
+            return HeadlineParts { answer: [vec![missed], alarms].concat(), job: Vec::new(), caveats };
         }
+
         let advice = advice.unwrap_or_else(|| self.on_concurrency());
-        let lines = [application::summary(answer), advice].concat();
+        let summary = application::summary(answer);
+        let advises_change = answer.advised().any(|row| Some(row) != answer.current_row()) && !answer.is_changed;
+        let (lines, job) = if advises_change { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
+
         // The first line has the cost.
         let (first, rest) = lines.split_at(lines.len().min(1));
-        [&alarms[..], first, &mismatches(&answer.bill), rest, &caveats].concat()
+        HeadlineParts { answer: [&alarms[..], first, &mismatches(&answer.bill), rest].concat(), job, caveats }
     }
 
     fn on_concurrency(&self) -> Vec<String> {

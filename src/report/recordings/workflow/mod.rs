@@ -32,23 +32,17 @@ use crate::report::recordings::application::recorded_figures;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
-use crate::report::render::table::TERMINAL_WIDTH;
+use crate::report::render::table::Table;
+use crate::report::sweeps::screen::Screen;
+use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::causes;
+use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
 
-/// The most points and changes on a screen, in the order in which they are tried.
-const WITH_POINTS: [Room; 11] =
-    [(12, 8), (6, 6), (4, 6), (4, 5), (0, 6), (0, 5), (4, 4), (0, 4), (4, 3), (0, 3), (0, 1)];
-/// The same for a screen whose main table is that of the steps.
-const WITH_STEPS: [Room; 9] = [(8, 8), (6, 6), (6, 3), (5, 2), (5, 1), (4, 1), (5, 0), (4, 0), (3, 0)];
-/// The fewest rows of a table of points.
-const FEWEST_POINTS: usize = 2;
+/// The most steps, and the most changes to try, on a screen.
+const MOST_ROWS: usize = 6;
 const CHART: &str = "Time of a request";
 /// The most curves in the chart.
 const MOST_LINES: usize = 8;
-
-/// The most rows of the main table and of the list of changes. With no room for points, their table is left out if the
-/// headline summarises it.
-type Room = (usize, usize);
 
 pub(crate) struct WorkflowReport {
     pub(crate) answer: WorkflowAnswer,
@@ -96,7 +90,8 @@ impl WorkflowReport {
     }
 
     fn method(&self) -> Vec<String> {
-        notes::lines(&self.answer).into_iter().chain(notes::roles(&self.answer)).collect()
+        let answer = &self.answer;
+        notes::recording(answer).into_iter().chain(notes::assumed(answer)).chain(notes::roles(answer)).collect()
     }
 
     /// Draws the time over the concurrency, with a line for each of the first few conditions. If only one concurrency was
@@ -136,9 +131,9 @@ impl WorkflowReport {
         Chart { x, y: ChartAxis::time(time), series, ..Chart::default() }.to_svg(frame)
     }
 
-    pub(crate) fn page(&self) -> AnswerPage {
+    pub(crate) fn page(&self, sweep: &SweepAnswer<'_>) -> AnswerPage {
         let answer = &self.answer;
-        let points = ("Results".to_owned(), table::of(answer, &table::shown(answer, usize::MAX)));
+        let points = ("Results".to_owned(), table::points(answer, sweep.findings()).whole().to_table());
         let (list, steps) = (suggestions::table(answer, usize::MAX), steps::table(answer, usize::MAX));
         let (has_points, has_steps_first) = (!steps::replace_points(answer), steps::are_on_screen(answer));
         let tables = if has_steps_first { [steps, list, None] } else { [list, has_points.then_some(points), steps] };
@@ -148,76 +143,78 @@ impl WorkflowReport {
             verdict: self.headline(),
             pictures: recorded_figures(&answer.workflow).into_iter().chain(chart).collect(),
             tables: tables.into_iter().flatten().collect(),
-            method: self.method(),
+            method: sweep.told(ON_SCREEN).iter().map(ToldFinding::joined).chain(self.method()).collect(),
             footer: footer(answer.result.seed, &self.command),
         }
     }
 
-    fn layout(&self, detail: Detail, (rows, changes): Room) -> Document {
-        let (answer, result) = (&self.answer, &self.answer.result);
-        let mut document = Document::titled(&result.scenario);
-        document.wrapped_headline(self.headline()).gap();
-        let (has_steps_first, has_points) = (steps::are_on_screen(answer), !steps::replace_points(answer));
-        let add_steps = |document: &mut Document| {
-            if let Some((caption, table)) = steps::table(answer, rows) {
-                document.captioned_table(&format!("{caption}:"), table, TableFit::Wrap).gap();
-            }
+    /// Returns the tables of the steps and of the changes to try, with at most so many rows each.
+    fn tables(&self, most: usize, has_steps: bool) -> Vec<(String, Table, TableFit)> {
+        let steps = steps::table(&self.answer, most).filter(|_| has_steps).map(|table| (table, TableFit::Wrap));
+        let narrow = TableFit::DropQuietly(vec!["setting", "time", "effect"]);
+        let changes = suggestions::table(&self.answer, most).map(|table| (table, narrow));
+
+        let tables = steps.into_iter().chain(changes);
+        tables.map(|((caption, table), fit)| (format!("{caption}:"), table, fit)).collect()
+    }
+
+    pub(crate) fn document(&self, sweep: &SweepAnswer<'_>, detail: Detail) -> Document {
+        let answer = &self.answer;
+        let is_whole = detail.is_verbose || detail.is_page();
+        let has_steps = steps::are_on_screen(answer);
+        let has_changes = suggestions::table(answer, 1).is_some();
+        let most = if is_whole { usize::MAX } else { MOST_ROWS };
+
+        let headline = WorkflowWording { answer }.parts();
+        let mut screen = Screen {
+            title: answer.result.scenario.clone(),
+            answer: headline.answer,
+            job: [headline.job, Vec::from_iter(notes::recording(answer))].concat(),
+            tables: self.tables(most, has_steps || is_whole),
+            warnings: headline.caveats,
+            findings: sweep.told(if detail.is_verbose { usize::MAX } else { ON_SCREEN }),
+            ..Screen::default()
         };
-        if has_steps_first {
-            add_steps(&mut document);
+
+        // The first line has all figures of a single point that it summarises.
+        if answer.rows.len() > 1 || is_whole || application::summarised_row(answer).is_none() && !has_steps {
+            let points = table::points(answer, sweep.findings());
+            screen.legend = table::legend(answer, &points);
+            screen.points =
+                Some(if is_whole { points.whole() } else { points.fitting().unwrap_or_else(|| points.thinned()) });
         }
-        let list = suggestions::table(answer, changes);
-        if let Some((caption, table)) = list.clone() {
-            document
-                .captioned_table(
-                    &format!("{caption}:"),
-                    table,
-                    TableFit::DropQuietly(vec!["setting", "time", "effect"]),
-                )
-                .gap();
+
+        // The tables rank the roles too. The diagnosis ranks them by mean time, which does not explain a p95.
+        let is_by_mean = answer.rows.iter().any(|row| row.has_percentiles && row.rate.is_none());
+        let ranking =
+            answer.diagnosis.as_ref().filter(|_| !(has_changes || has_steps || is_by_mean)).and_then(causes::roles);
+        screen.findings.extend(ranking.map(|text| ToldFinding { text, remedies: Vec::new() }));
+
+        screen.closing = notes::assumed(answer);
+        if has_steps {
+            screen.closing.push(steps::HINT.to_owned());
+        } else if !has_changes || !detail.is_screen() {
+            screen.closing.extend(notes::roles(answer));
         }
-        for (heading, figure) in if detail.is_page() { recorded_figures(&answer.workflow) } else { Vec::new() } {
-            document.figure(&heading, &figure);
+
+        let mut document = screen.document(detail);
+        if detail.is_page() {
+            self.add_figures(&mut document, is_by_mean);
         }
-        if detail.is_page() && has_points {
-            document.figure(CHART, &self.chart(Frame::MAIN).unwrap_or_default());
-        }
-        let shown = table::shown(answer, rows.max(FEWEST_POINTS));
-        let can_go = shown.len() == 1 || answer.widest == 1 || rows == 0 && answer.curves.len() == 1;
-        let is_summarised = can_go && application::summarised_row(answer).is_some();
-        if (has_points || detail.is_verbose) && !(is_summarised && detail.is_screen()) {
-            document.table(table::of(answer, &shown), TableFit::Wrap).gap();
-            if shown.len() < result.rows.len() {
-                document.line(format!("The table has {} of {} points; -v shows all.", shown.len(), result.rows.len()));
-            }
-        }
-        if !has_steps_first && (detail.is_verbose || detail.is_page()) {
-            add_steps(&mut document);
-        }
-        if let Some(diagnosis) = &answer.diagnosis {
-            // The list ranks the roles too. The diagnosis ranks them by mean time, which does not explain a p95.
-            let is_by_mean = answer.rows.iter().any(|row| row.has_percentiles && row.rate.is_none());
-            let ranking = causes::roles(diagnosis).filter(|_| list.is_some() || has_steps_first || is_by_mean);
-            document.paragraphs(causes::lines(diagnosis, "").into_iter().filter(|line| Some(line) != ranking.as_ref()));
-            let picture =
-                causes::picture(diagnosis).filter(|_| !is_by_mean || diagnosis.main_causes().next().is_some());
-            document.figure("What takes the time", &picture.unwrap_or_default());
-        }
-        document.paragraphs(notes::lines(answer));
-        let roles = notes::roles(answer).filter(|_| list.is_none() || !detail.is_screen());
-        document.paragraphs(if has_steps_first { Some(steps::HINT.to_owned()) } else { roles });
-        let is_list_hidden = changes == 0 && suggestions::table(answer, 1).is_some();
-        document.lines(is_list_hidden.then_some("What to try: -v.")).footer(&footer(result.seed, &self.command));
+        document.footer(&footer(answer.result.seed, &self.command));
         document
     }
 
-    pub(crate) fn document(&self, detail: Detail) -> Document {
-        if detail.is_verbose || detail.is_page() {
-            return self.layout(detail, (usize::MAX, usize::MAX));
+    fn add_figures(&self, document: &mut Document, is_by_mean: bool) {
+        for (heading, figure) in recorded_figures(&self.answer.workflow) {
+            document.figure(&heading, &figure);
         }
-        let rooms: &[Room] = if steps::are_on_screen(&self.answer) { &WITH_STEPS } else { &WITH_POINTS };
-        let room = Document::fullest(rooms, |room| self.layout(Detail::terminal(TERMINAL_WIDTH), room));
-        self.layout(detail, room)
+        if !steps::replace_points(&self.answer) {
+            document.figure(CHART, &self.chart(Frame::MAIN).unwrap_or_default());
+        }
+
+        let diagnosis = self.answer.diagnosis.as_ref().filter(|it| !is_by_mean || it.main_causes().next().is_some());
+        document.figure("What takes the time", &diagnosis.and_then(causes::picture).unwrap_or_default());
     }
 
     pub(crate) fn csv(&self) -> String {

@@ -13,7 +13,8 @@ const MOST_ROLES: usize = 8;
 /// With fewer requests, the 95th percentile is little more than the slowest one.
 const ENOUGH_REQUESTS: usize = 20;
 
-pub(super) fn lines(answer: &WorkflowAnswer) -> Vec<String> {
+/// Returns the check of Gustafson's law, and what is assumed of the calls.
+pub(super) fn assumed(answer: &WorkflowAnswer) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(check) = &answer.gustafson {
         let ([few, many], [short, long]) = (check.items, check.seconds);
@@ -34,7 +35,6 @@ pub(super) fn lines(answer: &WorkflowAnswer) -> Vec<String> {
         if assumed.is_empty() {
             assumed.push("Assumed: calls take as long at any concurrency.".to_owned());
         }
-        assumed.insert(0, recording(answer, recorded));
         assumed.extend(sample(answer, recorded));
     }
     lines.extend((!assumed.is_empty()).then(|| assumed.join(" ")));
@@ -49,7 +49,9 @@ pub(super) fn roles(answer: &WorkflowAnswer) -> Option<String> {
         .then(|| format!("Roles: {}. Change one with --set roles.NAME.time_factor=0.5.", roles.join(", ")))
 }
 
-fn recording(answer: &WorkflowAnswer, recorded: &RecordedWorkflow) -> String {
+/// Describes the recording, if there is one.
+pub(super) fn recording(answer: &WorkflowAnswer) -> Option<String> {
+    let recorded = answer.recorded.as_ref()?;
     let (own, calls) = (recorded.reproduction, plural(number::plain((recorded.calls * 10.0).round() / 10.0), "call"));
     let runs = match recorded.runs {
         1 => "one run".to_owned(),
@@ -77,7 +79,7 @@ fn recording(answer: &WorkflowAnswer, recorded: &RecordedWorkflow) -> String {
     if recorded.without_calls > 0 {
         let _ = write!(text, " Left out: {} without an answered call.", plural(recorded.without_calls, "run"));
     }
-    text
+    Some(text)
 }
 
 /// Says if the percentiles rest on too few requests.

@@ -1,64 +1,114 @@
-//! The table of a workflow's points.
+//! The figures of a workflow's points, as the columns of its table.
 
-use crate::experiment::result::is_agents;
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::experiment::advice::TimeMetric;
+use crate::prediction::answer::Findings;
+use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
 use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table};
+use crate::report::render::table::Cell;
+use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, Spare};
+use crate::report::sweeps::point_grid::{
+    FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
+};
+use crate::report::wording::terms::Terms;
 
-/// Returns all rows, or if they are more than `most`, the advised ones, thinned out to about that many.
-pub(super) fn shown(answer: &WorkflowAnswer, most: usize) -> Vec<usize> {
-    let all: Vec<usize> = answer.curves.iter().flat_map(|(curve, _)| curve.iter().copied()).collect();
-    if all.len() <= most {
-        return all;
+pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> PointFigures<'a> {
+    let mut columns = times(answer);
+    if answer.curves.iter().any(|(curve, _)| curve.len() > 1) {
+        let speedup =
+            |row: usize| Some(answer.result.rows[row].speedup?.estimate).filter(|_| is_single(&answer.rows[row]));
+        let speedups = || (0..answer.rows.len()).map(speedup);
+        let show = speedup_format(speedups().flatten());
+        columns.push(FigureColumn::of(("speedup", "speedup"), Spare(SpareColumn::Speedup), speedups(), show));
+        if findings.supports_laws() {
+            columns.extend(law_columns(&answer.result, &findings.summary, show));
+        }
     }
-    let is_single = answer.curves.len() == 1;
-    let best = answer.curves.iter().zip(&answer.best).map(|((curve, _), best)| best.unwrap_or(curve[0]));
-    let rows: Vec<usize> = if is_single { all } else { best.collect() };
-    let stride = rows.len().div_ceil(most);
-    let is_named = |row: usize| is_single && [answer.best[0], answer.current_row()].contains(&Some(row));
-    let is_kept = |&(place, row): &(usize, usize)| place % stride == 0 || place + 1 == rows.len() || is_named(row);
-    rows.iter().copied().enumerate().filter(is_kept).map(|(_, row)| row).collect()
+    columns.push(spending(answer));
+    columns.extend(outcomes(answer));
+
+    let terms = Terms { is_workflow: true, time: TimeMetric::Makespan };
+    PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer) }
 }
 
-pub(super) fn of(answer: &WorkflowAnswer, shown: &[usize]) -> Table {
-    let WorkflowAnswer { result, rows, curves, .. } = answer;
-    let axes = || result.axes.iter().enumerate().filter(|(_, path)| !is_agents(path));
-    let mut columns: Vec<Column> =
-        axes().map(|(_, path)| Column::text(path, path.trim_start_matches("workload."))).collect();
-    let time = if rows.iter().any(|row| row.has_percentiles) { "mean" } else { "time" };
-    let titles = ["concurrency", time, "p50", "p95", "range", "speedup", "cost", "tokens", "failed", "most a minute"];
-    columns.extend(titles.map(|title| Column::number(title, title)));
-    columns.push(Column::text("advised", ""));
-    let mut table = Table::new(columns);
-    let has_failures = rows.iter().any(|row| row.figures.failed_share > 0.0);
-    let (has_curves, has_one_capacity) =
-        (curves.iter().any(|(curve, _)| curve.len() > 1), load::has_one_capacity(answer));
-    let mark = if answer.reading.guesses.is_empty() { "advised" } else { "if independent" };
-    for &index in shown {
-        let (point, row) = (&result.rows[index], &rows[index]);
-        let (figures, is_valid) = (row.figures, !row.is_overloaded());
-        let (single, percentiles) = (is_valid && row.rate.is_none(), is_valid && row.has_percentiles);
-        let [input, output] =
-            ["input_tokens", "output_tokens"].map(|name| point.metric(name).map_or(0.0, |it| it.mean));
-        let tokens = Some((input + output) / row.requests as f64).filter(|tokens| is_valid && *tokens > 0.0);
-        let is_advised = curves.iter().any(|(curve, advised)| curve.len() > 1 && *advised == Some(index));
-        let mut cells: Vec<Cell> = axes().map(|(axis, _)| Cell::text(point.axes[axis].clone())).collect();
-        cells.extend([
-            Cell::count(point.agents.into()),
-            Cell::shown(figures.mean().filter(|_| single), number::seconds),
-            Cell::shown(figures.p50().filter(|_| percentiles), number::seconds),
-            Cell::shown(figures.p95().filter(|_| percentiles), number::seconds),
-            Cell::optional(doubt::range(row).filter(|_| is_valid), Cell::text),
-            Cell::ratio(point.speedup.filter(|_| single && has_curves).map(|speedup| speedup.estimate)),
-            Cell::shown(figures.cost.filter(|_| is_valid), number::money),
-            Cell::shown(tokens, number::tokens),
-            Cell::shown(has_failures.then_some(figures.failed_share), number::percent),
-            Cell::shown(row.sustained().filter(|_| !has_one_capacity), number::significant),
-            Cell::text(if is_advised { mark } else { "" }),
-        ]);
-        table.push(cells);
+/// Returns true for a row whose runs are single requests that mostly succeed.
+fn is_single(row: &WorkflowRow) -> bool {
+    row.rate.is_none() && !row.is_overloaded()
+}
+
+fn times(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
+    let column = |names, role, time: fn(&WorkflowRow) -> Option<f64>| {
+        let times = answer.rows.iter().map(|row| time(row).filter(|_| !row.is_overloaded()));
+        FigureColumn::of(names, role, times, number::seconds)
+    };
+    let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
+    let mut columns = vec![column(("time", if has_percentiles { "p95" } else { "time" }), Main, |row| row.seconds)];
+
+    if has_percentiles {
+        let second = Spare(SpareColumn::SecondTime);
+        let others = [
+            column(("p50", "p50"), second, |row| row.figures.p50()),
+            column(("mean", "mean"), second, |row| row.figures.mean().filter(|_| row.rate.is_none())),
+        ];
+        // Requests that are all alike have only one time.
+        let shown = |column: &FigureColumn| column.cells.iter().map(|cell| cell.shown.clone()).collect::<Vec<_>>();
+        let main = shown(&columns[0]);
+        columns.extend(others.into_iter().filter(|other| shown(other) != main));
     }
-    table.retain(|_, cells| cells.iter().any(|cell| **cell != Cell::none() && **cell != Cell::text("")));
-    table
+
+    let range =
+        |row: &WorkflowRow| doubt::range(row).filter(|_| !row.is_overloaded()).map_or_else(Cell::default, Cell::text);
+    columns.push(FigureColumn::new("range", "range", Kept, answer.rows.iter().map(range).collect()));
+    columns
+}
+
+/// Returns the cost of a request, or its tokens if no row has a cost.
+fn spending(answer: &WorkflowAnswer) -> FigureColumn {
+    if answer.rows.iter().any(|row| row.figures.cost.is_some()) {
+        let costs = answer.rows.iter().map(|row| row.figures.cost.filter(|_| !row.is_overloaded()));
+        return FigureColumn::of(("cost", "cost"), Spare(SpareColumn::Cost), costs, number::money);
+    }
+
+    let tokens = answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| {
+        let all = point.metric("input_tokens")?.mean + point.metric("output_tokens")?.mean;
+        Some(all / row.requests as f64).filter(|tokens| !row.is_overloaded() && *tokens > 0.0)
+    });
+    FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
+}
+
+/// Returns the shares of requests that fail and that succeed, and what the rate limits sustain.
+fn outcomes(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
+    let mut columns = Vec::new();
+    if answer.rows.iter().any(|row| row.figures.failed_share > 0.0) {
+        let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
+        columns.push(FigureColumn::of(("failed", "failed"), Kept, shares, number::percent));
+    }
+
+    let successes = || answer.result.rows.iter().map(|row| Some(row.metric("all_right")?.mean));
+    if answer.recorded.is_none() && successes().flatten().any(|share| share < 1.0) {
+        columns.push(FigureColumn::of(("success", "success"), Kept, successes(), number::percent));
+    }
+
+    if !load::has_one_capacity(answer) {
+        let rates = answer.rows.iter().map(WorkflowRow::sustained);
+        columns.push(FigureColumn::of(("sustained", "most a minute"), Kept, rates, number::significant));
+    }
+    columns
+}
+
+fn marks(answer: &WorkflowAnswer) -> Vec<PointMark> {
+    let plain = |row: &WorkflowRow| if row.is_overloaded() { PointMark::Overloaded } else { PointMark::None };
+    let mut marks: Vec<PointMark> = answer.rows.iter().map(plain).collect();
+
+    for (_, advised) in answer.curves.iter().filter(|(curve, _)| curve.len() > 1) {
+        if let Some(row) = advised {
+            marks[*row] = PointMark::Advised;
+        }
+    }
+    marks
+}
+
+/// Explains the marks of the table.
+pub(super) fn legend(answer: &WorkflowAnswer, points: &PointFigures<'_>) -> Vec<String> {
+    points.legend(if answer.reading.guesses.is_empty() { "advised" } else { "best if independent" })
 }

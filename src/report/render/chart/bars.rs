@@ -2,7 +2,7 @@
 
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis, MOST_STEPS};
 use crate::report::render::chart::style::{Look, STYLE};
-use crate::report::render::chart::svg::{Svg, cut, width};
+use crate::report::render::chart::svg::{Svg, cut, shortened_apart, width};
 use crate::scaling::Interval;
 
 const PLOT_WIDTH: f64 = 440.0;
@@ -60,12 +60,14 @@ impl BarChart {
             svg.path(if tick == 0.0 { "axis" } else { "rule" }, &format!("M{:.1} {TOP}V{bottom}", x.at(tick)));
             svg.text("mid faint", x.at(tick), bottom + 16.0, &self.signed(tick));
         }
+        let names: Vec<&str> = self.bars.iter().map(|bar| bar.name.as_str()).collect();
+        let names = shortened_apart(&names, |name| cut(name, if self.is_narrow { 54 } else { LONGEST }));
         for (index, bar) in self.bars.iter().enumerate() {
             let y = TOP + pitch * (index + 1) as f64 - PITCH / 2.0;
             if self.is_narrow {
-                svg.text("", left + 4.0, y - 13.0, &cut(&bar.name, 54));
+                svg.text("", left + 4.0, y - 13.0, &names[index]);
             } else {
-                svg.text("end", left - 8.0, y + 4.0, &cut(&bar.name, LONGEST));
+                svg.text("end", left - 8.0, y + 4.0, &names[index]);
             }
             self.draw(&mut svg, bar, &x, y);
         }

@@ -2,7 +2,7 @@
 
 use super::axis::{AxisRange, AxisScale, AxisUnit, ChartAxis};
 use super::style::STYLE;
-use super::svg::{CHARACTER, Svg, cut, width};
+use super::svg::{CHARACTER, Svg, cut, shortened_apart, width};
 use crate::engine::OrderBy;
 use crate::report::render::table::broken;
 use crate::report::render::xml::escaped;
@@ -20,6 +20,8 @@ const LINE_HEIGHT: f64 = 13.0;
 const LABEL_COLUMNS: usize = 21;
 /// A curve with more points is drawn without dots.
 const MOST_DOTS: usize = 24;
+/// A shorter interval would hide behind its dot.
+const SHORTEST_WHISKER: f64 = 9.0;
 
 #[derive(Default)]
 pub(crate) struct Figure {
@@ -55,6 +57,8 @@ pub(crate) struct FigureLine {
     pub(crate) colour: Option<usize>,
     pub(crate) stroke: Stroke,
     pub(crate) points: Vec<(f64, f64)>,
+    /// Each x with the ends of its 95 % interval.
+    pub(crate) intervals: Vec<(f64, f64, f64)>,
     /// A point to circle, and the words above it.
     pub(crate) ring: Option<((f64, f64), String)>,
 }
@@ -137,8 +141,8 @@ impl PlotArea {
 }
 
 /// A label in the right margin, and the place that it points to.
-struct MarginLabel<'a> {
-    text: &'a str,
+struct MarginLabel {
+    text: String,
     colour: Option<usize>,
     target: (f64, f64),
 }
@@ -169,9 +173,9 @@ impl FigurePanel {
         for line in self.lines.iter().filter(|line| !line.points.is_empty()) {
             line.draw(svg, &plot);
         }
-        self.draw_rings(svg, &plot);
-        self.label_inner_bands(svg, &plot);
-        draw_labels(svg, &plot, self.labels(&plot));
+        let mut labels = self.draw_rings(svg, &plot);
+        labels.extend(self.labels(&plot));
+        draw_labels(svg, &plot, labels);
     }
 
     /// Short labels leave more room to the plot.
@@ -191,12 +195,12 @@ impl FigurePanel {
     fn y_range(&self) -> AxisRange {
         let lines = self.lines.iter().flat_map(|line| &line.points).map(|point| point.1);
         let bands = self.bands.iter().flat_map(|band| &band.edges).map(|edge| edge.1.max(edge.2));
+        let whiskers = self.lines.iter().flat_map(|line| &line.intervals).map(|interval| interval.2);
+        let highest = lines.chain(bands).fold(1e-9, f64::max);
+        // The interval of a few runs must not flatten the curves.
+        let highest = whiskers.fold(highest, f64::max).min(1.3 * highest);
         let room = if self.lines.iter().any(|line| line.ring.is_some()) { 1.14 } else { 1.05 };
-        self.y.range.unwrap_or(AxisRange {
-            low: 0.0,
-            high: room * lines.chain(bands).fold(1e-9, f64::max),
-            is_log: false,
-        })
+        self.y.range.unwrap_or(AxisRange { low: 0.0, high: room * highest, is_log: false })
     }
 
     fn x_ticks(&self, range: AxisRange) -> Vec<f64> {
@@ -229,53 +233,62 @@ impl FigurePanel {
         svg.upright(x.from - 36.0, f64::midpoint(y.from, y.to), &self.y.title);
     }
 
-    fn draw_rings(&self, svg: &mut Svg, plot: &PlotArea) {
-        let mut taken: Vec<(f64, f64)> = Vec::new();
+    /// Circles points, and writes their words where no line runs. Returns the labels that found no such place.
+    fn draw_rings(&self, svg: &mut Svg, plot: &PlotArea) -> Vec<MarginLabel> {
+        let mut taken: Vec<TextBox> = Vec::new();
+        let mut unplaced = Vec::new();
         for line in &self.lines {
             let Some((point, words)) = &line.ring else { continue };
             let (x, y) = plot.at(*point);
             svg.push(&format!("<circle class=\"ink\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"7\"/>"));
+
             let half = width(words) / 2.0;
-            let x = x.max(plot.x.from + half + 2.0).min(plot.x.to + 8.0 - half);
-            let is_free =
-                |y: &f64| taken.iter().all(|it| (it.0 - x).abs() > 2.0 * half || (it.1 - y).abs() > LINE_HEIGHT);
-            let hidden = |baseline: f64| {
-                let dots = self.lines.iter().flat_map(|line| &line.points).map(|&point| plot.at(point));
-                dots.filter(|dot| (dot.0 - x).abs() < half + 4.0 && (dot.1 - baseline + 4.0).abs() < 9.0).count()
+            let aside = half + 9.0;
+            let offsets = [(0.0, -12.0), (0.0, 22.0), (-aside, -6.0), (aside, 16.0), (aside, -6.0), (-aside, 16.0)];
+            let mut places =
+                offsets.into_iter().map(|(right, down)| TextBox { x: x + right, baseline: y + down, half });
+            let is_free = |place: &TextBox| {
+                place.is_inside(plot) && !self.crosses(plot, place) && taken.iter().all(|other| !other.overlaps(place))
             };
-            let mut places = [y - 11.0, y + 21.0, y + 33.0];
-            places.sort_by_key(|&baseline| hidden(baseline));
-            if let Some(y) = places.into_iter().filter(|&y| y < plot.y.from).find(is_free) {
-                coloured_text(svg, "mid small", line.colour, (x, y), words);
-                taken.push((x, y));
+
+            if let Some(place) = places.find(is_free) {
+                coloured_text(svg, "mid small", line.colour, (place.x, place.baseline), words);
+                taken.push(place);
+            } else {
+                unplaced.push(MarginLabel { text: words.clone(), colour: line.colour, target: (x + 4.0, y) });
             }
         }
+        unplaced
     }
 
-    /// Labels the bands that do not reach the right edge from below, where the plot is empty.
-    fn label_inner_bands(&self, svg: &mut Svg, plot: &PlotArea) {
-        let mut baseline = plot.y.from - 6.0;
-        for band in self.bands.iter().filter(|band| !band.label.is_empty()) {
-            let Some((x, y)) = band.inner_place().map(|place| plot.at(place)) else { continue };
-            let half = width(&band.label) / 2.0;
-            let middle = x.min(plot.x.to - half).max(plot.x.from + half + 8.0);
-            svg.path(&format!("whisker dotted c{}", band.colour), &format!("M{x:.1} {y:.1}V{:.1}", baseline - 11.0));
-            coloured_text(svg, "mid", Some(band.colour), (middle, baseline), &band.label);
-            baseline -= LINE_HEIGHT;
-        }
+    /// Returns true if a line runs through a text.
+    fn crosses(&self, plot: &PlotArea, text: &TextBox) -> bool {
+        const STEPS: u32 = 40;
+
+        let mut segments = self.lines.iter().flat_map(|line| line.points.windows(2));
+        segments.any(|ends| {
+            let [from, to] = [ends[0], ends[1]].map(|point| plot.at(point));
+            let shares = (0..=STEPS).map(|step| f64::from(step) / f64::from(STEPS));
+            shares
+                .map(|share| (from.0 + share * (to.0 - from.0), from.1 + share * (to.1 - from.1)))
+                .any(|it| text.covers(it))
+        })
     }
 
-    fn labels(&self, plot: &PlotArea) -> Vec<MarginLabel<'_>> {
+    fn labels(&self, plot: &PlotArea) -> Vec<MarginLabel> {
         let mut labels = Vec::new();
         for line in &self.lines {
             if let Some(&last) = line.points.last() {
-                labels.push(MarginLabel { text: &line.label, colour: line.colour, target: plot.at(last) });
+                labels.push(MarginLabel { text: line.label.clone(), colour: line.colour, target: plot.at(last) });
             }
         }
         for band in &self.bands {
-            if let Some(&(x, from, to)) = band.edges.last().filter(|_| band.inner_place().is_none()) {
-                let target = plot.at((x, f64::midpoint(from, to)));
-                labels.push(MarginLabel { text: &band.label, colour: Some(band.colour), target });
+            if let Some(place) = band.label_place() {
+                labels.push(MarginLabel {
+                    text: band.label.clone(),
+                    colour: Some(band.colour),
+                    target: plot.at(place),
+                });
             }
         }
         labels.retain(|label| !label.text.is_empty());
@@ -283,13 +296,36 @@ impl FigurePanel {
     }
 }
 
+/// The room of a centred text.
+struct TextBox {
+    x: f64,
+    baseline: f64,
+    /// Half of its width.
+    half: f64,
+}
+
+impl TextBox {
+    fn covers(&self, (x, y): (f64, f64)) -> bool {
+        (x - self.x).abs() < self.half + 3.0 && (y - self.baseline + 4.0).abs() < 8.0
+    }
+
+    fn overlaps(&self, other: &TextBox) -> bool {
+        (self.x - other.x).abs() < self.half + other.half && (self.baseline - other.baseline).abs() < LINE_HEIGHT
+    }
+
+    fn is_inside(&self, plot: &PlotArea) -> bool {
+        self.x - self.half > plot.x.from && self.x + self.half < plot.x.to + 10.0 && self.baseline < plot.y.from
+    }
+}
+
 impl FigureBand {
-    /// Returns the middle of its thickest place, if it has nearly vanished at the right edge.
-    fn inner_place(&self) -> Option<(f64, f64)> {
+    /// Returns the middle of its right edge, or of its thickest place if it has nearly vanished there.
+    fn label_place(&self) -> Option<(f64, f64)> {
         let thickness = |edge: &(f64, f64, f64)| (edge.1 - edge.2).abs();
         let thickest = self.edges.iter().max_by(|a, b| thickness(a).total_cmp(&thickness(b)))?;
         let has_vanished = thickness(self.edges.last()?) < 0.1 * thickness(thickest);
-        has_vanished.then(|| (thickest.0, f64::midpoint(thickest.1, thickest.2)))
+        let &(x, from, to) = if has_vanished { thickest } else { self.edges.last()? };
+        Some((x, f64::midpoint(from, to)))
     }
 
     fn draw(&self, svg: &mut Svg, plot: &PlotArea) {
@@ -309,6 +345,12 @@ impl FigureLine {
             Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
             Stroke::Dashed => svg.path("guide dashed", &path),
             Stroke::Dots => {}
+        }
+        for &(x, low, high) in &self.intervals {
+            let [bottom, top] = [low.max(0.0), high.min(plot.y.range.high)].map(|y| plot.y.at(y));
+            if bottom - top >= SHORTEST_WHISKER {
+                svg.path("whisker", &format!("M{:.1} {bottom:.1}V{top:.1}", plot.x.at(x)));
+            }
         }
         if self.stroke == Stroke::Dots || self.stroke == Stroke::Solid && self.points.len() <= MOST_DOTS {
             for (x, y) in self.points.iter().map(|&point| plot.at(point)) {
@@ -331,13 +373,14 @@ fn coloured_text(svg: &mut Svg, class: &str, colour: Option<usize>, (x, y): (f64
 }
 
 /// Draws each label as near to the height of its target as the others allow.
-fn draw_labels(svg: &mut Svg, plot: &PlotArea, mut labels: Vec<MarginLabel<'_>>) {
+fn draw_labels(svg: &mut Svg, plot: &PlotArea, mut labels: Vec<MarginLabel>) {
     labels.order_by(|a, b| a.target.1.total_cmp(&b.target.1));
     let (ceiling, floor) = (plot.y.to - 10.0, plot.y.from + 30.0);
     let height = |lines: &Vec<String>| LINE_HEIGHT * lines.len() as f64 + 3.0;
     let mut texts: Vec<Vec<String>> = Vec::new();
-    for most in [3, 2, 1] {
-        texts = labels.iter().map(|label| wrapped(label.text, LABEL_COLUMNS, most)).collect();
+    let names: Vec<&str> = labels.iter().map(|label| label.text.as_str()).collect();
+    for most in [4, 3, 2, 1] {
+        texts = shortened_apart(&names, |name| wrapped(name, LABEL_COLUMNS, most));
         if texts.iter().map(height).sum::<f64>() <= floor - ceiling {
             break;
         }

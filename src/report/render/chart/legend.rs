@@ -2,12 +2,12 @@
 
 use crate::engine::OrderBy;
 use crate::report::render::chart::style::{self, Look};
-use crate::report::render::chart::svg::{self, Svg, cut};
+use crate::report::render::chart::svg::{self, Svg, cut, shortened_apart};
 
 /// Distance of two entries.
 pub(super) const PITCH: f64 = 17.0;
 /// Columns of the longest name.
-const LONGEST: usize = 44;
+const LONGEST: usize = 60;
 
 /// An entry.
 pub(super) struct LegendEntry {
@@ -19,18 +19,24 @@ pub(super) struct LegendEntry {
 
 impl LegendEntry {
     pub(super) fn new(name: &str, look: Look, (is_line, is_marked): (bool, bool)) -> LegendEntry {
-        LegendEntry { name: cut(name, LONGEST), look, is_line, is_marked }
+        LegendEntry { name: name.to_owned(), look, is_line, is_marked }
     }
 }
 
 /// Width of the legend; 0 if nothing has a name.
 pub(super) fn width(entries: &[LegendEntry]) -> f64 {
-    let longest = entries.iter().map(|entry| svg::width(&entry.name)).fold(0.0, f64::max);
+    let longest = entries.iter().map(|entry| svg::width(&cut(&entry.name, LONGEST))).fold(0.0, f64::max);
     if longest > 0.0 { longest + 60.0 } else { 0.0 }
 }
 
 /// Draws the entries that have a name, each at its anchor, without one at the top.
-pub(super) fn draw(svg: &mut Svg, entries: Vec<LegendEntry>, anchors: &[Option<f64>], area: (f64, f64, f64)) {
+pub(super) fn draw(svg: &mut Svg, mut entries: Vec<LegendEntry>, anchors: &[Option<f64>], area: (f64, f64, f64)) {
+    let names: Vec<&str> = entries.iter().map(|entry| entry.name.as_str()).collect();
+    let names = shortened_apart(&names, |name| cut(name, LONGEST));
+    for (entry, name) in entries.iter_mut().zip(names) {
+        entry.name = name;
+    }
+
     let (left, top, height) = area;
     let anchors = anchors.iter().map(|anchor| anchor.unwrap_or(top));
     let mut placed: Vec<(f64, LegendEntry)> =

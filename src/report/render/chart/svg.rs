@@ -83,9 +83,48 @@ pub(crate) fn cut(text: &str, columns: usize) -> String {
     short + "…"
 }
 
+/// Shortens each of some names. Names that would then read the same lose their common start instead of their end.
+pub(crate) fn shortened_apart<T: PartialEq>(names: &[&str], shorten: impl Fn(&str) -> T) -> Vec<T> {
+    /// Each round tells at least one name of a group from the others.
+    const ROUNDS: usize = 4;
+
+    let mut starts = vec![0; names.len()];
+    let shortened = |starts: &[usize]| -> Vec<T> {
+        let from = |(name, &start): (&&str, &usize)| {
+            if start == 0 { shorten(name) } else { shorten(&format!("…{}", &name[start..])) }
+        };
+        names.iter().zip(starts).map(from).collect()
+    };
+
+    let mut texts = shortened(&starts);
+    for _ in 0..ROUNDS {
+        for (index, name) in names.iter().enumerate() {
+            let twins = names.iter().zip(&texts).filter(|(other, text)| *other != name && **text == texts[index]);
+            starts[index] = twins.map(|(other, _)| last_common_word(name, other)).min().unwrap_or(starts[index]);
+        }
+        texts = shortened(&starts);
+    }
+    texts
+}
+
+/// Returns the start of the last word that two texts share at their beginning.
+fn last_common_word(text: &str, other: &str) -> usize {
+    let common: usize = text.chars().zip(other.chars()).take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum();
+    let mut blanks = text[..common].rmatch_indices(' ').map(|(at, _)| at + 1);
+    let own = blanks.next();
+    blanks.next().or(own).unwrap_or(common)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn names_that_differ_only_at_the_end_stay_apart() {
+        let names = ["dispatcher (to: random), mean 15s", "dispatcher (to: random), mean 40s", "self_claim"];
+        let short = shortened_apart(&names, |name| cut(name, 20));
+        assert_eq!(short, ["…mean 15s", "…mean 40s", "self_claim"]);
+    }
 
     #[test]
     fn long_labels_are_cut() {

@@ -5,7 +5,7 @@ use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::chart::style::{self, STYLES};
 use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame};
-use crate::report::render::{number, small_plot};
+use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 
 /// Most bars of a chart.
@@ -37,11 +37,6 @@ impl MainChart {
 
     pub(super) fn to_narrow_html(&self) -> Option<String> {
         if let MainChart::Curves(chart) = self { chart.to_narrow_html() } else { self.to_svg(false) }
-    }
-
-    /// Plots curves for a terminal. Bars would only repeat the table.
-    pub(super) fn to_text(&self) -> Option<String> {
-        if let MainChart::Curves(chart) = self { small_plot::to_text(chart) } else { None }
     }
 }
 

@@ -1,54 +1,68 @@
 //! The first lines of the answer to a sweep.
 
-use crate::engine::OrderBy;
-use crate::experiment::advice::{AdviceGoal, TeamChoice};
+use crate::experiment::advice::{AdviceGoal, FastestAmong, TeamChoice};
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::effect;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::wording::advice::{nothing_completed, reason_with_rival};
+use crate::report::wording::advice::nothing_completed;
 use crate::report::{listed, wording::conditions, wording::outcome, wording::streams};
 
 /// Speedup below which the headline warns against every team.
 const CLEARLY_SLOWER: f64 = 0.95;
-/// Most conditions with a line of their own.
-const MOST_CONDITIONS: usize = 4;
 /// Most teams that are named in a tie.
 const MOST_TIES: usize = 3;
 
 pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let groups = &view.advice.groups;
-    let mut lines = match &groups[..] {
-        [] => vec!["The sweep has no finished point.".to_owned()],
-        _ if view.findings.summary.ranks_by_rate() && !view.advised_rows().is_empty() => by_rate(view),
-        [(rows, choice)] => for_group(view, rows, *choice),
-        _ if groups.iter().all(|(rows, _)| rows.len() == 1) => effect(view),
-        _ => by_condition(view),
+    let all: Vec<usize> = (0..view.sweep.rows.len()).collect();
+    let advised = view.advised_rows();
+
+    let mut lines = match (&groups[..], &advised[..]) {
+        ([], _) => vec!["The sweep has no finished point.".to_owned()],
+        (_, [only]) if view.findings.summary.ranks_by_rate() && view.findings.decision.only.is_some() => {
+            vec![by_rate(view, *only)]
+        }
+        ([(rows, choice)], _) if !view.findings.summary.ranks_by_rate() => for_group(view, rows, *choice),
+        (_, []) if groups.iter().all(|(rows, _)| rows.len() == 1) => {
+            effect::sentence(view).map_or_else(|| unreliable(view, &all), |sentence| vec![sentence])
+        }
+        (_, []) => unreliable(view, &all),
+        _ => by_condition(view, &advised),
     };
-    let open = view.advice.decisions.iter().flatten().filter(|decision| !decision.is_settled).count();
-    let choices =
-        if groups.len() == 1 { "this choice".to_owned() } else { format!("{open} of {} choices", groups.len()) };
-    lines.extend((open > 0).then(|| outcome::unsettled(&choices, view.is_adaptive)));
+    lines.extend(unsettled(view));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
     lines
 }
 
-/// Returns the advice under each condition on work that grows with the team.
-fn by_rate(view: &SweepView<'_>) -> Vec<String> {
-    let (advised, mut lines) = (&view.findings.decision.advised, Vec::new());
-    for index in advised.iter().map(|advice| advice.row) {
-        let (row, settings) = (&view.sweep.rows[index], view.settings(index, &view.advice.conditions));
-        let opening = settings.strip_prefix(", ").map_or("Use".to_owned(), |settings| format!("With {settings}, use"));
-        let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
-        let speedup = row.speedup.filter(|_| row.agents > 1);
-        let rate = speedup.map_or(String::new(), |it| format!(": {:.1} times as much as {baseline}", it.estimate));
-        let largest = view.findings.summary.largest_team == Some(row.agents);
-        let limit = if largest { " It is the largest team tried." } else { "" };
-        lines.push(format!("{opening} {} for the most work per hour{rate}.{limit}", plural(row.agents, "agent")));
+/// Says that more runs could change the advice, and which option adds them.
+fn unsettled(view: &SweepView<'_>) -> Option<String> {
+    let advised = &view.findings.decision.advised;
+    let open: Vec<usize> = advised.iter().filter(|advice| !advice.is_settled).map(|advice| advice.row).collect();
+    if let Some(&row) = open.iter().find(|row| view.advice.unproven.contains(row)) {
+        let runs = view.sweep.rows[row].runs;
+        let enough = if runs < 100 { 100 } else { 1_000 };
+        return Some(format!("Runs can fail here, and {runs} cannot show that this is rare; try --reps {enough}."));
     }
-    if advised.iter().any(|advice| !advice.is_settled) {
-        lines.push(outcome::unsettled("the size", view.is_adaptive));
-    }
-    lines
+
+    let choices = match advised.len() {
+        1 => "this choice".to_owned(),
+        all => format!("{} of {all} choices", open.len()),
+    };
+    (!open.is_empty()).then(|| outcome::unsettled(&choices, view.is_adaptive))
+}
+
+/// Returns the advice on work that grows with the team.
+fn by_rate(view: &SweepView<'_>, advised: usize) -> String {
+    let row = &view.sweep.rows[advised];
+    let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
+    let speedup = row.speedup.filter(|_| row.agents > 1);
+    let rate = speedup.map_or(String::new(), |it| format!(": {:.1} times as much as {baseline}", it.estimate));
+
+    let is_largest = view.findings.summary.largest_team == Some(row.agents);
+    let limit = if is_largest { " It is the largest team tried." } else { "" };
+    let team = if view.advice.choices.is_empty() { plural(row.agents, "agent") } else { view.team_in_words(advised) };
+    format!("Use {team} for the most work per hour{rate}.{limit}")
 }
 
 /// Returns the advice on rows that share their conditions.
@@ -56,29 +70,19 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     let Some((choice, team)) = choice.and_then(|choice| Some((choice, view.advice.outcomes[choice.team]?))) else {
         return unreliable(view, rows);
     };
-    let summary = format!("{}: about {} on average.", view.team_in_words(choice.team), figures(view, choice.team));
+    let summary = format!("{}: {}", view.team_in_words(choice.team), figures(view, choice.team));
     if rows.len() == 1 {
-        return vec![summary, outcome::range(&team)];
+        return vec![summary + ".", outcome::range(&team)];
     }
-    let summary = format!("{}{}.", summary.trim_end_matches('.'), ties(view, &view.ties(rows)));
-    let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
-    let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
-    lines.push(if view.advice.minimises_metric() && choice.lower_quality.is_none() {
-        let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
-        format!("It has the lowest {} of the teams within {tolerance} of the fastest.", view.title)
-    } else {
-        reason_with_rival(&AdviceGoal::default(), &choice, &other)
-    });
+
+    let summary = format!("{summary}{}.", ties(view, &view.ties(rows)));
+    let opening = view.condition.as_ref().map_or("Use".to_owned(), |condition| format!("{condition}, the best is"));
+    let mut lines = vec![format!("{opening} {summary}"), rule(view, rows, choice)];
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
         lines.extend(highest_quality(view, rows, choice.team));
     }
+
     let row = &view.sweep.rows[choice.team];
-    let sizes = || rows.iter().map(|&row| view.sweep.rows[row].agents);
-    if sizes().max() == Some(row.agents) && sizes().min() < Some(row.agents) {
-        lines[2] = format!("{} The largest team tried was {}.", lines[2], row.agents);
-    } else if row.agents > 2 && sizes().min() == Some(row.agents) && sizes().max() > Some(row.agents) {
-        lines[2] = format!("{} The smallest team tried was {}.", lines[2], row.agents);
-    }
     let has_teams_only = rows.iter().all(|&row| view.sweep.rows[row].agents > 1);
     let speedup = row.speedup.filter(|_| row.over_one_agent && has_teams_only);
     match speedup.map(|speedup| speedup.high() / team.correction.unwrap_or(1.0)) {
@@ -89,6 +93,42 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         _ => {}
     }
     lines
+}
+
+/// Says why a team is advised, and whether it is at the end of the sizes that were tried.
+fn rule(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> String {
+    let agents = view.sweep.rows[choice.team].agents;
+    let sizes = || rows.iter().map(|&row| view.sweep.rows[row].agents);
+    let is_largest = sizes().max() == Some(agents) && sizes().min() < Some(agents);
+    let is_smallest = agents > 2 && sizes().min() == Some(agents) && sizes().max() > Some(agents);
+    let is_fastest = choice.fastest == choice.team;
+
+    let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
+    let among = match choice.among {
+        FastestAmong::All => "",
+        FastestAmong::Eligible => " reliable team",
+        FastestAmong::BestQuality => " team of the best quality",
+    };
+    let rule = match choice.lower_quality {
+        Some(row) => format!("Ruled out for lower quality: {}: {}.", view.team(row), figures(view, row)),
+        None if view.advice.minimises_metric() => {
+            format!("It has the lowest {} of the teams within {tolerance} of the fastest.", view.title)
+        }
+        None if is_fastest && among.is_empty() && is_largest => {
+            return "It is the fastest and largest team tried.".to_owned();
+        }
+        None if is_fastest => format!("It is the fastest{}.", if among.is_empty() { " team tried" } else { among }),
+        None if choice.wins_by_size => {
+            format!("At about the same cost, it is the smallest team within {tolerance} of the fastest{among}.")
+        }
+        None => format!("It is the cheapest team within {tolerance} of the fastest{among}."),
+    };
+
+    match (is_largest, is_smallest) {
+        (true, _) => format!("{rule} The largest team tried was {agents}."),
+        (_, true) => format!("{rule} The smallest team tried was {agents}."),
+        _ => rule,
+    }
 }
 
 /// Returns a clause on the rows that tie with the advised one; empty without any.
@@ -135,7 +175,8 @@ fn unreliable(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
     let share = |row: usize| all[row].completed as f64 / all[row].runs.max(1) as f64;
     let best = rows.iter().copied().filter(|&row| share(row) > 0.0).min_by(|a, b| share(*b).total_cmp(&share(*a)));
     let Some(best) = best else {
-        return vec![nothing_completed(&rows.iter().map(|&row| &all[row]).collect::<Vec<_>>())];
+        let why = nothing_completed(&rows.iter().map(|&row| &all[row]).collect::<Vec<_>>());
+        return vec![conditions::capitalised(&why) + "."];
     };
     let (team, completed) = (view.team_in_words(best), number::percent(share(best)));
     let figures = view.advice.outcomes[best].as_ref().map(outcome::figures).unwrap_or_default();
@@ -146,65 +187,78 @@ fn unreliable(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
     vec!["No team completes 99 % of its runs, so none is advised.".to_owned(), format!("The most reliable is {line}")]
 }
 
-/// Describes how the conditions move the metric, where there is nothing to choose.
-fn effect(view: &SweepView<'_>) -> Vec<String> {
-    let rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
-    let mut known: Vec<(usize, f64)> = rows.iter().filter_map(|&row| Some((row, view.value(row)?.estimate))).collect();
-    known.order_by(|a, b| a.1.total_cmp(&b.1));
-    let Some((&(low, least), &(high, most))) = known.first().zip(known.last()) else {
-        return if view.advice.outcomes.iter().any(Option::is_some) {
-            vec![format!("The {} is not known for any point.", view.title)]
-        } else {
-            unreliable(view, &rows)
-        };
-    };
-    let (title, least, most) = (view.title, (view.show)(least), (view.show)(most));
-    let at = |row: usize| view.label(row, &view.advice.conditions);
-    vec![if least == most {
-        format!("The {title} is {most} at every point with a completed run.")
+/// Returns the advice over all conditions, and its rule. The table marks the team for each.
+fn by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
+    let Some(part) = view.findings.summary.parts.first() else { return Vec::new() };
+    let is_main = |row: &usize| view.sweep.is_scaled(&view.sweep.rows[*row]) == part.is_scaled;
+    let advised: Vec<usize> = advised.iter().copied().filter(is_main).collect();
+    let groups: Vec<_> = view.advice.groups.iter().filter(|(rows, _)| is_main(&rows[0])).collect();
+    if advised.is_empty() {
+        return unreliable(view, &groups.iter().flat_map(|(rows, _)| rows).copied().collect::<Vec<_>>());
+    }
+    if let ([(rows, choice)], false) = (&groups[..], part.is_scaled) {
+        return for_group(view, rows, *choice);
+    }
+
+    let is_condition = |axis: &&usize| view.axes_without_size().contains(axis) && view.sweep.axes[**axis] != "scaling";
+    let names = view.advice.conditions.iter().filter(is_condition).map(|&axis| conditions::name(view.axis_name(axis)));
+    let conditions = listed(&names.collect::<Vec<_>>());
+    let open = part.best.conditions.saturating_sub(advised.len());
+    let mut lines = vec![match universal(view, &advised).split_first() {
+        Some((&first, tied)) if open > 0 => format!("Use {}{}.", view.team_in_words(first), ties(view, tied)),
+        Some((&first, tied)) => {
+            let every =
+                if conditions.ends_with('s') || conditions.contains(" per ") { "every value of" } else { "every" };
+            format!("Use {} for {every} {conditions} tried{}.", view.team_in_words(first), ties(view, tied))
+        }
+        None => format!("The best team depends on the {conditions}: use {}.", range_of_teams(view, &advised)),
+    }];
+
+    let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
+    let mut rule = if part.is_scaled {
+        "Each does the most work per hour.".to_owned()
     } else {
-        format!("The {title} ranges from {least} ({}) to {most} ({}).", at(low), at(high))
-    }]
+        format!("Each is the cheapest team within {tolerance} of the fastest.")
+    };
+    if open > 0 {
+        let requirement = streams::requirement(part.has_overloads);
+        rule = format!("{rule} No team {requirement} in {open} of {} conditions.", part.best.conditions);
+    }
+    lines.push(rule);
+    lines
 }
 
-/// Returns one line for all conditions, then the advice under each.
-fn by_condition(view: &SweepView<'_>) -> Vec<String> {
-    let (groups, advised) = (&view.advice.groups, view.advised_rows());
-    if advised.is_empty() {
-        return unreliable(view, &(0..view.sweep.rows.len()).collect::<Vec<_>>());
+/// Returns the teams that are advised or tie under all conditions, as rows of the first. Where teams tie, the choice among
+/// them is no effect of the conditions.
+fn universal(view: &SweepView<'_>, advised: &[usize]) -> Vec<usize> {
+    let contests = view.findings.decision.advised.iter().filter(|advice| advised.contains(&advice.row));
+    let good: Vec<Vec<usize>> = contests.map(|advice| [&[advice.row], &advice.ties[..]].concat()).collect();
+    let is_everywhere =
+        |row: &usize| good.iter().all(|teams| teams.iter().any(|&other| view.team(other) == view.team(*row)));
+
+    let mut teams: Vec<usize> = good[0].iter().copied().filter(is_everywhere).collect();
+    teams.dedup_by_key(|row| view.team(*row));
+    teams
+}
+
+/// Returns `4 to 8 agents with self_claim or preassigned`.
+fn range_of_teams(view: &SweepView<'_>, advised: &[usize]) -> String {
+    let sizes = || advised.iter().map(|&row| view.sweep.rows[row].agents);
+    let least = sizes().min().unwrap_or(1);
+    let most = sizes().max().unwrap_or(1);
+    let from = if least < most { format!("{least} to ") } else { String::new() };
+
+    let axes: Vec<usize> = view.axes_without_size().into_iter().filter(|it| view.advice.choices.contains(it)).collect();
+    let mut kinds: Vec<String> = Vec::new();
+    for &row in advised.iter().filter(|&&row| !axes.is_empty() && (most == 1 || view.sweep.rows[row].agents > 1)) {
+        let kind = view.label(row, &axes);
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
     }
-    let conditions =
-        listed(&view.advice.conditions.iter().map(|&axis| conditions::name(view.axis_name(axis))).collect::<Vec<_>>());
-    // A team that is advised or tied everywhere: where teams tie, the choice among them is no effect of the conditions.
-    let good = |(rows, choice): &(Vec<usize>, Option<TeamChoice>)| {
-        [Vec::from_iter(choice.map(|own| own.team)), view.ties(rows)].concat()
+    let kinds = match kinds.len() {
+        1..=MOST_TIES => format!(" with {}", kinds.join(" or ")),
+        _ => String::new(),
     };
-    let everywhere =
-        |row: &usize| groups.iter().all(|group| good(group).iter().any(|&own| view.team(own) == view.team(*row)));
-    let universal: Vec<usize> = good(&groups[0]).into_iter().filter(everywhere).collect();
-    let mut lines = vec![if let Some((&first, tied)) = universal.split_first() {
-        let every = if conditions.ends_with('s') { "every value of" } else { "every" };
-        format!("Use {} for {every} {conditions} tried{}.", view.team_in_words(first), ties(view, tied))
-    } else {
-        format!("The best team depends on the {conditions}.")
-    }];
-    if groups.len() <= MOST_CONDITIONS {
-        lines.extend(groups.iter().map(|(rows, choice)| {
-            let has_overloads = rows.iter().any(|&row| view.findings.focus.overload(&view.sweep.rows[row]).is_some());
-            let advice = choice.map_or(format!("no team {}", streams::requirement(has_overloads)), |choice| {
-                format!(
-                    "use {}: about {}{}",
-                    view.team(choice.team),
-                    figures(view, choice.team),
-                    ties(view, &view.ties(rows))
-                )
-            });
-            format!("With {}, {advice}.", view.label(rows[0], &view.advice.conditions))
-        }));
-    }
-    let sizes = || view.sweep.rows.iter().map(|row| row.agents);
-    let largest = sizes().max().filter(|&most| sizes().min() < Some(most));
-    let reached = largest.filter(|&most| advised.iter().any(|&row| view.sweep.rows[row].agents == most));
-    lines.extend(reached.map(|most| format!("The largest team tried was {most}.")));
-    lines
+    format!("{from}{}{kinds}", plural(most, "agent"))
 }

@@ -1,32 +1,32 @@
-//! The short answer to a sweep: headline, main chart and table. A small sweep shows its teams one by one, a large one
-//! its summary.
+//! The answer to a sweep of teams: its headline, its table, its findings and its main chart.
 
-mod bottleneck;
 mod chart;
-mod finding;
+mod columns;
+mod effect;
 mod headline;
-mod notes;
-mod screen;
-mod table;
 mod view;
+mod warnings;
 
 use std::sync::Arc;
+
+use serde_json::Value;
 
 use crate::experiment::advice::Focus;
 use crate::experiment::doubts::sentences;
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::findings::{Claim, Finding, of_diagnosis};
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::report::document::{Detail, Document};
 use crate::report::render::chart::figure::Figure;
-use crate::report::render::table::Table;
-use crate::report::wording::{advice, causes, grounds, outcome, streams};
-use crate::report::{footer, sweeps::idle_axes, sweeps::sweep_summary};
-use finding::CurveAndLaw;
+use crate::report::render::table::{TERMINAL_WIDTH, Table};
+use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
+use crate::report::sweeps::screen::Screen;
+use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::wording::job::job_line;
+use crate::report::wording::{advice, causes, grounds, outcome};
+use crate::report::{footer, sweeps::sweep_summary};
 use view::SweepView;
-
-/// Width to which the table of a large sweep is fitted.
-const TABLE_WIDTH: usize = 110;
 
 /// The answer to a sweep, for a terminal, a page or the playground.
 pub struct SweepAnswer<'a> {
@@ -47,6 +47,12 @@ impl<'a> SweepAnswer<'a> {
 
     pub(crate) fn with_headline(self, headline: Vec<String>) -> SweepAnswer<'a> {
         SweepAnswer { own_headline: Some(headline), ..self }
+    }
+
+    /// Makes the advice depend on a condition, such as "If the order of the steps is as recorded".
+    pub(crate) fn provided(mut self, condition: Option<String>) -> SweepAnswer<'a> {
+        self.view.condition = condition;
+        self
     }
 
     pub(crate) fn sweep(&self) -> &'a SweepResult {
@@ -71,35 +77,87 @@ impl<'a> SweepAnswer<'a> {
         self.findings().decision.only.map(|row| &self.view.sweep.rows[row])
     }
 
-    /// Returns the advice, then the range of single runs and the reason, one line each. For a large sweep, the advice is
+    /// Returns the advice and then its rule, one line each. For a sweep that is too large for a table, the advice is
     /// followed by the condition that matters most.
     pub fn headline(&self) -> Vec<String> {
         self.own_headline.clone().unwrap_or_else(|| [self.advice_lines(), sentences(&self.findings().doubts)].concat())
     }
 
     fn advice_lines(&self) -> Vec<String> {
-        let ruled = || advice::of_policy(&self.findings().decision.policy, self.view.terms()).map(|line| vec![line]);
-        if let Some(lines) = ruled() {
-            return lines;
+        if let Some(line) = advice::of_policy(&self.findings().decision.policy, self.view.terms()) {
+            return vec![line];
         }
-        let Some(summary) = self.overview().filter(|summary| summary.completed > 0) else {
+        let Some(summary) = self.overview().filter(|_| self.grid_of_points().is_none()) else {
             return headline::lines(&self.view);
         };
         let correction = outcome::correction_note(self.view.advice.outcomes.iter().flatten());
         sweep_summary::headline(summary).into_iter().chain(correction).collect()
     }
 
+    /// Returns the figures of all points, before they are laid out.
+    pub(crate) fn points(&self) -> PointFigures<'a> {
+        columns::of(&self.view)
+    }
+
+    /// Returns the table of the points; none if a grid of advice takes its place.
+    fn grid_of_points(&self) -> Option<PointGrid> {
+        let points = self.points();
+        points.fitting().or_else(|| self.grid_of_advice().is_none().then(|| points.thinned()))
+    }
+
+    fn grid_of_advice(&self) -> Option<sweep_summary::CaptionedTable> {
+        sweep_summary::grid_table(self.summary(), TERMINAL_WIDTH)
+    }
+
+    fn words(&self) -> FindingWords<'_> {
+        FindingWords { summary: self.summary(), terms: self.view.terms(), advised: self.findings().decision.only }
+    }
+
+    /// Returns the `most` important findings as the points of a list.
+    pub(crate) fn told(&self, most: usize) -> Vec<ToldFinding> {
+        let is_overview = self.overview().is_some();
+        let telling = Telling { most, is_about_cost: effect::is_about_cost(&self.view), is_overview };
+        self.words().told(&self.findings().found(), telling)
+    }
+
+    /// Returns the bottleneck of the diagnosed team and what helps, a line each.
+    pub(crate) fn losses(&self) -> Vec<String> {
+        let Some((row, diagnosis)) = self.findings().diagnosis() else { return Vec::new() };
+        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false };
+        let told = self.words().told(&of_diagnosis(diagnosis, &[row]), telling);
+        told.into_iter().flat_map(|told| [told.text].into_iter().chain(told.remedies)).collect()
+    }
+
+    /// Returns the value of `answer.findings`.
+    pub(crate) fn findings_json(&self) -> Value {
+        self.words().to_json(&self.findings().found())
+    }
+
+    /// Returns true if the sweep is one curve over team sizes.
+    fn is_one_curve(&self) -> bool {
+        self.view.is_along_agents() && self.view.curves.len() == 1
+    }
+
     /// States what was measured, without advice: a speedup beside its law, or else the range of the metric in question.
     pub fn finding(&self) -> Option<String> {
-        CurveAndLaw::new(&self.view, self.summary())
-            .and_then(|curve| curve.sentence())
-            .or_else(|| finding::extremes(&self.view))
+        let is_on_curve = |finding: &&Finding| {
+            matches!(
+                finding.claim,
+                Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_) | Claim::Slower { .. }
+            )
+        };
+        let found = if self.is_one_curve() { self.findings().found() } else { Vec::new() };
+        let texts: Vec<String> = found.iter().filter(is_on_curve).map(|finding| self.words().text(finding)).collect();
+        if texts.is_empty() { effect::among_largest(&self.view) } else { Some(texts.join(" ")) }
     }
 
     /// Draws the speedup beside its law, if that is the [finding](Self::finding), for a page with the style sheet of sweeps.
     pub fn law_chart(&self, is_narrow: bool) -> Option<String> {
-        CurveAndLaw::new(&self.view, self.summary())?;
-        self.stack_chart(is_narrow)
+        if self.is_one_curve() && self.summary().law_rows().next().is_some() {
+            self.stack_chart(is_narrow)
+        } else {
+            None
+        }
     }
 
     /// Draws the speedup stack of the advised kind of team, for a page with the style sheet of sweeps.
@@ -108,20 +166,17 @@ impl<'a> SweepAnswer<'a> {
         sweep_summary::stack_figure(self.summary())?.to_svg(if is_narrow { 1 } else { 2 }, false)
     }
 
-    /// Returns the sentences of the screen on each law; none if no law was tested.
+    /// Returns the findings of the screen, each with its remedies.
     #[doc(hidden)]
-    pub fn law_sentences(&self) -> Vec<String> {
-        let summary = Some(self.summary()).filter(|summary| sweep_summary::has_story(summary));
-        summary.map_or_else(Vec::new, |summary| sweep_summary::law_paragraphs(summary, &[]))
+    pub fn finding_texts(&self) -> Vec<String> {
+        self.told(ON_SCREEN).iter().map(ToldFinding::joined).collect()
     }
 
-    /// Returns the sentences with which the screen opens.
+    /// Returns the sentences with which the screen opens: the answer and the job.
     #[doc(hidden)]
     pub fn opening(&self) -> Vec<String> {
-        let Some(summary) = self.overview() else {
-            return self.headline().into_iter().chain(sweep_summary::job_line(self.summary())).collect();
-        };
-        [sweep_summary::opening(summary, &self.headline()), sentences(&self.findings().doubts)].concat()
+        let screen = self.parts(Detail::terminal(TERMINAL_WIDTH));
+        [screen.answer, screen.job].concat()
     }
 
     /// Returns true if the question is how fast the teams are, which is what the laws are about.
@@ -155,74 +210,63 @@ impl<'a> SweepAnswer<'a> {
         sweep_summary::main_picture(self.overview()?, columns, is_file)
     }
 
-    /// Builds a table of the advised teams and their main alternatives, or for a large sweep of the best team by
-    /// conditions.
+    /// Builds the table of all points, or for a sweep that is too large for that, of the best team by conditions.
     pub fn table(&self) -> Table {
-        self.table_within(usize::MAX)
-    }
-
-    /// Builds the [table](Self::table) with about `most` teams at most.
-    pub(crate) fn table_within(&self, most: usize) -> Table {
-        self.grid().map_or_else(|| table::table(&self.view, most.min(table::MOST_ROWS)), |grid| grid.table)
-    }
-
-    fn grid(&self) -> Option<sweep_summary::CaptionedTable> {
-        sweep_summary::grid_table(self.overview()?, TABLE_WIDTH)
-    }
-
-    /// Returns the bottleneck, the verdicts on the curves, the predictions of the scaling laws, and warnings.
-    pub(crate) fn all_notes(&self) -> Vec<String> {
-        let laws = [sweep_summary::law_rows_in_words(self.summary()), sweep_summary::law_lines(self.summary(), true)];
-        self.table_note().into_iter().chain(self.remarks()).chain(laws.concat()).collect()
-    }
-
-    /// Returns the notes of the screen, for a front end that shows the table and the sentences on the laws.
-    #[doc(hidden)]
-    pub fn notes_beside_laws(&self) -> Vec<String> {
-        let mut notes = Vec::from_iter(self.table_note());
-        notes.extend(grounds::rests_on_line(self.summary()));
-        notes.extend(bottleneck::lines(&self.view));
-        notes.extend(if self.overview().is_some() { self.overview_warnings() } else { self.warnings() });
-        notes
-    }
-
-    fn table_note(&self) -> Option<String> {
-        self.grid().map(|grid| format!("The table: {}.", grid.caption.trim_end_matches(':')))
-    }
-
-    /// Returns the notes that the summary does not cover.
-    pub(crate) fn remarks(&self) -> Vec<String> {
-        let tested = Vec::from_iter(self.tested_assumptions());
-        if self.summary().needs_overview {
-            [grounds::lines(self.summary()), self.overview_warnings(), tested].concat()
-        } else {
-            [self.causes(), notes::warnings(&self.view), notes::verdicts(&self.view), tested].concat()
+        match self.grid_of_points() {
+            Some(points) => points.to_table(),
+            None => self.grid_of_advice().map(|grid| grid.table).unwrap_or_default(),
         }
     }
 
-    fn overview_warnings(&self) -> Vec<String> {
-        let stream = self.findings().diagnosis().and_then(|(row, diagnosis)| {
-            let place = self.view.label(row, &self.view.advice.conditions);
-            Some(format!("With {place}: {}", streams::warning(diagnosis.stream?)))
-        });
-        stream.into_iter().chain(idle_axes::sentences(self.view.sweep)).collect()
+    /// Returns the warnings, all findings, and the details on the curves and the laws.
+    pub(crate) fn all_notes(&self) -> Vec<String> {
+        let mut notes = self.notes_beside_findings();
+        for told in self.told(usize::MAX) {
+            notes.push(told.text);
+            notes.extend(told.remedies);
+        }
+        notes.extend(self.details());
+        notes.extend(self.tested_assumptions());
+        notes.extend(sweep_summary::law_rows_in_words(self.summary()));
+        notes.extend(sweep_summary::law_lines(self.summary(), true));
+        notes
     }
 
-    /// Returns the bottleneck of the advised team and the remedies, a line each. They follow the grounds of the advice,
-    /// unless the overview has those.
-    pub(crate) fn causes(&self) -> Vec<String> {
-        let grounds = if self.overview().is_some() { Vec::new() } else { grounds::lines(self.summary()) };
-        [grounds, bottleneck::lines(&self.view)].concat()
+    /// Returns what the screen says of its table, and its warnings.
+    #[doc(hidden)]
+    pub fn notes_beside_findings(&self) -> Vec<String> {
+        let screen = self.parts(Detail::terminal(TERMINAL_WIDTH));
+        let caption = match (&screen.advice, &screen.points) {
+            (Some(_), _) => {
+                self.grid_of_advice().map(|grid| format!("The table: {}.", grid.caption.trim_end_matches(':')))
+            }
+            (None, points) => points.as_ref().and_then(PointGrid::omission),
+        };
+        let legend = Some(screen.legend.join(" ")).filter(|legend| !legend.is_empty());
+        caption.into_iter().chain(legend).chain(screen.warnings).collect()
+    }
+
+    /// Returns what is no finding, but may answer a question about the sweep: what was studied in vain, and the shapes
+    /// of a few curves.
+    pub(crate) fn details(&self) -> Vec<String> {
+        let mut lines = self.remarks();
+        if self.overview().is_none() {
+            lines.extend(warnings::verdicts(&self.view));
+        }
+        lines
+    }
+
+    /// Returns the [details](Self::details) without the shapes.
+    pub(crate) fn remarks(&self) -> Vec<String> {
+        let mut lines = grounds::lines(self.summary());
+        lines.extend(self.findings().diagnosis().and_then(|(_, diagnosis)| causes::without_bottleneck(diagnosis)));
+        lines.extend(warnings::other_sizes(&self.view));
+        lines
     }
 
     /// Lists the assumptions against which the advice was tested.
     pub(crate) fn tested_assumptions(&self) -> Option<String> {
         grounds::tested(self.summary())
-    }
-
-    /// Returns the warnings on a small sweep.
-    pub(crate) fn warnings(&self) -> Vec<String> {
-        notes::warnings(&self.view)
     }
 
     pub(crate) fn cause_picture(&self) -> Option<String> {
@@ -231,25 +275,45 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns one screen.
     pub(crate) fn document(&self, command: &str, detail: Detail) -> Document {
-        self.screen("Details: -v. Charts: --html FILE.", &footer(self.view.sweep.seed, command), detail)
+        let mut document = self.parts(detail).document(detail);
+        document.footer(&footer(self.view.sweep.seed, command));
+        document
     }
 
-    /// Returns one screen. It ends with `more`, which says where the rest is, and `footer`.
-    pub(crate) fn screen(&self, more: &str, footer: &str, detail: Detail) -> Document {
-        let headline = self.headline();
-        let Some(summary) = self.overview() else {
-            return screen::screen(&self.view, self.summary(), &headline, [more, footer], detail.width);
+    /// Returns the parts of the screen. With more room than a screen, they have all findings.
+    pub(crate) fn parts(&self, detail: Detail) -> Screen {
+        let findings = self.told(if detail.is_verbose { usize::MAX } else { ON_SCREEN });
+        let warnings = warnings::warnings(&self.view);
+        let Some(grid) = self.grid_of_points() else {
+            let mut screen = sweep_summary::screen(self.summary(), &self.headline(), detail);
+            if self.overview().is_some() {
+                screen.warnings.extend(sentences(&self.findings().doubts));
+                screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
+            }
+            return Screen { findings, warnings: [screen.warnings.clone(), warnings].concat(), ..screen };
         };
-        let correction = outcome::correction_note(self.view.advice.outcomes.iter().flatten());
-        let mut scope = sweep_summary::closing_line(summary, more);
-        if summary.completed < summary.runs || !sweep_summary::has_story(summary) {
-            scope = format!("{} {scope}", sweep_summary::scope(summary));
+
+        let points = self.points();
+        let job: Vec<String> = job_line(self.summary()).into_iter().chain(columns::constants(&points)).collect();
+        let has_both_kinds_of_work = self.summary().parts.len() > 1;
+        let mut legend =
+            points.legend(if has_both_kinds_of_work { "advised; if scaled, by speedup" } else { "advised" });
+        legend.extend(columns::method(&self.view));
+        Screen {
+            title: self.view.sweep.scenario.clone(),
+            answer: self.headline(),
+            job: Vec::from_iter((!job.is_empty()).then(|| job.join(" "))),
+            points: Some(grid),
+            legend,
+            warnings,
+            findings,
+            ..Screen::default()
         }
-        // A screen shows only the start of the headline.
-        let doubts =
-            sentences(&self.findings().doubts).into_iter().filter(|_| detail.is_screen() && detail.width < usize::MAX);
-        let notes: Vec<String> = doubts.chain(self.overview_warnings()).chain(correction).chain([scope]).collect();
-        sweep_summary::screen(summary, &headline, &notes, footer, detail)
+    }
+
+    /// Returns true if a grid of advice stands for the points.
+    pub(crate) fn is_summarised(&self) -> bool {
+        self.grid_of_points().is_none()
     }
 
     /// Returns the advice on rows that share their conditions, in one sentence.

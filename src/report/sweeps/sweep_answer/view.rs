@@ -28,6 +28,8 @@ pub(super) struct SweepView<'a> {
     pub(super) curves: Vec<Vec<usize>>,
     pub(super) architectures: Vec<&'a str>,
     pub(super) is_adaptive: bool,
+    /// What must hold for the advice to be right.
+    pub(super) condition: Option<String>,
     /// True if the architecture makes a difference to one agent, for example by a review of its own work.
     names_single_agents: bool,
 }
@@ -57,6 +59,7 @@ impl<'a> SweepView<'a> {
         SweepView {
             sweep,
             findings: findings.clone(),
+            condition: None,
             advice,
             title,
             show,
@@ -77,12 +80,12 @@ impl<'a> SweepView<'a> {
 
     /// Returns the advised row of every group that offers a choice.
     pub(super) fn advised_rows(&self) -> Vec<usize> {
-        let decision = &self.findings.decision;
-        if decision.policy != Policy::Teams || self.findings.summary.ranks_by_rate() {
-            return decision.advised.iter().map(|advised| advised.row).collect();
-        }
-        let groups = self.advice.groups.iter().filter(|(rows, _)| rows.len() > 1);
-        groups.filter_map(|(_, choice)| choice.map(|choice| choice.team)).collect()
+        self.findings.decision.advised.iter().map(|advised| advised.row).collect()
+    }
+
+    /// Returns the axes that vary, other than the size.
+    pub(super) fn axes_without_size(&self) -> Vec<usize> {
+        self.along.iter().chain(&self.across).copied().filter(|&axis| !is_agents(&self.sweep.axes[axis])).collect()
     }
 
     /// Returns the rows that tie with the advised one among `rows`, which share their conditions, and read differently.

@@ -1,5 +1,6 @@
 //! Sweep as a self-contained page: verdict, pictures, all points, assumptions, command.
 
+mod contents;
 mod facets;
 mod pictures;
 mod points;
@@ -17,16 +18,19 @@ use crate::experiment::scenario_notes::unmodelled_effect;
 use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
 use crate::report::answer::data;
+use crate::report::document::Detail;
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::chart::shares;
 use crate::report::render::html;
-use crate::report::render::table::Table;
+use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::render::xml::escaped;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_page::contents::Section;
 use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
 pub(crate) use crate::report::sweeps::sweep_page::words::missing;
 use crate::report::sweeps::sweep_summary;
+use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
 use crate::report::wording::{causes, grounds};
 
 #[doc(hidden)]
@@ -140,20 +144,21 @@ impl SweepReport<'_> {
             let _ = writeln!(page, "<p class=\"note\" role=\"note\">{}</p>", escaped(&gaps));
         }
         self.write_answer(&mut page, &layout, answer);
-        page.push_str(&summary_sections(answer.summary()));
+
+        let mut sections = summary_sections(answer.summary());
         if answer.overview().is_none() {
-            page.extend(answer.cause_picture().map(|bars| format!("<h2>{}</h2>\n{bars}\n", causes::HEADING)));
-            page.push_str("<h2>Details</h2>\n");
-            page.push_str(&drawn(sweep, &layout));
-            let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());
+            sections.extend(answer.cause_picture().map(|bars| Section::open(causes::HEADING, bars + "\n")));
+            sections.push(Section::open("Details", drawn(sweep, &layout)));
+            sections.push(Section { is_sheet: true, ..Section::open("Points", self.points()) });
         } else {
             let (table, is_all) = points::in_short(sweep);
             let title = if is_all { "All points".to_owned() } else { points::caption(sweep, false) };
-            let _ = writeln!(page, "<h2>Points</h2>\n{}", html::folded(&title, &table));
+            sections.push(Section::open("Points", html::folded(&title, &table)));
         }
-        page.push_str("<h2>What was assumed</h2>\n");
-        page.push_str(&list(&words::assumed(self.sweep, &self.origin)));
-        self.write_repeat(&mut page);
+        let assumed = Section::open("What was assumed", list(&words::assumed(self.sweep, &self.origin)));
+        sections.push(Section { is_folded: answer.overview().is_some(), ..assumed });
+        sections.push(Section::open("How to repeat it", self.how_to_repeat()));
+        page.push_str(&contents::with_list(&sections));
         html::page(&format!("{}: brooks report", sweep.scenario), &page)
     }
 
@@ -162,23 +167,33 @@ impl SweepReport<'_> {
         // A question about cost or quality has its own chart first.
         let is_first = answer.is_about_speed() || answer.overview().is_some();
         let (first, later) = if is_first { (answer.law_figure(), None) } else { (None, answer.law_figure()) };
-        page.push_str(&headline(&answer.headline(), &answer.opening(), answer.summary(), first));
+        let findings: Vec<String> = answer.told(ON_SCREEN).iter().map(ToldFinding::joined).collect();
+        let opening = answer.opening();
+        page.push_str(&headline(&opening, first));
         if answer.overview().is_none() {
             page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
-            page.push_str(&html::table(&answer.table(), "Main results"));
-            page.extend(later.as_ref().and_then(in_both_widths));
         }
+        if !answer.is_summarised() {
+            page.push_str(&html::table(&answer.table(), "Main results"));
+        }
+        page.push_str(&paragraphs(&answer.notes_beside_findings()));
+        page.push_str(&list(&findings));
+        page.extend(later.as_ref().and_then(in_both_widths));
+
         let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
-        let (mut remarks, tested) = (answer.remarks(), answer.tested_assumptions());
-        remarks.retain(|remark| Some(remark) != tested.as_ref());
-        remarks.extend(unmodelled.map(str::to_owned));
-        page.push_str(&list(&remarks));
-        page.push_str(&folded_list("The assumptions that were tested", tested.as_slice()));
+        page.push_str(&paragraphs(unmodelled.map(str::to_owned).as_slice()));
+        let mut details: Vec<String> = answer.told(usize::MAX).iter().map(ToldFinding::joined).collect();
+        details.extend(answer.headline());
+        details.retain(|line| !findings.contains(line) && !opening.contains(line));
+        details.extend(answer.details());
+        details.extend(sweep_summary::law_lines(answer.summary(), true));
+        details.extend(answer.tested_assumptions());
+        page.push_str(&folded_list("More findings, and counts over all curves", &details));
         let _ = writeln!(page, "<p>{}</p>", escaped(&words::endings(self.sweep, layout)));
         page.push_str("</section>\n");
     }
 
-    fn write_repeat(&self, page: &mut String) {
+    fn how_to_repeat(&self) -> String {
         let Provenance { plan, brooks, command, in_folder, .. } = &self.origin;
         let this_page = if *in_folder { "<dt>this page</dt><dd><code>brooks report DIR</code></dd>" } else { "" };
         let typed = match command {
@@ -192,48 +207,42 @@ impl SweepReport<'_> {
             format!("brooks {}; this page by brooks {}", escaped(brooks), escaped(VERSION))
         };
         let (seed, plan, digest) = (self.sweep.seed, escaped(plan), self.digest());
-        let _ = writeln!(
-            page,
-            "<h2>How to repeat it</h2>\n<dl><dt>the sweep</dt><dd>{typed}</dd>{this_page}<dt>seed</dt><dd>{seed}</dd><dt>version</dt><dd>{version}</dd><dt>plan</dt><dd><code>{plan}</code> \
+        format!(
+            "<dl><dt>the sweep</dt><dd>{typed}</dd>{this_page}<dt>seed</dt><dd>{seed}</dd><dt>version</dt><dd>{version}</dd><dt>plan</dt><dd><code>{plan}</code> \
              (scenario, axes, runs, seed, files)</dd><dt>digest</dt><dd><code>{digest}</code> (of all runs of all points; the \
-             same command gives the same)</dd></dl>"
-        );
+             same command gives the same)</dd></dl>\n"
+        )
     }
 }
 
 /// Returns the page of a sweep whose rows were too many to keep. `footer` has its seed and command.
 pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str) -> String {
     let advice = sweep_summary::headline(summary);
-    let opening = [sweep_summary::opening(summary, &advice), grounds::lines(summary)].concat();
+    let screen = sweep_summary::screen(summary, &advice, Detail::terminal(TERMINAL_WIDTH));
+    let findings: Vec<String> = sweep_summary::told(summary).iter().map(ToldFinding::joined).collect();
+    let details = [advice, grounds::lines(summary), sweep_summary::law_lines(summary, true)].concat();
+    let answer = [
+        headline(&[screen.answer, screen.job].concat(), sweep_summary::law_figure(summary, &|_| None)),
+        list(&findings),
+        folded_list("Counts over all conditions and curves", &details),
+    ];
     let body = format!(
         "{}<h1>{}</h1>\n{}<p>{}</p>\n{}<p class=\"faint\"><code>{}</code></p>\n",
         shares::patterns(),
         escaped(scenario),
-        headline(&advice, &opening, summary, sweep_summary::law_figure(summary, &|_| None)),
+        answer.concat(),
         escaped(&sweep_summary::scope(summary)),
-        summary_sections(summary),
+        contents::with_list(&summary_sections(summary)),
         escaped(footer.trim_end())
     );
     html::page(&format!("{scenario}: brooks report"), &body)
 }
 
-/// Returns the first line of the advice, the figure, and the sentences of the screen. Counts are folded away.
-fn headline(advice: &[String], opening: &[String], summary: &SweepSummary, figure: Option<Figure>) -> String {
-    let Some((first, others)) = advice.split_first() else { return String::new() };
+/// Returns the first line of the answer, the figure, and the other lines.
+fn headline(opening: &[String], figure: Option<Figure>) -> String {
+    let Some((first, others)) = opening.split_first() else { return String::new() };
     let first = format!("<p class=\"v\"><b>{}</b></p>\n", escaped(first));
-    let mut counts: Vec<String> = others.iter().filter(|line| !opening.contains(line)).cloned().collect();
-    counts.extend(sweep_summary::law_lines(summary, true));
-    if !sweep_summary::has_story(summary) {
-        return first + &paragraphs(&opening[1..]) + &paragraphs(&counts);
-    }
-    [
-        first,
-        figure.and_then(|figure| in_both_widths(&figure)).unwrap_or_default(),
-        paragraphs(&opening[1..]),
-        paragraphs(&sweep_summary::law_paragraphs(summary, &[])),
-        folded_list("Counts over all conditions and curves", &counts),
-    ]
-    .concat()
+    [first, figure.and_then(|figure| in_both_widths(&figure)).unwrap_or_default(), paragraphs(others)].concat()
 }
 
 fn in_both_widths(figure: &Figure) -> Option<String> {
@@ -254,19 +263,25 @@ fn folded_list(title: &str, lines: &[String]) -> String {
     }
 }
 
-fn summary_sections(summary: &SweepSummary) -> String {
-    let tables = sweep_summary::law_tables(summary);
-    sweep_summary::sections(
-        summary,
-        &tables.iter().map(|laws| html::table(&laws.table, &laws.caption)).collect::<String>(),
-    )
+/// Returns the sections on the summary. Of a large sweep, only the first is open.
+fn summary_sections(summary: &SweepSummary) -> Vec<Section> {
+    let tables: String =
+        sweep_summary::law_tables(summary).iter().map(|laws| html::table(&laws.table, &laws.caption)).collect();
+    let section = |(index, (heading, html))| Section {
+        is_folded: summary.needs_overview && index > 0,
+        ..Section::open(heading, html)
+    };
+    sweep_summary::sections(summary, &tables).into_iter().enumerate().map(section).collect()
 }
 
 /// Returns the pictures of all points with their legends, as a part of a page.
 pub fn pictures(sweep: &SweepResult) -> String {
     let summary = SweepSummary::new(sweep, &Focus::default(), None);
-    shares::patterns()
-        + &if summary.needs_overview { summary_sections(&summary) } else { drawn(sweep, &Layout::of(sweep)) }
+    if summary.needs_overview {
+        shares::patterns() + &contents::without_list(&summary_sections(&summary))
+    } else {
+        shares::patterns() + &drawn(sweep, &Layout::of(sweep))
+    }
 }
 
 fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {

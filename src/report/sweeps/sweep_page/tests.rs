@@ -60,7 +60,7 @@ fn the_verdict_comes_first_and_every_point_is_there() {
     let place = |what: &str| text.find(what).unwrap_or_else(|| panic!("{what} is missing"));
     let order = [
         "<h1>try &lt;it&gt;</h1>",
-        "Use 2 agents with tasks assigned up front (preassigned): about 1m 07s and $1.00 on average.",
+        "Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.",
         "mean time by agents",
         "&gt; 2 agents, preassigned",
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",

@@ -6,7 +6,6 @@ use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::result::axis_number;
 use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRecord};
 use crate::experiment::summary::costs::CheaperTeam;
-use crate::experiment::summary::pace::KindPace;
 use crate::experiment::summary::ranking::TeamKind;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
@@ -34,8 +33,7 @@ pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
     let cost =
         cost(main).map(|own| [Some(own), cheaper_team(main)].into_iter().flatten().collect::<Vec<_>>().join(" "));
     let scaled = summary.parts.get(1).and_then(advice);
-    let lines =
-        [first, cost, organisation(main), counts, effects(main, summary.is_sampled), scaled, unsettled(summary, false)];
+    let lines = [first, cost, counts, effects(main, summary.is_sampled), scaled, unsettled(summary, false)];
     lines.into_iter().flatten().chain(parameters(summary)).map(|line| one_line(&line).into_owned()).collect()
 }
 
@@ -46,7 +44,6 @@ fn general_advice(part: &WorkSummary) -> Option<String> {
     let (least, most) = best.winners.iter().map(|own| own.agents).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
     let from = if least < most { format!("{least} to ") } else { String::new() };
     let ranked = ranked_kinds(best);
-    let any_of = |kinds: &[TeamKind]| kind_names(kinds).replace(" and ", " or ");
     let (&(first, top), others) = ranked.split_first()?;
     let (level, behind) = others.split_at(others.partition_point(|(_, wins)| *wins as f64 >= CLOSE_WINS * top as f64));
     let kinds = |ranked: &[(&TeamKind, usize)]| ranked.iter().map(|(kind, _)| (*kind).clone()).collect::<Vec<_>>();
@@ -73,43 +70,10 @@ fn general_advice(part: &WorkSummary) -> Option<String> {
 
 /// Returns the kinds of team that are a good choice under nearly all conditions.
 pub(super) fn level_kinds(best: &BestTeams) -> Vec<&TeamKind> {
-    best.paces.iter().filter(|pace| pace.is_level).map(|pace| &pace.kind).collect()
-}
-
-/// Says whether the organisation matters; none if the best one depends on the conditions.
-pub(super) fn organisation(part: &WorkSummary) -> Option<String> {
-    let (level, others): (Vec<&KindPace>, Vec<&KindPace>) = part.best.paces.iter().partition(|pace| pace.is_level);
-    let names = |paces: &[&KindPace]| kind_names(&paces.iter().map(|pace| pace.kind.clone()).collect::<Vec<_>>());
-    let activity = |pace: &KindPace| team_names::as_activity(&kind_name(&pace.kind));
-    let first = match level[..] {
-        [] => return None,
-        [_] if others.is_empty() => return None,
-        // The advice has already named it.
-        [_] if general_advice(part).is_none() => String::new(),
-        [only] => format!("{} is the usual choice", activity(only)),
-        [one, other] => format!("{} and {} are about equally fast", activity(one), activity(other)),
-        _ => format!("teams with {} are about equally fast", names(&level)),
-    };
-    let usual = level.iter().map(|pace| pace.slower).sum::<f64>() / level.len() as f64;
-    let delays = || others.iter().map(|pace| (1.0 + pace.slower) / (1.0 + usual) - 1.0);
-    let rest = delays().reduce(f64::min).zip(delays().reduce(f64::max)).map(|(least, most)| {
-        let who = match others.len() {
-            _ if part.best.paces.iter().all(|pace| pace.has_lead != pace.is_level) => {
-                "teams with a lead take".to_owned()
-            }
-            1 => format!("teams with {} take", names(&others)),
-            _ => "other organisations take".to_owned(),
-        };
-        let percent = |share: f64| format!("{:.0}", 100.0 * share);
-        match (least < NOTABLE_EFFECT, most < NOTABLE_EFFECT) {
-            (_, true) => format!("{who} about as long"),
-            (true, _) => format!("{who} up to {} % longer", percent(most)),
-            _ => format!("{who} {} % longer", between(least, most, percent)),
-        }
-    });
-    let clauses = [first].into_iter().chain(rest).filter(|clause| !clause.is_empty());
-    let sentences: Vec<String> = clauses.map(|clause| conditions::capitalised(&one_line(&clause)) + ".").collect();
-    Some(sentences.join(" "))
+    let kinds: Vec<&TeamKind> = best.paces.iter().filter(|pace| pace.is_level).map(|pace| &pace.kind).collect();
+    // A kind that is fast everywhere may still be passed over for its cost.
+    let advised = best.standings.iter().filter(|team| team.kinds.iter().any(|kind| kinds.contains(&kind)));
+    if 2 * advised.map(|team| team.wins).sum::<usize>() > best.advised.len() { kinds } else { Vec::new() }
 }
 
 /// Returns the kinds of team by the number of conditions under which they win or tie, the most first.
@@ -173,6 +137,16 @@ pub(super) fn kind_names(kinds: &[TeamKind]) -> String {
     let names: Vec<String> = names.into_iter().chain(more).collect();
     // The settings of a kind are separated by commas themselves.
     if kinds.iter().all(|kind| kind.settings.is_empty()) { listed(&names) } else { names.join(" and ") }
+}
+
+/// Names kinds of team as alternatives: `self_claim or preassigned`.
+pub(super) fn any_of(kinds: &[TeamKind]) -> String {
+    let mut names: Vec<String> = kinds.iter().take(NAMED + 1).map(kind_name).collect();
+    names.extend((kinds.len() > names.len()).then(|| format!("{} more", kinds.len() - names.len())));
+    match names.split_last() {
+        Some((last, others)) if !others.is_empty() => format!("{} or {last}", others.join(", ")),
+        _ => names.concat(),
+    }
 }
 
 /// Counts the wins of `teams`, which are the last of the standings, and accounts for all other conditions.

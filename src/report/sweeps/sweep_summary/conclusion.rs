@@ -8,7 +8,7 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::render::number::{percent, whole_percent};
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
-use crate::report::sweeps::sweep_summary::stacks::gain_reason;
+use crate::report::wording::findings::gain_reason;
 use crate::report::wording::{causes, conditions};
 use crate::scaling::shapes::judgement::CurveShape;
 
@@ -103,8 +103,8 @@ impl<'a> Tally<'a> {
     }
 
     /// Finds the fewest values on the axes such that the law holds on nine tenths of the curves that have them, and on at
-    /// most a tenth of the others. Returns the words after "holds", with or without counts.
-    fn condition(&self, has_counts: bool) -> Option<String> {
+    /// most a tenth of the others. Returns the words after "holds".
+    fn condition(&self) -> Option<String> {
         let axes = &self.0[0].row.axes[..self.0[0].row.axes.len().min(TRIED_AXES)];
         let commonest = |axis: usize| {
             let mut counts = vec![0; axes[axis].values.len()];
@@ -113,8 +113,8 @@ impl<'a> Tally<'a> {
         };
         let levels: Vec<usize> = (0..axes.len()).map(commonest).collect();
         let named = |set: u32| (0..axes.len()).filter(move |axis| set >> axis & 1 == 1);
-        let mut sets = (1..=NAMED_AXES - u32::from(!has_counts))
-            .flat_map(|size| (1..1_u32 << axes.len()).filter(move |set| set.count_ones() == size));
+        let mut sets =
+            (1..=NAMED_AXES).flat_map(|size| (1..1_u32 << axes.len()).filter(move |set| set.count_ones() == size));
         let [holds, undecided, _] = self.counts();
         sets.find_map(|set| {
             let meets = |curve: &&TestedCurve<'_>| named(set).all(|axis| curve.record.levels[axis] == levels[axis]);
@@ -128,8 +128,6 @@ impl<'a> Tally<'a> {
             let place = place(values.collect());
             Some(if holds_inside == inside && holds_outside == 0 && undecided == 0 {
                 format!("only {place}")
-            } else if !has_counts {
-                format!("mainly {place}")
             } else {
                 let [holds_inside, inside, holds_outside, others] =
                     [holds_inside, inside, holds_outside, others].map(count);
@@ -186,29 +184,12 @@ pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
     law_lines(summary, false).into_iter().reduce(|text, next| text + " " + &next)
 }
 
-/// Returns the [`law_lines`], which on a screen are never missing.
-pub(super) fn screen_laws(summary: &SweepSummary) -> Vec<String> {
-    let untested = "The laws of Amdahl, Gustafson and Gunther were not tested: they need three team sizes.";
-    let untested = if summary.is_stream { ON_STREAMS } else { untested };
-    Some(law_lines(summary, false)).filter(|lines| !lines.is_empty()).unwrap_or_else(|| vec![untested.to_owned()])
-}
-
-/// Returns the words after "holds" if the law of a part holds everywhere, or under conditions that can be named.
-pub(super) fn where_it_holds(part: &WorkSummary) -> Option<String> {
-    let tally = Tally::new(std::slice::from_ref(part), |record| record.serial)?;
-    match tally.counts() {
-        [_, 0, 0] => Some(format!("within {}{}", percent(HOLDS_WITHIN), tally.caveat())),
-        [0, ..] | [_, _, 0] => None,
-        _ => tally.condition(false),
-    }
-}
-
 /// Returns the measured cause of the largest excess over a law, after a comma; empty unless the excess is clear.
 fn gain(summary: &SweepSummary, is_scaled: bool) -> String {
     let law = summary.highlights.laws.iter().find(|law| law.typical.is_scaled == is_scaled);
     let reason = law.and_then(|law| law.excess.as_ref()).and_then(|(curve, team)| {
         let team = Some(&curve.teams[*team]).filter(|team| team.is_clearly_above())?;
-        gain_reason(curve.stack_at(team.point)?)
+        Some(gain_reason(&curve.stack_at(team.point)?.main_gain()?.0))
     });
     reason.map_or(String::new(), |reason| format!(", as {reason}"))
 }
@@ -228,7 +209,7 @@ fn serial_sentence(law: &str, tally: &Tally<'_>, gain: &str) -> String {
         }
         [holds, _, 0] => format!("{law} holds within {within}{}{caveat}.", tally.on(holds)),
         [holds, ..] => {
-            let place = tally.condition(true).map_or_else(|| tally.on(holds), |place| format!(" {place}"));
+            let place = tally.condition().map_or_else(|| tally.on(holds), |place| format!(" {place}"));
             format!("{law} holds{place}{caveat}. Where it fails, the speedup is {}.", tally.misses(gain))
         }
     }

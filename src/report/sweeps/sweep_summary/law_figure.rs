@@ -4,16 +4,17 @@ use std::sync::Arc;
 
 use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::findings::{Ceiling, Claim, Finding, MainCause, of_sweep};
 use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::problem::plural;
-use crate::report::listed;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureBand, FigureLine, FigurePanel, GREY, Stroke};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::law_story::{curve_name, ending, job_line, noise_note, told};
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
-use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, gain_reason, part_of, times};
+use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
+use crate::report::wording::findings::{gain_reason, times};
+use crate::report::wording::job::job_line;
 use crate::report::wording::{causes, conditions};
 
 /// The colours of the curves of a panel: the typical one, the best, and others.
@@ -32,6 +33,10 @@ const CAUSE_COLOURS: [(&str, usize); 8] = [
 const SPARE_COLOURS: [usize; 6] = [14, 18, 15, 13, 12, 4];
 /// A cause gets a band if it takes this share of the law of the largest team at some size.
 const VISIBLE: f64 = 0.02;
+/// An interval is visible if half of it is this share of the law.
+const VISIBLE_INTERVAL: f64 = 0.025;
+/// Teams whose quality differs by this much get a panel for it.
+const NOTABLE_QUALITY: f64 = 0.02;
 /// The points of a fitted line.
 const FIT_STEPS: u32 = 48;
 
@@ -43,52 +48,99 @@ pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
     let first = told(summary).next()?;
     let mut curves: Vec<&Arc<ShownCurve>> = first.other_fractions.iter().chain([&first.typical]).collect();
     curves.sort_by(|a, b| a.parallel_fraction.total_cmp(&b.parallel_fraction));
-    let mut panels: Vec<FigurePanel> = curves.iter().map(|curve| stack_panel(summary, curve, measured)).collect();
+    let found = of_sweep(summary, None);
+
+    let mut panels = Vec::new();
+    for curve in &curves {
+        let mut panel = stack_panel(summary, curve, measured);
+        if curves.len() > 1 {
+            let serial = number::whole_percent(1.0 - curve.parallel_fraction + 1e-9);
+            panel.title = format!("{}: {serial} of the work is serial", serial_law(curve.is_scaled));
+        }
+        panels.push(panel);
+    }
     panels.extend(told(summary).skip(1).map(|law| stack_panel(summary, &law.typical, measured)));
-    panels.extend(gunther_panel(summary, first));
-    panels.extend(first.compared.chunks(CURVE_COLOURS.len()).filter_map(|curves| cost_panel(summary, first, curves)));
+    panels.extend(gunther_panel(summary, first, &found));
+    panels.extend(quality_panel(summary, first));
+
+    let parts = first.compared.chunks(CURVE_COLOURS.len());
+    let count = parts.len();
+    for (index, curves) in parts.enumerate() {
+        let part = if count > 1 { format!(" ({} of {count})", index + 1) } else { String::new() };
+        panels
+            .extend(cost_panel(summary, first, curves).map(|it| FigurePanel { title: it.title.clone() + &part, ..it }));
+    }
+
     let caption = caption(summary, first, &panels);
-    Some(Figure { title: finding(first), panels, caption })
+    Some(Figure { title: title(&first.typical, &found), panels, caption })
 }
 
 /// Builds a figure of the first stack alone.
 pub(in crate::report) fn stack_figure(summary: &SweepSummary) -> Option<Figure> {
     let first = told(summary).next()?;
     let panels = vec![stack_panel(summary, &first.typical, &|_| None)];
-    Some(Figure { title: finding(first), panels, caption: String::new() })
+    Some(Figure { title: title(&first.typical, &of_sweep(summary, None)), panels, caption: String::new() })
 }
 
-fn finding(law: &LawCurves) -> String {
-    let (curve, last) = (&law.typical, law.typical.largest());
-    let (reached, limit) = (times(last.speedup.estimate, last.law), times(last.law, last.law));
-    let (team, name) = (plural(last.agents, "agent"), serial_law(curve.is_scaled));
+/// Returns the curves of each law, unless they are single teams.
+fn told(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
+    summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1)
+}
+
+/// Returns what sets a curve apart, without the `known` settings, as the words after "with"; empty for the only curve.
+fn curve_name(summary: &SweepSummary, curve: &ShownCurve, known: &[String]) -> String {
+    let mut settings = summary.curve_settings(curve.largest().point);
+    settings.retain(|setting| !known.contains(setting));
+    conditions::phrase(&settings)
+}
+
+/// States the verdict on a curve. Without one, it only says what the largest team reaches.
+fn title(curve: &ShownCurve, found: &[Finding]) -> String {
+    let own = |row: &usize| curve.teams.iter().find(|team| team.point == *row);
+    let is_verdict =
+        |it: &&Finding| matches!(it.claim, Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_));
+    let verdict = found.iter().filter(is_verdict).find_map(|it| Some((it, it.rows.iter().find_map(own)?)));
+    let team = verdict.map_or(curve.largest(), |(_, team)| team);
+
+    let reached = times(team.speedup.estimate, team.law);
+    let limit = times(team.law, team.law);
+    let law = serial_law(curve.is_scaled);
     let claim = if curve.is_scaled {
-        format!("{team} do {reached} the work of one")
+        format!("{} do {reached} the work of one", plural(team.agents, "agent"))
     } else {
-        format!("{team} are {reached} as fast as one")
+        format!("{} are {reached} as fast as one", plural(team.agents, "agent"))
     };
-    if reached == limit {
-        return format!("{claim}, as {name}'s law predicts");
-    }
-    let stack = curve.stack_at(last.point);
-    if last.is_clearly_above() {
-        let reason = stack.and_then(gain_reason).map_or(String::new(), |reason| format!(": {reason}"));
-        return format!("{claim}, above {name}'s {limit}{reason}");
-    }
-    let (mut names, mut named) = (Vec::new(), 0.0);
-    let all = stack.map_or(0.0, StackSize::all_losses);
-    for (cause, part) in stack.iter().flat_map(|size| size.main_losses()).filter(|(cause, _)| !cause.is_other()).take(2)
-    {
-        if named < 0.75 * all {
-            names.push(causes::name(cause));
-            named += part;
+
+    let reason = match verdict.map(|(finding, _)| (&finding.claim, finding.rows[0] == team.point)) {
+        Some((Claim::LawHolds { .. }, _)) if reached == limit => Some(format!(", as {law}'s law predicts")),
+        Some((Claim::LawHolds { .. }, _)) => Some(format!(", close to {law}'s {limit}")),
+        Some((Claim::LawBeaten { reason, .. }, _)) => {
+            let reason = reason.as_ref().map_or(String::new(), |cause| format!(": {}", gain_reason(cause)));
+            Some(format!(", above {law}'s {limit}{reason}"))
         }
+        Some((Claim::Ceiling(ceiling), true)) => {
+            shortfall(ceiling, team).map(|why| format!(", not {law}'s {limit}{why}"))
+        }
+        _ => None,
+    };
+    claim + &reason.unwrap_or_else(|| format!("; {law}'s law gives {limit}"))
+}
+
+/// Says what keeps a team below its law.
+fn shortfall(ceiling: &Ceiling, team: &ShownTeam) -> Option<String> {
+    let reached = team.speedup.estimate;
+    if let Some((resource, _)) = &ceiling.resource {
+        return Some(format!(", mainly because of {}", causes::name(resource)));
     }
-    if names.is_empty() || last.speedup.high() >= last.law {
-        return format!("{claim}; {name}'s law gives {limit}");
+    if let Some(path) = ceiling.critical_path {
+        return Some(format!(": the critical path allows {}", times(path, team.law)));
     }
-    let how = if 2.0 * named >= all { "mainly" } else { "partly" };
-    format!("{claim}, not {name}'s {limit}, {how} because of {}", listed(&names))
+
+    let (cause, is_most) = match ceiling.cause.as_ref()? {
+        MainCause::Removable(cause, without) => (cause, 2.0 * (without - reached) >= team.law - reached),
+        MainCause::Inherent { cause, is_most } => (cause, *is_most),
+    };
+    Some(format!(", {} because of {}", if is_most { "mainly" } else { "partly" }, causes::name(cause)))
 }
 
 fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> String {
@@ -101,13 +153,25 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     }
     let with = if shared.is_empty() { String::new() } else { format!(" ({})", conditions::phrase(&shared)) };
     sentences.push(format!("Means of simulated runs{with}."));
+    if summary.completed < summary.runs {
+        let [completed, runs] = [summary.completed, summary.runs].map(number::count);
+        sentences.push(format!("Only {completed} of {runs} runs finished, and the means leave out the others."));
+    }
+    if panels.iter().flat_map(|panel| &panel.lines).any(|line| !line.intervals.is_empty()) {
+        sentences.push("Whiskers are 95 % intervals.".to_owned());
+    }
     for curve in told(summary).map(|other| &other.typical) {
         if curve.architecture != law.typical.architecture {
             sentences.push(format!("The {} panel shows {}.", serial_law(curve.is_scaled), curve.architecture));
         }
     }
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
-        sentences.push("A band is the speedup that one cause takes from the team.".to_owned());
+        sentences.push("A band is one cause's share of the gap, which is not what removing it would gain.".to_owned());
+    }
+    let stacks = summary.highlights.stacked().into_iter().filter_map(ShownCurve::stack);
+    let mut sizes = stacks.filter_map(|stack| stack.sizes.last());
+    if sizes.any(|size| size.lost.iter().any(|(cause, part)| !size.can_be_won_back(cause, *part))) {
+        sentences.push("† cannot be won back alone.".to_owned());
     }
     if law.typical.stack().is_some_and(|stack| stack.sizes.len() < law.typical.teams.len()) {
         sentences.push("The bands of some smaller teams are interpolated.".to_owned());
@@ -115,7 +179,7 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     let (best, typical) = (law.best.largest(), law.typical.largest());
     if best.speedup.estimate > 1.05 * typical.speedup.estimate {
         let reached = times(best.speedup.estimate, best.law);
-        sentences.push(format!("At best, {} agents reach {reached}{}.", best.agents, noise_note(law)));
+        sentences.push(format!("At best, {} agents reach {reached}.", best.agents));
     }
     if law.typical.has_lead {
         sentences.push("The laws do not count the lead.".to_owned());
@@ -148,7 +212,12 @@ fn by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec
 
 fn simulated(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
     let points = by_size(curve, |team| Some(team.speedup.estimate));
-    FigureLine { label, colour: Some(colour), points, ..FigureLine::default() }
+    let law = curve.largest().law.min(curve.largest().work_span);
+    let is_visible = |team: &&ShownTeam| team.has_interval && team.speedup.half_width >= VISIBLE_INTERVAL * law;
+    let interval = |team: &ShownTeam| (f64::from(team.agents), team.speedup.low(), team.speedup.high());
+    let intervals = curve.teams.iter().filter(is_visible).map(interval).collect();
+
+    FigureLine { label, colour: Some(colour), points, intervals, ..FigureLine::default() }
 }
 
 fn empty_panel(curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel {
@@ -173,6 +242,10 @@ fn stack_panel(summary: &SweepSummary, curve: &ShownCurve, measured: MeasuredSpe
     }
     let name = format!("{}'s law {}", serial_law(curve.is_scaled), times(last.law, last.law));
     panel.lines.push(dashed(name, by_size(curve, |team| Some(team.law))));
+    if last.work_span < (1.0 - 2.0 * VISIBLE) * last.law && last.speedup.low() <= 1.005 * last.work_span {
+        let name = format!("critical path {}", times(last.work_span, last.law));
+        panel.lines.push(dashed(name, by_size(curve, |team| Some(team.work_span.min(team.law)))));
+    }
     panel.lines.push(simulated(
         curve,
         format!("simulated {}", times(last.speedup.estimate, last.law)),
@@ -199,7 +272,7 @@ fn with_all_sizes(curve: &ShownCurve, stack: &SpeedupStack) -> SpeedupStack {
         let share = Some((law - speedup) / (next.law - next.speedup)).filter(|share| (0.0..=1.0).contains(share));
         let scale = if next.agents == team.agents { 1.0 } else { share.unwrap_or(0.0) };
         let lost = next.lost.iter().map(|(cause, part)| (cause.clone(), scale * part)).collect();
-        Some(StackSize { agents: team.agents, law, speedup, lost })
+        Some(StackSize { agents: team.agents, law, speedup, lost, effects: next.effects.clone() })
     };
     SpeedupStack {
         sizes: curve.teams.iter().filter_map(size).collect(),
@@ -237,49 +310,86 @@ fn add_stack(panel: &mut FigurePanel, stack: &SpeedupStack, law: f64) {
             edges.push((f64::from(size.agents), *level, *level - part));
             *level -= part;
         }
+        // A band that is too thin to label is not drawn.
+        if !is_visible(&own) {
+            continue;
+        }
         let name = causes::name(cause);
-        let name = name.trim_start_matches("the ");
-        let label = match own[own.len() - 1] {
-            part if part >= VISIBLE * law / 2.0 => format!("−{} {name}", amount(part, law)),
+        let name = name.strip_prefix("the ").unwrap_or(&name);
+        let part = own[own.len() - 1];
+        let mark = if stack.sizes.last().is_some_and(|size| !size.can_be_won_back(cause, part)) { " †" } else { "" };
+        let label = match part {
+            part if part >= VISIBLE * law / 2.0 => format!("−{} {name}{mark}", amount(part, law)),
             part if -part >= VISIBLE * law / 2.0 => format!("+{} {name}", amount(-part, law)),
-            _ if is_visible(&own) && !cause.is_other() => name.to_owned(),
-            _ => String::new(),
+            _ => name.to_owned(),
         };
         let known = CAUSE_COLOURS.iter().find(|(key, _)| *key == cause.kind.key).map(|(_, colour)| *colour);
         let colour = known.or_else(|| spare.next()).unwrap_or(GREY);
         if leads_to_curve(&own) {
             panel.bands.push(FigureBand { label, colour, edges });
-        } else if is_visible(&own) && !label.is_empty() {
+        } else if !cause.is_other() || part.abs() >= VISIBLE * law {
             let points = edges.iter().map(|&(agents, _, level)| (agents, level)).collect();
-            panel.lines.push(FigureLine { label, colour: Some(colour), stroke: Stroke::Dashed, points, ring: None });
+            panel.lines.push(FigureLine {
+                label,
+                colour: Some(colour),
+                stroke: Stroke::Dashed,
+                points,
+                ..FigureLine::default()
+            });
         }
     }
 }
 
 /// Draws the typical curve and the one that falls most, each with Gunther's law as fitted to it.
-fn gunther_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel> {
-    let main = law.falling.as_ref().map_or(&law.typical, |(curve, _)| curve);
-    let fit = main.gunther?;
-    let title = match (&law.falling, ending(summary, main)) {
-        (Some(_), _) => "Gunther: more agents can be slower",
-        (None, Some(_)) => "Gunther: no clear decline at these sizes",
-        (None, None) => return None,
-    };
-    let error = number::whole_percent(fit.error.max(0.01));
-    let subtitle = format!("Dashed: the fitted law, within {error} (σ {:.2}, κ {:.4})", fit.sigma, fit.kappa);
+fn gunther_panel(summary: &SweepSummary, law: &LawCurves, found: &[Finding]) -> Option<FigurePanel> {
+    let (main, _) = law.falling.as_ref()?;
+    found.iter().find(|it| matches!(it.claim, Claim::Slower { .. }) && it.rows[0] == main.largest().point)?;
+
+    let fit = main.fitting_gunther().map(|(fit, _)| fit);
+    let title = if fit.is_some() { "Gunther: more agents can be slower" } else { "More agents can be slower" };
+    let subtitle = fit.map_or(String::new(), |fit| {
+        let error = number::whole_percent(fit.error.max(0.01));
+        format!("Dashed: the fitted law, within {error} (σ {:.2}, κ {:.4})", fit.sigma, fit.kappa)
+    });
     let mut panel = empty_panel(main, title, subtitle);
     for (curve, colour) in law.compared.iter().zip(CURVE_COLOURS) {
         let mut line = simulated(curve, label(summary, law, curve), colour);
-        if Arc::ptr_eq(curve, main) {
+        if let Some(fit) = fit.filter(|_| Arc::ptr_eq(curve, main)) {
             let (from, to) = (f64::from(curve.teams[0].agents.max(fit.leads + 1)), f64::from(curve.largest().agents));
             // The steps are finer for small teams, where the curve bends.
             let shares = (0..=FIT_STEPS).map(|step| f64::from(step * step) / f64::from(FIT_STEPS * FIT_STEPS));
             let points = shares.map(|share| from + share * (to - from)).map(|n| (n, fit.speedup(n))).collect();
             panel.lines.push(FigureLine { stroke: Stroke::Dashed, points, ..FigureLine::default() });
+        }
+        if Arc::ptr_eq(curve, main) {
             let peak = curve.teams.iter().find(|team| law.falling.as_ref().is_some_and(|it| it.1 == team.agents));
             line.ring = peak.map(|it| ((f64::from(it.agents), it.speedup.estimate), format!("peak at {}", it.agents)));
         }
         panel.lines.push(line);
+    }
+    Some(panel)
+}
+
+/// Returns none if all teams have about the same quality.
+fn quality_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel> {
+    let curves = &law.compared[..law.compared.len().min(CURVE_COLOURS.len())];
+    let qualities = || curves.iter().flat_map(|curve| &curve.teams).filter_map(|team| team.quality);
+    if qualities().reduce(f64::max)? - qualities().reduce(f64::min)? <= NOTABLE_QUALITY {
+        return None;
+    }
+
+    let subtitle = "Only teams of the best quality are advised".to_owned();
+    let mut panel = empty_panel(&law.typical, "Quality: how much is right", subtitle);
+    panel.y = ChartAxis::new("share of right results", number::percent);
+    for (curve, colour) in curves.iter().zip(CURVE_COLOURS) {
+        let advised = curve.teams.iter().find(|team| team.is_advised);
+        panel.lines.push(FigureLine {
+            label: label(summary, law, curve),
+            colour: Some(colour),
+            points: by_size(curve, |team| team.quality),
+            ring: advised.and_then(|team| Some(((team.agents.into(), team.quality?), format!("use {}", team.agents)))),
+            ..FigureLine::default()
+        });
     }
     Some(panel)
 }
@@ -304,6 +414,7 @@ fn cost_panel(summary: &SweepSummary, law: &LawCurves, curves: &[Arc<ShownCurve>
         let advised = curve.teams.iter().find(|team| team.is_advised);
         panel.lines.push(FigureLine {
             points: curve.teams.iter().filter_map(place).collect(),
+            intervals: Vec::new(),
             ring: advised.and_then(|team| Some((place(team)?, format!("use {}", team.agents)))),
             ..simulated(curve, label(summary, law, curve), colour)
         });

@@ -314,15 +314,15 @@ fn losses(part: &WorkSummary) -> String {
         let (size, law) = (row.largest(), serial_law(part.is_scaled));
         let share = |lost: f64| Interval { estimate: lost / size.gap.predicted, half_width: f64::INFINITY };
         let lost = size.gap.causes()?.iter().map(|(cause, lost)| (causes::name(cause), share(*lost)));
-        let title = format!("Share of {law}'s bound that {} lose", plural(size.agents, "agent"));
+        let title = format!("Share of {law}'s bound lost at {}", plural(size.agents, "agent"));
         Some(figure(&row.name, &causes::bars(&title, lost)?))
     };
     let charts: String = drawn(part).filter_map(chart).collect();
     if charts.is_empty() { charts } else { format!("<div class=\"grid\">\n{charts}</div>\n") }
 }
 
-/// Returns the pictures as sections of a page. `tables` follow the panels, except on a phone.
-pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
+/// Returns the pictures as sections of a page, with their headings. `tables` follow the panels, except on a phone.
+pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> Vec<(&'static str, String)> {
     let by_work = |draw: &dyn Fn(&WorkSummary) -> String| {
         let drawn = summary.parts.iter().map(|part| (part.is_scaled, draw(part))).filter(|(_, html)| !html.is_empty());
         let titled = |(is_scaled, html): (bool, String)| match (summary.parts.len(), is_scaled) {
@@ -379,6 +379,5 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
         ("What shape do the curves have?", by_work(&shapes)),
         ("What is lost?", by_work(&losses)),
     ];
-    let present = all.into_iter().filter(|(_, html)| !html.is_empty());
-    present.fold(String::new(), |page, (heading, html)| page + "<h2>" + heading + "</h2>\n" + &html)
+    all.into_iter().filter(|(_, html)| !html.is_empty()).collect()
 }

@@ -1,120 +1,83 @@
-//! The summary of a large sweep as a document. Its default screen has the advice, its cost, the job, one grid, and a
-//! paragraph for each law.
+//! The screen of a sweep that is too large for a table of its points: the advice, its cost, and a grid of advice.
 
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::findings::of_sweep;
 use crate::report::document::{Detail, Document, TableFit};
-use crate::report::sweeps::sweep_summary::advice::{cost, effects, organisation, unsettled};
+use crate::report::sweeps::screen::Screen;
+use crate::report::sweeps::sweep_summary::advice::{cost, effects, unsettled};
 use crate::report::sweeps::sweep_summary::conclusion::law_lines;
-use crate::report::sweeps::sweep_summary::law_story::{has_story, job_line, law_paragraphs, untested_laws};
+use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::stacks::missing_stack;
-use crate::report::sweeps::sweep_summary::tables::{CaptionedTable, grid_table, law_tables, sized_grid};
-use crate::report::wording::grounds;
+use crate::report::sweeps::sweep_summary::tables::{grid_table, law_tables, sized_grid};
+use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::wording::job::job_line;
+use crate::report::wording::terms::Terms;
 
-/// Most lines of a screen that tells the laws, and most words before its footer.
-pub(in crate::report) const LAW_SCREEN: (usize, usize) = (24, 264);
-/// The most rows and columns of the grid, and the most sentences on the limits of the advice, from the fullest screen to
-/// the shortest.
-const LAYOUTS: [(usize, usize); 7] = [(8, 2), (8, 1), (8, 0), (5, 1), (4, 0), (3, 0), (2, 0)];
+/// The most rows and columns of the grid on a screen.
+const GRID_VALUES: usize = 8;
 
-/// Returns the fullest screen that fits. It starts with the first line of `headline`, and ends with `notes` and `footer`.
-/// With more room than a screen, the result is the whole summary.
-pub(crate) fn screen(
-    summary: &SweepSummary,
-    headline: &[String],
-    notes: &[String],
-    footer: &str,
-    detail: Detail,
-) -> Document {
-    let width = detail.width;
-    if !detail.is_screen() || width == usize::MAX {
-        let mut document = whole(summary, headline, detail);
-        document.paragraphs(notes).footer(footer);
-        return document;
+/// Returns the parts of the screen, without findings. Beyond a screen, the answer has all of the `headline`, and the grid
+/// has costs.
+pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail) -> Screen {
+    let is_brief = detail.is_screen() && detail.width < usize::MAX;
+    let grid =
+        if is_brief { sized_grid(summary, detail.width, Some(GRID_VALUES)) } else { grid_table(summary, detail.width) };
+    let mut cells = grid.iter().flat_map(|grid| grid.table.rows()).flatten();
+    let has_marks = cells.any(|cell| cell.shown.contains('?'));
+
+    let is_shortened = is_brief && summary.needs_overview;
+    let mut warnings = Vec::new();
+    if is_shortened {
+        warnings.extend(unsettled(summary, has_marks));
+    } else if has_marks {
+        warnings.push("?: more runs could change this choice.".to_owned());
     }
-    let held = summary.parts.first().map_or(&[][..], |part| &part.best.grid.held);
-    let laws = law_paragraphs(summary, held);
-    let mut document = Document::default();
-    for (most, caveats) in LAYOUTS {
-        document = Document::default();
-        document.wrapped_headline(opening(summary, headline)).gap();
-        let mut has_marks = false;
-        if let Some(grid) = sized_grid(summary, width, Some(most)) {
-            has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
-            document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
-        }
-        document.paragraphs(limits(summary, caveats)).paragraphs(unsettled(summary, has_marks));
-        document.paragraphs(grounds::brief_rests_on(summary, held)).paragraphs(grounds::overload_line(summary)).gap();
-        document.list("", &laws).paragraphs(notes).footer(footer);
-        if document.fits(width, LAW_SCREEN.0, LAW_SCREEN.1) {
-            break;
-        }
+
+    Screen {
+        answer: if is_shortened { opening(summary, headline) } else { headline.to_vec() },
+        job: Vec::from_iter(job_line(summary)),
+        advice: grid.map(|grid| (grid.caption, grid.table)),
+        legend: [format!("It stands for {}", scope(summary))].into_iter().chain(largest_team(summary)).collect(),
+        warnings,
+        ..Screen::default()
     }
-    document
 }
 
-/// Returns the lines above the grid: the first of `headline`, the cost, the organisation and the job.
-pub(in crate::report) fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
+/// Returns the findings of a sweep whose rows were too many to keep.
+pub(crate) fn told(summary: &SweepSummary) -> Vec<ToldFinding> {
+    let words = FindingWords { summary, terms: Terms::default(), advised: None };
+    words.told(&of_sweep(summary, None), Telling { most: ON_SCREEN, is_about_cost: false, is_overview: true })
+}
+
+/// Returns the first line of `headline`, and the cost.
+fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
     let mut lines = Vec::from_iter(headline.first().cloned());
     if let Some(part) = summary.parts.first() {
         // Without a choice, the headline is the cost, and the effects are the answer.
         lines.extend(if part.best.has_choice { cost(part) } else { effects(part, summary.is_sampled) });
-        lines.extend(organisation(part));
     }
-    lines.extend(job_line(summary));
     lines.dedup();
     lines
 }
 
-/// Returns the laws that were not tested, and `more`, which says where the rest is.
-pub(in crate::report) fn closing_line(summary: &SweepSummary, more: &str) -> String {
-    untested_laws(summary).map_or_else(|| more.to_owned(), |untested| format!("{untested} {more}"))
+/// Adds the tables on the laws, and their counts of curves.
+pub(crate) fn add_laws(document: &mut Document, summary: &SweepSummary) {
+    document.paragraphs(missing_stack(summary));
+    for laws in law_tables(summary) {
+        document.end_section().captioned_table(&laws.caption, laws.table, TableFit::Wrap);
+    }
+    document.end_section().paragraphs(law_lines(summary, true)).end_section();
 }
 
-/// Returns the whole summary.
-pub(in crate::report) fn whole(summary: &SweepSummary, headline: &[String], detail: Detail) -> Document {
-    let mut document = Document::default();
-    document.wrapped_headline(headline).paragraphs(limits(summary, 2)).paragraphs(grounds::lines(summary)).gap();
-    if let Some(grid) = grid_table(summary, detail.width) {
-        let has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
-        document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
-        document.lines(has_marks.then_some("?: more runs could change this choice.")).gap();
-    }
-    add_laws(&mut document, summary);
-    document
-}
-
-fn add_table(document: &mut Document, CaptionedTable { caption, table }: CaptionedTable) {
-    document.captioned_table(&caption, table, TableFit::Wrap).gap();
-}
-
-/// Adds the tables and the sentences on the laws.
-pub(in crate::report) fn add_laws(document: &mut Document, summary: &SweepSummary) {
-    if has_story(summary) {
-        document.paragraphs(job_line(summary)).list("", &law_paragraphs(summary, &[]));
-        document.paragraphs(missing_stack(summary)).gap();
-    }
-    for table in law_tables(summary) {
-        add_table(document, table);
-    }
-    let lines = law_lines(summary, true);
-    if !lines.is_empty() {
-        document.paragraphs(lines).gap();
-    }
-}
-
-/// Says if advised teams are the largest that were tried, and if the seed matters.
-fn limits(summary: &SweepSummary, sentences: usize) -> Option<String> {
+/// Says if advised teams are the largest that were tried.
+fn largest_team(summary: &SweepSummary) -> Option<String> {
     let part = summary.parts.first().filter(|part| part.best.has_choice)?;
     let sizes = || part.best.winners.iter().map(|team| team.agents);
-    let largest = summary.largest_team.filter(|largest| sizes().any(|(_, most)| most == *largest)).map(|largest| {
-        if sizes().all(|(least, _)| least == largest) {
-            format!("{largest} is the largest team tried, so a larger one may be better.")
-        } else {
-            format!("The largest team tried was {largest}.")
-        }
-    });
-    let varies = part.noise > 0.0 && (part.best.winners.len() > 1 || sizes().any(|(least, most)| least < most));
-    let seed =
-        (varies && unsettled(summary, false).is_none()).then(|| "Another seed may change close choices.".to_owned());
-    largest.into_iter().chain(seed).take(sentences).reduce(|first, second| first + " " + &second)
+    let largest = summary.largest_team.filter(|largest| sizes().any(|(_, most)| most == *largest))?;
+
+    Some(if sizes().all(|(least, _)| least == largest) {
+        format!("{largest} is the largest team tried, so a larger one may be better.")
+    } else {
+        format!("The largest team tried was {largest}.")
+    })
 }

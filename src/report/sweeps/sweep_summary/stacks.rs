@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
+use crate::experiment::causes::{Cause, CauseEffect, SpeedupStack, StackSize};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::summary::shown_curve::ShownCurve;
@@ -10,56 +10,14 @@ use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
-use crate::report::wording::{causes, conditions};
+use crate::report::wording::conditions;
 
 /// Most team sizes in a table for people.
 const MOST_ROWS: usize = 8;
-/// How a cause lifts a team above a law. Hedging helps only beside another cause, so these are named first.
-const GAINS: [(&str, &str); 4] = [
-    ("hedging", "spare agents hedge slow calls with second attempts"),
-    ("fast_member", "other members are faster than the baseline agent"),
-    ("beside_serial", "tasks run beside the serial ones"),
-    ("context_growth", "each agent's context stays smaller"),
-];
 
 /// Formats a part of a speedup with the precision that suits the `law`.
 pub(super) fn amount(value: f64, law: f64) -> String {
     if law < 2.0 || value.abs() < 0.095 { format!("{value:.2}") } else { format!("{value:.1}") }
-}
-
-/// Formats a speedup in the same way.
-pub(super) fn times(value: f64, law: f64) -> String {
-    amount(value, law) + "x"
-}
-
-/// Returns `mainly because of conflicts`; none without a notable loss.
-pub(super) fn loss_reason(size: &StackSize) -> Option<String> {
-    let (cause, part) = size.main_losses().into_iter().find(|(cause, _)| !cause.is_other())?;
-    let how = if 2.0 * part >= size.all_losses() { "mainly" } else { "partly" };
-    Some(format!("{how} because of {}", causes::name(cause)))
-}
-
-/// Returns the words after "as"; none if no cause helps.
-pub(super) fn gain_reason(size: &StackSize) -> Option<String> {
-    Some(main_gain(size)?.1)
-}
-
-/// Continues a list of losses: `, but gaining 0.7 as tasks run beside the serial ones`.
-pub(in crate::report) fn gain_clause(size: &StackSize) -> Option<String> {
-    let (gain, reason) = main_gain(size)?;
-    Some(format!(", but gaining {} as {reason}", amount(gain, size.law)))
-}
-
-/// Returns the gain that best explains a speedup, and its reason.
-pub(in crate::report) fn main_gain(size: &StackSize) -> Option<(f64, String)> {
-    let gains = size.main_gains();
-    for (cause, part) in &gains {
-        if let Some((_, reason)) = GAINS.iter().find(|(key, _)| *key == cause.kind.key) {
-            return Some((-part, (*reason).to_owned()));
-        }
-    }
-    let (cause, part) = gains.first()?;
-    Some((-part, format!("one agent loses more to {} than a team", causes::name(cause))))
 }
 
 /// Returns the causes of all sizes: by their parts in the largest team, and `other` last.
@@ -108,7 +66,10 @@ pub(crate) fn stacks_json(summary: &SweepSummary) -> Value {
 fn size_json(size: &StackSize) -> Value {
     let keys = size.lost.iter().map(|(cause, _)| cause.kind.key);
     let lost: Map<String, Value> = keys.map(|key| (key.to_owned(), part_by_key(size, key).into())).collect();
-    json!({ "agents": size.agents, "law": size.law, "speedup": size.speedup, "lost": lost })
+    let without =
+        |effect: &CauseEffect| (effect.cause.kind.key.to_owned(), (size.speedup * (1.0 + effect.gain.estimate)).into());
+    let without: Map<String, Value> = size.effects.iter().map(without).collect();
+    json!({ "agents": size.agents, "law": size.law, "speedup": size.speedup, "lost": lost, "speedup_without": without })
 }
 
 /// Returns `stacks.csv`, with a row for each team size of each stack.
@@ -144,7 +105,7 @@ pub(super) fn stack_tables(summary: &SweepSummary) -> Vec<(String, Table)> {
 
 /// Says that a stack is missing, and how to get it.
 pub(super) fn missing_stack(summary: &SweepSummary) -> Option<&'static str> {
-    let is_wanted = summary.highlights.job()?.is_diagnosed;
+    let is_wanted = summary.job()?.is_diagnosed && !summary.highlights.laws.is_empty();
     (is_wanted && stacks(summary).is_empty())
         .then_some("No speedup stack: its runs did not finish, or the job is too large (add --set diagnosis.runs=1).")
 }
@@ -157,7 +118,13 @@ fn caption(curve: &ShownCurve, stack: &SpeedupStack) -> String {
     };
     let reduced = if stack.is_reduced { "; some sizes or causes are left out, which diagnosis.runs adds" } else { "" };
     let runs = plural(stack.runs, "run");
-    one_line(&format!("Speedup stack of {}{with} ({runs} of each variant{reduced}):", curve.architecture)).into_owned()
+    let has_marks = stack.sizes.iter().any(|size| size.lost.iter().any(|(it, part)| !size.can_be_won_back(it, *part)));
+    let marks = if has_marks { "; † cannot be won back alone" } else { "" };
+    let caption = format!(
+        "Speedup stack of {}{with} ({runs} of each variant{reduced}). Its shares add up, but are not gains{marks}:",
+        curve.architecture
+    );
+    one_line(&caption).into_owned()
 }
 
 fn table(curve: &ShownCurve, stack: &SpeedupStack) -> Table {
@@ -171,9 +138,18 @@ fn table(curve: &ShownCurve, stack: &SpeedupStack) -> Table {
     let mut table = Table::new(columns);
     let teams: Vec<&StackSize> = stack.sizes.iter().filter(|size| size.agents > 1).collect();
     for size in evenly(teams.len(), MOST_ROWS).into_iter().map(|index| teams[index]) {
-        let figures = [size.law].into_iter().chain(all.iter().map(|cause| part_of(size, cause))).chain([size.speedup]);
-        let cells = figures.map(|value| Cell::number(value, format!("{value:.2}").replace("-0.00", "0.00")));
-        table.push([Cell::count(u64::from(size.agents))].into_iter().chain(cells).collect());
+        let cell = |value: f64| Cell::number(value, format!("{value:.2}").replace("-0.00", "0.00"));
+        let mut cells = vec![Cell::count(u64::from(size.agents)), cell(size.law)];
+        for cause in &all {
+            let part = part_of(size, cause);
+            let mut share = cell(part);
+            if !size.can_be_won_back(cause, part) {
+                share.shown.insert(0, '†');
+            }
+            cells.push(share);
+        }
+        cells.push(cell(size.speedup));
+        table.push(cells);
     }
     table
 }

@@ -10,7 +10,7 @@ use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number::whole_percent;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::sweep_summary::advice::{kind_names, level_kinds, ranked_kinds};
+use crate::report::sweeps::sweep_summary::advice::{any_of, kind_names, level_kinds, ranked_kinds};
 use crate::report::sweeps::sweep_summary::sentences::{
     cost_format, count, kind_name, main_causes, serial_law, shapes, speedups, yardstick,
 };
@@ -185,8 +185,8 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
     let cells = || grid.cells.iter().flatten().flatten();
     let has_tie = cells().any(|cell| team_name(part, cell, usual).contains(", tie"));
-    let unsaid = usual.first().filter(|_| part.best.winners.len() > 1 && level_kinds(&part.best).is_empty());
-    let kind = unsaid.map(|kind| format!("; {} unless named", kind_name(kind)));
+    let has_other_kinds = summary.architectures.len() > 1 || part.best.winners.len() > 1;
+    let kind = (has_other_kinds && !usual.is_empty()).then(|| format!("; {} unless named", any_of(usual)));
     let key = kind.unwrap_or_default() + &if has_tie { tie_key(part) } else { String::new() };
     let caption = one_line(&format!("{subject} by {by}{}{shown}{key}:", held(summary, part))).into_owned();
     Some(CaptionedTable { caption, table })

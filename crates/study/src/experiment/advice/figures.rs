@@ -40,6 +40,10 @@ impl RuleFigures {
             batches: row.batch_means(),
         }
     }
+
+    pub(crate) fn batches(&self) -> Option<BatchMeans> {
+        self.batches
+    }
 }
 
 /// The metric of a sweep, and the unit of its costs.
@@ -85,6 +89,11 @@ impl Criterion {
             _ => {}
         }
         Some(team)
+    }
+
+    /// Returns true if a count, such as that of conflicts, takes the place of the cost.
+    pub(crate) fn weighs_a_count(&self) -> bool {
+        COUNTS.contains(&self.metric.as_str())
     }
 
     pub(crate) fn has_prices(&self) -> bool {

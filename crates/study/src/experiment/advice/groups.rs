@@ -6,6 +6,7 @@ use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
 use crate::experiment::advice::ties::{Contender, TeamDecision};
+use crate::experiment::causes::Subject;
 use crate::experiment::result::{SweepResult, is_agents};
 
 /// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.
@@ -44,6 +45,8 @@ pub struct SweepAdvice {
     pub groups: Vec<(Vec<usize>, Option<TeamChoice>)>,
     /// For each group, the ties of its choice and whether that is settled.
     pub decisions: Vec<Option<TeamDecision>>,
+    /// The advised rows that have too few runs to show that they finish reliably.
+    pub unproven: Vec<usize>,
     contenders: Vec<Option<Contender>>,
 }
 
@@ -72,8 +75,19 @@ impl SweepAdvice {
             let decision = TeamDecision::new(&teams, &AdviceGoal::default()).map(|made| made.reindexed(&known));
             ((rows, decision.as_ref().map(|decision| decision.choice)), decision)
         };
-        let (groups, decisions) = group_rows(sweep, &conditions).into_iter().map(decide).unzip();
-        SweepAdvice { metric: criterion.metric, outcomes, choices, conditions, groups, decisions, contenders }
+        let (groups, mut decisions): (Vec<_>, Vec<_>) = group_rows(sweep, &conditions).into_iter().map(decide).unzip();
+
+        let mut unproven = Vec::new();
+        for ((rows, _), decision) in groups.iter().zip(&mut decisions) {
+            let Some(decision) = decision.as_mut().filter(|_| rows.len() > 1) else { continue };
+            let row = &sweep.rows[decision.choice.team];
+            let may_fail = |team: Subject<'_>| Some(team.may_fail_unseen(row.completed, row.runs));
+            if focus.source.study((&sweep.axes, &row.axes), 0, may_fail) == Some(true) {
+                decision.is_settled = false;
+                unproven.push(decision.choice.team);
+            }
+        }
+        SweepAdvice { metric: criterion.metric, outcomes, choices, conditions, groups, decisions, unproven, contenders }
     }
 
     /// Returns the decision under the conditions of exactly these rows.

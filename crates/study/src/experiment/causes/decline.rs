@@ -16,6 +16,7 @@ const ENOUGH_EVENTS: u64 = 5_000;
 const MOST_OF_IT: f64 = 0.5;
 
 /// What makes one curve fall.
+#[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct DeclineCauses {
     /// Each cause whose removal takes away most of the decline, the largest first. There are often two: wasted work, and

@@ -6,6 +6,7 @@
 mod contrast;
 mod decline;
 mod diagnosis;
+mod failures;
 mod ideal;
 mod remedies;
 mod robustness;
@@ -23,13 +24,15 @@ pub(crate) use decline::DeclineBudget;
 pub use decline::DeclineCauses;
 #[doc(hidden)]
 pub use diagnosis::{CauseFinding, Diagnosis, NOTABLE, Remedy, StreamWarning};
+#[doc(hidden)]
+pub use failures::{RunFailure, StoppingLimit};
 pub(crate) use robustness::robustness;
 #[doc(hidden)]
 pub use robustness::{CLEAR_LOSS, ComparedTime, Robustness, WeakPoint};
 #[doc(hidden)]
 pub use source::SweepSource;
 #[doc(hidden)]
-pub use stack::{SpeedupStack, StackPoint, StackSize, speedup_stack};
+pub use stack::{CauseEffect, SpeedupStack, StackPoint, StackSize, speedup_stack};
 #[doc(hidden)]
 pub use stream::STREAM_TASKS;
 #[doc(hidden)]

@@ -29,7 +29,7 @@ const CONFIRMED_RIVALS: usize = 4;
 const RELIABLE: f64 = 0.8;
 
 /// The time by which teams are compared.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum ComparedTime {
     Job,
@@ -68,6 +68,8 @@ pub struct WeakPoint {
     pub team: Option<usize>,
     /// How much longer than the fastest team the advised one takes; infinite if it often does not finish.
     pub time_lost: f64,
+    /// The half-width of its 95 % interval.
+    pub time_lost_margin: f64,
     /// The share of its time that `team` saves.
     pub time_saved: f64,
 }
@@ -158,7 +160,7 @@ impl RobustnessStudy<'_> {
                 }
             }
             if change.defeats_all() {
-                weak_points.push(change.weak_point(None, f64::INFINITY));
+                weak_points.push(change.weak_point(None, Interval { estimate: f64::INFINITY, half_width: 0.0 }));
                 continue;
             }
             let Some((choice, loss)) = self.judge(&change.entries) else { continue };
@@ -168,7 +170,7 @@ impl RobustnessStudy<'_> {
             }
             let usual = self.usual_loss(change.entries[choice.fastest].team, fresh);
             if loss.low() > 0.0 && loss.estimate >= usual.unwrap_or(0.0) + ADDED_LOSS {
-                weak_points.push(change.weak_point(Some(&choice), loss.estimate));
+                weak_points.push(change.weak_point(Some(&choice), loss));
             } else {
                 is_settled = false;
             }
@@ -257,14 +259,15 @@ impl Change<'_> {
         losses.any(|loss| loss.high() >= by)
     }
 
-    fn weak_point(self, choice: Option<&TeamChoice>, time_lost: f64) -> WeakPoint {
+    fn weak_point(self, choice: Option<&TeamChoice>, time_lost: Interval) -> WeakPoint {
         let (advised, better) = (&self.entries[0], choice.map(|choice| &self.entries[choice.team]));
         WeakPoint {
             path: self.assumption.path.clone(),
             stated: self.assumption.stated.clone(),
             is_doubled: self.factor > 1.0,
             team: better.map(|better| better.team),
-            time_lost,
+            time_lost: time_lost.estimate,
+            time_lost_margin: time_lost.half_width,
             time_saved: better.and_then(|better| loss(&better.runs, &advised.runs)).map_or(0.0, |loss| -loss.estimate),
             changed: self.value,
         }

@@ -11,6 +11,8 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
 use crate::experiment::sweep::baseline_settings;
+use crate::scaling::Interval;
+use crate::scaling::stats::paired_difference;
 
 /// Most causes whose subsets are simulated.
 const MOST_CAUSES: usize = 4;
@@ -27,6 +29,11 @@ const MUCH_MORE_WORK: f64 = 4.0;
 const NO_EFFECT: f64 = 0.002;
 /// A part is named if it is at least this share of all losses, and this share of the law.
 const NOTABLE: (f64, f64) = (0.07, 0.015);
+
+/// A shared limit caps the speedup if by itself it leaves less than this share of it.
+const CAPPING: f64 = 0.9;
+/// Causes that lift a team above a law, the most direct first. Hedging helps only beside another cause.
+const DIRECT_GAINS: [&str; 4] = ["hedging", "fast_member", "beside_serial", "context_growth"];
 
 /// One team of a curve, with the speedup that a law gives it and the one that it reached.
 #[derive(Clone, Copy)]
@@ -56,6 +63,19 @@ pub struct StackSize {
     pub speedup: f64,
     /// The parts of `law - speedup`, the largest first. A cause that helps has a negative part.
     pub lost: Vec<(Cause, f64)>,
+    /// What switching each simulated cause off does. Under a ceiling, that can be far less than its part.
+    pub effects: Vec<CauseEffect>,
+}
+
+/// What one cause does to the speedup of a team.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct CauseEffect {
+    pub cause: Cause,
+    /// The share by which the speedup rises without it, while all others stay.
+    pub gain: Interval,
+    /// For a shared limit that caps the speedup, what it allows a team that has no other losses.
+    pub allows: Option<f64>,
 }
 
 impl StackSize {
@@ -65,7 +85,7 @@ impl StackSize {
         lost.push((Cause::other(), point.law - point.speedup - explained));
         lost.retain(|(_, part)| part.abs() > 1e-6);
         lost.order_by(|a, b| b.1.total_cmp(&a.1));
-        StackSize { agents, law: point.law, speedup: point.speedup, lost }
+        StackSize { agents, law: point.law, speedup: point.speedup, lost, effects: Vec::new() }
     }
 
     /// Returns up to three losses that are worth naming. `other` includes noise, so it has to be a quarter of all.
@@ -82,12 +102,21 @@ impl StackSize {
         self.lost.iter().map(|(_, part)| part.max(0.0)).sum()
     }
 
-    /// Returns the causes that help notably, and at least half as much as the one that helps most, which is first.
+    /// Returns the cause that best explains a high speedup, and its negative part. It helps notably, and at least half as
+    /// much as the one that helps most.
     #[doc(hidden)]
-    pub fn main_gains(&self) -> Vec<&(Cause, f64)> {
+    pub fn main_gain(&self) -> Option<&(Cause, f64)> {
         let most = self.lost.last().map_or(0.0, |(_, part)| -part);
         let least = (0.5 * most).max(2.0 * NOTABLE.1 * self.law);
-        self.lost.iter().rev().filter(|(cause, part)| -part >= least && !cause.is_other()).collect()
+        let mut gains = self.lost.iter().rev().filter(|(cause, part)| -part >= least && !cause.is_other());
+        gains.clone().find(|(cause, _)| DIRECT_GAINS.contains(&cause.kind.key)).or_else(|| gains.next())
+    }
+
+    /// Returns false for a loss of which removing its cause alone wins back less than a third.
+    #[doc(hidden)]
+    pub fn can_be_won_back(&self, cause: &Cause, part: f64) -> bool {
+        let effect = self.effects.iter().find(|effect| effect.cause == *cause);
+        part < NOTABLE.1 * self.law || effect.is_none_or(|effect| 3.0 * effect.gain.estimate * self.speedup >= part)
     }
 }
 
@@ -320,7 +349,49 @@ impl StackStudy {
         for (bit, &index) in chosen.iter().enumerate() {
             lost.push((self.causes[index].clone(), shapley_loss(&speedups, bit)));
         }
-        Some(StackSize::new(team.agents(), point, lost))
+
+        let effect = |bit: usize| self.effect(team, chosen, bit, &speedups, runs);
+        let effects = (0..chosen.len()).map(effect).collect();
+        Some(StackSize { effects, ..StackSize::new(team.agents(), point, lost) })
+    }
+
+    /// Reads the effect of one of the `chosen` causes from the `speedups` of their subsets, which have all been run.
+    fn effect(
+        &mut self,
+        team: &mut TeamVariants,
+        chosen: &[usize],
+        bit: usize,
+        speedups: &[f64],
+        runs: u64,
+    ) -> CauseEffect {
+        let all = speedups.len() - 1;
+        let ratio = speedups[all ^ (1 << bit)] / speedups[all];
+        let others: Vec<usize> = chosen.iter().copied().filter(|&index| index != chosen[bit]).collect();
+
+        let before = self.deviations(team, chosen, runs);
+        let after = self.deviations(team, &others, runs);
+        let pairs = after.into_iter().zip(before).filter_map(|(after, before)| after.zip(before));
+        let noise = paired_difference(pairs).map_or(f64::INFINITY, |change| change.half_width);
+
+        let cause = self.causes[chosen[bit]].clone();
+        let alone = speedups[1 << bit];
+        let allows = (cause.is_shared_limit() && alone < CAPPING * speedups[0]).then_some(alone);
+        CauseEffect { cause, gain: Interval { estimate: ratio - 1.0, half_width: ratio * noise }, allows }
+    }
+
+    /// Returns how far each pair of runs moves the speedup from its mean, as a share; none where a run does not finish.
+    fn deviations(&mut self, team: &mut TeamVariants, on: &[usize], runs: u64) -> Vec<Option<f64>> {
+        let on: Vec<usize> = on.iter().copied().chain(self.kept).collect();
+        let together = team.runs_with(&on, &self.causes, runs, &self.samplers);
+        let on: Vec<usize> = on.into_iter().filter(|&it| self.of_baseline.contains(&self.causes[it])).collect();
+        let alone = self.baseline.runs_with(&on, &self.causes, runs, &self.samplers);
+
+        let means = mean_time(alone).zip(mean_time(together));
+        let deviation = |(alone, together): (&TrialRun, &TrialRun)| {
+            let (mean_alone, mean_together) = means.filter(|_| alone.is_complete && together.is_complete)?;
+            Some(alone.time / mean_alone - together.time / mean_together)
+        };
+        alone.iter().zip(together).map(deviation).collect()
     }
 }
 

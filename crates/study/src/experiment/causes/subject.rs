@@ -2,6 +2,7 @@
 
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::Trial;
+use crate::experiment::work_bounds::{PLANNED, SerialShare};
 use crate::scenario::{Node, ScenarioFile};
 use crate::workload::serial::serial_tasks;
 
@@ -11,6 +12,9 @@ const SCREENING_RUNS: u64 = 8;
 const FEWEST_EVENTS: u64 = 256;
 /// Events that a study may simulate even for a command that runs the team once: about a tenth of a second.
 const FREE_EVENTS: u64 = 600_000;
+
+/// The tasks that are drawn to find the mean size of a random job.
+const DRAWN_TASKS: u64 = 20_000;
 
 /// The team to diagnose.
 #[derive(Clone, Copy)]
@@ -27,7 +31,12 @@ pub struct Subject<'a> {
 /// What a reader needs to know about a job.
 #[doc(hidden)]
 pub struct JobOutline {
-    pub tasks: usize,
+    /// The mean number of tasks.
+    pub tasks: f64,
+    /// True if that number differs between runs.
+    pub is_drawn: bool,
+    /// The share of the work that is serial.
+    pub serial: f64,
     /// The capacities that the agents compete for.
     pub shared: Vec<Cause>,
     /// False if the scenario switches the diagnosis off.
@@ -52,10 +61,22 @@ impl<'a> Subject<'a> {
     pub(crate) fn outline(&self) -> Option<JobOutline> {
         let team = self.with(&[])?;
         let shared = Cause::active_among(&team, Cause::is_shared_limit);
-        let (graph, is_diagnosed) = (&team.scenario.graph, self.stated_runs() != Some(0));
-        let has_serial_part = team.scenario.parallel_fraction.is_some_and(|parallel| parallel < 1.0);
-        let overlaps_serial_part = has_serial_part && serial_tasks(graph).is_empty();
-        Some(JobOutline { tasks: graph.len(), shared, is_diagnosed, overlaps_serial_part })
+        let scenario = &team.scenario;
+        let has_serial_part = scenario.parallel_fraction.is_some_and(|parallel| parallel < 1.0);
+
+        let draws = if scenario.graphs.is_some() { DRAWN_TASKS / scenario.graph.len().max(1) as u64 } else { 1 };
+        let draws = draws.clamp(1, PLANNED);
+        let counts: Vec<usize> =
+            (0..draws).map(|replication| scenario.of_replication(replication).graph.len()).collect();
+
+        Some(JobOutline {
+            tasks: counts.iter().sum::<usize>() as f64 / draws as f64,
+            is_drawn: counts.iter().any(|count| *count != counts[0]),
+            serial: SerialShare::over(scenario, draws).value(),
+            shared,
+            is_diagnosed: self.stated_runs() != Some(0),
+            overlaps_serial_part: has_serial_part && serial_tasks(&scenario.graph).is_empty(),
+        })
     }
 
     /// Returns the runs that the scenario asks for.

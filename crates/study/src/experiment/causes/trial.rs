@@ -28,6 +28,10 @@ pub(super) struct Trial {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TrialRun {
     pub(super) is_complete: bool,
+    /// True if a limit stopped it.
+    pub(super) is_at_limit: bool,
+    /// What limits count: seconds, money, tokens, calls and rounds.
+    pub(super) usage: [f64; 5],
     pub(super) time: f64,
     makespan: f64,
     /// Dollars, or tokens if they have no price.
@@ -155,15 +159,18 @@ impl Trial {
     fn sample(&self, run: &Metrics, has_prices: bool) -> TrialRun {
         // The calls of a coding agent are computed in bulk.
         let steps = if self.rules.agent_model.tool_loops().is_some() { 3 * run.attempts } else { run.llm_calls };
+        let tokens = (run.input_tokens + run.output_tokens) as f64;
         TrialRun {
             is_complete: run.ending == Ending::Completed,
+            is_at_limit: run.ending == Ending::OutOfTime,
+            usage: [run.makespan.as_secs(), run.cost, tokens, run.llm_calls.into(), run.rounds.into()],
             time: match (self.has_arrivals, &self.rules.requests) {
                 (_, Some(_)) => f64::from(run.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
                 (true, None) => run.response_s,
                 (false, None) => run.makespan.as_secs(),
             },
             makespan: run.makespan.as_secs(),
-            cost: if has_prices { run.cost } else { (run.input_tokens + run.output_tokens) as f64 },
+            cost: if has_prices { run.cost } else { tokens },
             quality: run.quality,
             refusals: run.incidents.of(IncidentKind::CallRefused).into(),
             events: u64::from(steps) + u64::from(run.agents) + run.deliveries,

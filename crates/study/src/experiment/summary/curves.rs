@@ -5,8 +5,9 @@
 //! fitted to the teams up to half the largest size, and predicts the larger ones.
 
 use crate::engine::OrderBy;
+use crate::experiment::batches::WeighedFigure;
 use crate::experiment::summary::points::{PointStore, mean_of};
-use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
+use crate::experiment::sweep::law_fits::{TimeScatter, judge, sample_of};
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement};
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::{Interval, Law, Point, Shape, fit, law, usl};
@@ -45,7 +46,7 @@ pub struct LawTest {
 
 impl LawTest {
     /// Compares team sizes, speedups and predictions; none without any.
-    fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
+    pub(super) fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
         let mut test = None;
         for (agents, speedup, predicted) in sizes {
             let test = test.get_or_insert(LawTest { outcome: LawOutcome::Holds, below: 0.0, above: 0.0, agents });
@@ -160,8 +161,10 @@ impl CurveRecord {
         let (last_point, largest) = (groups[groups.len() - 1][0], &sizes[sizes.len() - 1]);
         let last = &store.points[last_point];
         let sample = sample_of(sizes.iter().map(|size| (size.agents, size.speedup.estimate, size.scatter)));
+        let speedups: Vec<(u32, f64)> = sizes.iter().map(|size| (size.agents, size.speedup.estimate)).collect();
+        let noise = |one: usize, other: usize| store.noise([groups[one][0], groups[other][0]], WeighedFigure::Time);
         let Judgement { shape, trend, fit, is_close, counts_workers, .. } =
-            Judgement::new(&sample, CurveKind { may_grow: last.is_scaled, has_lead });
+            judge(&sample, CurveKind { may_grow: last.is_scaled, has_lead }, &speedups, &noise);
         let serial = LawTest::new(sizes.iter().filter_map(|size| Some((size.agents, size.speedup, size.predicted?))));
         let is_short = |speedup: f64, predicted: f64| speedup < (1.0 - HOLDS_WITHIN) * predicted;
         let is_reached = !is_short(largest.speedup.estimate, last.work_span);

@@ -35,6 +35,8 @@ pub struct Decline {
     pub is_from_start: bool,
     /// The point of the largest team.
     pub(super) last_point: usize,
+    /// The point of the fastest team.
+    pub(super) peak_point: usize,
     /// The speedup of the fastest team over that of the largest.
     ratio: f64,
     /// The values on the axes of the largest team, and of the fastest.
@@ -60,17 +62,15 @@ impl Declines {
             // A curve of two sizes, or one that gains nothing, has no trend on record. It may still fall from its first size.
             let own = || trend(&sizes.iter().filter_map(speedup).collect::<Vec<_>>());
             if let Trend::Peak { at, slower } = judged.get(&last[0]).copied().unwrap_or_else(own) {
-                peaks.push((last[0], at as u32, 1.0 + slower, store.points[first[0]].agents));
+                let peak = sizes.iter().find(|size| store.points[size[0]].agents == at as u32).unwrap_or(first);
+                peaks.push((last[0], peak[0], 1.0 + slower, store.points[first[0]].agents));
             }
         }
         peaks.order_by(|a, b| b.2.total_cmp(&a.2));
-        let sizes = store.varying(&[AxisRole::Size]);
-        let decline = |&(last_point, peak, ratio, smallest): &(usize, u32, f64, u32)| {
-            let mut labels = [store.labels(last_point), store.labels(last_point)];
-            for &axis in &sizes {
-                labels[1][axis] = peak.to_string();
-            }
-            Decline { peak, is_from_start: peak == smallest, last_point, ratio, labels }
+        let decline = |&(last_point, peak_point, ratio, smallest): &(usize, usize, f64, u32)| {
+            let labels = [store.labels(last_point), store.labels(peak_point)];
+            let peak = store.points[peak_point].agents;
+            Decline { peak, is_from_start: peak == smallest, last_point, peak_point, ratio, labels }
         };
         Declines {
             curves,

@@ -1,10 +1,10 @@
 //! The few curves that stand for a whole sweep: a typical one for each law, the best, and the one that falls most.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::Criterion;
-use crate::experiment::causes::{JobOutline, StackSize, SweepSource};
+use crate::experiment::causes::{StackSize, SweepSource};
 use crate::experiment::summary::best_teams::BestTeams;
 use crate::experiment::summary::curves::{HOLDS_WITHIN, by_size};
 use crate::experiment::summary::declines::Declines;
@@ -25,7 +25,6 @@ pub struct Highlights {
     pub laws: Vec<LawCurves>,
     /// True if recorded teams correct the times that the advice gives. The curves are as simulated.
     pub has_corrections: bool,
-    job: OnceLock<Option<JobOutline>>,
     source: SweepSource,
     axes: Vec<String>,
 }
@@ -53,13 +52,7 @@ pub struct LawCurves {
 
 impl Highlights {
     pub(super) fn new(store: &PointStore, laws: Vec<LawCurves>, has_corrections: bool) -> Highlights {
-        Highlights {
-            laws,
-            has_corrections,
-            job: OnceLock::new(),
-            source: store.source.clone(),
-            axes: store.paths.clone(),
-        }
+        Highlights { laws, has_corrections, source: store.source.clone(), axes: store.paths.clone() }
     }
 
     /// Returns the curves that get a stack, each once. The typical ones are first.
@@ -83,13 +76,6 @@ impl Highlights {
         for curve in &stacked {
             curve.study(&self.source, &self.axes, runs / stacked.len() as u64);
         }
-        self.job.get_or_init(|| self.source.study((&self.axes, &stacked.first()?.labels[0]), 0, |team| team.outline()));
-    }
-
-    /// Returns the job of the smallest typical team; none if the scenario is not at hand.
-    #[doc(hidden)]
-    pub fn job(&self) -> Option<&JobOutline> {
-        self.job.get()?.as_ref()
     }
 
     /// Returns the stack of a point, if it has one.

@@ -11,9 +11,14 @@ pub mod costs;
 pub mod curves;
 #[doc(hidden)]
 pub mod declines;
+mod failing;
+#[doc(hidden)]
+pub mod findings;
 mod gap;
 #[doc(hidden)]
 pub mod highlights;
+#[doc(hidden)]
+pub mod job;
 #[doc(hidden)]
 pub mod laws;
 #[doc(hidden)]
@@ -29,16 +34,20 @@ pub mod rests_on;
 #[doc(hidden)]
 pub mod shown_curve;
 
+use std::sync::OnceLock;
+
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::result::{PointResult, SweepResult};
-use best_teams::BestTeams;
+use best_teams::{BestTeams, evenly};
 use declines::Declines;
+use failing::FailingPoint;
 use highlights::{CurvePicker, Highlights};
+use job::SweepJob;
 use laws::LawRow;
 use overload::WorstOverload;
 use points::{AxisRole, PointStore, mean_of};
-use ranking::{ConditionAdvice, Ruling};
+use ranking::{ConditionAdvice, Ruling, TeamKind};
 use rests_on::RestsOn;
 
 /// Most combinations of conditions whose advice is listed one by one.
@@ -77,6 +86,15 @@ pub struct SweepSummary {
     pub rests_on: Vec<RestsOn>,
     pub highlights: Highlights,
     pub overload: Option<WorstOverload>,
+    /// True if its points ran only once, but further runs would be the same.
+    pub is_deterministic: bool,
+    pub is_workflow: bool,
+    /// True if the teams are judged by the time of the whole job, which is what the laws predict.
+    is_about_whole_jobs: bool,
+    failing: Option<FailingPoint>,
+    job: OnceLock<Option<SweepJob>>,
+    store: PointStore,
+    criterion: Criterion,
 }
 
 /// The summary of the points with fixed work, or of those with scaled work.
@@ -113,6 +131,7 @@ impl SweepSummary {
     /// simulates the speedup stacks, the causes of the declines, and what the advice rests on.
     #[doc(hidden)]
     pub fn study_gaps(&self, every_size: bool) {
+        self.study_failures();
         self.highlights.study(self.runs);
         let study = |gap: &gap::LawGap| gap.study(gap.point.and_then(|point| self.highlights.stack_at(point)));
         self.declines.study(self.runs);
@@ -125,6 +144,66 @@ impl SweepSummary {
             let first = if every_size { 0 } else { row.sizes.len() - 1 };
             row.sizes[first..].iter().for_each(|size| study(&size.gap));
         }
+    }
+
+    /// Simulates what ends the runs of a point where many fail, once.
+    #[doc(hidden)]
+    pub fn study_failures(&self) {
+        if let Some(failing) = &self.failing {
+            failing.study(&self.store, self.runs);
+        }
+    }
+
+    /// Returns the work of the sweep; none if the scenario is not at hand.
+    #[doc(hidden)]
+    pub fn job(&self) -> Option<&SweepJob> {
+        self.job.get_or_init(|| SweepJob::new(&self.store, self.parts.first()?.is_scaled)).as_ref()
+    }
+
+    /// Returns true if its curves can be held against the scaling laws.
+    #[doc(hidden)]
+    pub fn follows_laws(&self) -> bool {
+        self.is_about_whole_jobs && !self.is_sampled
+    }
+
+    /// Returns the size of a row's team.
+    #[doc(hidden)]
+    pub fn agents(&self, row: usize) -> u32 {
+        self.store.points[row].agents
+    }
+
+    /// Returns true if the work of a row grows with the team.
+    #[doc(hidden)]
+    pub fn is_scaled(&self, row: usize) -> bool {
+        self.store.points[row].is_scaled
+    }
+
+    /// Returns the speedup that Amdahl's or Gustafson's law gives a row: for its workers, and if a lead did tasks too.
+    #[doc(hidden)]
+    pub fn law_at(&self, row: usize) -> Option<(f64, f64)> {
+        let point = &self.store.points[row];
+        Some((point.predicted?, point.law_without_lead))
+    }
+
+    /// Returns what sets a row's team apart from others of its size. The architecture is empty unless it varies.
+    #[doc(hidden)]
+    pub fn kind(&self, row: usize) -> TeamKind {
+        let architecture = if self.architectures.len() > 1 { self.store.architecture(row) } else { "" };
+        TeamKind { architecture: architecture.to_owned(), ..self.store.kind(row) }
+    }
+
+    /// Returns the values of a row on the conditions that vary, each as `name value`.
+    #[doc(hidden)]
+    pub fn conditions(&self, row: usize) -> Vec<String> {
+        self.store.settings(row, &self.store.varying(&[AxisRole::Condition]))
+    }
+
+    /// Returns the values of a row on all axes that tell its curve from others of the same work, each as `name value`.
+    #[doc(hidden)]
+    pub fn curve_settings(&self, row: usize) -> Vec<String> {
+        let TeamKind { architecture, settings } = self.kind(row);
+        let architecture = (!architecture.is_empty()).then(|| format!("architecture {architecture}"));
+        architecture.into_iter().chain(settings).chain(self.conditions(row)).collect()
     }
 
     /// Returns the advice under each condition in the order of the points; none where there is nothing to choose.
@@ -221,7 +300,9 @@ impl SummaryBuilder {
         let highlights = Highlights::new(&store, shown.collect(), focus.has_corrections());
         let overload = main.filter(|part| part.has_overloads).and_then(|_| WorstOverload::new(&store));
         let architectures = store.axes.iter().find(|axis| axis.role == AxisRole::Architecture);
+        let architectures = architectures.map(|axis| axis.values.clone()).unwrap_or_default();
         let sizes = || store.points.iter().map(|point| point.agents);
+        let largest_team = sizes().max().filter(|&largest| sizes().min() < Some(largest));
         let (points, is_sampled) = (store.points.len(), store.is_sampled);
         SweepSummary {
             points,
@@ -233,15 +314,30 @@ impl SummaryBuilder {
             can_scale: focus.can_scale,
             is_stream,
             is_adaptive: focus.is_adaptive,
-            largest_team: sizes().max().filter(|&largest| sizes().min() < Some(largest)),
-            architectures: architectures.map(|axis| axis.values.clone()).unwrap_or_default(),
+            largest_team,
+            architectures,
             parts,
             declines,
             rests_on,
             highlights,
             overload,
+            is_deterministic: is_deterministic(&store),
+            is_workflow: focus.subject.is_workflow(),
+            is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
+            failing: FailingPoint::new(&store),
+            job: OnceLock::new(),
+            store,
+            criterion,
         }
     }
+}
+
+/// Tries a few of the points that ran only once.
+fn is_deterministic(store: &PointStore) -> bool {
+    const TRIED: usize = 3;
+
+    let is_alike = |point: usize| store.study(point, 0, |team| Some(team.is_deterministic())).unwrap_or(false);
+    store.points.iter().all(|point| point.runs == 1) && evenly(store.points.len(), TRIED).into_iter().all(is_alike)
 }
 
 fn needs_overview(store: &PointStore, part: &WorkSummary) -> bool {

@@ -2,9 +2,10 @@
 
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
-use crate::experiment::causes::SweepSource;
+use crate::experiment::batches::WeighedFigure;
+use crate::experiment::causes::{Subject, SweepSource};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
-use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup};
+use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
 use crate::scaling::{Interval, amdahl, gustafson};
 
 /// Number of ranges into which the values of a sampled condition are divided.
@@ -48,12 +49,23 @@ pub(super) struct StoredPoint {
     pub(super) speedup: Option<Interval>,
     /// Speedup by Amdahl's or Gustafson's law; none unless the baseline is one agent.
     pub(super) predicted: Option<f64>,
+    /// The same if a lead did tasks too.
+    pub(super) law_without_lead: f64,
+    pub(super) runs: u32,
+    pub(super) completed: u32,
+    pub(super) digest: u64,
     /// The speedup that the critical path allows any team.
     pub(super) work_span: f64,
     /// The load of a team that cannot keep up with its stream.
     pub(super) overload: Option<f32>,
     pub(super) scatter: TimeScatter,
     pub(super) figures: Option<RuleFigures>,
+}
+
+impl StoredPoint {
+    pub(super) fn finished_share(&self) -> f64 {
+        f64::from(self.completed) / f64::from(self.runs.max(1))
+    }
 }
 
 pub(super) struct PointStore {
@@ -111,6 +123,10 @@ impl PointStore {
             has_lead,
             speedup: measured_speedup(row),
             predicted: Some(predicted(row, is_scaled, has_lead)).filter(|law| row.over_one_agent && law.is_finite()),
+            law_without_lead: predicted(row, is_scaled, false),
+            runs: row.runs as u32,
+            completed: row.completed as u32,
+            digest: row.digest.value(),
             work_span: row.laws.work_span,
             overload: focus.overload(row).map(|load| load as f32),
             scatter: TimeScatter::new(row),
@@ -189,6 +205,18 @@ impl PointStore {
     /// Returns the values of a point on all axes.
     pub(super) fn labels(&self, point: usize) -> Vec<String> {
         (0..self.axes.len()).map(|axis| self.value(point, axis).to_owned()).collect()
+    }
+
+    /// Studies one point, in a sweep of so many runs.
+    pub(super) fn study<R>(&self, point: usize, runs: u64, study: impl Fn(Subject<'_>) -> Option<R>) -> Option<R> {
+        self.source.study((&self.paths, &self.labels(point)), runs, study)
+    }
+
+    /// Returns the half-width of the 95 % interval of the ratio between two points, as a share of that ratio.
+    pub(super) fn noise(&self, pair: [usize; 2], figure: WeighedFigure) -> f64 {
+        let [one, other] = pair.map(|point| &self.points[point]);
+        let batches = |point: &StoredPoint| point.figures.as_ref().and_then(RuleFigures::batches);
+        ratio_noise([(one.scatter, batches(one)), (other.scatter, batches(other))], figure)
     }
 
     /// Returns `name value` for each of some axes.

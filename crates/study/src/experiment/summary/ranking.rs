@@ -2,6 +2,7 @@
 
 use crate::engine::SortedSet;
 use crate::experiment::advice::{Candidate, Contender, Criterion, TeamDecision, goal_for};
+use crate::experiment::causes::Subject;
 #[doc(hidden)]
 pub use crate::experiment::summary::points::TeamKind;
 use crate::experiment::summary::points::{PointStore, mean_of};
@@ -109,7 +110,8 @@ impl Ranking<'_> {
             (*points.iter().find(|point| ruling.advised.contains(point))?, Vec::new(), true)
         } else {
             let decision = TeamDecision::new(&teams, &goal_for(is_scaled))?.reindexed(&points);
-            (decision.choice.team, decision.ties, decision.is_settled)
+            let is_settled = decision.is_settled && !self.may_fail_unseen(decision.choice.team);
+            (decision.choice.team, decision.ties, is_settled)
         };
         // One agent is the same team under every architecture.
         ties.retain(|&tie| self.store.kind(tie) != self.store.kind(point));
@@ -127,6 +129,12 @@ impl Ranking<'_> {
             alone: alone.min_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(point, _)| point),
             cheaper: cheaper.min_by(|a, b| (a.1.0 * a.1.1).total_cmp(&(b.1.0 * b.1.1))).map(|(point, _)| point),
         })
+    }
+
+    fn may_fail_unseen(&self, point: usize) -> bool {
+        let own = &self.store.points[point];
+        let may_fail = |team: Subject<'_>| Some(team.may_fail_unseen(own.completed as usize, own.runs as usize));
+        !self.choices.is_empty() && self.store.study(point, 0, may_fail).unwrap_or(false)
     }
 
     /// Converts a value of the yardstick so that more is better.

@@ -37,12 +37,15 @@ pub struct ShownTeam {
     pub point: usize,
     pub agents: u32,
     pub speedup: Interval,
+    /// False for a single run, whose interval is only assumed.
+    pub has_interval: bool,
     /// By Amdahl's or Gustafson's law.
     pub law: f64,
     /// The speedup that the critical path allows it.
     pub work_span: f64,
     /// Money, or tokens without prices.
     pub cost: Option<f64>,
+    pub quality: Option<f64>,
     pub is_advised: bool,
 }
 
@@ -101,9 +104,11 @@ impl ShownCurve {
                 point,
                 agents: own.agents,
                 speedup: own.speedup?,
+                has_interval: own.scatter.runs > 1,
                 law: own.predicted?,
                 work_span: own.work_span,
                 cost: own.figures.as_ref().map(|figures| criterion.spend(figures)),
+                quality: own.figures.as_ref().and_then(|it| Some(criterion.candidate(it)?.quality)),
                 is_advised: advised == Some(point),
             })
         };
@@ -131,6 +136,18 @@ impl ShownCurve {
     #[doc(hidden)]
     pub fn largest(&self) -> &ShownTeam {
         &self.teams[self.teams.len() - 1]
+    }
+
+    /// Returns Gunther's law and the size at which it peaks, if it is close to every size, and rises and falls within them.
+    /// It has three parameters, so it needs sizes to spare.
+    #[doc(hidden)]
+    pub fn fitting_gunther(&self) -> Option<(GuntherCurve, u32)> {
+        let fit = self.gunther.filter(|fit| fit.error <= HOLDS_WITHIN && self.teams.len() > FITTED_SIZES)?;
+        let first = self.teams[0].agents.max(fit.leads + 1);
+        let last = self.largest().agents;
+
+        let peak = (first..=last).max_by(|&a, &b| fit.speedup(a.into()).total_cmp(&fit.speedup(b.into())))?;
+        (first < peak && peak < last).then_some((fit, peak))
     }
 
     /// Simulates the stack, once, as far as a sweep of so many `runs` can afford.

@@ -1,10 +1,12 @@
 //! Laws fitted to the speedups of a curve, and the verdict on them.
 
 use crate::architecture::protocol;
+use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::result::{Curve, PointResult};
 use crate::scaling::sample::SizeGroup;
-use crate::scaling::shapes::judgement::{CurveKind, Judgement, MISFIT};
+use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT};
 use crate::scaling::shapes::trend::{DECLINE, Trend};
+use crate::scaling::stats::t95;
 use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, fit, law};
 
 /// Laws for work of fixed size, and for work that grows with the team.
@@ -13,6 +15,9 @@ const SCALED: &[&str] = &["gustafson"];
 
 /// Relative uncertainty assumed for a speedup from a single run.
 const SINGLE_RUN: f64 = 0.07;
+
+/// The most that a larger team may gain over the start of a plateau: by its mean, and at the end of its interval.
+const PLATEAU_GAIN: (f64, f64) = (0.05, 0.10);
 
 /// Fits of a curve and their verdict, as `brooks fit` makes them from the rows.
 pub struct Fits {
@@ -44,6 +49,49 @@ impl TimeScatter {
         let variation = row.metric("makespan_s").map(|time| time.sd / time.mean).filter(|share| share.is_finite());
         TimeScatter { variation: variation.unwrap_or(0.0), runs: row.completed.max(1) }
     }
+}
+
+/// Returns the half-width of the 95 % interval of the ratio between two teams, as a share of that ratio. The runs are
+/// paired if both teams have batch means. Otherwise the scatter of their times stands for that of any figure.
+pub(crate) fn ratio_noise(teams: [(TimeScatter, Option<BatchMeans>); 2], figure: WeighedFigure) -> f64 {
+    if let [(_, Some(one)), (_, Some(other))] = &teams {
+        return one.margin(other, figure, false);
+    }
+
+    let noise = |scatter: TimeScatter| {
+        if scatter.runs > 1 { t95(scatter.runs) * scatter.variation / (scatter.runs as f64).sqrt() } else { 0.0 }
+    };
+    let [one, other] = teams.map(|(scatter, _)| noise(scatter));
+    (one * one + other * other).sqrt()
+}
+
+/// Judges the curve of a sweep. A plateau stands only from a size that no larger team is shown to beat by much.
+///
+/// `sizes` are the team sizes with their speedups, ascending, and `noise` is the [`ratio_noise`] between two of them.
+pub(crate) fn judge(
+    sample: &Sample,
+    kind: CurveKind,
+    sizes: &[(u32, f64)],
+    noise: &dyn Fn(usize, usize) -> f64,
+) -> Judgement {
+    let mut judgement = Judgement::new(sample, kind);
+    let Some(Trend::Plateau { from, level, slower }) = judgement.trend else { return judgement };
+
+    let is_level = |start: usize, later: usize| {
+        let ratio = sizes[later].1 / sizes[start].1;
+        ratio - 1.0 <= PLATEAU_GAIN.0 && ratio * (1.0 + noise(later, start)) - 1.0 <= PLATEAU_GAIN.1
+    };
+    let starts = (0..sizes.len().saturating_sub(1)).filter(|&start| f64::from(sizes[start].0) >= from);
+    let mut supported = starts.filter(|&start| (start + 1..sizes.len()).all(|later| is_level(start, later)));
+
+    if let Some(start) = supported.next() {
+        judgement.trend = Some(Trend::Plateau { from: sizes[start].0.into(), level, slower });
+    } else {
+        let fastest = sizes.iter().max_by(|a, b| a.1.total_cmp(&b.1));
+        judgement.trend = Some(Trend::Rising { to: fastest.map_or(from, |(agents, _)| f64::from(*agents)) });
+        judgement.shape = CurveShape::Bends;
+    }
+    judgement
 }
 
 /// Returns the speedups of some team sizes as times relative to the baseline, which is how `fit` and `check` see them.
@@ -89,7 +137,12 @@ impl CurveVerdict {
         let rows: Vec<&PointResult> = curve.rows.iter().copied().filter(|row| measured(row).is_some()).collect();
         let sample = sample_of(rows.iter().copied().filter_map(measured));
         let has_lead = rows.last().is_some_and(|row| has_lead(row));
-        let judgement = Judgement::new(&sample, CurveKind { may_grow: scaled, has_lead });
+        let sizes: Vec<(u32, f64)> = rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate))).collect();
+        let noise = |one: usize, other: usize| {
+            let teams = [rows[one], rows[other]].map(|row| (TimeScatter::new(row), row.batch_means()));
+            ratio_noise(teams, WeighedFigure::Time)
+        };
+        let judgement = judge(&sample, CurveKind { may_grow: scaled, has_lead }, &sizes, &noise);
         let has_scaled_peak = scaled && matches!(judgement.trend, Some(Trend::Peak { .. }));
         let names = if scaled { SCALED } else { FIXED }.iter().copied().chain(has_scaled_peak.then_some("usl"));
         let mut laws: Vec<_> = names.filter_map(law).collect();

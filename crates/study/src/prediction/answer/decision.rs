@@ -7,7 +7,7 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Policy, SweepAdvice, group_rows};
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::ranking::{ConditionAdvice, Ruling};
+use crate::experiment::summary::ranking::Ruling;
 
 /// Most combinations of settings whose teams are listed one by one.
 const MOST_LISTED: usize = 12;
@@ -20,7 +20,7 @@ pub struct Decision {
     pub metric: String,
     /// The advice under each combination of conditions that has any. It is empty if advice is refused.
     pub advised: Vec<AdvisedRow>,
-    /// The advice on size and architecture alone, for each combination of the other axes.
+    /// The same advice with the rows that it was chosen from, if the contests are few.
     pub by_settings: Vec<Contest>,
     /// The advised row, if there is only one contest.
     pub only: Option<usize>,
@@ -62,23 +62,27 @@ impl Decision {
     }
 
     fn for_teams(sweep: &SweepResult, teams: &SweepAdvice, summary: SweepSummary) -> (Decision, SweepSummary) {
-        let advised: Vec<AdvisedRow> = if summary.needs_overview || summary.ranks_by_rate() {
-            let row = |own: &ConditionAdvice| AdvisedRow {
-                row: own.point,
-                ties: own.ties.clone(),
-                is_settled: own.is_settled,
-            };
-            summary.advised().into_iter().map(row).collect()
-        } else {
-            let contests = teams.groups.iter().zip(&teams.decisions).filter(|((rows, _), _)| rows.len() > 1);
-            let decided = contests.filter_map(|(_, decision)| decision.as_ref());
-            decided
-                .map(|own| AdvisedRow { row: own.choice.team, ties: own.ties.clone(), is_settled: own.is_settled })
-                .collect()
-        };
-        let groups = Some(same_settings(sweep)).filter(|groups| !sweep.scaled && groups.len() <= MOST_LISTED);
-        let fixed = groups.into_iter().flatten().filter(|rows| !sweep.is_scaled(&sweep.rows[rows[0]]));
-        let by_settings = fixed.map(|rows| (rows.clone(), teams.choose(&rows).map(|choice| choice.team))).collect();
+        let is_scaled = |row: usize| sweep.is_scaled(&sweep.rows[row]);
+        // The summary ranks scaled work by its rate, and pools the points of a sample.
+        let is_by_summary = summary.needs_overview || summary.ranks_by_rate();
+        let is_summarised = |row: usize| is_by_summary && (summary.is_sampled || is_scaled(row));
+
+        let mut advised = Vec::new();
+        for own in summary.advised().into_iter().filter(|own| is_summarised(own.point)) {
+            advised.push(AdvisedRow { row: own.point, ties: own.ties.clone(), is_settled: own.is_settled });
+        }
+        for ((rows, _), decision) in teams.groups.iter().zip(&teams.decisions) {
+            if let Some(own) = decision.as_ref().filter(|_| rows.len() > 1 && !is_summarised(rows[0])) {
+                advised.push(AdvisedRow { row: own.choice.team, ties: own.ties.clone(), is_settled: own.is_settled });
+            }
+        }
+        if is_by_summary {
+            advised.sort_unstable_by_key(|own| own.row);
+        }
+
+        let is_listed = !sweep.scaled && teams.groups.len() <= MOST_LISTED && !(is_by_summary && summary.is_sampled);
+        let fixed = teams.groups.iter().filter(|(rows, _)| is_listed && !is_scaled(rows[0]));
+        let by_settings = fixed.map(|(rows, choice)| (rows.clone(), choice.map(|choice| choice.team))).collect();
         let only = match (&teams.groups[..], &advised[..]) {
             ([(_, choice)], _) if !summary.ranks_by_rate() => choice.map(|choice| choice.team),
             (_, [only]) if summary.ranks_by_rate() && summary.parts[0].best.conditions == 1 => Some(only.row),

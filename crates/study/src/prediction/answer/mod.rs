@@ -10,6 +10,7 @@ use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
 use crate::experiment::measured::MeasuredComparison;
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::sweep::settings_of;
 use crate::prediction::what_if::WorkflowAnswer;
 
@@ -33,6 +34,17 @@ pub struct Findings {
     axes: Vec<String>,
     runs: u64,
     diagnosis: OnceLock<Option<Diagnosis>>,
+    support: Support,
+}
+
+/// The findings that the rows can support.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Support {
+    All,
+    /// The times rest on a guess about the recording, so they are not held against a law.
+    WithoutLaws,
+    /// The simulation does not reproduce the recording.
+    None,
 }
 
 impl Findings {
@@ -46,11 +58,29 @@ impl Findings {
     /// Takes the decision of a workflow's own rule.
     #[doc(hidden)]
     pub fn of_workflow(answer: &WorkflowAnswer, focus: &Focus) -> Arc<Findings> {
-        Findings::new(&answer.result, focus, workflow_policy(answer, answer.curves.clone()))
+        let policy = workflow_policy(answer, answer.curves.clone());
+        let mut findings = Findings::decide(&answer.result, focus, policy);
+        let has_guesses = !answer.reading.guesses.is_empty() || answer.rows.iter().any(|row| row.range().is_some());
+        if answer.is_unreliable() {
+            findings.support = Support::None;
+        } else if has_guesses || answer.widest == 1 {
+            findings.support = Support::WithoutLaws;
+        }
+
+        // The answer of a workflow is studied when it is made.
+        findings.summary.study_failures();
+        findings.studied = answer.focus_row().map(|row| (row, answer.result.rows[row].axes.clone()));
+        findings.diagnosis = OnceLock::from(answer.diagnosis.clone());
+        Arc::new(findings)
     }
 
     #[doc(hidden)]
     pub fn new(sweep: &SweepResult, focus: &Focus, policy: Policy) -> Arc<Findings> {
+        Arc::new(Findings::decide(sweep, focus, policy))
+    }
+
+    fn decide(sweep: &SweepResult, focus: &Focus, policy: Policy) -> Findings {
+        let support = if matches!(policy, Policy::Unreproduced(_)) { Support::None } else { Support::All };
         let teams = SweepAdvice::new(sweep, focus);
         // A workflow's answer has its own diagnosis.
         let studied = studied_row(sweep, &teams).filter(|_| !matches!(policy, Policy::Concurrency { .. }));
@@ -62,7 +92,7 @@ impl Findings {
         });
         let of_teams = doubts.filter(|_| focus.doubts.is_empty()).unwrap_or_else(|| doubts::restored(&focus.doubts));
         let largest = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
-        Arc::new(Findings {
+        Findings {
             doubts: doubts::of_task_order(focus.subject, largest).into_iter().chain(of_teams).collect(),
             measured: focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table)),
             focus: focus.clone(),
@@ -73,7 +103,29 @@ impl Findings {
             axes: sweep.axes.clone(),
             runs: sweep.rows.iter().map(|row| row.runs as u64).sum(),
             diagnosis: OnceLock::new(),
-        })
+            support,
+        }
+    }
+
+    /// Returns false if the times rest on a guess about a recording.
+    #[doc(hidden)]
+    pub fn supports_laws(&self) -> bool {
+        self.support == Support::All
+    }
+
+    /// Returns what the runs support, as far as they have been studied.
+    #[doc(hidden)]
+    pub fn found(&self) -> Vec<Finding> {
+        if self.support == Support::None {
+            return Vec::new();
+        }
+
+        let mut found = findings::of_sweep(&self.summary, self.diagnosis());
+        if self.support == Support::WithoutLaws {
+            found
+                .retain(|it| !matches!(it.claim, Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_)));
+        }
+        found
     }
 
     /// Simulates what holds the advised team back, once.

@@ -1,40 +1,43 @@
-//! The lines below the table of a sweep: scaling verdicts and warnings.
+//! What a reader must know before the findings, and the remarks that only the details have.
 
 use crate::experiment::Curve;
 use crate::experiment::causes::StreamWarning;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::sweeps::fits;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::{sweeps::fits, sweeps::idle_axes};
+use crate::report::wording::{grounds, streams};
 
 /// Most curves with a verdict of their own.
 const MOST_CURVES: usize = 6;
 
 pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
-    let sweep = view.sweep;
     let mut lines = Vec::new();
-    let escalated = view.choice().and_then(|choice| sweep.rows[choice.team].metric("escalated_tasks"));
+    if let Some((row, warning)) = view.findings.diagnosis().and_then(|(row, it)| Some((row, it.stream?))) {
+        let warning = streams::warning(warning);
+        lines.push(match &view.advice.conditions[..] {
+            [] => warning,
+            conditions => format!("With {}: {warning}", view.label(row, conditions)),
+        });
+    }
+    lines.extend(grounds::overload_line(&view.findings.summary));
+
+    let escalated = view.choice().and_then(|choice| view.sweep.rows[choice.team].metric("escalated_tasks"));
     if let Some(tasks) = escalated.filter(|tasks| tasks.mean > 0.0) {
         lines.push(format!("Tasks escalated per run: {}.", number::mean_count(tasks.mean)));
     }
-    if let Some(row) = sweep.rows.first().filter(|first| sweep.rows.iter().all(|row| row.agents == first.agents)) {
-        lines.push(format!(
-            "Only one team size was run, {}; --agents {} compares sizes.",
-            plural(row.agents, "agent"),
-            sizes_to_try(view)
-        ));
-    }
-    lines.extend(idle_axes::sentences(sweep));
     lines
 }
 
-/// Returns a range of team sizes. For an overloaded stream, it starts at a size that keeps up.
-fn sizes_to_try(view: &SweepView<'_>) -> String {
-    match view.findings.diagnosis().and_then(|(_, diagnosis)| diagnosis.stream) {
+/// Suggests a range of team sizes if only one was run. For an overloaded stream, it starts at a size that keeps up.
+pub(super) fn other_sizes(view: &SweepView<'_>) -> Option<String> {
+    let only = view.sweep.rows.first().filter(|_| view.findings.summary.largest_team.is_none())?;
+    let sizes = match view.findings.diagnosis().and_then(|(_, diagnosis)| diagnosis.stream) {
         Some(StreamWarning::Overloaded { enough: Ok(size), .. }) => format!("{size}..{}", size + 7),
         _ => "1..8".to_owned(),
-    }
+    };
+    Some(format!("Only one team size was run, {}; --agents {sizes} compares sizes.", plural(only.agents, "agent")))
 }
 
 /// Returns what the speedup of each curve does, the advised one first. Response times have no speedup.

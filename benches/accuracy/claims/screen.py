@@ -1,0 +1,168 @@
+"""Checks of all that is no finding: the advice, the table, the job, and that the screen says what the findings say."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+
+from generated import LEADS, Json
+from runs import Sweep, finished, speedup
+
+Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
+
+CHOICES = ["agents", "architecture", "pacing"]
+MOST_POINTS = 30
+NUMBER = r"\d+(?:\.\d+)?"
+
+FALSE = [
+    "the advised size on the screen is that of JSON",
+    "a settled advice finishes its runs",
+    "a settled advice is near the fastest",
+    "'the fastest team' is so in the rows",
+    "number of tasks",
+    "Amdahl's bound is the formula",
+    "a stack adds up",
+    "a plateau in JSON is one",
+    "a peak in JSON is one",
+    "no garbled figure",
+    "the screen has only figures of findings",
+    "a finding's text has its figure",
+]
+MISLEADING = [
+    "JSON advice and answer.advised agree",
+    "the stated cap is within reach of the graph",
+    "law findings rest on teams that finish",
+    "every curve of three sizes has a verdict",
+    "survivors are named",
+]
+
+
+def duration(seconds: float) -> str:
+    micros = round(seconds * 1e6)
+    whole = (micros + 500_000) // 1_000_000
+    minutes, hours = (whole + 30) // 60, (whole + 1800) // 3600
+    if micros < 999_500:
+        return f"{micros / 1e3:.0f} ms"
+    if micros < 59_950_000:
+        return f"{micros / 1e6:.1f} s"
+    if whole < 3600:
+        return f"{whole // 60}m {whole % 60:02}s"
+    return f"{minutes // 60}h {minutes % 60:02}m" if whole < 86_370 else f"{hours // 24}d {hours % 24:02}h"
+
+
+def prose_words(screen: str) -> int:
+    """Counts the words outside tables and the line that repeats the command."""
+    return sum(len(line.split()) for line in screen.splitlines() if not re.search(r"\S  +\S|repeat:", line))
+
+
+def shows_every_point(sweep: Sweep) -> bool | None:
+    """Returns true if the table has the time of each point; None for a sweep that need not."""
+    rows = [row for row in sweep.rows if row["completed"]]
+    if not rows or len(sweep.rows) > MOST_POINTS:
+        return None
+
+    table = "\n".join(line for line in sweep.screen.splitlines() if re.search(r"\S  +\S", line))
+    wanted = Counter(duration(sweep.mean_time(row)) for row in rows)
+    return all(len(re.findall(rf"(?<![\d.]){re.escape(time)}", table)) >= count for time, count in wanted.items())
+
+
+def advice(sweep: Sweep, text: str) -> Iterator[Claim]:
+    advised = sweep.json["answer"]["advised"]
+    sizes = {own["agents"] for own in advised}
+    if found := re.search(r"\b[Uu]se (\d+)(?: to (\d+))? agents?", text):
+        named = {int(size) for size in found.groups() if size}
+        yield "the advised size on the screen is that of JSON", named <= sizes, f"{found[0]}, JSON {sizes}"
+    if advised and sweep.json["advice"]:
+        teams = {(own["agents"], own["architecture"]) for own in sweep.json["advice"] if own["agents"]}
+        agree = teams <= {(own["agents"], own["architecture"]) for own in advised}
+        yield "JSON advice and answer.advised agree", agree, f"advice {teams}, answer.advised {sizes}"
+
+    for own in filter(lambda own: own["settled"], advised):
+        truth = sweep.truth[own["row"]]
+        yield "a settled advice finishes its runs", finished(truth) >= 0.93, f"{own['axes']}: {finished(truth):.0%}"
+        rivals = [sweep.truth[at] for at in sweep.alike(truth, CHOICES)]
+        times = [sweep.time(row) for row in rivals if finished(row) >= 0.99 and sweep.time(row)]
+        if times and sweep.time(truth):
+            ratio = sweep.time(truth) / min(times)
+            yield "a settled advice is near the fastest", ratio <= 1.17, f"{own['axes']} is {ratio - 1:.0%} slower"
+
+    if re.search(r"It is the fastest(?: and largest)? (?:team tried|reliable team)", text):
+        row = sweep.rows[advised[0]["row"]]
+        rivals = [sweep.rows[at] for at in sweep.alike(row, CHOICES)]
+        fastest = min(sweep.time(other) for other in rivals if finished(other) >= 0.99)
+        yield "'the fastest team' is so in the rows", sweep.time(row) <= 1.005 * fastest, "a row is faster"
+
+
+def figures(sweep: Sweep, text: str, tasks: float | None) -> Iterator[Claim]:
+    if tasks and (found := re.search(r"Job: (?:about )?(\d+) tasks", text)):
+        yield "number of tasks", abs(int(found[1]) / tasks - 1) <= 0.1, f"{found[0]}; the mean is {tasks:.0f}"
+
+    garbled = re.search(r"\bNaN\b|\binf\b|up to over|within over|-0(?:\.0+)?[ x]", text)
+    yield "no garbled figure", not garbled, garbled[0] if garbled else ""
+    if any(0 < finished(row) < 1 for row in sweep.rows):
+        yield "survivors are named", bool(re.search("finished|completed", text)), "no word of failed runs"
+
+    workload = sweep.scenario["workload"]
+    if "amdahl" in workload and "discovery" not in workload:
+        parallel = workload["amdahl"]["parallel_fraction"]
+        rows = [row for row in sweep.rows if not sweep.is_scaled(row) and row["architecture"] not in LEADS]
+        errors = [abs(row["amdahl_bound"] * (1 - parallel + parallel / row["agents"]) - 1) for row in rows]
+        yield "Amdahl's bound is the formula", max(errors, default=0) <= 0.01, "a row has another bound"
+
+    for stack in sweep.json["speedup_stacks"] or []:
+        size = stack["sizes"][-1]
+        yield "a stack adds up", abs(size["law"] - sum(size["lost"].values()) - size["speedup"]) < 0.02, str(size)
+
+
+def shapes(sweep: Sweep) -> Iterator[Claim]:
+    for law in [] if "stream" in sweep.scenario["workload"] else sweep.json["laws"] or []:
+        curve = [sweep.truth[at] for at in sweep.alike(law, ["agents"])]
+        times = {row["agents"]: sweep.time(row) for row in curve if sweep.time(row) and finished(row) >= 0.9}
+        size = law["shape_agents"]
+        if size in times and law["shape"] == "plateau":
+            gain = times[size] / min(time for agents, time in times.items() if agents >= size) - 1
+            yield "a plateau in JSON is one", gain <= 0.08, f"from {size}, but a larger team is {gain:.0%} faster"
+        elif size in times and law["shape"] == "peak" and max(times) > size:
+            yield "a peak in JSON is one", times[max(times)] > times[size], f"at {size}, but the largest is no slower"
+
+
+def has_figure(finding: Json) -> bool:
+    """Returns true if the text shows the figure: as a speedup, as a percentage, or as the range that it lies in."""
+    numbers = re.findall(NUMBER, finding["text"])
+    if finding["kind"] in ("ceiling", "law_beaten"):
+        values = finding.get("reached", [finding["value"]])
+    elif finding["kind"] in ("slower", "split") or finding.get("goal") == "time":
+        values = [100 * finding["value"]]
+    elif finding["kind"] in ("choice_slower", "choice_costlier"):
+        return any(abs(float(n) - 100 * own) <= 0.51 for n in numbers for own in [finding["value"], *finding["range"]])
+    else:
+        return True
+    return all(any(abs(float(n) - own) <= 0.51 * 10 ** -len(n.partition(".")[2]) for n in numbers) for own in values)
+
+
+def findings(sweep: Sweep) -> Iterator[Claim]:
+    found = sweep.json["answer"]["findings"]
+    known = {number for finding in found for number in re.findall(NUMBER, finding["text"])}
+    for point in re.findall(r"^- .*(?:\n  .*)*", sweep.screen, re.MULTILINE):
+        others = set(re.findall(NUMBER, point)) - known
+        yield "the screen has only figures of findings", not others, f"{others} in {point!r}"
+
+    for finding in found:
+        yield "a finding's text has its figure", has_figure(finding), f"{finding['value']} in {finding['text']!r}"
+        if finding["kind"] == "ceiling" and not finding["critical_path"] and not finding["resource"]:
+            row = sweep.rows[finding["rows"][0]]
+            # A team that exceeds the critical path shows that it is no bound.
+            bound = max(row["work_span_bound"], speedup(row))
+            yield "the stated cap is within reach of the graph", finding["predicted"] <= 1.5 * bound, finding["text"]
+        if finding["kind"] in ("ceiling", "law_holds", "law_beaten"):
+            least = min(finished(sweep.rows[index]) for index in finding["rows"])
+            yield "law findings rest on teams that finish", least >= 0.9, f"{least:.0%} finish: {finding['text']}"
+
+    is_clean = all(finished(row) == 1 for row in sweep.rows) and "stream" not in sweep.scenario["workload"]
+    if is_clean and len(sweep.axes.get("agents", [])) >= 3:
+        has_verdict = re.search(r"(Amdahl|Gustafson)'s\s+law", sweep.screen)
+        yield "every curve of three sizes has a verdict", bool(has_verdict), "the screen names no law"
+
+
+def claims(sweep: Sweep, tasks: float | None) -> list[Claim]:
+    text = " ".join(sweep.screen.split())
+    return [*advice(sweep, text), *figures(sweep, text, tasks), *shapes(sweep), *findings(sweep)]

@@ -1,0 +1,216 @@
+//! Runs that do not finish: whether a team can have any, and what ends them.
+
+use crate::engine::Samplers;
+use crate::experiment::causes::diagnosis::Diagnosis;
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::switches::Cause;
+use crate::experiment::causes::trial::{Trial, TrialRun};
+use crate::scaling::Proportion;
+use crate::spec::Limits;
+use crate::team::{Agent, Consistency, LockHeld, LockOrder, Locking};
+
+/// The keys of the limits, in the order of [`TrialRun::usage`].
+const LIMIT_KEYS: [&str; 5] = ["limits.time", "limits.cost", "limits.tokens", "limits.calls", "limits.rounds"];
+/// The runs that show how far a team is from its limits, and whether its runs differ.
+const PROBES: u64 = 3;
+/// The most runs that are searched for failed ones.
+const SEARCHED: u64 = 40;
+/// The failed runs that are enough to say what ends them.
+const ENOUGH_FAILURES: usize = 8;
+/// An unlucky run may reach a limit that is less than this multiple of what the usual ones need.
+const NEAR_LIMIT: f64 = 3.0;
+/// The share of finished runs that the lower end of their 95 % interval must reach. That takes 73 runs without a
+/// failure. Showing the 99 % of the advice itself would take 381, and leave every sweep of 100 runs unsettled.
+const SHOWN_TO_FINISH: f64 = 0.95;
+/// Causes that can end a run, however generous its limits are.
+const FATAL_CAUSES: [&str; 5] = ["forgotten_claims", "provider_errors", "message_loss", "liars", "false_suspicions"];
+
+/// What ends the failed runs of one team.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct RunFailure {
+    /// The limit of the scenario that stops most of them.
+    pub limit: Option<StoppingLimit>,
+    /// The mean share of the work that they get done; none for a workflow.
+    pub progress: Option<f64>,
+    /// What they spend on average; none without prices.
+    pub spent: Option<f64>,
+    /// The search for a cause, if no limit is to blame.
+    pub diagnosis: Option<Diagnosis>,
+}
+
+/// A limit at which runs stop.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct StoppingLimit {
+    pub key: &'static str,
+    pub value: f64,
+    /// What the stopped runs need on average, if they finish without limits.
+    pub needed: Option<f64>,
+}
+
+impl Subject<'_> {
+    /// Returns true if something in the scenario can end a run, and these runs are too few to show that this is rare.
+    pub(crate) fn may_fail_unseen(self, completed: usize, runs: usize) -> bool {
+        let share = Proportion::new(completed as u64, runs as u64);
+        if share.low >= SHOWN_TO_FINISH {
+            return false;
+        }
+
+        completed < runs || self.with(&[]).is_some_and(|team| has_fatal_faults(&team) || is_near_a_limit(&team))
+    }
+
+    /// Returns true if a few runs of the team are all the same. It is false for a job that is too large to try.
+    pub(crate) fn is_deterministic(self) -> bool {
+        let Some(team) = self.with(&[]) else { return false };
+        let fewest_events = (team.scenario.graph.len() + team.scenario.team.len()) as u64;
+        if self.spare_runs(fewest_events) < PROBES || has_random_faults(&team) {
+            return false;
+        }
+
+        are_alike(&team.run(0..PROBES, &Samplers::default()))
+    }
+
+    /// Repeats the first runs of the team to see what ends those that fail. `runs` is the number that the sweep made.
+    pub(crate) fn explain_failures(self, runs: u64) -> Option<RunFailure> {
+        let team = self.with(&[]).filter(|team| self.can_afford(team, 2))?;
+        let samplers = Samplers::default();
+        let failed = self.failed_runs(&team, runs, &samplers);
+        if failed.is_empty() {
+            return None;
+        }
+
+        let mut failure = RunFailure {
+            limit: None,
+            progress: (!team.is_workflow()).then(|| mean(failed.iter().map(|(_, run)| run.quality))),
+            spent: team.has_prices().then(|| mean(failed.iter().map(|(_, run)| run.cost))),
+            diagnosis: None,
+        };
+        let stopped_at = |limit: usize| failed.iter().filter(|(_, run)| reached(&team, run) == Some(limit)).count();
+        let limit = (0..LIMIT_KEYS.len()).find(|&limit| 2 * stopped_at(limit) > failed.len());
+        let Some(limit) = limit else {
+            failure.diagnosis = self.diagnose();
+            return Some(failure);
+        };
+
+        let finished = without_limits(&team, &failed, &samplers);
+        let mut needed = None;
+        if finished.len() == failed.len() {
+            needed = Some(mean(finished.iter().map(|run| run.usage[limit])));
+            // The quality of a stopped run is the share of all tasks that are done and right.
+            let quality = mean(finished.iter().map(|run| run.quality));
+            failure.progress = failure.progress.map(|done| done / quality).filter(|share| *share < 1.0);
+        } else {
+            // The limit only cuts short what would never finish.
+            failure.diagnosis = self.diagnose();
+        }
+        let value = stated_limits(&team)[limit];
+        failure.limit = Some(StoppingLimit { key: LIMIT_KEYS[limit], value, needed });
+        Some(failure)
+    }
+
+    /// Returns the first runs that fail, with their replications.
+    fn failed_runs(self, team: &Trial, runs: u64, samplers: &Samplers) -> Vec<(u64, TrialRun)> {
+        let mut failed = Vec::new();
+        for replication in 0..runs.min(SEARCHED) {
+            let run = team.run(replication..replication + 1, samplers)[0];
+            if !run.is_complete {
+                failed.push((replication, run));
+            }
+            let is_costly = replication >= self.spare_runs(run.events + run.refusals) / 2;
+            if failed.len() >= ENOUGH_FAILURES || is_costly && !failed.is_empty() {
+                break;
+            }
+        }
+        failed
+    }
+}
+
+/// Repeats the failed runs without the scenario's limits, and returns those that finish.
+fn without_limits(team: &Trial, failed: &[(u64, TrialRun)], samplers: &Samplers) -> Vec<TrialRun> {
+    let mut unlimited = team.clone();
+    unlimited.scenario.limits = Limits::generous(team.scenario.graph.len());
+
+    let mut finished = Vec::new();
+    for &(replication, _) in failed {
+        let run = unlimited.run(replication..replication + 1, samplers)[0];
+        if !run.is_complete {
+            break;
+        }
+        finished.push(run);
+    }
+    finished
+}
+
+/// Returns the limits in the order of [`LIMIT_KEYS`]. One that the scenario does not set is infinite.
+fn stated_limits(team: &Trial) -> [f64; 5] {
+    let values = |limits: Limits| {
+        [limits.time.as_secs(), limits.cost, limits.tokens as f64, limits.calls as f64, f64::from(limits.rounds)]
+    };
+    let own = values(team.scenario.limits);
+    let generous = values(Limits::generous(team.scenario.graph.len()));
+
+    std::array::from_fn(|limit| if own[limit] < generous[limit] { own[limit] } else { f64::INFINITY })
+}
+
+/// Returns the index of the stated limit at which a run stopped.
+fn reached(team: &Trial, run: &TrialRun) -> Option<usize> {
+    /// A run stops before the call that would exceed a limit, so it may end a little short of it.
+    const USED_UP: f64 = 0.5;
+
+    let limits = stated_limits(team);
+    let used = |limit: &usize| run.usage[*limit] / limits[*limit];
+    let fullest = (0..limits.len()).max_by(|a, b| used(a).total_cmp(&used(b)))?;
+    (run.is_at_limit && used(&fullest) >= USED_UP).then_some(fullest)
+}
+
+fn has_fatal_faults(team: &Trial) -> bool {
+    let can_be_lost = |agent: &Agent| {
+        let faults = &agent.profile.fallibility;
+        faults.crash_rate > 0.0 && faults.recovery.mean().is_infinite()
+    };
+    let can_deadlock = matches!(
+        team.scenario.consistency,
+        Consistency::Lock(Locking { held: LockHeld::Incremental { order, release_after: None }, .. }) if order != LockOrder::Global
+    );
+
+    can_deadlock
+        || team.scenario.team.iter().any(can_be_lost)
+        || !Cause::active_among(team, |cause| FATAL_CAUSES.contains(&cause.kind.key)).is_empty() && !is_learned(team)
+}
+
+/// Learned habits forget claims, but the agents take those tasks up again.
+fn is_learned(team: &Trial) -> bool {
+    team.scenario.team.iter().all(|agent| agent.profile.learned_policy.is_some())
+}
+
+/// Returns true if the team has faults that may be too rare to show in a few runs.
+fn has_random_faults(team: &Trial) -> bool {
+    team.scenario.team.iter().any(|agent| {
+        let faults = &agent.profile.fallibility;
+        [faults.error_rate, faults.conflict_probability, faults.crash_rate, faults.stall_rate, faults.orphan_rate]
+            .iter()
+            .any(|rate| *rate > 0.0)
+    })
+}
+
+fn is_near_a_limit(team: &Trial) -> bool {
+    let limits = stated_limits(team);
+    if limits.iter().all(|limit| limit.is_infinite()) {
+        return false;
+    }
+
+    let runs = team.run(0..PROBES, &Samplers::default());
+    let is_near = |run: &TrialRun| run.usage.iter().zip(limits).any(|(used, limit)| NEAR_LIMIT * used > limit);
+    runs.iter().any(is_near) && (has_random_faults(team) || !are_alike(&runs))
+}
+
+fn are_alike(runs: &[TrialRun]) -> bool {
+    let bits = |run: &TrialRun| (run.usage.map(f64::to_bits), run.quality.to_bits());
+    runs.windows(2).all(|pair| bits(&pair[0]) == bits(&pair[1]))
+}
+
+fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
+    let count = values.len().max(1) as f64;
+    values.sum::<f64>() / count
+}

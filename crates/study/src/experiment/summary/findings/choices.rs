@@ -1,0 +1,120 @@
+//! Whether the organisation matters: each kind of team at its best size, against the fastest kind.
+
+use crate::engine::{SortedMap, math};
+use crate::experiment::summary::findings::claim::{Claim, Finding, Gap, KindComparison};
+use crate::experiment::summary::findings::comparison::Points;
+use crate::experiment::summary::points::{AxisRole, mean_of};
+use crate::scaling::Interval;
+
+/// Teams whose quality is this close do the same job.
+const LIKE_QUALITY: f64 = 0.02;
+/// All conditions share their random numbers, so they count as at most this many independent comparisons.
+const MOST_INDEPENDENT: f64 = 9.0;
+/// The runs that every team gets unless it has clearly lost.
+const SURE_RUNS: u32 = 10;
+/// The most conditions whose rows a finding lists.
+const MOST_LISTED: usize = 100;
+
+/// The best point of each kind of team under one condition, by the levels of the kind.
+type BestOfKinds = SortedMap<Vec<usize>, usize>;
+
+/// Compares each kind of team with the one that is fastest on average.
+pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
+    let store = points.store;
+    let axes = store.varying(&[AxisRole::Architecture, AxisRole::Choice]);
+    let Some(part) = points.summary.parts.first() else { return Vec::new() };
+    if axes.is_empty() || store.is_sampled || points.summary.is_workflow {
+        return Vec::new();
+    }
+
+    let groups = store.groups(&points.of_work(part.is_scaled), &store.varying(&[AxisRole::Condition]));
+    let conditions: Vec<BestOfKinds> = groups.iter().map(|group| best_of_kinds(points, group, &axes)).collect();
+    let delays = delays_by_kind(points, &conditions);
+    let mean = |own: &[f64]| mean_of(own.iter().copied()).unwrap_or(0.0);
+    // A kind that fails under some conditions is no yardstick for the others.
+    let fastest = delays.iter().min_by(|a, b| b.1.len().cmp(&a.1.len()).then(mean(a.1).total_cmp(&mean(b.1))));
+    let Some((fastest, _)) = fastest else { return Vec::new() };
+
+    let against_fastest = |kind: &Vec<usize>| {
+        let pair = |best: &BestOfKinds| Some([*best.get(kind)?, *best.get(fastest)?]);
+        compare_pairs(points, &conditions.iter().filter_map(pair).collect::<Vec<_>>())
+    };
+    delays.iter().map(|(kind, _)| kind).filter(|kind| *kind != fastest).filter_map(against_fastest).collect()
+}
+
+/// Returns the fastest point of each kind, among the reliable ones of the best quality.
+fn best_of_kinds(points: &Points<'_>, group: &[usize], axes: &[usize]) -> BestOfKinds {
+    let store = points.store;
+    // One agent is the same team under every architecture.
+    let has_teams = group.iter().any(|&point| store.points[point].agents > 1);
+    let competes = |&point: &usize| {
+        (store.points[point].agents > 1 || !has_teams) && points.contender(point).is_some_and(|it| it.team.is_eligible)
+    };
+    let mut rivals: Vec<usize> = group.iter().copied().filter(competes).collect();
+    let best_quality = rivals.iter().filter_map(|&point| points.quality(point)).fold(0.0, f64::max);
+    rivals.retain(|&point| points.quality(point).is_some_and(|own| own + LIKE_QUALITY >= best_quality));
+
+    let mut best = BestOfKinds::new();
+    for kind in store.groups(&rivals, axes) {
+        // A team that adaptive runs stopped early may have been lucky, so it counts only if all of its kind were.
+        let most_runs = kind.iter().map(|&point| store.points[point].runs).max().unwrap_or(0);
+        let sure = kind.iter().filter(|&&point| store.points[point].runs >= most_runs.min(SURE_RUNS));
+        let timed = sure.filter_map(|&point| Some((point, points.time(point)?)));
+        if let Some((point, _)) = timed.min_by(|a, b| a.1.total_cmp(&b.1)) {
+            best.insert(store.levels_on(point, axes), point);
+        }
+    }
+    best
+}
+
+/// Returns for each kind the logarithm of its time over the least time, under each condition in which it competes.
+fn delays_by_kind(points: &Points<'_>, conditions: &[BestOfKinds]) -> SortedMap<Vec<usize>, Vec<f64>> {
+    let mut delays: SortedMap<Vec<usize>, Vec<f64>> = SortedMap::new();
+    for best in conditions {
+        let least = best.values().filter_map(|&point| points.time(point)).fold(f64::INFINITY, f64::min);
+        for (kind, &point) in best.iter() {
+            delays.entry(kind.clone()).or_default().extend(points.time(point).map(|time| math::ln(time / least)));
+        }
+    }
+    delays
+}
+
+fn compare_pairs(points: &Points<'_>, pairs: &[[usize; 2]]) -> Option<Finding> {
+    let times: Vec<Interval> = pairs.iter().map(|&[own, other]| points.time_gap(own, other)).collect::<Option<_>>()?;
+    let costs: Vec<Interval> = pairs.iter().filter_map(|&[own, other]| points.cost_gap(own, other)).collect();
+    let time = Gap::of(average(&times)?);
+
+    // Teams of different sizes differ in cost for that reason alone.
+    let agents = |point: usize| points.store.points[point].agents;
+    let are_same_size = pairs.iter().all(|&[own, other]| agents(own) == agents(other));
+    let criterion = &points.summary.criterion;
+    let is_money = criterion.has_prices() && criterion.metric != "tokens";
+    let is_costlier = are_same_size
+        && !criterion.weighs_a_count()
+        && average(&costs).is_some_and(|cost| Gap::of(cost) == Gap::Higher);
+    let (gaps, gap, is_about_cost) = match time {
+        Gap::Higher => (times, Gap::Higher, false),
+        Gap::Equal | Gap::Open if is_costlier => (costs, Gap::Higher, true),
+        Gap::Equal => (times, Gap::Equal, false),
+        Gap::Open | Gap::Lower => return None,
+    };
+
+    let estimates = || gaps.iter().map(|gap| gap.estimate);
+    let range = (estimates().reduce(f64::min)?, estimates().reduce(f64::max)?);
+    Some(Finding {
+        claim: Claim::Choice(KindComparison { gap, is_about_cost, is_money, range }),
+        rows: pairs.iter().take(MOST_LISTED).flatten().copied().collect(),
+        figure: average(&gaps)?.into(),
+    })
+}
+
+/// Averages differences over conditions; none without any.
+fn average(gaps: &[Interval]) -> Option<Interval> {
+    let variance = mean_of(gaps.iter().map(|gap| gap.half_width * gap.half_width))?;
+    let independent = (gaps.len() as f64).min(MOST_INDEPENDENT);
+
+    Some(Interval {
+        estimate: mean_of(gaps.iter().map(|gap| gap.estimate))?,
+        half_width: (variance / independent).sqrt(),
+    })
+}

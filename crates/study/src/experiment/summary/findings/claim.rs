@@ -1,0 +1,239 @@
+//! What a finding says, and the rule by which two figures differ.
+
+use crate::experiment::causes::{
+    Cause, ComparedTime, DeclineCauses, Diagnosis, NOTABLE, PairedEffect, RemedyGoal, StoppingLimit,
+};
+use crate::scaling::Interval;
+
+/// One thing that the runs support.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Finding {
+    pub claim: Claim,
+    /// The rows that it rests on, the one that it is about first.
+    pub rows: Vec<usize>,
+    /// The figure that each [`Claim`] names.
+    pub figure: FoundFigure,
+}
+
+/// A figure with its 95 % interval.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct FoundFigure {
+    pub value: f64,
+    pub low: f64,
+    pub high: f64,
+}
+
+impl From<Interval> for FoundFigure {
+    fn from(interval: Interval) -> FoundFigure {
+        FoundFigure { value: interval.estimate, low: interval.low(), high: interval.high() }
+    }
+}
+
+/// What a relative difference between two figures shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Gap {
+    /// It exceeds both its interval and 5 %.
+    Higher,
+    Lower,
+    /// Together with its interval, it is within 5 %.
+    Equal,
+    /// The runs support neither.
+    Open,
+}
+
+impl Gap {
+    /// Judges a difference that is given as a share: 0.2 for 20 % more.
+    #[doc(hidden)]
+    pub fn of(difference: Interval) -> Gap {
+        let size = difference.estimate.abs();
+        if size > NOTABLE && size > difference.half_width {
+            if difference.estimate > 0.0 { Gap::Higher } else { Gap::Lower }
+        } else if size + difference.half_width <= NOTABLE {
+            Gap::Equal
+        } else {
+            Gap::Open
+        }
+    }
+}
+
+/// The law that predicts a speedup from the serial share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum SerialLaw {
+    Amdahl,
+    Gustafson,
+}
+
+/// The content of a finding.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub enum Claim {
+    /// The points along an axis are equal. The rows are the two that differ most, and the figure is their difference
+    /// in time.
+    NoEffect { path: String, name: String, is_identical: bool, is_choice: bool },
+    /// Runs fail at a point. The figure is their share.
+    Failure { limit: Option<StoppingLimit>, cause: Option<Cause>, progress: Option<f64>, spent: Option<f64> },
+    /// One agent finishes too rarely to compare teams with it. The figure is the share that finishes.
+    NoBaseline { law: SerialLaw },
+    /// Every size of some curves is close to the law. The rows are their largest teams, and the figure is the largest
+    /// error. `settings` tell these curves from the others; none if no settings do.
+    LawHolds { law: SerialLaw, settings: Option<Vec<String>>, has_lead: bool },
+    /// A team is faster than the law predicts. The figure is its speedup.
+    LawBeaten { law: SerialLaw, predicted: f64, reason: Option<Cause> },
+    /// What the largest teams of some curves can reach. The figure is the speedup of the first.
+    Ceiling(Ceiling),
+    /// The largest team of a curve is slower than the second row. The figure is how much longer it takes.
+    Slower { is_scaled: bool, causes: Option<DeclineCauses> },
+    /// Gunther's law describes the curve whose rows these are. The figure is the size at which the law peaks.
+    Gunther { sigma: f64, kappa: f64, error: f64 },
+    /// A kind of team against the fastest kind. The rows are pairs of the two, one for each condition. The figure is
+    /// the mean of their differences.
+    Choice(KindComparison),
+    /// What holds a team back. The figure is the gain without the first cause, or without both that hide each other.
+    Loss(Loss),
+    /// Settings that were simulated and helped. The figure is their gain.
+    Remedy { goal: RemedyGoal, set: Vec<String>, effect: PairedEffect, team: DiagnosedTeam },
+    /// A task that is worth dividing. The figure is the share of the time that this saves.
+    Split { task: String, effect: PairedEffect, team: DiagnosedTeam },
+    /// A changed assumption calls for the team of the second row, or for none. The figure is how much longer the
+    /// advised team then takes than the fastest.
+    Sensitive(Sensitivity),
+}
+
+impl Claim {
+    /// Returns its name for programs.
+    #[doc(hidden)]
+    pub fn kind(&self) -> &'static str {
+        match self {
+            Claim::NoEffect { .. } => "no_effect",
+            Claim::Failure { .. } => "failure",
+            Claim::NoBaseline { .. } => "no_baseline",
+            Claim::LawHolds { .. } => "law_holds",
+            Claim::LawBeaten { .. } => "law_beaten",
+            Claim::Ceiling(_) => "ceiling",
+            Claim::Slower { .. } => "slower",
+            Claim::Gunther { .. } => "gunther",
+            Claim::Choice(comparison) if comparison.is_about_cost => "choice_costlier",
+            Claim::Choice(comparison) if comparison.gap == Gap::Equal => "choice_equal",
+            Claim::Choice(_) => "choice_slower",
+            Claim::Loss(_) => "loss",
+            Claim::Remedy { .. } => "remedy",
+            Claim::Split { .. } => "split",
+            Claim::Sensitive(_) => "sensitive",
+        }
+    }
+}
+
+/// The limits on the speedup of teams of one size, and what they reach.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Ceiling {
+    pub law: SerialLaw,
+    pub predicted: f64,
+    /// False if the law is no upper bound for this job, or if some mean lies above it.
+    pub is_cap: bool,
+    /// True if all these teams have a lead, whom the law does not count.
+    pub has_lead: bool,
+    /// What the critical path allows, if that is less than the law.
+    pub critical_path: Option<f64>,
+    /// A shared resource that allows the first team less than both, and the speedup that it allows.
+    pub resource: Option<(Cause, f64)>,
+    /// The speedup of each row. Of many curves, the rows are the main one and the best.
+    pub reached: Vec<f64>,
+    /// The number of curves under this ceiling.
+    pub curves: usize,
+    /// Why the first team stays below the ceiling.
+    pub cause: Option<MainCause>,
+}
+
+/// The main reason why a team misses its ceiling.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub enum MainCause {
+    /// A cause that was switched off, and the speedup without it.
+    Removable(Cause, f64),
+    /// A property of the job or of its division, which accounts for more or for less than half of the gap.
+    Inherent { cause: Cause, is_most: bool },
+}
+
+/// A kind of team against the fastest kind, each at its best size.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct KindComparison {
+    /// Higher or equal.
+    pub gap: Gap,
+    /// True if the figure compares costs, of teams that are not shown to differ in time.
+    pub is_about_cost: bool,
+    /// False if costs are tokens.
+    pub is_money: bool,
+    /// The least and the greatest difference under any condition.
+    pub range: (f64, f64),
+}
+
+/// Causes whose removal gains something.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Loss {
+    pub goal: RemedyGoal,
+    /// The largest first.
+    pub causes: Vec<(Cause, PairedEffect)>,
+    /// The effect of removing the first two, if they hide each other.
+    pub together: Option<PairedEffect>,
+    pub team: DiagnosedTeam,
+}
+
+/// What the effects of a diagnosis are measured in.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct DiagnosedTeam {
+    pub runs: usize,
+    pub completed: usize,
+    pub has_prices: bool,
+    pub has_arrivals: bool,
+    pub is_workflow: bool,
+}
+
+impl DiagnosedTeam {
+    pub(super) fn of(diagnosis: &Diagnosis) -> DiagnosedTeam {
+        DiagnosedTeam {
+            runs: diagnosis.runs,
+            completed: diagnosis.completed,
+            has_prices: diagnosis.has_prices,
+            has_arrivals: diagnosis.has_arrivals,
+            is_workflow: !diagnosis.roles.is_empty(),
+        }
+    }
+}
+
+/// A halved or doubled assumption.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Sensitivity {
+    pub path: String,
+    /// The changed value, as `--set` takes it.
+    pub value: String,
+    pub is_doubled: bool,
+    pub time: ComparedTime,
+    /// The share of its time that the other team saves.
+    pub time_saved: f64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_gap_must_exceed_its_interval_and_five_percent() {
+        let gap = |estimate, half_width| Gap::of(Interval { estimate, half_width });
+
+        assert_eq!(gap(0.2, 0.1), Gap::Higher);
+        assert_eq!(gap(-0.06, 0.0), Gap::Lower);
+        assert_eq!(gap(0.2, 0.3), Gap::Open);
+        assert_eq!(gap(0.04, 0.005), Gap::Equal);
+        assert_eq!(gap(0.04, 0.02), Gap::Open);
+        assert_eq!(gap(0.0, f64::INFINITY), Gap::Open);
+    }
+}

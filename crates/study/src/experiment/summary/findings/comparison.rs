@@ -1,0 +1,76 @@
+//! The points of a sweep as findings compare them: in pairs, with the noise of their difference.
+
+use crate::experiment::advice::Contender;
+use crate::experiment::batches::WeighedFigure;
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::points::PointStore;
+use crate::scaling::Interval;
+
+/// A point whose runs finish less often is not held against a law, since its mean is that of the lucky runs.
+const FINISHING: f64 = 0.9;
+
+pub(super) struct Points<'a> {
+    pub(super) summary: &'a SweepSummary,
+    pub(super) store: &'a PointStore,
+}
+
+impl<'a> Points<'a> {
+    pub(super) fn new(summary: &'a SweepSummary) -> Points<'a> {
+        Points { summary, store: &summary.store }
+    }
+
+    pub(super) fn of_work(&self, is_scaled: bool) -> Vec<usize> {
+        (0..self.store.points.len()).filter(|&point| self.store.points[point].is_scaled == is_scaled).collect()
+    }
+
+    pub(super) fn finishes(&self, point: usize) -> bool {
+        self.store.points[point].finished_share() >= FINISHING
+    }
+
+    /// Returns false for a single random run, whose noise is unknown.
+    pub(super) fn has_known_noise(&self, point: usize) -> bool {
+        self.store.points[point].scatter.runs > 1 || self.summary.is_deterministic
+    }
+
+    pub(super) fn contender(&self, point: usize) -> Option<Contender> {
+        self.summary.criterion.contender(self.store.points[point].figures.as_ref()?)
+    }
+
+    pub(super) fn speedup(&self, point: usize) -> Option<Interval> {
+        let speedup = self.store.points[point].speedup.filter(|_| self.has_known_noise(point))?;
+        let half_width = if self.summary.is_deterministic { 0.0 } else { speedup.half_width };
+        Some(Interval { half_width, ..speedup })
+    }
+
+    /// Returns the time that a point takes for the same work as the others of its curve.
+    pub(super) fn time(&self, point: usize) -> Option<f64> {
+        let own = &self.store.points[point];
+        if own.is_scaled { Some(own.speedup?.estimate.recip()) } else { Some(self.contender(point)?.team.time) }
+    }
+
+    /// Returns how much longer a point takes than another, as a share.
+    pub(super) fn time_gap(&self, point: usize, other: usize) -> Option<Interval> {
+        self.gap([point, other], self.time(point)? / self.time(other)?, WeighedFigure::Time)
+    }
+
+    /// Returns how much more a point costs than another, as a share.
+    pub(super) fn cost_gap(&self, point: usize, other: usize) -> Option<Interval> {
+        let own = self.contender(point)?.team.cost;
+        let theirs = self.contender(other)?.team.cost;
+        let ratio = if own.max(theirs) > 0.0 { own / theirs } else { 1.0 };
+        self.gap([point, other], ratio, WeighedFigure::Cost)
+    }
+
+    pub(super) fn quality(&self, point: usize) -> Option<f64> {
+        Some(self.contender(point)?.team.quality)
+    }
+
+    fn gap(&self, pair: [usize; 2], ratio: f64, figure: WeighedFigure) -> Option<Interval> {
+        if !ratio.is_finite() || !pair.iter().all(|&point| self.has_known_noise(point)) {
+            return None;
+        }
+
+        let noise = self.store.noise(pair, figure);
+        Some(Interval { estimate: ratio - 1.0, half_width: ratio * noise })
+    }
+}

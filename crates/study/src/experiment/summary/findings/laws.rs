@@ -1,0 +1,317 @@
+//! The verdict on each curve: its law holds, is beaten, or is a ceiling that the teams stay below.
+
+use crate::engine::OrderBy;
+use crate::experiment::causes::{Cause, NOTABLE, StackSize};
+use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest, by_size};
+use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, FoundFigure, Gap, MainCause, SerialLaw};
+use crate::experiment::summary::findings::comparison::Points;
+use crate::experiment::summary::points::AxisRole;
+use crate::experiment::summary::shown_curve::ShownCurve;
+use crate::scaling::{Interval, Proportion};
+
+/// The fewest sizes of a curve that gets a verdict.
+const FEWEST_SIZES: usize = 3;
+/// The most curves that a finding names one by one.
+const MOST_NAMED: usize = 3;
+/// The most different ceilings of one kind of work.
+const MOST_CEILINGS: usize = 12;
+/// Ceilings that are this close are the same. Those of random work differ a little with the number of runs.
+const SAME_CEILING: f64 = 0.03;
+/// The scatter of fewer runs is known so badly that their whole interval must be beyond the margin of the law.
+const TRUSTED_RUNS: usize = 10;
+/// Rounding, and no excess over a bound.
+const ROUNDING: f64 = 1.005;
+
+/// A team that finishes, beside its law.
+#[derive(Clone, Copy)]
+struct Team {
+    point: usize,
+    speedup: Interval,
+    predicted: f64,
+}
+
+/// The teams of a curve that finish, by ascending size.
+struct JudgedCurve {
+    teams: Vec<Team>,
+    test: LawTest,
+}
+
+impl JudgedCurve {
+    fn largest(&self) -> Team {
+        self.teams[self.teams.len() - 1]
+    }
+
+    fn holds(&self) -> bool {
+        self.test.outcome == LawOutcome::Holds && self.teams.len() >= FEWEST_SIZES
+    }
+}
+
+/// Returns the verdicts on the curves of fixed work, and then on those of scaled work.
+pub(super) fn verdicts(points: &Points<'_>) -> Vec<Finding> {
+    if !points.summary.follows_laws() {
+        return Vec::new();
+    }
+    points.summary.parts.iter().flat_map(|part| verdicts_on(points, part.is_scaled)).collect()
+}
+
+fn verdicts_on(points: &Points<'_>, is_scaled: bool) -> Vec<Finding> {
+    let store = points.store;
+    let law = if is_scaled { SerialLaw::Gustafson } else { SerialLaw::Amdahl };
+    let axes = store.varying(&[AxisRole::Architecture, AxisRole::Choice, AxisRole::Condition]);
+    let first_of_sizes = |curve: Vec<usize>| by_size(store, &curve).iter().map(|size| size[0]).collect();
+    let mut all: Vec<Vec<usize>> =
+        store.groups(&points.of_work(is_scaled), &axes).into_iter().map(first_of_sizes).collect();
+    all.retain(|curve| curve.len() >= FEWEST_SIZES);
+
+    let mut findings = Vec::from_iter(all.iter().find_map(|curve| missing_baseline(points, curve, law)));
+    let mut curves: Vec<JudgedCurve> = all.iter().filter_map(|curve| judge(points, curve)).collect();
+    put_main_curve_first(points, &mut curves, is_scaled);
+
+    let holding = law_holds(points, &curves, law, curves.len() == all.len());
+    // The curves on which the law holds need no ceiling, unless they are too many and too unlike to be named.
+    if holding.is_some() {
+        curves.retain(|curve| !curve.holds());
+    }
+    findings.extend(holding);
+
+    let excesses = curves.iter().filter(|curve| !curve.holds()).flat_map(|curve| &curve.teams);
+    let excess = |team: &&Team| team.speedup.low() / team.predicted;
+    let beaten = excesses.filter(|team| beats_law(points, team)).max_by(|a, b| excess(a).total_cmp(&excess(b)));
+    let beaten = beaten.map(|team| law_beaten(points, *team, law));
+    curves.retain(|curve| !beats_law(points, &curve.largest()));
+
+    findings.extend(ceilings(points, &curves, law, beaten.is_some()));
+    findings.extend(beaten);
+    findings
+}
+
+/// Says that one agent finishes too rarely, if larger teams of the curve do finish.
+fn missing_baseline(points: &Points<'_>, curve: &[usize], law: SerialLaw) -> Option<Finding> {
+    let store = points.store;
+    let first = &store.points[curve[0]];
+    let team = curve.iter().copied().rfind(|&point| points.finishes(point))?;
+
+    let (row, finished) = if first.agents == 1 && !points.finishes(curve[0]) {
+        (curve[0], Proportion::new(first.completed.into(), first.runs.into()))
+    } else if store.points[team].speedup.is_none() && store.points[team].predicted.is_some() {
+        // The baseline has no row, but a team that finishes lacks a speedup only if the baseline never does.
+        (team, Proportion::new(0, store.points[team].runs.into()))
+    } else {
+        return None;
+    };
+    let figure = FoundFigure { value: finished.estimate(), low: finished.low, high: finished.high };
+    Some(Finding { claim: Claim::NoBaseline { law }, rows: vec![row], figure })
+}
+
+fn judge(points: &Points<'_>, curve: &[usize]) -> Option<JudgedCurve> {
+    let store = points.store;
+    if store.points[curve[0]].agents == 1 && !points.finishes(curve[0]) {
+        return None;
+    }
+
+    let team = |&point: &usize| {
+        let predicted = store.points[point].predicted.filter(|_| points.finishes(point))?;
+        Some(Team { point, speedup: points.speedup(point)?, predicted })
+    };
+    let teams: Vec<Team> = curve.iter().filter_map(team).collect();
+    let agents = |team: &Team| store.points[team.point].agents;
+    teams.last().filter(|team| agents(team) > 1)?;
+
+    let test = LawTest::new(teams.iter().map(|team| (agents(team), team.speedup, team.predicted)))?;
+    Some(JudgedCurve { teams, test })
+}
+
+/// The main curve is the one that the figure shows, since only that has a speedup stack.
+fn put_main_curve_first(points: &Points<'_>, curves: &mut [JudgedCurve], is_scaled: bool) {
+    let shown = points.summary.highlights.laws.iter().find(|law| law.typical.is_scaled == is_scaled);
+    let Some(shown) = shown else { return };
+
+    let is_shown = |team: &Team| shown.typical.teams.iter().any(|own| own.point == team.point);
+    if let Some(main) = curves.iter().position(|curve| is_shown(&curve.largest())) {
+        curves[..=main].rotate_right(1);
+    }
+}
+
+fn law_holds(points: &Points<'_>, curves: &[JudgedCurve], law: SerialLaw, are_all_judged: bool) -> Option<Finding> {
+    let store = points.store;
+    let (holding, others): (Vec<&JudgedCurve>, Vec<&JudgedCurve>) = curves.iter().partition(|curve| curve.holds());
+    let rows: Vec<usize> = holding.iter().map(|curve| curve.largest().point).collect();
+
+    let mut common = points.summary.curve_settings(*rows.first()?);
+    for &row in &rows[1..] {
+        let own = points.summary.curve_settings(row);
+        common.retain(|setting| own.contains(setting));
+    }
+    let has_common = |curve: &&JudgedCurve| {
+        let own = points.summary.curve_settings(curve.largest().point);
+        common.iter().all(|setting| own.contains(setting))
+    };
+    let is_exact = !others.iter().any(has_common) && (are_all_judged || !common.is_empty());
+    if !is_exact && curves.len() > 2 * MOST_NAMED {
+        return None;
+    }
+
+    let teams = holding.iter().flat_map(|curve| &curve.teams);
+    let errors = teams.map(|team| Interval {
+        estimate: (team.speedup.estimate / team.predicted - 1.0).abs(),
+        half_width: team.speedup.half_width / team.predicted,
+    });
+    let error = errors.max_by(|a, b| a.high().total_cmp(&b.high()))?;
+    let has_lead = rows.iter().any(|&row| store.points[row].has_lead);
+    let claim = Claim::LawHolds { law, settings: is_exact.then_some(common), has_lead };
+    Some(Finding { claim, rows, figure: error.into() })
+}
+
+fn beats_law(points: &Points<'_>, team: &Team) -> bool {
+    let own = &points.store.points[team.point];
+    let excess = Interval {
+        estimate: team.speedup.estimate / team.predicted - 1.0,
+        half_width: team.speedup.half_width / team.predicted,
+    };
+    let is_trusted = own.scatter.runs >= TRUSTED_RUNS || team.speedup.half_width == 0.0;
+    let least = if is_trusted { NOTABLE / 2.0 } else { HOLDS_WITHIN };
+
+    own.agents > 1 && Gap::of(excess) == Gap::Higher && excess.low() > least
+}
+
+fn law_beaten(points: &Points<'_>, team: Team, law: SerialLaw) -> Finding {
+    let reason = points.summary.highlights.stack_at(team.point).and_then(StackSize::main_gain);
+    let claim = Claim::LawBeaten { law, predicted: team.predicted, reason: reason.map(|(cause, _)| cause.clone()) };
+    Finding { claim, rows: vec![team.point], figure: team.speedup.into() }
+}
+
+/// Returns a finding for each set of curves whose largest teams have the same size, law and critical path.
+fn ceilings(points: &Points<'_>, curves: &[JudgedCurve], law: SerialLaw, is_beaten: bool) -> Vec<Finding> {
+    let is_near = |one: f64, other: f64| (one / other - 1.0).abs() <= SAME_CEILING;
+    let share_ceiling = |one: Team, other: Team| {
+        let [one, other] = [one, other].map(|team| &points.store.points[team.point]);
+        one.agents == other.agents
+            && is_near(one.law_without_lead, other.law_without_lead)
+            && is_near(one.work_span, other.work_span)
+    };
+
+    let mut groups: Vec<Vec<Team>> = Vec::new();
+    for team in curves.iter().map(JudgedCurve::largest) {
+        if let Some(group) = groups.iter_mut().find(|group| share_ceiling(group[0], team)) {
+            group.push(team);
+        } else if groups.len() < MOST_CEILINGS {
+            groups.push(vec![team]);
+        }
+    }
+    groups.into_iter().map(|teams| ceiling(points, teams, law, is_beaten)).collect()
+}
+
+fn ceiling(points: &Points<'_>, mut teams: Vec<Team>, law: SerialLaw, is_beaten: bool) -> Finding {
+    let store = points.store;
+    let main = teams[0];
+    let curves = teams.len();
+    let predicted = teams.iter().map(|team| team.predicted).fold(0.0, f64::max);
+    let has_lead = teams.iter().all(|team| store.points[team.point].has_lead);
+
+    // Batching and faster members can carry a team beyond the critical path, which then limits nothing.
+    let path = store.points[main.point].work_span;
+    let is_within_path = teams.iter().all(|team| team.speedup.low() <= ROUNDING * path);
+    let critical_path = (is_within_path && path < (1.0 - SAME_CEILING) * predicted).then_some(path);
+
+    if curves > MOST_NAMED {
+        // The highest of many means is probably a lucky one, so the best team is the one that is most surely fast.
+        teams[1..].order_by(|a, b| b.speedup.low().total_cmp(&a.speedup.low()));
+        let is_better = teams[1].speedup.estimate > (1.0 + NOTABLE) * main.speedup.estimate;
+        teams.truncate(if is_better { 2 } else { 1 });
+    }
+    let overlaps = points.summary.job().is_some_and(|job| job.overlaps_serial_part);
+    let is_below = teams.iter().all(|team| team.speedup.estimate <= ROUNDING * predicted);
+
+    let bound = critical_path.unwrap_or(main.predicted).min(main.predicted);
+    let stack = points.summary.highlights.stack_at(main.point);
+    let ceiling = Ceiling {
+        law,
+        predicted,
+        is_cap: is_below && !is_beaten && !overlaps,
+        has_lead,
+        critical_path,
+        resource: stack.and_then(|stack| binding_resource(stack, bound)),
+        reached: teams.iter().map(|team| team.speedup.estimate).collect(),
+        curves,
+        cause: stack.and_then(|stack| main_cause(points, stack, main, bound)),
+    };
+    let rows = teams.iter().map(|team| team.point).collect();
+    Finding { claim: Claim::Ceiling(ceiling), rows, figure: main.speedup.into() }
+}
+
+/// Returns the shared resource that by itself allows clearly less than the `bound`, and about as much as is reached or more.
+fn binding_resource(stack: &StackSize, bound: f64) -> Option<(Cause, f64)> {
+    let limits = stack.effects.iter().filter_map(|effect| Some((&effect.cause, effect.allows?)));
+    let (cause, allows) = limits.min_by(|a, b| a.1.total_cmp(&b.1))?;
+
+    let binds = allows < (1.0 - HOLDS_WITHIN) * bound && stack.speedup <= (1.0 + HOLDS_WITHIN) * allows;
+    binds.then(|| (cause.clone(), allows.max(stack.speedup)))
+}
+
+/// Returns the cause whose removal gains most, or the property of the job that loses more than that.
+fn main_cause(points: &Points<'_>, stack: &StackSize, team: Team, bound: f64) -> Option<MainCause> {
+    let reached = team.speedup.estimate;
+    let gap = bound - reached;
+    if gap <= NOTABLE * reached {
+        return None;
+    }
+
+    // A stack of single runs has no intervals, but the row says how much a run varies.
+    let single_run = 3.0 * points.store.points[team.point].scatter.variation;
+    let noise = |gain: Interval| if gain.half_width.is_finite() { gain.half_width } else { single_run };
+    let gains = stack.effects.iter().map(|it| (&it.cause, Interval { half_width: noise(it.gain), ..it.gain }));
+    let clear = gains.filter(|(_, gain)| Gap::of(*gain) == Gap::Higher);
+    let removable = clear.map(|(cause, gain)| (cause, gain.estimate * reached)).max_by(|a, b| a.1.total_cmp(&b.1));
+
+    // What the critical path takes has been said, so only the rest of the job's part counts.
+    let is_inherent = |cause: &Cause| !cause.is_other() && stack.effects.iter().all(|it| it.cause != *cause);
+    let inherent = stack.lost.iter().find(|(cause, _)| is_inherent(cause));
+    let inherent = inherent.map(|(cause, part)| (cause, part - (stack.law - bound)));
+    let least = removable.map_or(0.0, |(_, gain)| gain).max(NOTABLE * reached).max(gap / 4.0);
+
+    match inherent {
+        Some((cause, part)) if part > least && team.speedup.high() < bound => {
+            Some(MainCause::Inherent { cause: cause.clone(), is_most: 2.0 * part >= gap })
+        }
+        _ => removable.map(|(cause, gain)| MainCause::Removable(cause.clone(), (reached + gain).min(bound))),
+    }
+}
+
+/// Returns that more agents are slower, for the curve that the figure shows or else the steepest, and Gunther's law if
+/// it describes that curve.
+pub(super) fn decline(points: &Points<'_>) -> Vec<Finding> {
+    let summary = points.summary;
+    let shown = summary.highlights.laws.first().and_then(|law| law.falling.as_ref()).map(|(curve, _)| curve);
+    let is_shown = |last: usize| shown.is_some_and(|curve| curve.largest().point == last);
+    let mut declines: Vec<_> = summary.declines.steepest.iter().collect();
+    declines.order_by_key(|decline| !is_shown(decline.last_point));
+
+    for decline in declines {
+        let [last, peak] = [decline.last_point, decline.peak_point];
+        let longer = points.time_gap(last, peak).filter(|_| points.finishes(last) && points.finishes(peak));
+        let Some(longer) = longer.filter(|longer| Gap::of(*longer) == Gap::Higher) else { continue };
+
+        let is_scaled = points.store.points[last].is_scaled;
+        let claim = Claim::Slower { is_scaled, causes: summary.declines.causes_at(last).cloned() };
+        let slower = Finding { claim, rows: vec![last, peak], figure: longer.into() };
+        let gunther = shown.filter(|_| is_shown(last)).and_then(|curve| gunther(curve));
+        return [slower].into_iter().chain(gunther).collect();
+    }
+    Vec::new()
+}
+
+fn gunther(curve: &ShownCurve) -> Option<Finding> {
+    let (fit, peak) = curve.fitting_gunther()?;
+    let sizes = curve.teams[0].agents.max(fit.leads + 1)..=curve.largest().agents;
+    let speedup = |agents: &u32| fit.speedup(f64::from(*agents));
+
+    // Any size that the law puts within its error of the top may be the real peak.
+    let mut near = sizes.filter(|agents| speedup(agents) >= (1.0 - fit.error) * speedup(&peak));
+    let low = near.next().unwrap_or(peak);
+    let high = near.next_back().unwrap_or(peak);
+    Some(Finding {
+        claim: Claim::Gunther { sigma: fit.sigma, kappa: fit.kappa, error: fit.error },
+        rows: curve.teams.iter().map(|team| team.point).collect(),
+        figure: FoundFigure { value: peak.into(), low: low.into(), high: high.into() },
+    })
+}

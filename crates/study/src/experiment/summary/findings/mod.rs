@@ -1,0 +1,49 @@
+//! Findings: the few things that the runs of a sweep support, as values. Every format words these and no others.
+//!
+//! One rule decides all comparisons: see [`Gap`].
+
+mod choices;
+mod claim;
+mod comparison;
+mod conditions;
+mod laws;
+mod losses;
+
+#[doc(hidden)]
+pub use claim::{
+    Ceiling, Claim, DiagnosedTeam, Finding, FoundFigure, Gap, KindComparison, Loss, MainCause, Sensitivity, SerialLaw,
+};
+#[doc(hidden)]
+pub use losses::of_diagnosis;
+
+use crate::experiment::causes::{Diagnosis, RemedyGoal};
+use crate::experiment::summary::SweepSummary;
+use comparison::Points;
+
+/// Returns the findings of a sweep, in the order in which they are told. `diagnosed` is a row and its diagnosis.
+///
+/// Findings that need further runs are there only once the summary has been studied.
+#[doc(hidden)]
+pub fn of_sweep(summary: &SweepSummary, diagnosed: Option<(usize, &Diagnosis)>) -> Vec<Finding> {
+    let points = Points::new(summary);
+    let mut findings = conditions::idle_axes(&points);
+    let has_idle_choice = findings.iter().any(|it| matches!(it.claim, Claim::NoEffect { is_choice: true, .. }));
+
+    let failures = conditions::failures(&points);
+    let are_failures_explained = !failures.is_empty();
+    findings.extend(failures);
+
+    findings.extend(laws::verdicts(&points));
+    findings.extend(laws::decline(&points));
+    if !has_idle_choice {
+        findings.extend(choices::compare(&points));
+    }
+
+    if let Some((row, diagnosis)) = diagnosed
+        && !(are_failures_explained && diagnosis.goal() == RemedyGoal::Completion)
+    {
+        findings.extend(of_diagnosis(diagnosis, &[row]));
+    }
+    findings.extend(conditions::sensitivity(summary));
+    findings
+}

@@ -1,0 +1,97 @@
+//! Where each point of a sweep stands in its table: sizes go down, one axis goes across, and the others form blocks.
+
+use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{group_rows, is_choice};
+use crate::experiment::result::is_agents;
+use crate::experiment::summary::best_teams::evenly;
+
+/// The axes of a sweep that have several values.
+pub(super) struct VaryingAxes {
+    pub(super) size: Option<usize>,
+    /// In the order in which they are tried across: the architecture, other choices, and conditions.
+    pub(super) others: Vec<usize>,
+    pub(super) has_conditions: bool,
+}
+
+impl VaryingAxes {
+    pub(super) fn of(sweep: &SweepResult) -> VaryingAxes {
+        let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes.get(*axis) != sweep.rows[0].axes.get(*axis));
+        let (sizes, mut others): (Vec<usize>, Vec<usize>) =
+            (0..sweep.axes.len()).filter(varies).partition(|&axis| is_agents(&sweep.axes[axis]));
+        others.order_by_key(|&axis| (sweep.axes[axis] != "architecture", !is_choice(&sweep.axes[axis])));
+
+        let has_conditions = others.iter().any(|&axis| !is_choice(&sweep.axes[axis]));
+        VaryingAxes { size: sizes.first().copied(), others, has_conditions }
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.others.len() + usize::from(self.size.is_some())
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Arrangement {
+    /// The axes that label the lines, the fastest last.
+    pub(super) down: Vec<usize>,
+    pub(super) across: Option<usize>,
+    /// A row of the sweep for each value across.
+    pub(super) groups: Vec<usize>,
+    /// For each line, the row of the sweep in each group. No line is empty.
+    pub(super) lines: Vec<Vec<Option<usize>>>,
+}
+
+impl Arrangement {
+    pub(super) fn new(sweep: &SweepResult, axes: &VaryingAxes, across: Option<usize>) -> Arrangement {
+        let mut down: Vec<usize> = axes.others.iter().rev().copied().filter(|&axis| Some(axis) != across).collect();
+        down.extend(axes.size);
+
+        let group_of = levels(sweep, across);
+        let groups: Vec<usize> = group_rows(sweep, across.as_slice()).iter().map(|rows| rows[0]).collect();
+        let by_axis: Vec<Vec<usize>> = down.iter().map(|&axis| levels(sweep, Some(axis))).collect();
+        let place = |row: usize| -> Vec<usize> {
+            let on_axis = |(axis, levels): (&usize, &Vec<usize>)| {
+                if Some(*axis) == axes.size { sweep.rows[row].agents as usize } else { levels[row] }
+            };
+            down.iter().zip(&by_axis).map(on_axis).collect()
+        };
+
+        let mut lines: SortedMap<Vec<usize>, Vec<Option<usize>>> = SortedMap::new();
+        for row in 0..sweep.rows.len() {
+            lines.entry(place(row)).or_insert_with(|| vec![None; groups.len()])[group_of[row]].get_or_insert(row);
+        }
+        Arrangement { down, across, groups, lines: lines.into_values().collect() }
+    }
+
+    /// Leaves out values of the last axis until about `most` lines are left. Lines with a `wanted` row stay.
+    pub(super) fn thin(&mut self, sweep: &SweepResult, most: usize, wanted: &dyn Fn(usize) -> bool) {
+        let Some(&last) = self.down.last() else { return };
+        let value = |line: &[Option<usize>]| sweep.rows[first_row(line)].axes.get(last);
+
+        let mut seen = SortedSet::new();
+        let values: Vec<_> = self.lines.iter().map(|line| value(line)).filter(|value| seen.insert(*value)).collect();
+        let count = (most * values.len() / self.lines.len()).max(2);
+        let kept: SortedSet<_> = evenly(values.len(), count).into_iter().map(|index| values[index]).collect();
+
+        self.lines.retain(|line| kept.contains(&value(line)) || line.iter().flatten().any(|&row| wanted(row)));
+    }
+
+    pub(super) fn points(&self) -> usize {
+        self.lines.iter().flatten().flatten().count()
+    }
+}
+
+pub(super) fn first_row(line: &[Option<usize>]) -> usize {
+    line.iter().find_map(|row| *row).unwrap_or_default()
+}
+
+/// Numbers the values of an axis in the order in which they first appear, and returns the number of each row.
+fn levels(sweep: &SweepResult, axis: Option<usize>) -> Vec<usize> {
+    let mut known = SortedMap::new();
+    let mut levels = Vec::with_capacity(sweep.rows.len());
+    for row in &sweep.rows {
+        let next = known.len();
+        levels.push(*known.entry(axis.and_then(|axis| row.axes.get(axis))).or_insert(next));
+    }
+    levels
+}

@@ -1,0 +1,128 @@
+//! The figures of a table of points, and the columns on the laws that every subject shares.
+
+use crate::experiment::SweepResult;
+use crate::experiment::summary::SweepSummary;
+use crate::report::render::table::Cell;
+
+/// A law or a bound that is this close to another figure adds nothing to it.
+const SAME_BOUND: f64 = 0.02;
+
+/// One figure of every point.
+#[derive(Clone)]
+pub(crate) struct FigureColumn {
+    pub(crate) key: &'static str,
+    pub(crate) title: String,
+    pub(crate) role: ColumnRole,
+    /// A cell for each row of the sweep: [`Cell::none`] if no run finished, and [`Cell::default`] for a blank.
+    pub(crate) cells: Vec<Cell>,
+}
+
+/// When a column is shown. Except for the main one and the laws, a column appears only if it varies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ColumnRole {
+    /// The time by which points are judged. It carries their marks.
+    Main,
+    /// It stays, however large the table is.
+    Kept,
+    /// A prediction. It is shown once if it is the same across the table.
+    Law,
+    /// It gives way if the table is too large.
+    Spare(SpareColumn),
+    /// It is shown only for a sweep along a single axis.
+    SingleAxis,
+}
+
+/// The columns that can give way, in the order in which they do.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SpareColumn {
+    Tokens,
+    SecondTime,
+    Speedup,
+    Cost,
+}
+
+impl FigureColumn {
+    pub(crate) fn new(key: &'static str, title: &str, role: ColumnRole, cells: Vec<Cell>) -> FigureColumn {
+        FigureColumn { key, title: title.to_owned(), role, cells }
+    }
+
+    /// Formats a figure that a point has only if some run finished.
+    pub(crate) fn of(
+        (key, title): (&'static str, &str),
+        role: ColumnRole,
+        values: impl Iterator<Item = Option<f64>>,
+        show: fn(f64) -> String,
+    ) -> FigureColumn {
+        FigureColumn::new(key, title, role, values.map(|value| Cell::shown(value, show)).collect())
+    }
+
+    fn known(&self) -> impl Iterator<Item = &Cell> {
+        self.cells.iter().filter(|cell| !cell.raw.is_empty())
+    }
+
+    /// Returns the cell that all points with this figure share, if they do.
+    pub(crate) fn constant(&self) -> Option<&Cell> {
+        self.known().next().filter(|first| self.known().all(|cell| cell.shown == first.shown))
+    }
+
+    pub(super) fn is_informative(&self) -> bool {
+        let count = self.known().count();
+        match self.role {
+            ColumnRole::Main => true,
+            ColumnRole::Law => count > 0,
+            // A figure that only some points have, such as a measurement, tells them apart.
+            ColumnRole::Kept if count > 0 && self.cells.contains(&Cell::default()) => true,
+            _ => count > 0 && (self.cells.len() == 1 || self.constant().is_none()),
+        }
+    }
+}
+
+/// Returns the format of these speedups: with two decimals if they are all small.
+pub(crate) fn speedup_format(speedups: impl Iterator<Item = f64>) -> fn(f64) -> String {
+    if speedups.reduce(f64::max).is_some_and(|highest| highest < 2.0) {
+        |value| format!("{value:.2}x")
+    } else {
+        |value| format!("{value:.1}x")
+    }
+}
+
+/// Returns the predictions of Amdahl's and Gustafson's law unless they equal the size, what the critical path allows if
+/// that is less, and Gunther's law where it describes a curve.
+pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<FigureColumn> {
+    if !summary.follows_laws() || summary.largest_team.is_none() {
+        return Vec::new();
+    }
+
+    let rows = || 0..sweep.rows.len();
+    // One column serves teams with and without a lead. It leaves the lead out only if all teams have one.
+    let has_leads_only = summary.law_rows().next().is_some() && summary.law_rows().all(|row| row.has_lead);
+    let law = |row: usize| summary.law_at(row).map(|(workers, all)| if has_leads_only { workers } else { all });
+    let column = |key, title, value: &dyn Fn(usize) -> Option<f64>| {
+        let cell = |row: usize| value(row).map_or_else(Cell::default, |value| Cell::number(value, show(value)));
+        FigureColumn::new(key, title, ColumnRole::Law, rows().map(cell).collect())
+    };
+    let is_less = |value: f64, other: f64| value < (1.0 - SAME_BOUND) * other;
+
+    let mut columns = Vec::new();
+    for (key, title, is_scaled) in [("amdahl", "Amdahl", false), ("gustafson", "Gustafson", true)] {
+        let own = |row: usize| law(row).filter(|_| sweep.is_scaled(&sweep.rows[row]) == is_scaled);
+        if rows().any(|row| own(row).is_some_and(|law| is_less(law, sweep.rows[row].agents.into()))) {
+            columns.push(column(key, title, &own));
+        }
+    }
+
+    let path = |row: usize| law(row).map(|_| sweep.rows[row].laws.work_span);
+    if rows().any(|row| path(row).zip(law(row)).is_some_and(|(path, law)| is_less(path, law))) {
+        columns.push(column("critical_path", "critical path", &path));
+    }
+
+    let falling = summary.highlights.laws.first().and_then(|law| law.falling.as_ref());
+    if let Some((curve, fit)) = falling.and_then(|(curve, _)| Some((curve, curve.fitting_gunther()?.0))) {
+        let fitted = |row: usize| {
+            let team = curve.teams.iter().find(|team| team.point == row && team.agents > fit.leads)?;
+            Some(fit.speedup(team.agents.into()))
+        };
+        columns.push(column("gunther", "Gunther", &fitted));
+    }
+    columns
+}

@@ -1,0 +1,349 @@
+//! The table of a sweep: every point that was asked for, with the figures that vary.
+
+mod arrangement;
+mod columns;
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::experiment::SweepResult;
+use crate::experiment::advice::group_rows;
+use crate::experiment::result::{axis_name, is_agents};
+use crate::problem::one_line;
+use crate::report::document::{Detail, Document, TableFit};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint};
+use crate::report::wording::terms::Terms;
+use crate::report::wording::{conditions, team_names};
+use arrangement::{Arrangement, VaryingAxes, first_row};
+pub(crate) use columns::{ColumnRole, FigureColumn, SpareColumn, law_columns, speedup_format};
+
+/// The most lines of a table, and of one that nothing could take the place of.
+const MOST_LINES: usize = 30;
+const MOST_LINES_OF_SIZES: usize = 64;
+/// No table of this many points fits, so it is not tried.
+const HOPELESS: usize = 12 * MOST_LINES;
+/// The first column that is still there, from the fullest table to the narrowest.
+const FIRST_SPARE: [Option<SpareColumn>; 5] = [
+    Some(SpareColumn::Tokens),
+    Some(SpareColumn::SecondTime),
+    Some(SpareColumn::Speedup),
+    Some(SpareColumn::Cost),
+    None,
+];
+
+/// What follows the main figure of a point.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PointMark {
+    None,
+    Advised,
+    Overloaded,
+}
+
+/// The points of a sweep with their figures, before they are laid out.
+pub(crate) struct PointFigures<'a> {
+    pub(crate) sweep: &'a SweepResult,
+    pub(crate) terms: Terms,
+    pub(crate) columns: Vec<FigureColumn>,
+    /// One for each row of the sweep.
+    pub(crate) marks: Vec<PointMark>,
+}
+
+/// A column as it is laid out, with a cell for each line.
+struct PlacedColumn {
+    column: Column,
+    /// The index of the value across under which it stands.
+    group: Option<usize>,
+    cells: Vec<Cell>,
+}
+
+impl PlacedColumn {
+    fn width(&self) -> usize {
+        self.cells.iter().map(|cell| cell.shown.width()).fold(self.column.title.width(), usize::max)
+    }
+}
+
+/// A table of points that has been laid out.
+pub(crate) struct PointGrid {
+    columns: Vec<PlacedColumn>,
+    /// The titles of the values across.
+    groups: Vec<String>,
+    /// The number of columns that name the lines.
+    labels: usize,
+    /// The points that it shows, and all points, if it has been thinned.
+    thinned: Option<(usize, usize)>,
+}
+
+impl PointFigures<'_> {
+    /// Returns the fullest table of all points; none if the sweep has conditions and too many points for a screen.
+    pub(crate) fn fitting(&self) -> Option<PointGrid> {
+        let axes = VaryingAxes::of(self.sweep);
+        let can_be_summarised = axes.has_conditions && axes.count() > 1;
+        if self.sweep.rows.len() <= HOPELESS
+            && let Some(grid) = self.within(&axes, MOST_LINES)
+        {
+            return Some(grid);
+        }
+        (!can_be_summarised).then(|| self.thinned())
+    }
+
+    /// Returns a table of up to about 64 lines, for a sweep that no grid of advice can stand for.
+    pub(crate) fn thinned(&self) -> PointGrid {
+        self.at_most(MOST_LINES_OF_SIZES)
+    }
+
+    /// Returns the table that fits a screen, or else a longer one of all points.
+    pub(crate) fn whole(&self) -> PointGrid {
+        self.within(&VaryingAxes::of(self.sweep), MOST_LINES).unwrap_or_else(|| self.at_most(usize::MAX))
+    }
+
+    fn at_most(&self, lines: usize) -> PointGrid {
+        let axes = VaryingAxes::of(self.sweep);
+        if let Some(grid) = self.within(&axes, lines) {
+            return grid;
+        }
+
+        let mut arrangements = self.arrangements(&axes);
+        arrangements.sort_by_key(|arrangement| arrangement.lines.len());
+        let mut last = None;
+        for mut arrangement in arrangements {
+            let all = arrangement.points();
+            if arrangement.lines.len() > lines {
+                arrangement.thin(self.sweep, lines, &|row| self.marks[row] == PointMark::Advised);
+            }
+            let thinned = (arrangement.points() < all).then(|| (arrangement.points(), all));
+            for spare in FIRST_SPARE {
+                let grid = PointGrid { thinned, ..self.lay_out(&axes, &arrangement, spare) };
+                if grid.width() <= TERMINAL_WIDTH {
+                    return grid;
+                }
+            }
+            last = Some(PointGrid { thinned, ..self.lay_out(&axes, &arrangement, FIRST_SPARE[0]) });
+        }
+        last.unwrap_or(PointGrid { columns: Vec::new(), groups: Vec::new(), labels: 0, thinned: None })
+    }
+
+    /// Returns the arrangements in the order in which they are tried. The one with nothing across is always there.
+    fn arrangements(&self, axes: &VaryingAxes) -> Vec<Arrangement> {
+        let new = |across| Arrangement::new(self.sweep, axes, across);
+        let is_few = |&axis: &usize| 4 * group_rows(self.sweep, &[axis]).len() < TERMINAL_WIDTH;
+        let candidates = axes.others.iter().copied().filter(|_| axes.count() > 1).filter(is_few);
+
+        let mut all: Vec<Arrangement> = candidates.map(|axis| new(Some(axis))).collect();
+        // Without sizes, each point has a line if there is room.
+        all.insert(if axes.size.is_some() { all.len() } else { 0 }, new(None));
+        all
+    }
+
+    fn within(&self, axes: &VaryingAxes, lines: usize) -> Option<PointGrid> {
+        let mut arrangements = self.arrangements(axes);
+        arrangements.retain(|arrangement| arrangement.lines.len() <= lines);
+
+        let layouts = FIRST_SPARE.iter().flat_map(|&spare| arrangements.iter().map(move |it| (it, spare)));
+        let mut grids = layouts.map(|(arrangement, spare)| self.lay_out(axes, arrangement, spare));
+        // Long values of an axis can make any table too wide. Then their cells are broken.
+        let plain =
+            || arrangements.iter().find(|it| it.across.is_none()).map(|it| self.lay_out(axes, it, FIRST_SPARE[3]));
+        grids.find(|grid| grid.width() <= TERMINAL_WIDTH).or_else(plain)
+    }
+
+    fn lay_out(&self, axes: &VaryingAxes, arrangement: &Arrangement, first_spare: Option<SpareColumn>) -> PointGrid {
+        let is_shown = |column: &&FigureColumn| match column.role {
+            _ if !column.is_informative() => false,
+            ColumnRole::Spare(spare) => first_spare.is_some_and(|first| spare >= first),
+            ColumnRole::SingleAxis => axes.count() <= 1 && first_spare == FIRST_SPARE[0],
+            _ => true,
+        };
+        let has_groups = arrangement.across.is_some();
+        let is_shared = |column: &&FigureColumn| {
+            has_groups && column.role == ColumnRole::Law && is_same_across(column, arrangement)
+        };
+        let (shared, own): (Vec<&FigureColumn>, Vec<&FigureColumn>) =
+            self.columns.iter().filter(is_shown).partition(is_shared);
+
+        let mut columns = self.labels(arrangement);
+        let labels = columns.len();
+        let first_rows: Vec<Option<usize>> = arrangement.lines.iter().map(|line| Some(first_row(line))).collect();
+        columns.extend(shared.iter().map(|column| self.place(column, &first_rows, None)));
+
+        for group in 0..arrangement.groups.len() {
+            let rows: Vec<Option<usize>> = arrangement.lines.iter().map(|line| line[group]).collect();
+            let placed = own.iter().map(|column| self.place(column, &rows, has_groups.then_some(group)));
+            columns.extend(placed.filter(|column| column.cells.iter().any(|cell| !cell.shown.trim().is_empty())));
+        }
+
+        let title = |&row: &usize| Some(self.group_title(row, arrangement.across?));
+        PointGrid { columns, groups: arrangement.groups.iter().filter_map(title).collect(), labels, thinned: None }
+    }
+
+    fn place(&self, figure: &FigureColumn, rows: &[Option<usize>], group: Option<usize>) -> PlacedColumn {
+        let mut column = Column::number(figure.key, &figure.title);
+        let mut cells: Vec<Cell> =
+            rows.iter().map(|row| row.map_or_else(Cell::default, |row| figure.cells[row].clone())).collect();
+
+        let marks: Vec<PointMark> = rows.iter().map(|row| row.map_or(PointMark::None, |row| self.marks[row])).collect();
+        if figure.role == ColumnRole::Main && marks.iter().any(|mark| *mark != PointMark::None) {
+            // Every cell gets the room of a mark, so that the figures line up.
+            column.title.push_str("  ");
+            for (cell, mark) in cells.iter_mut().zip(marks) {
+                let (sign, tint) = match mark {
+                    PointMark::None => ("  ", cell.tint),
+                    PointMark::Advised => (" *", Tint::Good),
+                    PointMark::Overloaded => (" !", Tint::Bad),
+                };
+                cell.shown.push_str(sign);
+                cell.tint = tint;
+            }
+        }
+        PlacedColumn { column, group, cells }
+    }
+
+    fn labels(&self, arrangement: &Arrangement) -> Vec<PlacedColumn> {
+        let rows = || arrangement.lines.iter().map(|line| first_row(line));
+        let sizes = || PlacedColumn {
+            column: Column::number("agents", self.terms.sizes()),
+            group: None,
+            cells: rows().map(|row| Cell::count(self.sweep.rows[row].agents.into())).collect(),
+        };
+        let label = |&axis: &usize| {
+            if is_agents(&self.sweep.axes[axis]) {
+                return sizes();
+            }
+            let column = Column::text(&self.sweep.axes[axis], &one_line(axis_name(&self.sweep.axes, axis)));
+            PlacedColumn { column, group: None, cells: rows().map(|row| Cell::text(self.value(row, axis))).collect() }
+        };
+
+        if arrangement.down.is_empty() { vec![sizes()] } else { arrangement.down.iter().map(label).collect() }
+    }
+
+    fn value(&self, row: usize, axis: usize) -> String {
+        let value = self.sweep.rows[row].axes.get(axis).map_or("", String::as_str);
+        if self.sweep.axes[axis] != "architecture" {
+            return conditions::value(axis_name(&self.sweep.axes, axis), value);
+        }
+
+        let all: Vec<&str> = self.sweep.rows.iter().map(|row| self.sweep.architecture(row)).collect();
+        one_line(team_names::short_name(value, &all)).into_owned()
+    }
+
+    fn group_title(&self, row: usize, axis: usize) -> String {
+        match self.sweep.axes[axis].as_str() {
+            "architecture" => self.value(row, axis),
+            "scaling" => format!("{} work", self.value(row, axis)),
+            _ => format!("{} {}", one_line(axis_name(&self.sweep.axes, axis)), self.value(row, axis)),
+        }
+    }
+
+    /// Explains the marks and dashes that occur. `advised` is what the star stands for.
+    pub(crate) fn legend(&self, advised: &str) -> Vec<String> {
+        let mut parts = Vec::new();
+        if self.marks.contains(&PointMark::Advised) {
+            parts.push(format!("* {advised}."));
+        }
+        if self.marks.contains(&PointMark::Overloaded) {
+            parts.push("! overloaded.".to_owned());
+        }
+        parts
+    }
+}
+
+fn is_same_across(column: &FigureColumn, arrangement: &Arrangement) -> bool {
+    arrangement.lines.iter().all(|line| {
+        let first = &column.cells[first_row(line)];
+        line.iter().flatten().all(|&row| column.cells[row].shown == first.shown)
+    })
+}
+
+impl PointGrid {
+    /// Returns the width of each column, with room for the title of its group.
+    fn widths(&self) -> Vec<usize> {
+        let mut widths: Vec<usize> = self.columns.iter().map(PlacedColumn::width).collect();
+        for (group, title) in self.groups.iter().enumerate() {
+            let members: Vec<usize> = (0..widths.len()).filter(|&at| self.columns[at].group == Some(group)).collect();
+            let room: usize = members.iter().map(|&at| widths[at] + 2).sum();
+            if let Some(&first) = members.first() {
+                widths[first] += (title.width() + 2).saturating_sub(room);
+            }
+        }
+        widths
+    }
+
+    fn width(&self) -> usize {
+        self.widths().iter().map(|width| width + 2).sum()
+    }
+
+    /// Says that points are left out, if they are.
+    pub(crate) fn omission(&self) -> Option<String> {
+        let [shown, all] = <[usize; 2]>::from(self.thinned?).map(|count| number::count(count as u64));
+        Some(format!("{shown} of {all} points; --format csv has all."))
+    }
+
+    /// Returns the table with one line of titles, each of which names its group.
+    pub(crate) fn to_table(&self) -> Table {
+        let column = |placed: &PlacedColumn| {
+            let title = placed.column.title.trim_end();
+            let Some(group) = placed.group.map(|group| &self.groups[group]) else {
+                return Column { title: title.to_owned(), ..placed.column.clone() };
+            };
+            Column::number(&format!("{group}.{}", placed.column.key), &format!("{group}: {title}"))
+        };
+
+        let mut table = Table::new(self.columns.iter().map(column).collect());
+        for line in 0..self.lines() {
+            let cell = |placed: &PlacedColumn| Cell {
+                shown: placed.cells[line].shown.trim_end().to_owned(),
+                ..placed.cells[line].clone()
+            };
+            table.push(self.columns.iter().map(cell).collect());
+        }
+        table
+    }
+
+    fn lines(&self) -> usize {
+        self.columns.first().map_or(0, |column| column.cells.len())
+    }
+
+    pub(crate) fn add_to(&self, document: &mut Document, detail: Detail) {
+        if !detail.is_terminal() {
+            document.table(self.to_table(), TableFit::Whole);
+            return;
+        }
+
+        let widths = self.widths();
+        let column = |(placed, width): (&PlacedColumn, &usize)| {
+            let padding = if placed.group.is_some() { width - placed.column.title.width() } else { 0 };
+            Column { title: " ".repeat(padding) + &placed.column.title, ..placed.column.clone() }
+        };
+        let mut table = Table::new(self.columns.iter().zip(&widths).map(column).collect());
+        for line in 0..self.lines() {
+            let mut cells: Vec<Cell> = self.columns.iter().map(|placed| placed.cells[line].clone()).collect();
+            // A block is named on its first line only.
+            let blocks = self.columns[..self.labels - 1].iter();
+            let repeated = blocks.take_while(|it| line > 0 && it.cells[line] == it.cells[line - 1]).count();
+            cells[..repeated].fill(Cell::default());
+            table.push(cells);
+        }
+
+        if self.groups.is_empty() {
+            document.table(table, TableFit::Wrap);
+        } else {
+            document.verbatim(self.group_line(&widths)).table(table, TableFit::Whole);
+        }
+    }
+
+    /// Returns the titles of the groups, each with a rule over its columns.
+    fn group_line(&self, widths: &[usize]) -> String {
+        let room = |group: Option<usize>| -> usize {
+            self.columns.iter().zip(widths).filter(|(it, _)| it.group == group).map(|(_, width)| width + 2).sum()
+        };
+
+        let mut line = " ".repeat(room(None));
+        for (group, title) in self.groups.iter().enumerate() {
+            let rule = match room(Some(group)).saturating_sub(title.width() + 2) {
+                length @ 0..3 => " ".repeat(length),
+                length => format!(" {}", "─".repeat(length - 1)),
+            };
+            line.extend(["  ", title, &rule]);
+        }
+        line.trim_end().to_owned()
+    }
+}

@@ -1,0 +1,57 @@
+//! The one layout of a sweep, for scenarios, streams, workflows and recordings.
+
+use crate::report::document::{Detail, Document, TableFit};
+use crate::report::render::table::Table;
+use crate::report::sweeps::point_grid::PointGrid;
+use crate::report::wording::findings::ToldFinding;
+
+/// The parts of a screen, in their order. The `Answer` adds the defaults that were assumed.
+#[derive(Default)]
+pub(crate) struct Screen {
+    pub(crate) title: String,
+    pub(crate) answer: Vec<String>,
+    /// The work, and whatever is the same at all points.
+    pub(crate) job: Vec<String>,
+    pub(crate) points: Option<PointGrid>,
+    /// A grid of advice with its caption, for points that are too many for a table.
+    pub(crate) advice: Option<(String, Table)>,
+    /// The sentences below either table.
+    pub(crate) legend: Vec<String>,
+    /// Further tables with their captions, such as the changes to try.
+    pub(crate) tables: Vec<(String, Table, TableFit)>,
+    pub(crate) warnings: Vec<String>,
+    pub(crate) findings: Vec<ToldFinding>,
+    /// What the subject assumes, and where the rest is.
+    pub(crate) closing: Vec<String>,
+}
+
+impl Screen {
+    /// Returns the document without a footer, so that details can follow.
+    pub(crate) fn document(self, detail: Detail) -> Document {
+        let mut document = Document::titled(self.title);
+        document.wrapped_headline(&self.answer).gap().paragraphs(&self.job);
+
+        let mut legend = self.legend;
+        if let Some(points) = &self.points {
+            points.add_to(&mut document, detail);
+            legend.extend(points.omission());
+        }
+        if let Some((caption, table)) = self.advice {
+            document.captioned_table(&caption, table, TableFit::Wrap);
+        }
+        document.table_note(&legend.join(" "));
+        for (caption, table, fit) in self.tables {
+            document.end_section().captioned_table(&caption, table, fit);
+        }
+
+        document.end_section().paragraphs(&self.warnings);
+        for finding in &self.findings {
+            document.bullet(&finding.text);
+            // A command is never broken, so that it can be copied.
+            document.lines(finding.remedies.iter().map(|remedy| format!("  {remedy}")));
+        }
+
+        document.end_section().paragraphs(&self.closing);
+        document
+    }
+}

@@ -1,0 +1,142 @@
+//! The figures of a sweep of teams, as the columns of its table.
+
+use crate::experiment::advice::{TeamOutcome, TimeMetric};
+use crate::experiment::{PointResult, SweepResult};
+use crate::report::listed;
+use crate::report::render::number;
+use crate::report::render::table::Cell;
+use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
+use crate::report::sweeps::point_grid::{
+    FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
+};
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::sweeps::sweep_table::speedup_title;
+use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
+use crate::report::wording::terms::time_name;
+
+pub(super) fn of<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
+    let sweep = view.sweep;
+    let outcomes = &view.advice.outcomes;
+    let time = view.findings.focus.time();
+    let column = |names, role, figure: fn(&TeamOutcome) -> Option<f64>, show| {
+        FigureColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
+    };
+
+    let mut columns = vec![
+        column(("time", time_name(time)), Main, |team| Some(team.judged().1.mean), number::seconds),
+        column(("response_p95", "p95"), Spare(SpareColumn::SecondTime), |team| team.response_p95, number::seconds),
+        column(("simulated", "simulated"), Spare(SpareColumn::SecondTime), simulated_time, number::seconds),
+    ];
+
+    // The speedup of a stream only shows the rate of its arrivals.
+    if time == TimeMetric::Makespan {
+        let speedup = |(row, team): (&PointResult, &Option<TeamOutcome>)| {
+            Some(row.speedup?.estimate / team.and_then(|team| team.correction).unwrap_or(1.0))
+        };
+        let speedups = || sweep.rows.iter().zip(outcomes).map(speedup);
+        let show = speedup_format(speedups().flatten());
+        // Scaled teams do different jobs, so only the speedup compares them.
+        let is_scaled = sweep.rows.iter().any(|row| sweep.is_scaled(row));
+        let role = if is_scaled { Kept } else { Spare(SpareColumn::Speedup) };
+        columns.push(FigureColumn::of(("speedup", speedup_title(&sweep.baseline)), role, speedups(), show));
+        columns.extend(law_columns(sweep, &view.findings.summary, show));
+    }
+
+    columns.push(spending(view));
+    if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
+        columns.push(column(("quality", "quality"), Kept, |team| Some(team.quality.mean), number::percent));
+    }
+    if view.has_extra_metric() && !matches!(view.advice.metric.as_str(), "speedup" | "completed") {
+        let values = (0..sweep.rows.len()).map(|row| Some(view.value(row)?.estimate));
+        columns.push(FigureColumn::of(("metric", view.title), Kept, values, view.show));
+    }
+    columns.extend(finished(sweep));
+    columns.push(FigureColumn::new(
+        "range",
+        "8 in 10 runs",
+        SingleAxis,
+        outcomes.iter().map(|it| range(it.as_ref())).collect(),
+    ));
+
+    PointFigures { sweep, terms: view.terms(), columns, marks: marks(view) }
+}
+
+fn simulated_time(team: &TeamOutcome) -> Option<f64> {
+    Some(team.time.mean / team.correction?)
+}
+
+/// Returns the cost, or the tokens if nothing has a price.
+fn spending(view: &SweepView<'_>) -> FigureColumn {
+    let teams = || view.advice.outcomes.iter().map(Option::as_ref);
+    let is_asked = matches!(view.advice.metric.as_str(), "cost" | "tokens");
+    let role = |spare| if is_asked { Kept } else { Spare(spare) };
+
+    if teams().flatten().any(|team| team.cost.is_some()) {
+        let costs = teams().map(|team| Some(team?.cost.map_or(0.0, |cost| cost.mean)));
+        FigureColumn::of(("cost", "cost"), role(SpareColumn::Cost), costs, number::money)
+    } else {
+        let tokens = teams().map(|team| Some(team?.tokens));
+        FigureColumn::of(("tokens", "tokens"), role(SpareColumn::Tokens), tokens, number::tokens)
+    }
+}
+
+/// Returns the share of finished runs, if any run does not finish.
+fn finished(sweep: &SweepResult) -> Option<FigureColumn> {
+    let shares = sweep.rows.iter().map(|row| Some(row.completed as f64 / row.runs.max(1) as f64));
+    let has_failures = sweep.rows.iter().any(|row| row.completed < row.runs);
+    has_failures.then(|| FigureColumn::of(("completed", "finished"), Kept, shares, number::percent_of))
+}
+
+fn range(team: Option<&TeamOutcome>) -> Cell {
+    let time = team.map(|team| team.judged().1).filter(|time| time.n >= RUNS_FOR_RANGE && time.p10 < time.p90);
+    time.map_or_else(Cell::default, |time| Cell::text(between(time.p10, time.p90, number::seconds)))
+}
+
+fn marks(view: &SweepView<'_>) -> Vec<PointMark> {
+    let is_overloaded = |row: &PointResult| view.findings.focus.overload(row).is_some();
+    let plain = |row| if is_overloaded(row) { PointMark::Overloaded } else { PointMark::None };
+
+    let mut marks: Vec<PointMark> = view.sweep.rows.iter().map(plain).collect();
+    for row in view.advised_rows() {
+        marks[row] = PointMark::Advised;
+    }
+    marks
+}
+
+/// Says what the figures of a table are: of how many runs, how exact, and whether some runs are left out.
+pub(super) fn method(view: &SweepView<'_>) -> Option<String> {
+    let rows = &view.sweep.rows;
+    let runs = || rows.iter().map(|row| row.runs as f64);
+    let most = runs().reduce(f64::max)?;
+    let count = between(runs().fold(most, f64::min), most, |runs| number::count(runs as u64));
+
+    if rows.iter().all(|row| row.completed == 0) {
+        return None;
+    }
+    if most < 2.0 {
+        let single = "Single runs; --reps 100 shows how much they vary.";
+        return (!view.findings.summary.is_deterministic).then(|| single.to_owned());
+    }
+    if rows.iter().any(|row| row.completed < row.runs) {
+        return Some(format!("Means of the finished runs among {count}."));
+    }
+
+    let times = view.advice.outcomes.iter().flatten().map(|team| team.judged().1);
+    let noise = times.map(|time| time.half_width / time.mean).filter(|share| share.is_finite()).fold(0.0, f64::max);
+    (noise > 1e-9).then(|| format!("Means of {count} runs, within {:.0} % (95 % confidence).", (100.0 * noise).ceil()))
+}
+
+/// Says which figures are the same at all points, and therefore have no column.
+pub(super) fn constants(points: &PointFigures<'_>) -> Option<String> {
+    let mut parts = Vec::new();
+    for column in points.columns.iter().filter(|column| column.cells.len() > 1) {
+        let Some(cell) = column.constant() else { continue };
+        match column.key {
+            "cost" => parts.push(format!("costs {}", cell.shown)),
+            "quality" | "metric" => parts.push(format!("has a {} of {}", column.title, cell.shown)),
+            "completed" if cell.raw != "0" => parts.push(format!("finishes {} of its runs", cell.shown)),
+            _ => {}
+        }
+    }
+    (!parts.is_empty()).then(|| format!("Each point {}.", listed(&parts)))
+}

@@ -1,0 +1,119 @@
+//! The answer of a sweep that offers no choice: the figure that differs between its points.
+
+use crate::experiment::advice::TeamOutcome;
+use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::outcome;
+use crate::report::wording::terms::time_name;
+
+/// Shares of finished runs, or of right results, that differ by this much lead the answer.
+const NOTABLE_SHARE: f64 = 0.05;
+
+/// One figure of all points.
+struct Series {
+    title: &'static str,
+    show: fn(f64) -> String,
+    values: Vec<Option<f64>>,
+}
+
+impl Series {
+    /// Returns the rows with the lowest and the highest value, and those values, if they read differently.
+    fn extremes(&self) -> Option<[(usize, f64); 2]> {
+        let known = || self.values.iter().enumerate().filter_map(|(row, value)| Some((row, (*value)?)));
+        let lowest = known().min_by(|a, b| a.1.total_cmp(&b.1))?;
+        let highest = known().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        ((self.show)(lowest.1) != (self.show)(highest.1)).then_some([lowest, highest])
+    }
+
+    fn spread(&self) -> f64 {
+        self.extremes().map_or(0.0, |[lowest, highest]| highest.1 - lowest.1)
+    }
+
+    fn ratio(&self) -> f64 {
+        self.extremes().map_or(1.0, |[lowest, highest]| highest.1 / lowest.1)
+    }
+}
+
+fn of_teams(
+    view: &SweepView<'_>,
+    (title, show): (&'static str, fn(f64) -> String),
+    figure: fn(&TeamOutcome) -> f64,
+) -> Series {
+    Series { title, show, values: view.advice.outcomes.iter().map(|team| team.as_ref().map(figure)).collect() }
+}
+
+fn time(view: &SweepView<'_>) -> Series {
+    of_teams(view, (time_name(view.findings.focus.time()), number::seconds), |team| team.judged().1.mean)
+}
+
+fn spending(view: &SweepView<'_>) -> Series {
+    if view.advice.outcomes.iter().flatten().any(|team| team.cost.is_some()) {
+        of_teams(view, ("cost", number::money), |team| team.cost.map_or(0.0, |cost| cost.mean))
+    } else {
+        of_teams(view, ("token use", number::tokens), |team| team.tokens)
+    }
+}
+
+/// Returns true if the cost is asked for, or if there is no choice and it varies more than the time.
+pub(super) fn is_about_cost(view: &SweepView<'_>) -> bool {
+    let has_no_choice = view.advice.choices.is_empty();
+    matches!(view.advice.metric.as_str(), "cost" | "tokens")
+        || has_no_choice && spending(view).ratio() > time(view).ratio()
+}
+
+/// Returns the figures that vary, the one that answers the question first.
+fn varying(view: &SweepView<'_>) -> Vec<Series> {
+    let rows = &view.sweep.rows;
+    let mut all = Vec::new();
+    if !matches!(view.advice.metric.as_str(), "makespan_s" | "response_s" | "request_p95_s") {
+        let values = (0..rows.len()).map(|row| Some(view.value(row)?.estimate)).collect();
+        all.push(Series { title: view.title, show: view.show, values });
+    }
+
+    let values = rows.iter().map(|row| Some(row.completed as f64 / row.runs.max(1) as f64)).collect();
+    let finished = Series { title: "completion rate", show: number::percent, values };
+    let quality = of_teams(view, ("quality", number::percent), |team| team.quality.mean);
+    all.extend([finished, quality].into_iter().filter(|series| series.spread() >= NOTABLE_SHARE));
+
+    let mut amounts = [time(view), spending(view)];
+    if amounts[1].ratio() > amounts[0].ratio() {
+        amounts.reverse();
+    }
+    all.extend(amounts);
+
+    all.retain(|series| series.extremes().is_some());
+    all
+}
+
+/// Says how far the leading figure ranges, and what the next one does between the same two points.
+pub(super) fn sentence(view: &SweepView<'_>) -> Option<String> {
+    let all = varying(view);
+    let Some(first) = all.first() else {
+        let team = view.advice.outcomes.iter().flatten().next()?;
+        return Some(format!("Every point with a completed run takes {}.", outcome::figures(team)));
+    };
+
+    let [lowest, highest] = first.extremes()?;
+    let end =
+        |(row, value): (usize, f64)| format!("{} ({})", (first.show)(value), view.label(row, &view.advice.conditions));
+    let beside = |other: &Series| {
+        let [from, to] = [other.values[lowest.0]?, other.values[highest.0]?].map(other.show);
+        (from != to).then(|| format!(", while the {} goes from {from} to {to}", other.title))
+    };
+    let second = all.iter().filter(|other| other.title != first.title).find_map(beside);
+
+    Some(format!("The {} ranges from {} to {}{}.", first.title, end(lowest), end(highest), second.unwrap_or_default()))
+}
+
+/// Names the lowest and the highest value of the metric in question among the largest teams.
+pub(super) fn among_largest(view: &SweepView<'_>) -> Option<String> {
+    let rows = &view.sweep.rows;
+    let agents = rows.iter().map(|row| row.agents).max()?;
+    let value = |row: usize| view.value(row).filter(|_| rows[row].agents == agents).map(|value| value.estimate);
+    let series = Series { title: view.title, show: view.show, values: (0..rows.len()).map(value).collect() };
+
+    let axes = view.axes_without_size();
+    let [lowest, highest] =
+        series.extremes()?.map(|(row, value)| format!("{} with {}", (view.show)(value), view.label(row, &axes)));
+    Some(format!("The {} is {lowest}, but {highest}.", view.title))
+}

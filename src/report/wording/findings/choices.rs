@@ -1,0 +1,58 @@
+//! Findings on the kinds of team, in words.
+
+use crate::experiment::summary::findings::{Claim, Finding, Gap, KindComparison};
+use crate::report::listed;
+use crate::report::wording::findings::names::FindingWords;
+
+/// The most kinds that a sentence compares.
+const MOST_KINDS: usize = 4;
+/// Differences under several conditions that are this close together are given as one.
+const NARROW: f64 = 0.05;
+/// Kinds that are equal on average are called equal if no condition has a larger difference.
+const ALWAYS_CLOSE: f64 = 0.10;
+
+/// Compares some kinds of team with the same fastest kind.
+pub(super) fn sentence(words: &FindingWords<'_>, findings: &[&Finding]) -> String {
+    let mut compared: Vec<(&Finding, &KindComparison)> = Vec::new();
+    for finding in findings.iter().take(MOST_KINDS) {
+        if let Claim::Choice(comparison) = &finding.claim {
+            compared.push((finding, comparison));
+        }
+    }
+    let Some(fastest) = compared.first().map(|(finding, _)| words.kind(finding.rows[1])) else { return String::new() };
+    let (equal, worse): (Vec<_>, Vec<_>) = compared.into_iter().partition(|(_, it)| it.gap == Gap::Equal);
+
+    let mut clauses = Vec::new();
+    if !equal.is_empty() {
+        let mut kinds: Vec<String> = equal.iter().map(|(finding, _)| words.kind(finding.rows[0])).collect();
+        kinds.push(fastest.clone());
+        let is_always = equal.iter().all(|(_, it)| it.range.0.abs().max(it.range.1.abs()) <= ALWAYS_CLOSE);
+        clauses.push(format!("{} are equally fast{}", listed(&kinds), if is_always { "" } else { " on average" }));
+    }
+    for (index, (finding, comparison)) in worse.into_iter().enumerate() {
+        let than = if index == 0 { format!(" than {fastest}") } else { String::new() };
+        clauses.push(format!("{} {}", words.kind(finding.rows[0]), difference(finding, comparison, &than)));
+    }
+
+    let opening = if words.summary.largest_team.is_some() { "At their best sizes" } else { "At this size" };
+    format!("{opening}, {}.", clauses.join("; "))
+}
+
+/// Returns `takes 20 to 40 % longer`, and then the words `than`.
+fn difference(finding: &Finding, comparison: &KindComparison, than: &str) -> String {
+    let (verb, more) = match (comparison.is_about_cost, comparison.is_money) {
+        (false, _) => ("takes", "longer"),
+        (true, true) => ("costs", "more"),
+        (true, false) => ("uses", "more tokens"),
+    };
+    let [least, mean, most] = [comparison.range.0, finding.figure.value, comparison.range.1];
+    let percent = |share: f64| format!("{:.0}", 100.0 * share);
+
+    if most - least <= NARROW {
+        format!("{verb} {} % {more}{than}", percent(mean))
+    } else if least > NARROW {
+        format!("{verb} {} to {} % {more}{than}", percent(least), percent(most))
+    } else {
+        format!("{verb} {} % {more}{than} on average (up to {} %)", percent(mean), percent(most))
+    }
+}

@@ -1,0 +1,56 @@
+//! Findings on runs that do not finish, in words.
+
+use crate::experiment::causes::StoppingLimit;
+use crate::experiment::summary::findings::{Claim, Finding, SerialLaw};
+use crate::report::listed;
+use crate::report::render::number;
+use crate::report::wording::causes;
+use crate::report::wording::findings::laws::law_name;
+use crate::report::wording::findings::names::{FindingWords, under};
+
+pub(super) fn failure(words: &FindingWords<'_>, finding: &Finding) -> String {
+    let Claim::Failure { limit, cause, progress, spent } = &finding.claim else { return String::new() };
+    let share = finding.figure.value;
+    let runs =
+        if share < 1.0 { format!("{} of the runs", number::whole_percent(share)) } else { "all runs".to_owned() };
+
+    let stop = limit.map(|limit| format!("stop at {} ({})", limit.key, amount(&limit, limit.value)));
+    let ending = match (cause, stop) {
+        (Some(cause), Some(stop)) => format!("get stuck because of {} and {stop}", causes::name(cause)),
+        (Some(cause), None) => format!("fail because of {}", causes::name(cause)),
+        (None, Some(stop)) => stop,
+        (None, None) => "fail".to_owned(),
+    };
+
+    let mut state = Vec::new();
+    state.extend(progress.map(|done| format!("{} of the work done", number::whole_percent(done))));
+    if limit.is_none_or(|limit| limit.key != "limits.cost") {
+        state.extend(spent.map(|cost| format!("{} spent", number::money(cost))));
+    }
+    let state = if state.is_empty() { String::new() } else { format!(", with {}", listed(&state)) };
+    let need = limit.and_then(|limit| Some(format!("; they would need {}", amount(&limit, limit.needed?))));
+
+    format!("With {}, {runs} {ending}{state}{}.", words.point(finding.rows[0]), need.unwrap_or_default())
+}
+
+fn amount(limit: &StoppingLimit, value: f64) -> String {
+    match limit.key {
+        "limits.time" => number::seconds(value),
+        "limits.cost" => number::money(value),
+        "limits.tokens" => number::tokens(value),
+        _ => number::count(value.round() as u64),
+    }
+}
+
+pub(super) fn no_baseline(words: &FindingWords<'_>, finding: &Finding, law: SerialLaw) -> String {
+    let alone = if words.terms.is_workflow { "a concurrency of 1" } else { "one agent" };
+    let law = law_name(law);
+    let clause = match finding.figure.value {
+        0.0 => format!("{alone} never finishes, so there is no speedup to compare with {law}'s law."),
+        share => format!(
+            "{alone} finishes only {} of its runs, too few to compare the speedups with {law}'s law.",
+            number::whole_percent(share)
+        ),
+    };
+    under(&words.summary.conditions(finding.rows[0]), &clause)
+}

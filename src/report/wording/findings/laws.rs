@@ -1,0 +1,244 @@
+//! Findings on the scaling laws, in words.
+
+use crate::experiment::causes::{Cause, DeclineCauses};
+use crate::experiment::summary::findings::{Ceiling, Finding, MainCause, SerialLaw};
+use crate::problem::plural;
+use crate::report::listed;
+use crate::report::render::number::{significant, whole_percent};
+use crate::report::wording::findings::names::{FindingWords, under};
+use crate::report::wording::{causes, conditions, grounds};
+
+/// How a cause lifts a team above a law.
+const GAINS: [(&str, &str); 4] = [
+    ("hedging", "spare agents hedge slow calls with second attempts"),
+    ("fast_member", "other members are faster than the baseline agent"),
+    ("beside_serial", "tasks run beside the serial ones"),
+    ("context_growth", "each agent's context stays smaller"),
+];
+/// Causes that an experiment makes instant, and does not remove.
+const MADE_INSTANT: [&str; 10] = [
+    "checkpoints",
+    "escalation",
+    "lead",
+    "locks",
+    "merge_queue",
+    "messages",
+    "resource",
+    "review",
+    "tests",
+    "verification",
+];
+/// A resource is named as the ceiling of several curves if none of them exceeds it by more than this factor.
+const SAME_RESOURCE: f64 = 1.05;
+
+pub(crate) fn law_name(law: SerialLaw) -> &'static str {
+    match law {
+        SerialLaw::Amdahl => "Amdahl",
+        SerialLaw::Gustafson => "Gustafson",
+    }
+}
+
+/// Formats a speedup with the precision that suits its `law`.
+pub(crate) fn times(speedup: f64, law: f64) -> String {
+    if law < 2.0 || speedup < 0.095 { format!("{speedup:.2}x") } else { format!("{speedup:.1}x") }
+}
+
+/// Names the experiment that removes a cause: `without conflicts`.
+pub(crate) fn without(cause: &Cause) -> String {
+    let waiting = if MADE_INSTANT.contains(&cause.kind.key) { "waiting for " } else { "" };
+    format!("without {waiting}{}", causes::name(cause))
+}
+
+/// Says how a cause lifts a team above a law, as the words after "as".
+pub(crate) fn gain_reason(cause: &Cause) -> String {
+    match GAINS.iter().find(|(key, _)| *key == cause.kind.key) {
+        Some((_, reason)) => (*reason).to_owned(),
+        None => format!("one agent loses more to {} than a team", causes::name(cause)),
+    }
+}
+
+/// Rounds an error up, since it is quoted as a bound.
+fn at_most(error: f64) -> String {
+    whole_percent((100.0 * error - 1e-6).ceil().max(1.0) / 100.0)
+}
+
+pub(super) fn holds(
+    words: &FindingWords<'_>,
+    finding: &Finding,
+    law: SerialLaw,
+    settings: Option<&[String]>,
+    has_lead: bool,
+) -> String {
+    let rows = finding.rows.iter().copied();
+    let smallest = rows.clone().min_by_key(|&row| words.summary.agents(row)).unwrap_or_default();
+    let curve = |row: usize| format!("with {}", conditions::phrase(&words.summary.curve_settings(row)));
+    let place = match settings {
+        Some([]) => String::new(),
+        Some(settings) => format!(" with {}", conditions::phrase(settings)),
+        None => format!(" {}", rows.map(curve).collect::<Vec<_>>().join(", and ")),
+    };
+
+    let lead = if has_lead { ", not counting a lead" } else { "" };
+    let error = at_most(finding.figure.high);
+    format!("{}'s law holds within {error} up to {}{place}{lead}.", law_name(law), words.size(smallest))
+}
+
+pub(super) fn beaten(
+    words: &FindingWords<'_>,
+    finding: &Finding,
+    law: SerialLaw,
+    predicted: f64,
+    reason: Option<&Cause>,
+) -> String {
+    let row = finding.rows[0];
+    let reached = finding.figure.value;
+    let reason = reason.map_or(String::new(), |cause| format!(", as {}", gain_reason(cause)));
+
+    let clause = format!(
+        "{}'s law predicts {} for {}, but {} {}, {} above it{reason}.",
+        law_name(law),
+        times(predicted, predicted),
+        words.size(row),
+        they_reach(words),
+        times(reached, predicted),
+        whole_percent(reached / predicted - 1.0)
+    );
+    under(&words.summary.curve_settings(row), &clause)
+}
+
+fn they_reach(words: &FindingWords<'_>) -> &'static str {
+    if words.terms.is_workflow { "it reaches" } else { "they reach" }
+}
+
+pub(super) fn ceiling(words: &FindingWords<'_>, finding: &Finding, ceiling: &Ceiling) -> String {
+    let is_of_many = ceiling.curves > finding.rows.len();
+    let mut settings: Vec<Vec<String>> = finding.rows.iter().map(|&row| words.summary.curve_settings(row)).collect();
+    let mut common = if is_of_many { Vec::new() } else { settings[0].clone() };
+    common.retain(|setting| settings.iter().all(|own| own.contains(setting)));
+    for own in &mut settings {
+        own.retain(|setting| !common.contains(setting));
+    }
+
+    let reached: Vec<String> = ceiling.reached.iter().map(|&speedup| times(speedup, ceiling.predicted)).collect();
+    let named = |index: usize| format!("{} with {}", reached[index], conditions::phrase(&settings[index]));
+    let limit = limit(words, finding, ceiling, is_of_many);
+    let they_reach = they_reach(words);
+    let reach = match reached.len() {
+        1 if limit.is_reached => String::new(),
+        1 if !is_of_many && ceiling.reached[0] > 1.005 * ceiling.predicted => {
+            format!(", and {they_reach} about that ({})", reached[0])
+        }
+        1 if !is_of_many => format!(", and {they_reach} {}", reached[0]),
+        1 => format!(". {} {}", conditions::capitalised(they_reach), named(0)),
+        _ if is_of_many => {
+            let [typical, best] = [0, 1].map(|index| conditions::phrase(&settings[index]));
+            format!(". At best {they_reach} {} ({best}), and in a typical case {} ({typical})", reached[1], reached[0])
+        }
+        count => format!("; {they_reach} {}", listed(&(0..count).map(named).collect::<Vec<_>>())),
+    };
+
+    let is_single = reached.len() == 1;
+    let first = match &reached[1..] {
+        [] => "that".to_owned(),
+        others if others.contains(&reached[0]) => format!("the {}", named(0)),
+        _ => format!("the {}", reached[0]),
+    };
+    let cause = match &ceiling.cause {
+        None => ".".to_owned(),
+        Some(MainCause::Inherent { cause, is_most }) => {
+            let because = format!("{} because of {}", if *is_most { "mainly" } else { "partly" }, causes::name(cause));
+            if is_single {
+                format!(", {because}.")
+            } else {
+                format!(". {} falls short {because}.", conditions::capitalised(&first))
+            }
+        }
+        Some(MainCause::Removable(cause, speedup)) => {
+            let is_named = limit.resource == Some(cause);
+            let opening = if is_named { "Without it".to_owned() } else { conditions::capitalised(&without(cause)) };
+            format!(". {opening}, {first} would be {}.", times(*speedup, ceiling.predicted))
+        }
+    };
+    under(&common, &format!("{}{reach}{cause}", limit.text))
+}
+
+/// The ceiling that binds, in words.
+struct Limit<'a> {
+    text: String,
+    /// True if the text already says what the only team reaches.
+    is_reached: bool,
+    resource: Option<&'a Cause>,
+}
+
+fn limit<'a>(words: &FindingWords<'_>, finding: &Finding, ceiling: &'a Ceiling, is_of_many: bool) -> Limit<'a> {
+    let row = finding.rows[0];
+    let agents = words.summary.agents(row);
+    let mut team =
+        if ceiling.has_lead { format!("a lead and {}", plural(agents - 1, "worker")) } else { words.size(row) };
+    if words.summary.largest_team > Some(agents) {
+        team.push_str(" (the most that finish)");
+    }
+    let law = law_name(ceiling.law);
+    let predicted = times(ceiling.predicted, ceiling.predicted);
+
+    let highest = ceiling.reached.iter().copied().fold(0.0, f64::max);
+    let resource = ceiling.resource.as_ref().filter(|(_, allows)| !is_of_many && highest <= SAME_RESOURCE * allows);
+    let lower = match (resource, ceiling.critical_path) {
+        // What a resource allows is itself measured, so a team that is close to it has reached it.
+        (Some((cause, allows)), _) if SAME_RESOURCE * highest >= *allows => Some((causes::name(cause), highest)),
+        (Some((cause, allows)), _) => Some((causes::name(cause), *allows)),
+        (None, Some(path)) => Some(("the critical path".to_owned(), path)),
+        (None, None) => None,
+    };
+    if let Some((name, allows)) = lower {
+        let allows = times(allows, ceiling.predicted);
+        let is_reached = ceiling.curves == 1 && allows == times(highest, ceiling.predicted);
+        let text = if is_reached {
+            format!("{law}'s law allows {team} {predicted}, but {} {allows}, the limit of {name}", they_reach(words))
+        } else {
+            format!("{law}'s law allows {team} {predicted}, but {name} only {allows}")
+        };
+        return Limit { text, is_reached, resource: resource.map(|(cause, _)| cause) };
+    }
+
+    let text = match ceiling.law {
+        SerialLaw::Gustafson => format!("{law}'s law allows {team} {predicted} the work per hour on a growing job"),
+        SerialLaw::Amdahl if !ceiling.is_cap => format!("{law}'s law predicts {predicted} for {team}"),
+        SerialLaw::Amdahl if is_of_many => format!("{law}'s law caps {team} at {predicted}, and no team beats that"),
+        SerialLaw::Amdahl => format!("{law}'s law caps {team} at {predicted}"),
+    };
+    Limit { text, is_reached: false, resource: None }
+}
+
+pub(super) fn slower(
+    words: &FindingWords<'_>,
+    finding: &Finding,
+    is_scaled: bool,
+    causes: Option<&DeclineCauses>,
+) -> String {
+    let [largest, fastest] = [finding.rows[0], finding.rows[1]];
+    let subject = if words.terms.is_workflow { "A higher concurrency is" } else { "More agents are" };
+    let why = causes.and_then(grounds::reason).map_or(String::new(), |reason| format!(" because {reason}"));
+
+    let settings = words.summary.curve_settings(largest);
+    let place = if settings.is_empty() { String::new() } else { format!("with {}, ", conditions::phrase(&settings)) };
+    let sometimes = if settings.is_empty() { "" } else { "sometimes " };
+    let per_task = if is_scaled { " per task" } else { "" };
+    let takes = if words.terms.is_workflow { "takes" } else { "take" };
+
+    format!(
+        "{subject} {sometimes}slower{why}: {place}{} {takes} {} longer{per_task} than {}.",
+        words.size(largest),
+        whole_percent(finding.figure.value),
+        words.summary.agents(fastest)
+    )
+}
+
+pub(super) fn gunther(words: &FindingWords<'_>, finding: &Finding, [sigma, kappa]: [f64; 2], error: f64) -> String {
+    format!(
+        "Gunther's law matches each speedup of that curve within {}, and peaks at {} (σ {sigma:.2}, κ {}).",
+        at_most(error),
+        words.terms.in_words(finding.figure.value as u32, ""),
+        significant(kappa)
+    )
+}

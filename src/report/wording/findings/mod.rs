@@ -1,0 +1,287 @@
+//! Findings in words and as JSON, and the choice of those that a screen tells.
+
+mod choices;
+mod failures;
+mod laws;
+mod names;
+
+use serde_json::{Value, json};
+
+use crate::engine::OrderBy;
+use crate::experiment::causes::{Cause, ComparedTime, Diagnosis, RemedyGoal};
+use crate::experiment::result::short;
+use crate::experiment::summary::findings::{Claim, Finding, MainCause, Sensitivity, SerialLaw, of_diagnosis};
+use crate::problem::one_line;
+use crate::report::render::number;
+use crate::report::wording::{causes, grounds};
+pub(crate) use laws::{gain_reason, law_name, times};
+pub(crate) use names::FindingWords;
+
+/// The most findings on a screen.
+pub(crate) const ON_SCREEN: usize = 5;
+
+/// One point of a list of findings.
+#[derive(Clone)]
+pub(crate) struct ToldFinding {
+    pub(crate) text: String,
+    /// The changes that help against it.
+    pub(crate) remedies: Vec<String>,
+}
+
+impl ToldFinding {
+    pub(crate) fn joined(&self) -> String {
+        self.remedies.iter().fold(self.text.clone(), |text, remedy| text + " " + remedy)
+    }
+}
+
+/// What a list of findings is for.
+#[derive(Clone, Copy)]
+pub(crate) struct Telling {
+    pub(crate) most: usize,
+    /// True if the question is what the job costs.
+    pub(crate) is_about_cost: bool,
+    /// True if the findings stand for many conditions, so that the losses of one team say little.
+    pub(crate) is_overview: bool,
+}
+
+impl FindingWords<'_> {
+    /// Words one finding, in one or two sentences.
+    pub(crate) fn text(&self, finding: &Finding) -> String {
+        let text = match &finding.claim {
+            Claim::NoEffect { path, is_identical: true, .. } => {
+                format!("{} has no effect here: all its values give the same runs.", short(path))
+            }
+            Claim::NoEffect { name, .. } => format!("Time and cost differ by less than 5 % with {name}."),
+            Claim::Failure { .. } => failures::failure(self, finding),
+            Claim::NoBaseline { law } => failures::no_baseline(self, finding, *law),
+            Claim::LawHolds { law, settings, has_lead } => {
+                laws::holds(self, finding, *law, settings.as_deref(), *has_lead)
+            }
+            Claim::LawBeaten { law, predicted, reason } => {
+                laws::beaten(self, finding, *law, *predicted, reason.as_ref())
+            }
+            Claim::Ceiling(ceiling) => laws::ceiling(self, finding, ceiling),
+            Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref()),
+            Claim::Gunther { sigma, kappa, error } => laws::gunther(self, finding, [*sigma, *kappa], *error),
+            Claim::Choice(_) => choices::sentence(self, &[finding]),
+            Claim::Loss(_) | Claim::Remedy { .. } | Claim::Split { .. } => {
+                causes::text(finding, &self.diagnosed_team(finding), &causes::name)
+            }
+            Claim::Sensitive(change) => self.sensitivity(finding, change),
+        };
+        one_line(&text).into_owned()
+    }
+
+    /// Returns the words after "Bottleneck"; empty if the reader knows which team is meant.
+    fn diagnosed_team(&self, finding: &Finding) -> String {
+        let row = finding.rows.first().copied().filter(|&row| self.advised != Some(row) && self.summary.points > 1);
+        row.map_or(String::new(), |row| format!(" with {}", self.point(row)))
+    }
+
+    fn sensitivity(&self, finding: &Finding, change: &Sensitivity) -> String {
+        let factor = if change.is_doubled { "twice" } else { "half" };
+        let subject = format!("{factor} {}", grounds::assumption_name(&change.path));
+        let outcome = match finding.rows[..] {
+            [advised, better] => {
+                let gain = if finding.figure.value.is_finite() {
+                    format!(" ({} less time)", number::whole_percent(change.time_saved))
+                } else {
+                    String::new()
+                };
+                format!("would call for {}{gain}", self.rival(better, advised))
+            }
+            _ if change.time == ComparedTime::Response => "would overload all these teams".to_owned(),
+            _ => "would leave no team that finishes reliably".to_owned(),
+        };
+        names::under(&self.summary.conditions(finding.rows[0]), &format!("{subject} {outcome}")) + "."
+    }
+
+    /// Returns the points of a list: the most important findings, in their own order. Those that belong together share
+    /// a point.
+    pub(crate) fn told(&self, findings: &[Finding], telling: Telling) -> Vec<ToldFinding> {
+        let mut ranked: Vec<(usize, u8, ToldFinding)> = Vec::new();
+        for (index, group) in findings.chunk_by(belong_together).enumerate() {
+            let rank = rank(&group[0], findings, telling);
+            if let Some(rank) = rank.or((telling.most == usize::MAX).then_some(u8::MAX)) {
+                ranked.push((index, rank, self.tell(group)));
+            }
+        }
+
+        ranked.order_by_key(|(index, rank, _)| (*rank, *index));
+        ranked.truncate(telling.most);
+        ranked.order_by_key(|(index, ..)| *index);
+        ranked.into_iter().map(|(.., told)| told).collect()
+    }
+
+    fn tell(&self, group: &[Finding]) -> ToldFinding {
+        if matches!(group[0].claim, Claim::Choice(_)) {
+            let text = choices::sentence(self, &group.iter().collect::<Vec<_>>());
+            return ToldFinding { text: one_line(&text).into_owned(), remedies: Vec::new() };
+        }
+
+        let is_change = |it: &&Finding| matches!(it.claim, Claim::Remedy { .. } | Claim::Split { .. });
+        let others = group[1..].iter().filter(|it| !is_change(it));
+        let texts: Vec<String> = [&group[0]].into_iter().chain(others).map(|it| self.text(it)).collect();
+        let remedies = group[1..].iter().filter(is_change).map(|it| self.text(it)).collect();
+        ToldFinding { text: texts.join(" "), remedies }
+    }
+
+    /// Returns the value of `answer.findings`.
+    pub(crate) fn to_json(&self, findings: &[Finding]) -> Value {
+        findings.iter().map(|finding| to_json(finding, &self.text(finding))).collect()
+    }
+}
+
+/// Returns true if the second finding continues the first.
+fn belong_together(first: &Finding, second: &Finding) -> bool {
+    match (&first.claim, &second.claim) {
+        (Claim::Loss(loss), Claim::Remedy { goal, .. }) => loss.goal == *goal,
+        (Claim::Failure { .. }, Claim::Remedy { goal, .. }) => *goal == RemedyGoal::Completion,
+        (Claim::Choice(_), Claim::Choice(_))
+        | (Claim::Slower { .. }, Claim::Gunther { .. })
+        | (Claim::Loss(_) | Claim::Remedy { .. }, Claim::Split { .. }) => true,
+        _ => false,
+    }
+}
+
+fn law_of(finding: &Finding) -> Option<SerialLaw> {
+    match &finding.claim {
+        Claim::LawHolds { law, .. } | Claim::LawBeaten { law, .. } | Claim::NoBaseline { law } => Some(*law),
+        Claim::Ceiling(ceiling) => Some(ceiling.law),
+        _ => None,
+    }
+}
+
+/// Returns how important a finding is, 0 being the most; none if it belongs only in the details.
+fn rank(finding: &Finding, all: &[Finding], telling: Telling) -> Option<u8> {
+    let goal = match &finding.claim {
+        Claim::Failure { .. } | Claim::NoBaseline { .. } => return Some(0),
+        Claim::NoEffect { .. } | Claim::LawHolds { .. } | Claim::LawBeaten { .. } => return Some(1),
+        Claim::Ceiling(ceiling) => {
+            let is_rival = |it: &&Finding| matches!(it.claim, Claim::Ceiling(_)) && law_of(it) == Some(ceiling.law);
+            let place = all.iter().filter(is_rival).position(|other| std::ptr::eq(other, finding));
+            return Some(if place == Some(0) { 1 } else { 7 });
+        }
+        Claim::Slower { .. } | Claim::Gunther { .. } => return Some(2),
+        Claim::Choice(_) => return Some(4),
+        Claim::Sensitive(_) => return Some(6),
+        Claim::Split { .. } => RemedyGoal::Time,
+        Claim::Loss(loss) => loss.goal,
+        Claim::Remedy { goal, .. } => *goal,
+    };
+
+    match goal {
+        RemedyGoal::Completion | RemedyGoal::Quality => Some(3),
+        RemedyGoal::Cost => {
+            (telling.is_about_cost || has_remedy(all, goal)).then_some(if telling.is_about_cost { 3 } else { 8 })
+        }
+        RemedyGoal::Time if telling.is_overview => (!all.iter().any(|it| law_of(it).is_some())).then_some(5),
+        RemedyGoal::Time => (has_remedy(all, goal) || !is_told_by_ceiling(finding, all)).then_some(5),
+    }
+}
+
+fn has_remedy(all: &[Finding], wanted: RemedyGoal) -> bool {
+    all.iter().any(|finding| match finding.claim {
+        Claim::Remedy { goal, .. } => goal == wanted,
+        Claim::Split { .. } => wanted == RemedyGoal::Time,
+        _ => false,
+    })
+}
+
+/// Returns true if the verdict on a curve already names the largest loss.
+fn is_told_by_ceiling(finding: &Finding, all: &[Finding]) -> bool {
+    let Claim::Loss(loss) = &finding.claim else { return false };
+    let largest = &loss.causes[0].0;
+
+    all.iter().any(|other| {
+        // Any verdict has said what the task graph allows.
+        let is_graph = largest.is_about_tasks() && matches!(other.claim, Claim::LawHolds { .. } | Claim::Ceiling(_));
+        let Claim::Ceiling(ceiling) = &other.claim else { return is_graph };
+        let is_cause = match &ceiling.cause {
+            Some(MainCause::Removable(cause, _) | MainCause::Inherent { cause, .. }) => cause == largest,
+            None => false,
+        };
+        loss.together.is_none() && (is_graph || is_cause)
+    })
+}
+
+/// Returns a finding for programs: its kind, rows, figure and text, and then what its kind adds.
+pub(crate) fn to_json(finding: &Finding, text: &str) -> Value {
+    let figure = finding.figure;
+    let mut entry = json!({
+        "kind": finding.claim.kind(), "rows": finding.rows, "value": rounded(figure.value),
+        "ci95": [rounded(figure.low), rounded(figure.high)], "text": text,
+    });
+    if let Some(law) = law_of(finding) {
+        entry["law"] = law_name(law).to_lowercase().into();
+    }
+    if let Value::Object(details) = details(&finding.claim) {
+        details.into_iter().for_each(|(key, value)| entry[key] = value);
+    }
+    entry
+}
+
+fn details(claim: &Claim) -> Value {
+    let key = |cause: &Cause| cause.kind.key;
+    match claim {
+        Claim::NoEffect { path, .. } => json!({ "axis": path }),
+        Claim::Failure { limit, cause, progress, spent } => json!({
+            "limit": limit.map(|it| it.key), "needed": limit.and_then(|it| it.needed).map(rounded),
+            "cause": cause.as_ref().map(key), "progress": progress.map(rounded), "spent": spent.map(rounded),
+        }),
+        Claim::NoBaseline { .. } | Claim::LawHolds { .. } => Value::Null,
+        Claim::LawBeaten { predicted, reason, .. } => {
+            json!({ "predicted": rounded(*predicted), "cause": reason.as_ref().map(key) })
+        }
+        Claim::Ceiling(ceiling) => {
+            let (cause, without) = match &ceiling.cause {
+                Some(MainCause::Removable(cause, speedup)) => (Some(key(cause)), Some(rounded(*speedup))),
+                Some(MainCause::Inherent { cause, .. }) => (Some(key(cause)), None),
+                None => (None, None),
+            };
+            let resource = ceiling.resource.as_ref();
+            json!({
+                "predicted": rounded(ceiling.predicted), "is_cap": ceiling.is_cap,
+                "critical_path": ceiling.critical_path.map(rounded), "resource": resource.map(|it| key(&it.0)),
+                "resource_allows": resource.map(|it| rounded(it.1)),
+                "reached": ceiling.reached.iter().copied().map(rounded).collect::<Vec<f64>>(),
+                "cause": cause, "without_cause": without,
+            })
+        }
+        Claim::Slower { causes, .. } => {
+            json!({ "causes": causes.iter().flat_map(|it| &it.causes).map(key).collect::<Vec<_>>() })
+        }
+        Claim::Gunther { sigma, kappa, error } => json!({ "sigma": sigma, "kappa": kappa, "error": rounded(*error) }),
+        Claim::Choice(comparison) => json!({ "range": [rounded(comparison.range.0), rounded(comparison.range.1)] }),
+        Claim::Loss(loss) => json!({
+            "goal": goal_key(loss.goal), "causes": loss.causes.iter().map(|it| key(&it.0)).collect::<Vec<_>>(),
+            "gains": loss.causes.iter().map(|it| rounded(it.1.on(loss.goal).estimate)).collect::<Vec<_>>(),
+            "is_joint": loss.together.is_some(),
+        }),
+        Claim::Remedy { goal, set, .. } => json!({ "goal": goal_key(*goal), "set": set }),
+        Claim::Split { task, .. } => json!({ "task": task }),
+        Claim::Sensitive(change) => {
+            json!({ "set": [format!("{}={}", change.path, change.value)], "time_saved": rounded(change.time_saved) })
+        }
+    }
+}
+
+fn goal_key(goal: RemedyGoal) -> &'static str {
+    match goal {
+        RemedyGoal::Completion => "completion",
+        RemedyGoal::Time => "time",
+        RemedyGoal::Cost => "cost",
+        RemedyGoal::Quality => "quality",
+    }
+}
+
+fn rounded(value: f64) -> f64 {
+    // Adding zero turns -0.0 into 0.0.
+    (value * 1e4).round() / 1e4 + 0.0
+}
+
+/// Returns the findings of one team's diagnosis for programs, for a command that has no rows.
+pub(crate) fn of_team_json(diagnosis: Option<&Diagnosis>) -> Value {
+    let findings = diagnosis.map(|it| of_diagnosis(it, &[])).unwrap_or_default();
+    findings.iter().map(|finding| to_json(finding, &causes::text(finding, "", &causes::name))).collect()
+}

@@ -1,0 +1,59 @@
+//! The names of the teams, curves and conditions that findings are about.
+
+use crate::experiment::summary::SweepSummary;
+use crate::report::listed;
+use crate::report::wording::conditions;
+use crate::report::wording::terms::Terms;
+
+/// What it takes to word the findings of one sweep.
+#[derive(Clone, Copy)]
+pub(crate) struct FindingWords<'a> {
+    pub(crate) summary: &'a SweepSummary,
+    pub(crate) terms: Terms,
+    /// The row that the answer has advised, if there is only one.
+    pub(crate) advised: Option<usize>,
+}
+
+impl FindingWords<'_> {
+    /// Returns `8 agents`, or `a concurrency of 8`.
+    pub(super) fn size(&self, row: usize) -> String {
+        self.terms.in_words(self.summary.agents(row), "")
+    }
+
+    /// Names a point by all that sets it apart, as the words after "with".
+    pub(super) fn point(&self, row: usize) -> String {
+        let settings = self.summary.curve_settings(row);
+        let mut parts = vec![self.size(row)];
+        parts.extend(settings.chunks(1).map(conditions::phrase));
+        if self.summary.parts.len() > 1 && self.summary.is_scaled(row) {
+            parts.push("scaled work".to_owned());
+        }
+        listed(&parts)
+    }
+
+    /// Names a kind of team: `self_claim`, or `self_claim with pacing rounds`.
+    pub(super) fn kind(&self, row: usize) -> String {
+        let kind = self.summary.kind(row);
+        match (kind.architecture.is_empty(), kind.settings.is_empty()) {
+            (_, true) => kind.architecture,
+            (true, false) => listed(&kind.settings),
+            (false, false) => format!("{} with {}", kind.architecture, listed(&kind.settings)),
+        }
+    }
+
+    /// Names a team by its size, and by its kind if that is not the kind of the `advised` one.
+    pub(super) fn rival(&self, row: usize, advised: usize) -> String {
+        let is_same_kind = self.kind(row) == self.kind(advised);
+        let is_alone = self.summary.agents(row) == 1 && self.summary.kind(row).settings.is_empty();
+        if is_same_kind || is_alone { self.size(row) } else { format!("{} with {}", self.size(row), self.kind(row)) }
+    }
+}
+
+/// Starts a sentence with a clause that applies under some settings: `With 30s tasks, they reach 2.0x`.
+pub(super) fn under(settings: &[String], clause: &str) -> String {
+    if settings.is_empty() {
+        conditions::capitalised(clause)
+    } else {
+        format!("With {}, {clause}", conditions::phrase(settings))
+    }
+}
