@@ -220,6 +220,6 @@ mod tests {
         let former = BuiltIns::of_model(6);
         assert!(former.prices().find("claude-2.1").is_none());
         let file = scenario("prices: { model: claude-2.1 }").with_built_ins(&former).unwrap();
-        assert_eq!(file.scenario().unwrap().prices.input, 8.0);
+        assert!((file.scenario().unwrap().prices.input - 8.0).abs() < 1e-9);
     }
 }
