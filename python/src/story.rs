@@ -81,8 +81,8 @@ pub(crate) fn explore(
     loaded.protocols().clear_failure(py)?;
     let report =
         ExplorationReport { scenario: &scenario, bounds: &bounds, exploration: &exploration, story: "", command: "" };
-    let verdict =
-        run.as_ref().and_then(|run| run.log.protocol_violation()).map_or_else(|| report.answer(), str::to_owned);
+    let own_verdict = run.as_ref().and_then(|run| run.log.protocol_violation());
+    let verdict = own_verdict.map_or_else(|| report.answer_with(run.as_ref()), str::to_owned);
     let counterexample = run.map(|run| story(&scenario, &run, Some(verdict.clone()), clocks));
     let passed = counterexample.is_none() && exploration.bound.is_none();
     Ok((verdict, exploration.states, passed, counterexample))

@@ -109,7 +109,7 @@ def test_two_answers_to_one_event_are_an_error():
 
 
 def test_explorer_looks_only_for_the_given_properties():
-    assert "deadlock" in brooks.explore(WORLD, architecture=Dealer, lost=1, properties=["deadlock"]).verdict
+    assert "stall after" in brooks.explore(WORLD, architecture=Dealer, lost=1, properties=["deadlock"]).verdict
     assert brooks.explore(WORLD, architecture=Dealer, lost=1, properties=["two leads"])
     with pytest.raises(ValueError, match="dedlock"):
         brooks.explore(WORLD, architecture=Dealer, properties=["dedlock"])
@@ -131,7 +131,7 @@ def test_protocol_shows_its_state():
 def test_example_runs(capsys):
     runpy.run_path(str(Path(__file__).parents[1] / "examples" / "task_server.py"), run_name="__main__")
     output = capsys.readouterr().out
-    assert all(part in output for part in ["('take', 0)", "all tasks are done", "no violation", "deadlock"])
+    assert all(part in output for part in ["('take', 0)", "all tasks are done", "no violation", "stall after"])
 
 
 def test_parameters_are_swept_and_survive_pickling():

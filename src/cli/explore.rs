@@ -74,7 +74,7 @@ pub(super) fn explore(console: &Console, options: &ExploreCommand) -> CommandRes
         command: &repeat(scenario.seed),
     };
     let mut report = report.with_messages(messages);
-    report.protocol_violation = run.as_ref().and_then(|run| run.log.protocol_violation());
+    report.counterexample = run.as_ref();
     console.emit(&report, None)?;
     let answer = report.answer();
     let diagram = run.as_ref().map(|run| SpaceTime::new(&scenario, &run.facts, &run.log).with_verdict(&answer));

@@ -151,7 +151,7 @@ consistency: optimistic
 fn messages_are_events_too() {
     let line = "explore lost-update --architecture debate --set consistency=lock --lost 1";
     let (code, text, _) = ends(&format!("{line} --set network.delivery=at_most_once"));
-    assert!(code == 1 && text.starts_with("deadlock after 7 events"), "{text}");
+    assert!(code == 1 && text.starts_with("stall after 7 events"), "{text}");
     assert!(text.contains("it is lost\n") && text.contains("--time-outs N lets up to N fire early"), "{text}");
     let output = brooks(&format!("{line} --set network.delivery=at_most_once --format json")).run();
     let document: Value = serde_json::from_str(&output.stdout).expect("a document");

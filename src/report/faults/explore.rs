@@ -4,12 +4,15 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::engine::Time;
+use crate::experiment::LoggedRun;
 use crate::problem::plural;
 use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::faults::premises::{Premise, assumed_line, premises, repairs};
+use crate::report::narrative::agent_status;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::{footer, with_header};
+use crate::report::runs::witness::Witness;
+use crate::report::{footer, listed, with_header};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{
     Bound, Choice, Disturbance, Exploration, ExplorationBounds, FaultBudget, MessageFaults, Property, ReplyContent,
@@ -39,6 +42,12 @@ impl<'a> ExplorationReport<'a> {
         self.by_default().answer()
     }
 
+    /// Like [`answer`](Self::answer), with what only the replayed counterexample shows, such as a cycle of waits.
+    #[doc(hidden)]
+    pub fn answer_with(&self, counterexample: Option<&'a LoggedRun>) -> String {
+        Findings { counterexample, ..self.by_default() }.answer()
+    }
+
     /// Returns text for a terminal.
     pub fn to_text(&self) -> String {
         self.by_default().document(Detail::terminal(usize::MAX)).to_text(false, usize::MAX)
@@ -66,7 +75,7 @@ impl<'a> ExplorationReport<'a> {
     /// Returns the report of a search with these bounds on duplicated and falsified messages.
     pub(crate) fn with_messages(self, messages: MessageFaults) -> Findings<'a> {
         let ExplorationReport { scenario, bounds, exploration, story, command } = self;
-        Findings { scenario, bounds, messages, exploration, story, command, protocol_violation: None }
+        Findings { scenario, bounds, messages, exploration, story, command, counterexample: None }
     }
 }
 
@@ -78,8 +87,8 @@ pub(crate) struct Findings<'a> {
     exploration: &'a Exploration,
     story: &'a str,
     pub(crate) command: &'a str,
-    /// The protocol's own description of the violation.
-    pub(crate) protocol_violation: Option<&'a str>,
+    /// The replay of the violation.
+    pub(crate) counterexample: Option<&'a LoggedRun>,
 }
 
 impl Findings<'_> {
@@ -130,16 +139,14 @@ impl Findings<'_> {
         if used.is_empty() {
             return "no faults injected".to_owned();
         }
-        let recovers = scripted.iter().any(|it| it.recovery != Some(Time::MAX));
-        let repairs = match (network.disruptions.iter().any(|it| it.to < Time::MAX), recovers) {
-            (true, true) => Some("the network heals and agents recover"),
-            (true, false) => Some("the network heals"),
-            (false, true) => Some("agents recover"),
-            (false, false) => None,
-        };
-        let other = if early_time_outs == 0 { "" } else { "other " };
-        let order = repairs.filter(|_| spec.handlers.is_some()).map(|it| format!("; {it} before any {other}time-out"));
-        format!("at most {}{}", crate::report::listed(&used), order.unwrap_or_default())
+
+        let mut clauses = vec![format!("at most {}", listed(&used))];
+        clauses.extend(repairs(self.scenario, self.bounds.faults));
+        clauses.join("; ")
+    }
+
+    fn premises(&self) -> Vec<Premise> {
+        premises(self.scenario, self.bounds.faults)
     }
 
     fn violation(&self, violation: &Violation) -> String {
@@ -154,10 +161,31 @@ impl Findings<'_> {
             None if choices.is_empty() => "at the start".to_owned(),
             None => format!("after {}", events(choices.len())),
         };
-        if let Some(description) = self.protocol_violation {
+        if let Some(description) = self.counterexample.and_then(|run| run.log.protocol_violation()) {
             return format!("{description} ({after})");
         }
+        if *property == Property::Deadlock {
+            return self.standstill(&after);
+        }
         format!("{}{task} {after}: {}", property.name(), property.about())
+    }
+
+    /// Describes a state without a next event. It is a deadlock only if agents wait for each other in a cycle.
+    fn standstill(&self, after: &str) -> String {
+        let stall = format!("stall {after}: {}", Property::Deadlock.about());
+        let Some(LoggedRun { facts, log, .. }) = self.counterexample else { return stall };
+
+        if !Witness::from_log(facts, log).deadlock.is_empty() {
+            return format!("deadlock {after}: agents wait for each other's locks in a cycle");
+        }
+        let gone: Vec<&str> = log.gone().iter().map(|&agent| facts.agent(agent)).collect();
+        if gone.is_empty() { stall } else { format!("{stall}; {} crashed for good", listed(&gone)) }
+    }
+
+    /// Returns a table of each agent's own state at the end of the counterexample, or nothing.
+    fn final_states(&self) -> String {
+        let Some(LoggedRun { facts, log, .. }) = self.counterexample else { return String::new() };
+        agent_status::to_text(facts, &log.statuses_before(usize::MAX), None)
     }
 
     /// Faults that this world can have.
@@ -221,6 +249,7 @@ impl Findings<'_> {
                 "lost_messages": lost_messages, "early_time_outs": early_time_outs,
             },
             "message_budget": { "duplicates": self.messages.duplicates, "lies": self.messages.lies },
+            "assumed": self.premises().iter().map(Premise::to_json).collect::<Vec<_>>(),
         })
     }
 
@@ -404,9 +433,13 @@ fn policy(consistency: Consistency) -> &'static str {
 impl Report for Findings<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut document = Document::default();
-        document.headline([self.answer()]).gap();
+        document.headline([self.answer()]);
+        if self.exploration.violation.is_none() {
+            document.paragraphs(assumed_line(&self.premises()));
+        }
+        document.gap();
         if !self.story.is_empty() {
-            document.verbatim(self.story.trim_end()).gap();
+            document.verbatim(format!("{}\n\n{}", self.story.trim_end(), self.final_states()).trim_end()).gap();
         }
         if detail.is_terminal() {
             document.line(self.coverage());

@@ -3,3 +3,4 @@
 pub mod anomalies;
 pub mod explore;
 pub(super) mod guided;
+mod premises;

@@ -86,14 +86,14 @@ fn endless_failovers_are_a_livelock() {
 
 #[test]
 fn search_finds_the_deadlock_of_a_network_that_loses_everything() {
-    assert_says("explore -", &[TEAM, "architecture: lead_dynamic", "network: { loss: 1 }"], "found: deadlock after");
+    assert_says("explore -", &[TEAM, "architecture: lead_dynamic", "network: { loss: 1 }"], "found: stall after");
 }
 
 #[test]
 fn recurring_timers_do_not_hide_the_task_of_a_dead_agent() {
     let protocol = "architecture: { consensus: { algorithm: election, run_by: harness } }";
     let crash = "failure: { crashes: [{ agent: 0, at: 1s, recovery: never }] }";
-    assert_says("explore -", &["team: { agents: 2 }", protocol, crash], "found: deadlock after");
+    assert_says("explore -", &["team: { agents: 2 }", protocol, crash], "found: stall after");
 }
 
 #[test]

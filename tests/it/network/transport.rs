@@ -265,10 +265,10 @@ fn explore_covers_rounds_and_partitions() {
             &format!("architecture: lead_dynamic\nnetwork: {{ partitions: [{{ from: 1h, {to} groups: [[2]] }}] }}"),
         )
     };
-    assert!(explore(&led("to: 2h,"), "", 0).ends_with("all tasks done (at most 1 partition)"));
+    assert!(explore(&led("to: 2h,"), "", 0).ends_with("all tasks done (at most 1 partition; the network heals)"));
     explore(&led("to: 2h,"), "--set network.board=quorum", 0);
-    assert!(explore(&led(""), "", 1).starts_with("deadlock"));
-    assert!(explore(&led("to: 2h,"), "--set network.delivery=at_most_once", 1).starts_with("deadlock"));
+    assert!(explore(&led(""), "", 1).starts_with("stall"));
+    assert!(explore(&led("to: 2h,"), "--set network.delivery=at_most_once", 1).starts_with("stall"));
 }
 
 #[test]

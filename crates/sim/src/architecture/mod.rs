@@ -54,8 +54,8 @@ use std::sync::Arc;
 
 use crate::engine::Stream;
 use crate::team::{
-    Action, AssignmentRule, Claims, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, Reports, RunBy,
-    View,
+    Action, AssignmentRule, Claims, Extensions, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage, Reports,
+    RunBy, View,
 };
 
 #[doc(hidden)]
@@ -91,6 +91,13 @@ pub trait Architecture: Sync + Send {
     fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
         let _ = view;
         Vec::new()
+    }
+
+    /// Returns the reads and writes that `view.me()` has observed. Only [`Hosted`] overrides this.
+    #[doc(hidden)]
+    fn history(&self, view: &View<'_>) -> Option<History> {
+        let _ = view;
+        None
     }
 
     /// Checks the protocol's own invariants after a handler has run, and describes the first one that is broken.

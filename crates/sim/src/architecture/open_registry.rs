@@ -19,8 +19,11 @@ pub struct Registry {
 impl Default for Registry {
     fn default() -> Registry {
         let mut registry = Registry { factories: BTreeMap::new() };
+        registry.insert("atomic_commit", teaching::atomic_commit);
+        registry.insert("cached_board", teaching::cached_board);
         registry.insert("causal_chat", teaching::causal_chat);
         registry.insert("leased_store", teaching::leased_store);
+        registry.insert("replicated_log", teaching::replicated_log);
         registry.insert("split_vote", teaching::split_vote);
         registry
     }

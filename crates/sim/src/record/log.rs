@@ -145,7 +145,7 @@ impl Log {
         &self.transmissions
     }
 
-    /// Returns the changes of the agents' own states in order. Only inspected and guided runs record them.
+    /// Returns the changes of the agents' own states in order. Inspected and guided runs and counterexamples record them.
     pub fn statuses(&self) -> &[StatusChange] {
         &self.statuses
     }

@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::record::entry::StepKind;
-use crate::team::AgentId;
+use crate::team::{AgentId, History};
 use crate::workload::ArtifactId;
 
 /// An agent's own state at one moment.
@@ -23,6 +23,8 @@ pub struct AgentStatus {
     pub step: Option<StepKind>,
     /// True from a crash until the recovery.
     pub is_crashed: bool,
+    /// The reads and writes that it has observed, if its protocol keeps a history.
+    pub history: Option<History>,
 }
 
 /// The status of an agent after an event that changed it.

@@ -59,6 +59,7 @@ impl<'s> Inspector<'s> {
         for (name, value) in self.scenario.architecture.describe_state(&view) {
             status.protocol.push((one_line(&name).into_owned(), one_line(&value).into_owned()));
         }
+        status.history = self.scenario.architecture.history(&view);
         for (_, at, event) in world.agenda.pending() {
             if let Event::Coordination(CoordinationEvent::Delivery(slot)) = event
                 && let Some(letter) = mechanisms.coordination.transport.letter(slot)

@@ -11,6 +11,7 @@ pub mod envelope;
 mod expected_times;
 pub mod failure;
 mod habits;
+mod history;
 pub mod knowledge;
 pub mod learned_policy;
 pub mod local_state;
@@ -47,6 +48,9 @@ pub(crate) use expected_times::ExpectedTimes;
 pub use failure::FailureHandling;
 #[doc(hidden)]
 pub use habits::Habits;
+pub use history::History;
+#[doc(hidden)]
+pub use history::Operation;
 pub use knowledge::Knowledge;
 pub use learned_policy::{
     CallModel, ContextWindow, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory, WorkKey,

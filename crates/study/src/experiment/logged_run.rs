@@ -40,10 +40,9 @@ impl LoggedRun {
         LoggedRun::untimed(scenario, &run.choices, run.log.clone())
     }
 
-    /// Replays a counterexample of the explorer.
+    /// Replays a counterexample of the explorer, and records [each agent's own state](Log::statuses).
     pub fn counterexample(scenario: &Scenario, violation: &Violation) -> LoggedRun {
-        let mut log = Log::default();
-        explorer::replay(scenario, &violation.choices, &mut log);
+        let log = explorer::replay_with_states(scenario, &violation.choices);
         LoggedRun::untimed(scenario, &violation.choices, log)
     }
 

@@ -4,11 +4,13 @@
 //! between calls of minutes.
 
 mod events;
+mod history;
 
 use crate::engine::Time;
 use crate::problem::plural;
 use crate::record::{Facts, Log, NetworkOutage};
 use crate::report::diagrams::space_time::events::{Arrow, Events, Kind};
+use crate::report::diagrams::space_time::history::HistoryPanel;
 use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::xml::escaped;
 use crate::simulation::Scenario;
@@ -24,6 +26,7 @@ const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}.pap
 
 const MAX_ROWS: usize = 400;
 const MAX_LABEL: usize = 64;
+const MAX_NOTE: usize = 160;
 const MARGIN: f64 = 16.0;
 const TOP: f64 = 100.0;
 const ROW: f64 = 20.0;
@@ -69,14 +72,17 @@ impl<'a> SpaceTime<'a> {
         let title = format!("{}: {}", self.scenario.name, self.scenario.architecture_name);
         let key = "Time runs down, one row per event. A cross is a lost message; a dashed stub is still in flight.";
         let notes = self.notes(&events);
+        let history = HistoryPanel::new(self.log);
         let label_ends = events.rows.iter().zip(&labels).map(|(row, label)| layout.x(row.agent) + svg::width(label));
         let width = label_ends
             .chain(notes.iter().map(|(_, note)| svg::width(note)))
             .chain([svg::width(&title) * 1.4, layout.x(AgentId::at(lanes - 1)) + 30.0])
+            .chain(history.as_ref().map(HistoryPanel::width))
             .fold(570.0, f64::max)
             + 2.0 * MARGIN;
         let bottom = y(events.rows.len());
-        let mut svg = Svg::new(width, bottom + ROW * notes.len() as f64 + MARGIN, &title, key, Some(STYLE));
+        let notes_top = bottom + history.as_ref().map_or(0.0, HistoryPanel::height);
+        let mut svg = Svg::new(width, notes_top + ROW * notes.len() as f64 + MARGIN, &title, key, Some(STYLE));
         svg.text("title", MARGIN, 28.0, &title);
         svg.text("faint", MARGIN, 48.0, key);
         self.log.outages().iter().for_each(|outage| layout.outage(&mut svg, outage, self.log.agents()));
@@ -89,8 +95,11 @@ impl<'a> SpaceTime<'a> {
         for (index, label) in labels.iter().enumerate() {
             layout.row(&mut svg, index, label, self.log);
         }
+        if let Some(history) = &history {
+            history.draw(&mut svg, self.facts, MARGIN, bottom);
+        }
         for (index, (class, note)) in notes.iter().enumerate() {
-            svg.text(class, MARGIN, bottom + ROW * (index + 1) as f64, note);
+            svg.text(class, MARGIN, notes_top + ROW * (index + 1) as f64, note);
         }
         svg.finish()
     }
@@ -111,8 +120,25 @@ impl<'a> SpaceTime<'a> {
         if events.omitted > 0 {
             notes.push(("faint", format!("Not shown: {}", plural(events.omitted, "later event"))));
         }
-        notes.extend(self.verdict.map(|verdict| ("alert", cut(verdict, 160))));
+        if self.log.is_untimed() {
+            notes.extend(self.final_states().into_iter().map(|state| ("", state)));
+        }
+        notes.extend(self.verdict.map(|verdict| ("alert", cut(verdict, MAX_NOTE))));
         notes
+    }
+
+    /// Returns a line for each agent whose protocol describes its state, such as its log.
+    fn final_states(&self) -> Vec<String> {
+        let statuses = self.log.statuses_before(usize::MAX);
+        let mut lines = Vec::new();
+
+        for (agent, status) in AgentId::all(statuses.len()).zip(&statuses) {
+            let fields: Vec<String> = status.protocol.iter().map(|(name, value)| format!("{name}: {value}")).collect();
+            if !fields.is_empty() {
+                lines.push(cut(&format!("{} ends with {}", self.facts.agent(agent), fields.join("; ")), MAX_NOTE));
+            }
+        }
+        lines
     }
 }
 

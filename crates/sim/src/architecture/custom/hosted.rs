@@ -15,8 +15,8 @@ use crate::architecture::custom::tables::{FALSIFIED, MessageTable, StateTable};
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::{Stream, Time};
 use crate::team::{
-    Action, AgentId, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RandomDraw, RunBy, Status, Topic, View,
-    WaitFor,
+    Action, AgentId, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RandomDraw, RunBy, Status, Topic,
+    View, WaitFor,
 };
 use crate::workload::TaskId;
 
@@ -286,6 +286,12 @@ impl<P: Protocol> Architecture for Hosted<P> {
         let Some(Ok(member)) = slot.as_deref() else { return Vec::new() };
         guarded(|| self.protocol.describe_state(&member.state))
             .unwrap_or_else(|error| vec![("error".to_owned(), error)])
+    }
+
+    fn history(&self, view: &View<'_>) -> Option<History> {
+        let slot = Self::slot(view, view.local())?;
+        let member = (*slot).as_ref().ok()?;
+        guarded(|| Ok(self.protocol.history(&member.state))).ok()?
     }
 
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use crate::architecture::custom::context::AgentContext;
-use crate::team::AgentId;
+use crate::team::{AgentId, History};
 use crate::workload::TaskId;
 
 /// Result of a protocol's own code. `Err("text".into())` is enough for an error.
@@ -62,13 +62,20 @@ pub trait Protocol: Send + Sync + 'static {
         Ok(())
     }
 
-    /// Describes an agent's state as names and values, such as `("term", "3")`, for `--step`. Other runs do not call it.
+    /// Describes an agent's state as names and values, such as `("term", "3")`, for `--step` and the end of
+    /// a counterexample. Searches and sweeps do not call it.
     ///
     /// # Errors
     ///
     /// An error is shown in place of the state, and the run goes on.
     fn describe_state(&self, _state: &Self::State) -> ProtocolResult<Vec<(String, String)>> {
         Ok(Vec::new())
+    }
+
+    /// Returns the reads and writes that an agent has observed, if it keeps a history. The diagram of a counterexample
+    /// draws it below the messages.
+    fn history(&self, _state: &Self::State) -> Option<History> {
+        None
     }
 
     /// Returns what an equivocating sender says instead of `message`.

@@ -2,7 +2,7 @@
 
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
-use crate::team::{Action, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
+use crate::team::{Action, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
 
 pub(crate) struct Borrowed<'a, A: ?Sized>(pub(crate) &'a A);
 
@@ -21,6 +21,10 @@ impl<A: Architecture + ?Sized> Architecture for Borrowed<'_, A> {
 
     fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
         self.0.describe_state(view)
+    }
+
+    fn history(&self, view: &View<'_>) -> Option<History> {
+        self.0.history(view)
     }
 
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {

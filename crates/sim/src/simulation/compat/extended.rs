@@ -10,7 +10,7 @@ use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
 use crate::simulation::Scenario;
 use crate::spec::Rules;
-use crate::team::{Action, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
+use crate::team::{Action, Extensions, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
 
 struct Extended {
     protocol: Arc<dyn Architecture>,
@@ -36,6 +36,10 @@ impl Architecture for Extended {
 
     fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
         self.protocol.describe_state(view)
+    }
+
+    fn history(&self, view: &View<'_>) -> Option<History> {
+        self.protocol.history(view)
     }
 
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {

@@ -33,10 +33,11 @@ mod world;
 #[cfg(test)]
 mod tests;
 
-use crate::record::Observer;
+use crate::record::{Log, Observer};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::choice::Allowance;
 use crate::simulation::explorer::world::World;
+use crate::simulation::inspection::Inspector;
 
 pub use crate::simulation::compat::disturbance::Disturbance;
 pub use choice::{Choice, FaultBudget, MessageFaults, ReplyContent};
@@ -87,4 +88,24 @@ pub fn replay<O: Observer>(scenario: &Scenario, choices: &[Choice], observer: &m
         world.apply(&chosen, observer);
     }
     world.end(observer);
+}
+
+/// Like [`replay`], and also records each agent's own state after every event.
+#[doc(hidden)]
+pub fn replay_with_states(scenario: &Scenario, choices: &[Choice]) -> Log {
+    let mut world = World::new(scenario);
+    let mut inspector = Inspector::new(scenario);
+    let mut log = Log::default();
+
+    world.begin(Allowance::UNLIMITED, &mut log);
+    inspector.record(world.state(), &mut log);
+
+    for &choice in choices {
+        let Some(chosen) = world.find(choice) else { break };
+        world.apply(&chosen, &mut log);
+        inspector.record(world.state(), &mut log);
+    }
+
+    world.end(&mut log);
+    log
 }

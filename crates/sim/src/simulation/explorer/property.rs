@@ -56,9 +56,12 @@ impl Property {
         matches!(self, Property::Disagreement | Property::InvalidDecision | Property::TwoLeads)
     }
 
-    /// Returns the fault of a name; a hyphen or an underscore stands for a space.
+    /// Returns the fault of a name; a hyphen or an underscore stands for a space. A stall counts as a deadlock.
     pub fn from_name(name: &str) -> Option<Property> {
         let name = name.trim().replace(['-', '_'], " ").to_lowercase();
+        if name == "stall" {
+            return Some(Property::Deadlock);
+        }
         Property::ALL.into_iter().find(|property| property.name() == name)
     }
 }

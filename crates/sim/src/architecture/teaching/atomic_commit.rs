@@ -1,0 +1,196 @@
+//! Two-phase commit: the workers merge all their changes or none, and the first agent coordinates.
+//!
+//! The coordinator asks for votes, and decides to merge only if all are yes. A worker that has voted yes and hears
+//! nothing asks the others. It starts its own tasks once it knows the outcome.
+
+use std::fmt;
+
+use serde::Deserialize;
+
+use crate::architecture::Architecture;
+use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::teaching::shown::{agent_name, field};
+use crate::architecture::teaching::workers::worker_of;
+use crate::engine::Time;
+use crate::team::AgentId;
+
+const COORDINATOR: AgentId = AgentId::new(0);
+const VOTE_TIMEOUT: Time = Time::from_us(10_000_000);
+/// Longer than the coordinator's timeout, so that a worker only runs out of patience if the coordinator is in trouble.
+const OUTCOME_TIMEOUT: Time = Time::from_us(20_000_000);
+
+/// `on_silence` is `ask`, `merge` or `discard`. `failing` is the number of a worker that votes no, counted from 1.
+pub(in crate::architecture) fn atomic_commit(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
+    let on_silence = parameters.take("on_silence", OnSilence::Ask)?;
+    let failing: Option<u32> = parameters.take("failing", None)?;
+    if failing.is_some_and(|number| number < 2) {
+        return Err("failing: expected the number of a worker, 2 or more".into());
+    }
+
+    Ok(Hosted::new(AtomicCommit { on_silence, failing: failing.map(|number| AgentId::new(number - 1)) }))
+}
+
+struct AtomicCommit {
+    on_silence: OnSilence,
+    failing: Option<AgentId>,
+}
+
+/// What a worker does if it has voted yes and hears no outcome. Only asking is safe.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum OnSilence {
+    Ask,
+    Merge,
+    Discard,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Outcome {
+    Merge,
+    Discard,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CommitMessage {
+    Prepare,
+    Yes,
+    Decided(Outcome),
+    Inquiry,
+    Silence,
+}
+
+impl fmt::Debug for CommitMessage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            CommitMessage::Prepare => "can you merge?",
+            CommitMessage::Yes => "yes",
+            CommitMessage::Decided(Outcome::Merge) => "merge",
+            CommitMessage::Decided(Outcome::Discard) => "discard",
+            CommitMessage::Inquiry => "what was decided?",
+            CommitMessage::Silence => "no answer",
+        })
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Party {
+    is_coordinator: bool,
+    /// The yes votes that this agent knows of: all that the coordinator has received, or a worker's own.
+    votes: Vec<AgentId>,
+    outcome: Option<Outcome>,
+}
+
+impl Party {
+    fn decide(&mut self, outcome: Outcome, cx: &mut AgentContext<'_, CommitMessage>) {
+        self.outcome = Some(outcome);
+        if self.is_coordinator {
+            cx.broadcast(CommitMessage::Decided(outcome));
+        }
+
+        for &task in cx.tasks() {
+            if worker_of(task, cx.agents()) == cx.me() {
+                cx.work(task);
+            }
+        }
+    }
+
+    /// The coordinator decides to merge once every worker has said yes.
+    fn count_votes(&mut self, cx: &mut AgentContext<'_, CommitMessage>) {
+        if self.votes.len() + 1 == cx.agents() as usize {
+            self.decide(Outcome::Merge, cx);
+        }
+    }
+}
+
+impl Protocol for AtomicCommit {
+    type State = Party;
+    type Message = CommitMessage;
+
+    fn start(&self, cx: &mut AgentContext<'_, CommitMessage>) -> ProtocolResult<Party> {
+        // A team of one is the baseline of every run, and has no workers.
+        if cx.agents() > 1 && self.failing.is_some_and(|agent| agent.get() >= cx.agents()) {
+            return Err(format!("failing: the team has only {} agents", cx.agents()).into());
+        }
+
+        let mut party = Party { is_coordinator: cx.me() == COORDINATOR, votes: Vec::new(), outcome: None };
+        if party.is_coordinator {
+            cx.broadcast(CommitMessage::Prepare);
+            cx.set_timer(VOTE_TIMEOUT, CommitMessage::Silence);
+            party.count_votes(cx);
+        }
+        Ok(party)
+    }
+
+    fn on(
+        &self,
+        party: &mut Party,
+        event: AgentEvent<CommitMessage>,
+        cx: &mut AgentContext<'_, CommitMessage>,
+    ) -> ProtocolResult {
+        if let Some(outcome) = party.outcome {
+            if let AgentEvent::Message(from, CommitMessage::Inquiry) = event {
+                cx.send(from, CommitMessage::Decided(outcome));
+            }
+            return Ok(());
+        }
+
+        match event {
+            AgentEvent::Message(_, CommitMessage::Prepare) if self.failing == Some(cx.me()) => {
+                // One no settles the outcome, so the worker need not wait for the coordinator.
+                cx.send(COORDINATOR, CommitMessage::Decided(Outcome::Discard));
+                party.decide(Outcome::Discard, cx);
+            }
+            AgentEvent::Message(_, CommitMessage::Prepare) if party.votes.is_empty() => {
+                party.votes.push(cx.me());
+                cx.send(COORDINATOR, CommitMessage::Yes);
+                cx.set_timer(OUTCOME_TIMEOUT, CommitMessage::Silence);
+            }
+            AgentEvent::Message(from, CommitMessage::Yes) => {
+                if let Err(place) = party.votes.binary_search(&from) {
+                    party.votes.insert(place, from);
+                }
+                party.count_votes(cx);
+            }
+            AgentEvent::Message(_, CommitMessage::Decided(outcome)) => party.decide(outcome, cx),
+            AgentEvent::Timer(_) if party.is_coordinator => party.decide(Outcome::Discard, cx),
+            AgentEvent::Timer(_) => match self.on_silence {
+                OnSilence::Ask => cx.broadcast(CommitMessage::Inquiry),
+                OnSilence::Merge => party.decide(Outcome::Merge, cx),
+                OnSilence::Discard => party.decide(Outcome::Discard, cx),
+            },
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn describe_state(&self, party: &Party) -> ProtocolResult<Vec<(String, String)>> {
+        let phase = match party.outcome {
+            Some(Outcome::Merge) if party.is_coordinator => "decided to merge",
+            Some(Outcome::Discard) if party.is_coordinator => "decided to discard",
+            Some(Outcome::Merge) => "merged",
+            Some(Outcome::Discard) => "discarded",
+            None if party.is_coordinator => "collects votes",
+            None if party.votes.is_empty() => "has not voted",
+            None => "voted yes, in doubt",
+        };
+
+        let role = if party.is_coordinator { "coordinator" } else { "worker" };
+        let mut state = vec![field("role", [role.to_owned()]), field("phase", [phase.to_owned()])];
+        if party.is_coordinator {
+            state.push(field("yes from", party.votes.iter().copied().map(agent_name)));
+        }
+        Ok(state)
+    }
+
+    fn invariant(&self, parties: &[&Party]) -> ProtocolResult {
+        // The coordinator has no change of its own, so only the workers can leave the project half merged.
+        let first = |outcome| parties.iter().position(|party| !party.is_coordinator && party.outcome == Some(outcome));
+
+        match first(Outcome::Merge).zip(first(Outcome::Discard)) {
+            Some((merged, discarded)) => {
+                Err(format!("agent {} merged and agent {} discarded", merged + 1, discarded + 1).into())
+            }
+            None => Ok(()),
+        }
+    }
+}

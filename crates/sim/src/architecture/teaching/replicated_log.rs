@@ -1,0 +1,346 @@
+//! A task board that is a log of claims, with a copy on every agent. The first agent leads term 1.
+//!
+//! A worker sends its claim to the lead, and starts the task once the claim is granted. Under `raft`, the lead grants a
+//! claim when a majority has stored it, and a new lead needs the votes of a majority (Ongaro and Ousterhout 2014).
+//!
+//! Three things are simpler than in Raft. The lead sends its whole log. There are no heartbeats: only workers stand
+//! for election, if claims are still open at their timeout. And a worker that refuses a candidate for its shorter log
+//! stands at once, so that the explorer cannot keep a hopeless candidate standing forever.
+
+use std::fmt;
+
+use serde::Deserialize;
+
+use crate::architecture::Architecture;
+use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::teaching::shown::{agent_name, field};
+use crate::architecture::teaching::workers::worker_of;
+use crate::engine::Time;
+use crate::team::AgentId;
+
+const FIRST_LEAD: AgentId = AgentId::new(0);
+const BACKUP: AgentId = AgentId::new(1);
+/// Each agent waits this much longer than the one before it, which makes rival candidates rare.
+const TIMEOUT_STEP_US: u64 = 10_000_000;
+
+/// `algorithm` is `raft`, or one of its broken twins `primary_backup` and `raft_blind_votes`.
+pub(in crate::architecture) fn replicated_log(
+    parameters: &mut Parameters,
+) -> ProtocolResult<impl Architecture + use<>> {
+    Ok(Hosted::new(ReplicatedLog { algorithm: parameters.take("algorithm", Algorithm::Raft)? }))
+}
+
+struct ReplicatedLog {
+    algorithm: Algorithm,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Algorithm {
+    Raft,
+    /// The lead grants a claim at once, and the second agent takes over without a vote.
+    PrimaryBackup,
+    /// Agents vote without comparing logs.
+    RaftBlindVotes,
+}
+
+/// A worker's claim on its tasks, or the first entry of a new lead.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct LogEntry {
+    term: u32,
+    claim: Option<AgentId>,
+}
+
+impl fmt::Display for LogEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.claim {
+            Some(agent) => write!(f, "[{}: claim of {}]", self.term, agent_name(agent)),
+            None => write!(f, "[{}: new lead]", self.term),
+        }
+    }
+}
+
+/// The term of a log's last entry, and the log's length. The greater pair belongs to the more recent log.
+type Recency = (u32, usize);
+
+fn recency(log: &[LogEntry]) -> Recency {
+    (log.last().map_or(0, |entry| entry.term), log.len())
+}
+
+fn has_claim(log: &[LogEntry], agent: AgentId) -> bool {
+    log.iter().any(|entry| entry.claim == Some(agent))
+}
+
+#[derive(Clone, PartialEq, Eq)]
+enum LogMessage {
+    Claim,
+    Append { term: u32, log: Vec<LogEntry> },
+    Stored { term: u32, length: usize },
+    Granted { term: u32, agent: AgentId },
+    Stand { term: u32, log: Recency },
+    Vote { term: u32 },
+    Timeout,
+}
+
+impl fmt::Debug for LogMessage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            LogMessage::Claim => f.write_str("claim"),
+            // A lead's log ends with an entry of its own term, so the text identifies the message.
+            LogMessage::Append { log, .. } => {
+                f.write_str("store")?;
+                log.iter().try_for_each(|entry| write!(f, " {entry}"))
+            }
+            LogMessage::Stored { term, length } => write!(f, "stored {length}, term {term}"),
+            LogMessage::Granted { term, agent } => write!(f, "granted to {}, term {term}", agent_name(*agent)),
+            LogMessage::Stand { term, log: (_, 0) } => write!(f, "elect me, term {term}, empty log"),
+            LogMessage::Stand { term, log: (last, length) } => {
+                write!(f, "elect me, term {term}, log of {length} up to term {last}")
+            }
+            LogMessage::Vote { term } => write!(f, "vote, term {term}"),
+            LogMessage::Timeout => f.write_str("the lead is silent"),
+        }
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum Role {
+    Follower,
+    /// Holds whether each agent has voted for it.
+    Candidate(Vec<bool>),
+    /// Holds how much of the log each agent has stored.
+    Lead(Vec<usize>),
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Replica {
+    term: u32,
+    role: Role,
+    has_voted: bool,
+    log: Vec<LogEntry>,
+    /// For each agent, the term in which its claim was granted, as far as this agent knows.
+    granted: Vec<Option<u32>>,
+}
+
+type Context<'a> = AgentContext<'a, LogMessage>;
+
+impl Replica {
+    fn observe_term(&mut self, term: u32) {
+        if term > self.term {
+            self.term = term;
+            self.role = Role::Follower;
+            self.has_voted = false;
+        }
+    }
+
+    fn is_waiting(&self, agent: AgentId, cx: &Context<'_>) -> bool {
+        let has_tasks = cx.tasks().iter().any(|&task| worker_of(task, cx.agents()) == agent);
+        has_tasks && self.granted[agent.index()].is_none()
+    }
+
+    fn note_grant(&mut self, agent: AgentId, term: u32, cx: &mut Context<'_>) {
+        self.granted[agent.index()].get_or_insert(term);
+        if agent != cx.me() {
+            return;
+        }
+
+        for &task in cx.tasks() {
+            if worker_of(task, cx.agents()) == agent {
+                cx.work(task);
+            }
+        }
+    }
+
+    fn follow(&mut self, lead: AgentId, log: Vec<LogEntry>, cx: &mut Context<'_>) {
+        self.role = Role::Follower;
+        cx.send(lead, LogMessage::Stored { term: self.term, length: log.len() });
+
+        // A late message must not shorten the log.
+        if recency(&log) > recency(&self.log) {
+            let is_new_lead = self.term > recency(&self.log).0.max(1);
+            if is_new_lead && self.is_waiting(cx.me(), cx) && !has_claim(&log, cx.me()) {
+                cx.send(lead, LogMessage::Claim);
+            }
+            self.log = log;
+        }
+    }
+}
+
+impl ReplicatedLog {
+    /// Returns how many agents must store an entry or vote for a lead.
+    fn quorum(&self, cx: &Context<'_>) -> usize {
+        if self.algorithm == Algorithm::PrimaryBackup { 1 } else { cx.agents() as usize / 2 + 1 }
+    }
+
+    fn set_timeout(&self, cx: &mut Context<'_>) {
+        let may_take_over = self.algorithm != Algorithm::PrimaryBackup || cx.me() == BACKUP;
+        if may_take_over && cx.me() != FIRST_LEAD {
+            cx.set_timer(Time::from_us(TIMEOUT_STEP_US * u64::from(cx.me().get())), LogMessage::Timeout);
+        }
+    }
+
+    fn stand(&self, replica: &mut Replica, cx: &mut Context<'_>) {
+        replica.term += 1;
+        replica.has_voted = true;
+        replica.role = Role::Candidate(vec![false; cx.agents() as usize]);
+
+        if self.quorum(cx) > 1 {
+            cx.broadcast(LogMessage::Stand { term: replica.term, log: recency(&replica.log) });
+        }
+        self.count_vote(replica, cx.me(), cx);
+    }
+
+    fn consider(&self, replica: &mut Replica, candidate: AgentId, log: Recency, cx: &mut Context<'_>) {
+        if replica.has_voted {
+            return;
+        }
+
+        if log >= recency(&replica.log) || self.algorithm == Algorithm::RaftBlindVotes {
+            replica.has_voted = true;
+            cx.send(candidate, LogMessage::Vote { term: replica.term });
+        } else if cx.me() != FIRST_LEAD {
+            self.stand(replica, cx);
+        }
+    }
+
+    fn count_vote(&self, replica: &mut Replica, voter: AgentId, cx: &mut Context<'_>) {
+        let Role::Candidate(votes) = &mut replica.role else { return };
+        votes[voter.index()] = true;
+        if votes.iter().filter(|&&has_voted| has_voted).count() < self.quorum(cx) {
+            return;
+        }
+
+        replica.role = Role::Lead(vec![0; cx.agents() as usize]);
+        cx.lead(replica.term);
+
+        // A majority makes older entries safe only if it also stores an entry of the current term.
+        replica.log.push(LogEntry { term: replica.term, claim: None });
+        if replica.is_waiting(cx.me(), cx) && !has_claim(&replica.log, cx.me()) {
+            replica.log.push(LogEntry { term: replica.term, claim: Some(cx.me()) });
+        }
+        self.replicate(replica, cx);
+    }
+
+    fn append_claim(&self, replica: &mut Replica, agent: AgentId, cx: &mut Context<'_>) {
+        if matches!(replica.role, Role::Lead(_)) && !has_claim(&replica.log, agent) {
+            replica.log.push(LogEntry { term: replica.term, claim: Some(agent) });
+            self.replicate(replica, cx);
+        }
+    }
+
+    fn replicate(&self, replica: &mut Replica, cx: &mut Context<'_>) {
+        cx.broadcast(LogMessage::Append { term: replica.term, log: replica.log.clone() });
+
+        let length = replica.log.len();
+        self.count_copy(replica, cx.me(), length, cx);
+    }
+
+    /// Notes that `holder` has stored `length` entries, and grants the claims that this puts on a quorum.
+    fn count_copy(&self, replica: &mut Replica, holder: AgentId, length: usize, cx: &mut Context<'_>) {
+        let quorum = self.quorum(cx);
+        let Role::Lead(stored) = &mut replica.role else { return };
+
+        let before = committed_length(stored, quorum);
+        stored[holder.index()] = length.max(stored[holder.index()]);
+        let after = committed_length(stored, quorum);
+
+        for index in before..after {
+            if let Some(agent) = replica.log[index].claim {
+                cx.broadcast(LogMessage::Granted { term: replica.term, agent });
+                replica.note_grant(agent, replica.term, cx);
+            }
+        }
+    }
+
+    fn receive(&self, replica: &mut Replica, from: AgentId, message: LogMessage, cx: &mut Context<'_>) {
+        if let LogMessage::Append { term, .. } | LogMessage::Stand { term, .. } = message {
+            replica.observe_term(term);
+        }
+
+        match message {
+            LogMessage::Claim => self.append_claim(replica, from, cx),
+            LogMessage::Granted { term, agent } => replica.note_grant(agent, term, cx),
+            LogMessage::Append { term, log } if term == replica.term => replica.follow(from, log, cx),
+            LogMessage::Stored { term, length } if term == replica.term => self.count_copy(replica, from, length, cx),
+            LogMessage::Stand { term, log } if term == replica.term => self.consider(replica, from, log, cx),
+            LogMessage::Vote { term } if term == replica.term => self.count_vote(replica, from, cx),
+            // The message is from an earlier term.
+            _ => {}
+        }
+    }
+}
+
+/// Returns the number of entries that at least `quorum` agents have stored.
+fn committed_length(stored: &[usize], quorum: usize) -> usize {
+    let is_on_quorum = |length: &usize| stored.iter().filter(|other| *other >= length).count() >= quorum;
+    stored.iter().copied().filter(is_on_quorum).max().unwrap_or(0)
+}
+
+impl Protocol for ReplicatedLog {
+    type State = Replica;
+    type Message = LogMessage;
+
+    fn start(&self, cx: &mut Context<'_>) -> ProtocolResult<Replica> {
+        let agents = cx.agents() as usize;
+        let mut replica =
+            Replica { term: 1, role: Role::Follower, has_voted: true, log: Vec::new(), granted: vec![None; agents] };
+
+        if cx.me() == FIRST_LEAD {
+            replica.role = Role::Lead(vec![0; agents]);
+            cx.lead(1);
+        }
+        if agents == 1 {
+            self.append_claim(&mut replica, FIRST_LEAD, cx);
+        } else if replica.is_waiting(cx.me(), cx) {
+            cx.send(FIRST_LEAD, LogMessage::Claim);
+        }
+
+        self.set_timeout(cx);
+        Ok(replica)
+    }
+
+    fn on(&self, replica: &mut Replica, event: AgentEvent<LogMessage>, cx: &mut Context<'_>) -> ProtocolResult {
+        match event {
+            AgentEvent::Message(from, message) => self.receive(replica, from, message, cx),
+            AgentEvent::Timer(_) if AgentId::all(replica.granted.len()).any(|agent| replica.is_waiting(agent, cx)) => {
+                self.stand(replica, cx);
+                self.set_timeout(cx);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn describe_state(&self, replica: &Replica) -> ProtocolResult<Vec<(String, String)>> {
+        let role = match replica.role {
+            Role::Follower => "follower",
+            Role::Candidate(_) => "candidate",
+            Role::Lead(_) => "lead",
+        };
+        let granted = AgentId::all(replica.granted.len()).filter(|agent| replica.granted[agent.index()].is_some());
+
+        Ok(vec![
+            field("role", [role.to_owned()]),
+            field("term", [replica.term.to_string()]),
+            field("log", replica.log.iter().map(LogEntry::to_string)),
+            field("granted", granted.map(agent_name)),
+        ])
+    }
+
+    fn invariant(&self, replicas: &[&Replica]) -> ProtocolResult {
+        for (worker, own) in AgentId::all(replicas.len()).zip(replicas) {
+            // A grant counts once the worker has heard of it, because it then starts to work.
+            let Some(term) = own.granted[worker.index()] else { continue };
+
+            let lacks_claim = |replica: &&Replica| {
+                matches!(replica.role, Role::Lead(_)) && replica.term > term && !has_claim(&replica.log, worker)
+            };
+            if let Some(lead) = replicas.iter().position(lacks_claim) {
+                return Err(
+                    format!("agent {} leads without the granted claim of {}", lead + 1, agent_name(worker)).into()
+                );
+            }
+        }
+        Ok(())
+    }
+}

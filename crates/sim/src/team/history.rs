@@ -1,0 +1,213 @@
+//! Histories of reads and writes, and the consistency models that they can satisfy.
+
+use crate::engine::SortedSet;
+use crate::team::agent::AgentId;
+
+/// The reads and writes of one shared value, as a single observer saw them begin and end.
+///
+/// ```
+/// use brooks_sim::team::{AgentId, History};
+///
+/// let mut history = History::new("open");
+/// history.begin_write(AgentId::new(0), "done");
+/// history.end_write(AgentId::new(0));
+/// history.begin_read(AgentId::new(1));
+/// history.end_read(AgentId::new(1), "open");
+///
+/// assert!(history.reads_own_writes());
+/// assert!(!history.is_linearizable());
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct History {
+    initial: String,
+    operations: Vec<Operation>,
+    /// The number of beginnings and ends so far, which serves as the clock.
+    moments: u32,
+}
+
+/// A read or a write in a [`History`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[doc(hidden)]
+pub struct Operation {
+    pub agent: AgentId,
+    pub is_write: bool,
+    /// The value written or returned. A read has none until it ends.
+    pub value: Option<String>,
+    pub begin: u32,
+    pub end: Option<u32>,
+}
+
+impl Operation {
+    fn precedes(&self, other: &Operation) -> bool {
+        self.end.is_some_and(|end| end < other.begin)
+    }
+}
+
+impl History {
+    /// Starts a history with the value that a read returns before any write.
+    pub fn new(initial: &str) -> History {
+        History { initial: initial.to_owned(), operations: Vec::new(), moments: 0 }
+    }
+
+    /// Records that an agent begins to write `value`.
+    ///
+    /// # Panics
+    ///
+    /// If the agent's previous operation has not ended.
+    pub fn begin_write(&mut self, agent: AgentId, value: &str) {
+        self.begin(agent, Some(value.to_owned()));
+    }
+
+    /// Records that an agent begins to read.
+    ///
+    /// # Panics
+    ///
+    /// If the agent's previous operation has not ended.
+    pub fn begin_read(&mut self, agent: AgentId) {
+        self.begin(agent, None);
+    }
+
+    /// Records that an agent's write is acknowledged.
+    ///
+    /// # Panics
+    ///
+    /// If the agent is not writing.
+    pub fn end_write(&mut self, agent: AgentId) {
+        self.end(agent, true);
+    }
+
+    /// Records that an agent's read returns `value`.
+    ///
+    /// # Panics
+    ///
+    /// If the agent is not reading.
+    pub fn end_read(&mut self, agent: AgentId, value: &str) {
+        self.end(agent, false).value = Some(value.to_owned());
+    }
+
+    /// Returns true if every operation could have taken effect at one instant between its beginning and its end.
+    ///
+    /// A write that has not ended may have taken effect or not. The time grows exponentially with the number of
+    /// operations that overlap.
+    pub fn is_linearizable(&self) -> bool {
+        let mut placed = vec![false; self.operations.len()];
+        self.can_place_rest(&mut placed, &self.initial, &mut SortedSet::new())
+    }
+
+    /// Returns true if no read returns something older than the reader's own latest write.
+    ///
+    /// All agents must agree on the order of the writes, and a write that ended before another began is the older one.
+    ///
+    /// # Panics
+    ///
+    /// If a value is written twice or equals the initial one, because a read could then stem from either write.
+    pub fn reads_own_writes(&self) -> bool {
+        let writes: Vec<&Operation> = self.operations.iter().filter(|operation| operation.is_write).collect();
+        let write_of = |value: &str| writes.iter().position(|write| write.value.as_deref() == Some(value));
+
+        // Pairs of an older and a newer write.
+        let mut order = Vec::new();
+        for (index, write) in writes.iter().enumerate() {
+            let value = write.value.as_deref().unwrap_or_default();
+            assert!(value != self.initial && write_of(value) == Some(index), "the value {value:?} is not unique");
+
+            let later = (0..writes.len()).filter(|&other| write.precedes(writes[other]));
+            order.extend(later.map(|other| (index, other)));
+        }
+
+        for read in self.operations.iter().filter(|operation| !operation.is_write) {
+            let Some(value) = &read.value else { continue };
+            let own = writes.iter().rposition(|write| write.agent == read.agent && write.precedes(read));
+
+            match write_of(value) {
+                None if *value == self.initial && own.is_none() => {}
+                None => return false,
+                Some(seen) if read.precedes(writes[seen]) => return false,
+                Some(seen) => order.extend(own.filter(|&own| own != seen).map(|own| (own, seen))),
+            }
+        }
+
+        !has_cycle(order)
+    }
+
+    /// Returns the operations in the order of their beginnings.
+    #[doc(hidden)]
+    pub fn operations(&self) -> &[Operation] {
+        &self.operations
+    }
+
+    /// Returns the value before any write.
+    #[doc(hidden)]
+    pub fn initial(&self) -> &str {
+        &self.initial
+    }
+
+    /// Returns the number of beginnings and ends.
+    #[doc(hidden)]
+    pub fn moments(&self) -> u32 {
+        self.moments
+    }
+
+    fn open_operation(&self, agent: AgentId) -> Option<usize> {
+        self.operations.iter().position(|operation| operation.agent == agent && operation.end.is_none())
+    }
+
+    fn begin(&mut self, agent: AgentId, value: Option<String>) {
+        assert!(self.open_operation(agent).is_none(), "agent {} has not ended its operation", agent.get() + 1);
+
+        self.operations.push(Operation { agent, is_write: value.is_some(), value, begin: self.moments, end: None });
+        self.moments += 1;
+    }
+
+    fn end(&mut self, agent: AgentId, is_write: bool) -> &mut Operation {
+        let index = self.open_operation(agent).filter(|&index| self.operations[index].is_write == is_write);
+        let Some(index) = index else { panic!("agent {} has not begun such an operation", agent.get() + 1) };
+
+        let operation = &mut self.operations[index];
+        operation.end = Some(self.moments);
+        self.moments += 1;
+        operation
+    }
+
+    /// Searches for an order of the operations that are not `placed` yet, starting from the value `current`.
+    ///
+    /// Many orders lead to the same operations and value, so `tried` remembers the dead ends.
+    fn can_place_rest<'a>(
+        &'a self,
+        placed: &mut [bool],
+        current: &'a str,
+        tried: &mut SortedSet<(Vec<bool>, &'a str)>,
+    ) -> bool {
+        let waiting = self.operations.iter().zip(placed.iter()).filter(|(_, is_placed)| !**is_placed);
+        let Some(first_end) = waiting.filter_map(|(operation, _)| operation.end).min() else {
+            // Only operations without an end are left, and those need not take effect.
+            return true;
+        };
+        if !tried.insert((placed.to_vec(), current)) {
+            return false;
+        }
+
+        for (index, operation) in self.operations.iter().enumerate() {
+            let Some(value) = operation.value.as_deref() else { continue };
+            let may_be_next = !placed[index] && operation.begin < first_end;
+            if !may_be_next || !(operation.is_write || value == current) {
+                continue;
+            }
+
+            placed[index] = true;
+            if self.can_place_rest(placed, value, tried) {
+                return true;
+            }
+            placed[index] = false;
+        }
+        false
+    }
+}
+
+/// Removes the edges of nodes that no edge leads to, until none are left or all that remain stem from a cycle.
+fn has_cycle(mut edges: Vec<(usize, usize)>) -> bool {
+    while let Some(&(source, _)) = edges.iter().find(|(from, _)| edges.iter().all(|(_, to)| to != from)) {
+        edges.retain(|&(from, _)| from != source);
+    }
+    !edges.is_empty()
+}

@@ -1,0 +1,151 @@
+//! What a search takes for granted. A verdict without a violation holds only under these premises.
+
+use serde_json::{Value, json};
+
+use crate::engine::{Dist, Time};
+use crate::report::listed;
+use crate::simulation::Scenario;
+use crate::simulation::explorer::{FaultBudget, has_letters, loses_messages};
+use crate::spec::Spec;
+use crate::team::{Agent, MessageOrder};
+
+/// One premise, with the scenario key or the flag that changes it.
+pub(super) struct Premise {
+    key: &'static str,
+    text: String,
+}
+
+impl Premise {
+    fn new(key: &'static str, text: impl Into<String>) -> Premise {
+        Premise { key, text: text.into() }
+    }
+
+    pub(super) fn to_json(&self) -> Value {
+        json!({ "key": self.key, "text": self.text })
+    }
+}
+
+/// Returns the line `Assumed: ...`, if there are premises.
+pub(super) fn assumed_line(premises: &[Premise]) -> Option<String> {
+    let parts: Vec<String> = premises.iter().map(|premise| format!("{} ({})", premise.text, premise.key)).collect();
+    (!parts.is_empty()).then(|| format!("Assumed: {}.", parts.join("; ")))
+}
+
+/// Lists the premises of a search with this budget of faults.
+pub(super) fn premises(scenario: &Scenario, faults: FaultBudget) -> Vec<Premise> {
+    let spec = Spec::of(scenario);
+    let network = &spec.rules.network;
+    let is_protocol = scenario.architecture.spec().handlers.is_some();
+    let crashes = Crashes::new(scenario, faults);
+    let mut premises = Vec::new();
+
+    if crashes.some_recover {
+        let memory = if is_protocol { " with all that they knew, and get the messages that they missed" } else { "" };
+        premises.push(Premise::new(crashes.key, format!("{} come back{memory}", crashes.recovering())));
+    } else if crashes.permanent.is_empty() {
+        premises.push(Premise::new("--crashes", "no agent crashes"));
+    }
+    if heals(scenario) {
+        let key = if network.partitions().next().is_some() { "network.partitions" } else { "network.cuts" };
+        premises.push(Premise::new(key, "the network heals"));
+    }
+    if leases_expire(scenario, faults) {
+        premises.push(Premise::new("team.profile.lease", "forgotten claims expire"));
+    }
+
+    if has_letters(scenario) {
+        if !loses_messages(scenario) {
+            premises.push(Premise::new("network.delivery", "lost messages are sent again"));
+        } else if faults.lost_messages == 0 {
+            premises.push(Premise::new("--lost", "the network drops no message by chance"));
+        }
+        if network.order != MessageOrder::None {
+            premises.push(Premise::new("network.order", "each link keeps the order of its messages"));
+        }
+    }
+    premises
+}
+
+/// Says which faults end and which last, for the line of the verdict: "crashed agents recover".
+pub(super) fn repairs(scenario: &Scenario, faults: FaultBudget) -> Vec<String> {
+    let crashes = Crashes::new(scenario, faults);
+    let mut clauses = Vec::new();
+
+    match &crashes.permanent[..] {
+        [] => {}
+        [only] => clauses.push(format!("{only} never recovers")),
+        all if all.len() == scenario.team.len() => clauses.push("crashed agents never recover".to_owned()),
+        several => clauses.push(format!("{} never recover", listed(several))),
+    }
+
+    let mut ending = Vec::new();
+    if heals(scenario) {
+        ending.push("the network heals".to_owned());
+    }
+    if crashes.some_recover {
+        ending.push(format!("{} recover", crashes.recovering()));
+    }
+    if !ending.is_empty() {
+        // A protocol's timers wait for every other event, including the end of a fault.
+        let deadline = match (scenario.architecture.spec().handlers, faults.early_time_outs) {
+            (None, _) => "",
+            (Some(_), 0) => " before any time-out",
+            (Some(_), _) => " before any other time-out",
+        };
+        clauses.push(format!("{}{deadline}", listed(&ending)));
+    }
+
+    if leases_expire(scenario, faults) {
+        clauses.push("forgotten claims expire".to_owned());
+    }
+    clauses
+}
+
+fn heals(scenario: &Scenario) -> bool {
+    Spec::of(scenario).rules.network.disruptions.iter().any(|disruption| disruption.to < Time::MAX)
+}
+
+fn leases_expire(scenario: &Scenario, faults: FaultBudget) -> bool {
+    faults.forgotten_claims > 0 && scenario.team.iter().any(|agent| agent.profile.fallibility.lease.is_some())
+}
+
+/// How the crashes of a search end, both the adversary's and the scripted ones.
+struct Crashes<'a> {
+    /// The agents that can crash for good.
+    permanent: Vec<&'a str>,
+    some_recover: bool,
+    /// The key that sets the recovery.
+    key: &'static str,
+}
+
+impl<'a> Crashes<'a> {
+    fn new(scenario: &'a Scenario, faults: FaultBudget) -> Crashes<'a> {
+        let spec = Spec::of(scenario);
+        let key = if faults.crashes > 0 { "team.profile.recovery" } else { "failure.crashes" };
+        let mut crashes = Crashes { permanent: Vec::new(), some_recover: false, key };
+
+        for (number, agent) in (0..).zip(scenario.team.iter()) {
+            let scripted = spec.rules.failure.crashes.iter().filter(|crash| crash.agent == number);
+            let mut recoveries: Vec<bool> =
+                scripted.map(|crash| crash.recovery.map_or(recovers(agent), |time| time < Time::MAX)).collect();
+            if faults.crashes > 0 {
+                recoveries.push(recovers(agent));
+            }
+
+            if recoveries.contains(&false) {
+                crashes.permanent.push(agent.name.as_str());
+            } else {
+                crashes.some_recover |= !recoveries.is_empty();
+            }
+        }
+        crashes
+    }
+
+    fn recovering(&self) -> &'static str {
+        if self.permanent.is_empty() { "crashed agents" } else { "other crashed agents" }
+    }
+}
+
+fn recovers(agent: &Agent) -> bool {
+    !matches!(agent.profile.fallibility.recovery, Dist::Constant(seconds) if seconds.is_infinite())
+}
