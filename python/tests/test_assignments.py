@@ -9,7 +9,7 @@ from brooks.assignments import _grade
 from brooks.assignments.__main__ import main
 
 SOLUTIONS = Path(__file__).parent / "solutions"
-NAMES = ["leases", "election", "stealing"]
+NAMES = ["leases", "election", "stealing", "log"]
 STAND = "if 2 * len(self.votes) <= ctx.agents:"
 GRANT = "term > self.term:\n            self.term, self.votes = term, []"
 RETRY = "self.term))\n            ctx.set_timer(10 + 7 * ctx.me)"
@@ -25,6 +25,8 @@ WHEN_FREE = """self.queue.append(message)
         if not self.is_busy:
             self.is_busy = True
             self.proceed(ctx)"""
+APPEND = "self.log.append((self.term, claim))"
+ECHO = ('("copied", self.term,', '("copied", log[-1][0] if log else 0,')
 # Each mistake is the expected complaint, then pairs of a correct solution's text and its replacement.
 MISTAKES = {
     "election": {
@@ -63,6 +65,23 @@ MISTAKES = {
             STAND,
             "if self.term == 20:\n            ctx.lead(99 + ctx.me)\n        " + STAND,
         ),
+    },
+    "log": {
+        "acknowledges before a majority": ("rule 2", APPEND, APPEND + "\n            self.apply(ctx, len(self.log))"),
+        "acknowledges after one copy": ("rule 2", "2 * holders > ctx.agents", "holders > 1"),
+        "waits for all copies": ("rule 4", "2 * holders > ctx.agents", "holders == ctx.agents"),
+        "votes for a shorter log": ("rule 2", " and log >= recency(self.log)", ""),
+        "compares only the lengths of logs": ("rule 2", "log >= recency(self.log)", "log[1] >= len(self.log)"),
+        "votes twice in a term": ("two lead", "self.voted in (None, sender) and ", ""),
+        "half is a majority": ("two lead", "2 * len(self.votes) >", "2 * len(self.votes) >="),
+        "obeys an old lead": ("rule 2", "if term == self.term:", 'if term == self.term or kind == "append":', *ECHO),
+        "lets a late message shorten its log": ("rule 2", "if log != self.log[: len(log)]:", "if True:"),
+        "keeps conflicting entries": ("rule 2", "self.log = log", "self.log += log[len(self.log) :]"),
+        "commits an entry of an earlier term": ("rule 2", " and self.log[length - 1][0] == self.term", ""),
+        "follower applies what it stores": ("rule 2", "self.apply(ctx, committed)", "self.apply(ctx, len(log))"),
+        "trusts copies from its last term": ("rule 2", "            self.stored = [0] * ctx.agents\n", ""),
+        "never tells followers what is committed": ("rule 4", "self.apply(ctx, committed)", "pass"),
+        "applies a claim again": ("rule 3", "self.log[self.applied : length]", "self.log[:length]"),
     },
     "leases": {
         "no fencing": ("rule 3", CURRENT, "task in self.tokens"),

@@ -13,10 +13,11 @@ from xml.etree import ElementTree
 import brooks
 from brooks.assignments._election import Election
 from brooks.assignments._leases import Leases
+from brooks.assignments._log import Log
 from brooks.assignments._referee import Budget, Check, EndlessHandler, Referee
 from brooks.assignments._stealing import Stealing
 
-ASSIGNMENTS: dict[str, type[Referee]] = {"leases": Leases, "election": Election, "stealing": Stealing}
+ASSIGNMENTS: dict[str, type[Referee]] = {"leases": Leases, "election": Election, "stealing": Stealing, "log": Log}
 
 _MAX_STATES = 15_000
 # The most events that a solution handles in one run, in all runs of a check, and in one search.

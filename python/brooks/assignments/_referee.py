@@ -84,6 +84,10 @@ class Referee(Protocol):
         """Returns how long a timer of the solution really takes."""
         return min(seconds, _LONGEST_TIMER)
 
+    def work_numbers(self, ctx: Context) -> range:
+        """Returns what the solution may pass to `ctx.work`."""
+        return range(ctx._task_count)
+
     def on_start(self, ctx: Context) -> None:
         self.step(ctx, "on_start")
 
@@ -104,7 +108,7 @@ class _SolutionContext(Context):
     """The context that a solution sees: the referee controls its timers and, in a search, its random numbers."""
 
     def __init__(self, referee: Referee, ctx: Context, event: object) -> None:
-        super().__init__(ctx.me, ctx.agents, range(ctx._task_count))
+        super().__init__(ctx.me, ctx.agents, referee.work_numbers(ctx))
         self.tasks = ctx.tasks
         self.random = Random(_FixedDraws((ctx.me, referee.solution, event))) if referee.budget.is_search else ctx.random
         self._referee, self._outer = referee, ctx
