@@ -115,6 +115,8 @@ pub(super) struct Console {
     /// First error of stdout; nothing is printed after it.
     stdout_error: Mutex<Option<Error>>,
     notes: NoteLog,
+    /// Takes the place of stdout for a command that a lesson runs.
+    captured: Option<Mutex<String>>,
 }
 
 impl Console {
@@ -136,7 +138,17 @@ impl Console {
             progress: !global.no_progress && !global.quiet,
             stdout_error: Mutex::new(None),
             notes: NoteLog::default(),
+            captured: None,
         }
+    }
+
+    /// Returns a console that prints nothing, and keeps its results for [`Console::into_captured`].
+    pub(super) fn capturing(global: &Global) -> Console {
+        Console { format: global.format, seed: global.seed, captured: Some(Mutex::default()), ..Console::silent() }
+    }
+
+    pub(super) fn into_captured(self) -> String {
+        self.captured.and_then(|text| text.into_inner().ok()).unwrap_or_default()
     }
 
     /// Returns a console that prints no notes, for work whose notes are printed later or not at all.
@@ -162,6 +174,11 @@ impl Console {
     }
 
     fn print_bytes(&self, text: &str) {
+        if let Some(Ok(mut captured)) = self.captured.as_ref().map(Mutex::lock) {
+            captured.push_str(text);
+            captured.push_str(if text.ends_with('\n') { "" } else { "\n" });
+            return;
+        }
         let Ok(mut first_error) = self.stdout_error.lock() else { return };
         if first_error.is_some() {
             return;

@@ -1,4 +1,4 @@
-//! `brooks lesson`: a lesson of the book in the terminal, one screen at a time.
+//! `brooks lesson`: a lesson of the book in the terminal, one screen at a time. Its commands really run.
 
 use std::io::{BufRead, IsTerminal, Write};
 
@@ -6,9 +6,11 @@ use clap::Args;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 
-use crate::cli::args::LessonArgs;
+use crate::cli::args::{Format, LessonArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::problem::Note;
 use crate::report::narrative::lesson::{Lesson, shell_words};
+use crate::report::narrative::transcript::{Transcript, with_seed};
 use crate::report::render::table::{Cell, Column, Table};
 
 const COLUMNS: usize = 80;
@@ -25,7 +27,10 @@ pub(super) struct LessonCommand {
     guess: Option<String>,
 }
 
-pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCommand) -> CommandResult {
+/// Runs a command line and returns what it prints.
+type Runner = fn(&[&str]) -> Result<String, Failure>;
+
+pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCommand, run: Runner) -> CommandResult {
     let Some(name) = args.name.as_deref().filter(|_| !args.list) else {
         console.print_table("lessons", &table(), Value::Null);
         console.status("\nusage: brooks lesson NAME");
@@ -35,12 +40,24 @@ pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCo
         let names: Vec<&str> = Lesson::all().iter().map(|lesson| lesson.name()).collect();
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
+
+    if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(|transcript| transcript.takes_seed()) {
+        let text = "--seed has no effect on this lesson's transcripts, which draw no random numbers";
+        console.tell(Note::new("no-effect", text).with_key("--seed"));
+    }
+    if console.format == Format::Markdown {
+        console.print(&simulated(lesson.markdown(), console.seed, run)?);
+        return Ok(());
+    }
+
     let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
     let [question, answers, explanation] = lesson.parts();
-    console.print(&blocks(question).concat());
+    console.print(&blocks(question, console.seed).concat());
     let guess = guess.clone().or_else(|| is_interactive.then(ask_for_guess).flatten());
+
+    let explanation = simulated(explanation, console.seed, run)?;
     let mut shown = 0;
-    for block in blocks(&format!("{}\n\n{explanation}", response(answers, guess.as_deref()))) {
+    for block in blocks(&format!("{}\n\n{explanation}", response(answers, guess.as_deref())), console.seed) {
         shown += block.lines().count();
         if is_interactive && shown > LINES {
             if prompt("Enter: more, q: quit ") == "q" {
@@ -51,6 +68,23 @@ pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCo
         console.print(&block);
     }
     Ok(())
+}
+
+/// Replaces each stored transcript with the output of its command.
+fn simulated(markdown: &str, seed: Option<u64>, run: Runner) -> Result<String, Failure> {
+    let mut pieces = Vec::new();
+
+    for piece in markdown.replace('\r', "").split("```") {
+        let Some(transcript) = Transcript::parse(piece) else {
+            pieces.push(piece.to_owned());
+            continue;
+        };
+
+        let command = with_seed(transcript.command, seed);
+        let words: Vec<&str> = shell_words(&command).map(|word| word.trim_matches('\'')).collect();
+        pieces.push(transcript.render(&command, &run(&words)?));
+    }
+    Ok(pieces.join("```"))
 }
 
 fn prompt(question: &str) -> String {
@@ -78,7 +112,7 @@ fn response(answers: &str, guess: Option<&str>) -> String {
 }
 
 /// Renders Markdown as blocks of plain text, each followed by a blank line.
-fn blocks(markdown: &str) -> Vec<String> {
+fn blocks(markdown: &str, seed: Option<u64>) -> Vec<String> {
     let mut blocks = Vec::new();
     for (index, piece) in markdown.replace('\r', "").split("```").enumerate() {
         if index % 2 == 1 {
@@ -89,16 +123,16 @@ fn blocks(markdown: &str) -> Vec<String> {
             blocks.push(piece.lines().skip(1).map(render).collect());
         } else {
             let is_shown = |text: &&str| !text.is_empty() && !text.starts_with("<!--") && !text.contains("#lesson=");
-            blocks.extend(piece.split("\n\n").map(str::trim).filter(is_shown).map(paragraph));
+            blocks.extend(piece.split("\n\n").map(str::trim).filter(is_shown).map(|text| paragraph(text, seed)));
         }
     }
     blocks.into_iter().map(|block| block + "\n").collect()
 }
 
-fn paragraph(text: &str) -> String {
+fn paragraph(text: &str, seed: Option<u64>) -> String {
     let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
     if let Some((caption, target)) = plain.strip_prefix("![").and_then(|rest| rest.split_once("](")) {
-        let draw = target.split('"').nth(1).unwrap_or_default();
+        let draw = with_seed(target.split('"').nth(1).unwrap_or_default(), seed);
         folded(&format!("Picture: {caption}."), "") + &command(&format!("$ {draw}"))
     } else if plain.starts_with("- ") {
         plain.lines().map(|item| folded(&item.replacen("- ", "  ", 1), "      ")).collect()

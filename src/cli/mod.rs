@@ -58,7 +58,7 @@ use std::process::ExitCode;
 use clap::{ArgMatches, FromArgMatches};
 
 use crate::cli::command_line::{AnyCommand, CommandLine};
-use crate::cli::console::{CommandResult, Console};
+use crate::cli::console::{CommandResult, Console, Failure};
 
 pub use bindings::recorded_runs;
 #[doc(hidden)]
@@ -144,6 +144,20 @@ fn print_choices(console: &Console, matches: &ArgMatches) {
     }
 }
 
+/// Runs a command of a lesson, program name first, and returns what it prints.
+fn output_of(words: &[&str]) -> Result<String, Failure> {
+    let invalid = |error: clap::Error| Failure::Usage(error.to_string());
+    let matches = command_line::definition().try_get_matches_from(words).map_err(invalid)?;
+    let cli = CommandLine::from_arg_matches(&matches).map_err(invalid)?;
+
+    let console = Console::capturing(&cli.global);
+    match cli.command.map_or(Ok(()), |command| dispatch(&console, &command, &matches)) {
+        // A lesson's broken protocols are meant to have findings.
+        Ok(()) | Err(Failure::Finding(_)) => Ok(console.into_captured()),
+        Err(failure) => Err(failure),
+    }
+}
+
 fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
     match command {
         AnyCommand::Forecast(args) => forecast::forecast(console, args),
@@ -166,7 +180,7 @@ fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> Co
         AnyCommand::InferP(args) => infer_p::infer_p(console, args),
         AnyCommand::Check(args) => check::check(console, args),
         AnyCommand::Baseline { command } => baseline::baseline(console, command),
-        AnyCommand::Lesson(args) => lesson::lesson(console, args),
+        AnyCommand::Lesson(args) => lesson::lesson(console, args, output_of),
         AnyCommand::List { table } => list::list(console, *table),
         AnyCommand::Explain { word } => explain::explain(console, &word.join(" ")),
         AnyCommand::Schema => pages::schema(console),

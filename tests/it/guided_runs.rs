@@ -42,8 +42,9 @@ fn rejects_impossible_events_and_search_options() {
 #[test]
 fn named_counterexamples_of_all_lessons_replay() {
     let versions = Lesson::all().iter().flat_map(|lesson| lesson.versions());
-    let broken: Vec<_> =
-        versions.filter(|it| it.kind == "broken" && it.command.starts_with("brooks explore")).collect();
+    let broken: Vec<_> = versions
+        .filter(|it| matches!(it.kind, "broken" | "blocked") && it.command.starts_with("brooks explore"))
+        .collect();
     assert!(broken.len() >= 10);
     for version in broken {
         let scenario = scenario(version.scenario(), &version.settings());

@@ -19,28 +19,6 @@ pub(crate) fn command(line: &str) -> Brooks {
     brooks(&words.collect::<Vec<_>>()[..])
 }
 
-/// Runs a command that is piped into `head`, or else returns the `excerpt` that its code block names: `table`, `laws`, or
-/// the lines with a word.
-fn transcript(line: &str, excerpt: &str) -> String {
-    let (line, count) = line.split_once(" | head -").unwrap_or((line, ""));
-    let ran = command(line).run();
-    let lines = ran.stdout.split_inclusive('\n');
-    let output: String = match excerpt {
-        "" => lines.take(count.parse().expect("a count")).collect(),
-        "table" => {
-            let rows = lines.skip_while(|line| !line.starts_with("Job: ")).skip_while(|line| !line.starts_with("  "));
-            rows.take_while(|line| line.starts_with("  ") && !line.trim_end().ends_with('.')).collect()
-        }
-        "laws" => {
-            let joined = ran.stdout.replace("\n  ", " ");
-            joined.split_inclusive('\n').filter(|line| line.starts_with("- ") && line.contains("'s law")).collect()
-        }
-        word => lines.filter(|line| line.contains(word)).collect(),
-    };
-    assert!(ran.code <= 1 && !output.is_empty(), "{ran:?}");
-    if excerpt.is_empty() { output } else { format!("  ...\n{output}") }
-}
-
 fn compare(path: &Path, real: &str) {
     let shown = fs::read_to_string(path).unwrap_or_default();
     if shown != real && crate::golden::is_blessing() {
@@ -54,16 +32,29 @@ fn compare(path: &Path, real: &str) {
 fn slow_transcripts_are_current() {
     for lesson in Lesson::all() {
         let path = folder().join(format!("{}.md", lesson.name()));
-        let page = fs::read_to_string(&path).expect("the page");
-        let pieces = page.split("```").map(|piece| {
-            let Some((excerpt, rest)) = piece.strip_prefix("console").and_then(|rest| rest.split_once("\n$ ")) else {
-                return piece.to_owned();
-            };
-            let line = rest.lines().next().unwrap_or_default();
-            format!("console{excerpt}\n$ {line}\n{}", transcript(line, excerpt.trim()))
-        });
-        compare(&path, &pieces.collect::<Vec<_>>().join("```"));
+        let page = brooks(&["lesson", lesson.name(), "--format", "markdown"]).run().done();
+
+        assert!(!page.contains("  ...\n```"), "an excerpt is empty:\n{page}");
+        compare(&path, &page);
     }
+}
+
+#[test]
+fn lesson_simulates_with_the_given_seed() {
+    let usual = brooks("lesson stragglers").run().done();
+    let seeded = brooks("lesson stragglers --seed 7 --format markdown").run().done();
+    let sweep = brooks("sweep stragglers -n 8 -r 20 --seed 7").run().done();
+
+    let (_, table) = seeded.split_once("-r 20 --seed 7\n  ...\n").expect("the seed in the command");
+    let (table, _) = table.split_once("```").expect("the end of the table");
+    assert!(table.lines().count() >= 3 && sweep.contains(table), "{table}\n{sweep}");
+    assert!(table.lines().any(|row| !usual.contains(row.trim())), "{table}\n{usual}");
+}
+
+#[test]
+fn lesson_of_searches_notes_that_a_seed_has_no_effect() {
+    assert!(brooks("lesson fencing --seed 7").run().exits(0).stderr.contains("--seed has no effect"));
+    assert_eq!(brooks("lesson fencing").run().exits(0).stderr, "");
 }
 
 #[test]
@@ -92,7 +83,7 @@ fn slow_each_safety_claim_has_a_broken_twin() {
             "architecture={causal_chat: {vector_clocks: false}}",
             "before the plan",
         ),
-        ("lessons/crash", "failure={}", "deadlock"),
+        ("lessons/crash", "failure={}", "stall"),
         ("lessons/store --time-outs 1", "architecture.leased_store.fencing=false", "token 1 overwrote token 2"),
         ("lessons/store --time-outs 1", "architecture.leased_store.idempotent=false", "applied twice"),
         ("lessons/election --time-outs 1", "architecture.consensus.algorithm=self_appointed", "two leads"),
@@ -106,7 +97,7 @@ fn slow_each_safety_claim_has_a_broken_twin() {
 }
 
 #[test]
-fn every_lesson_fits_the_terminal_and_names_a_scenario() {
+fn slow_every_lesson_fits_the_terminal_and_names_a_scenario() {
     for lesson in Lesson::all() {
         let text = brooks(&["lesson", lesson.name()]).run().done();
         assert_eq!(text.lines().find(|line| line.chars().count() > 80), None, "{}", lesson.name());

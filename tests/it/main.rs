@@ -5,6 +5,7 @@
 mod agreement;
 mod anomalies;
 mod answer_pages;
+mod architecture;
 mod bare_loop;
 mod baselines;
 mod binary;
@@ -102,6 +103,7 @@ mod step_cli;
 mod streams;
 mod swarm;
 mod table;
+mod team;
 mod three_tasks;
 mod tidy;
 mod trace;

@@ -57,7 +57,7 @@ export interface Lesson {
 
 /** One side of a lesson's switch. */
 export interface Version extends Pick<Setup, 'preset' | 'settings' | 'axes'> {
-  kind: 'broken' | 'correct' | 'version';
+  kind: 'broken' | 'correct' | 'blocked' | 'version';
   label: string;
   /** Its command in the manual. */
   command: string;

@@ -2,7 +2,7 @@
 
 use brooks::commands::RunAnswer;
 use brooks::experiment::LoggedRun;
-use brooks::record::{Ending, Entry, TaskEventKind};
+use brooks::record::{Ending, Entry, StepKind, TaskEventKind};
 use brooks::report::{SpaceTime, timeline, witness};
 use brooks::scenario::{Node, ScenarioFile};
 use brooks::simulation::{Scenario, simulate};
@@ -51,13 +51,15 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let count = |is_counted: &dyn Fn(TaskEventKind) -> bool| {
         log.entries.iter().filter(|entry| matches!(entry, Entry::Task(event) if is_counted(event.kind))).count()
     };
+    // Work that is still running when all tasks are done is a duplicate too, although it never loses its claim.
+    let overtaken = log.steps().filter(|step| is_complete && step.is_cut && step.kind == StepKind::Work).count();
     let is_small = log.entries.len() + log.transmissions().len() <= MOST_ANIMATED;
     Ok(json!({
         "question": file.question(),
         "advice": advice,
         "completed": is_complete,
         "fault": witness::broken_invariant(facts, log),
-        "repeated": count(&|kind| kind == TaskEventKind::LostClaim),
+        "repeated": count(&|kind| kind == TaskEventKind::LostClaim) + overtaken,
         "overwritten": count(&|kind| matches!(kind, TaskEventKind::Overwritten { .. })),
         "scene": is_small.then(|| scene(scenario, &LoggedRun::inspect(scenario, replication), None)),
         "timeline": timeline::to_svg(&title, facts, log),

@@ -54,7 +54,7 @@ test('every version of a lesson has its curve or its animation, and only broken 
       } else if (command.startsWith('brooks explore')) {
         const { fault, guided, errors } = answer({ ask: 'run', preset, settings, events: [], search: true });
         assert.equal(errors, undefined, name);
-        assert.equal(fault !== null, kind === 'broken', `${name}: ${guided.search.verdict}`);
+        assert.equal(fault !== null, kind !== 'correct', `${name}: ${guided.search.verdict}`);
         assert(fault || guided.search.verdict.startsWith('no violation in all'), name);
       } else {
         assert(answer({ ask: 'run', preset, settings }).scene?.story.length, name);

@@ -113,6 +113,85 @@ test('consensus: "Show me" plays the shortest counterexample of `explore`', asyn
   await page.close();
 });
 
+test('atomic commit: an agent that gives up splits the change, and one that waits needs the coordinator', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=atomic-commit&guess=b`);
+  await play(page, 'deliver-2', 'deliver-3', 'deliver-1', 'deliver-1', 'deliver-2', 'fire-3');
+  await assertReproduced(page, /^agent 2 merged and agent 3 discarded$/, 6);
+
+  await click(page, '#versions .correct');
+  assert.equal(await text(page, 'question'), 'Invariant holds after 6 events');
+  assert.match(await text(page, 'state-2'), /in doubt/);
+  await click(page, '#show-me');
+  assert.match(await text(page, 'finding'), /^No violation in all .*crashed agents recover/);
+
+  await click(page, '#versions .blocked');
+  await click(page, '#show-me');
+  assert.equal(await text(page, 'question'), 'Safe, but stuck after 7 events');
+  for (const id of ['state-1', 'state-2']) assert.match(await text(page, id), /in doubt/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('replicated log: a backup takes over without a granted claim, unless majorities decide', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=replicated-log&guess=a`);
+  await play(page, 'deliver-1', 'deliver-3', 'deliver-3', 'drop-2', 'drop-2', 'trigger', 'fire-2');
+  await assertReproduced(page, /^agent 2 leads without the granted claim of agent 3$/, 7);
+  assert.match(await text(page, 'state-0'), /crashed.*log \[1: claim of agent 3\]/);
+  assert.match(await text(page, 'state-1'), /log \[2: new lead\]/);
+
+  // The backup again misses the claim, but this time it is refused, and the agent that has the claim wins.
+  await click(page, '#versions .correct');
+  await click(page, '#start-over');
+  await play(page, 'deliver-1', 'deliver-3', 'drop-2', 'trigger', 'fire-2', 'deliver-3', 'deliver-2', 'deliver-3', 'deliver-2');
+  assert.equal(await text(page, 'question'), 'Invariant holds after 9 events');
+  assert.match(await text(page, 'state-1'), /role follower.*log \[1: claim of agent 3\], \[3: new lead\]/);
+  await click(page, '#show-me');
+  assert.match(await text(page, 'finding'), /^No violation in all .*agent 1 never recovers/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('consistency: a late update gives a stale read, which is drawn, unless reads ask the board', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=consistency-models&guess=a`);
+  const deliver = async (message) => {
+    await page.getByRole('button', { name: new RegExp(`^Deliver: .*${message}$`) }).first().click();
+    await finished(page);
+  };
+  for (const message of ['write claimed', 'wrote claimed, version 1', 'agent 3, read', 'it is open', 'agent 3, read', 'it is open']) await deliver(message);
+  await assertReproduced(page, /^the history is not linearizable: agent 3 read "open"$/, 6);
+  assert.deepEqual(await page.locator('#diagram svg text.alert.mid').allTextContents(), ['read: open']);
+
+  await click(page, '#versions .correct');
+  assert.match(await text(page, 'question'), /^Invariant holds after/);
+  await click(page, '#show-me');
+  assert.match(await text(page, 'finding'), /^No violation in all/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('the paper: recorded times stand beside simulated ones, and only a claim can be forgotten', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=paper&guess=a`);
+  assert.match(await text(page, 'explanation'), /recorded time +simulated/);
+  assert(await page.locator('#chart svg').first().isVisible());
+
+  await click(page, '#versions .broken');
+  await click(page, '#show-me');
+  assert.match(await text(page, 'advice'), /claimed and forgot/);
+  await click(page, '#versions .correct');
+  await click(page, '#show-me');
+  assert.match(await text(page, 'finding'), /^No violation in all/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('claims: the page shows eight agents, and counts the duplicates that the command counts', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=claims&guess=a`);
+  const [, duplicates] = /(\d+) duplicate attempts/.exec(await repeat(page, { format: 'table' }));
+  assert.match(await text(page, 'advice'), new RegExp(`^${duplicates} calls spent`));
+  assert.equal(await page.locator('#stage .agent').count(), 8);
+  await page.close();
+});
+
 test('a counterexample plays from its start, and a link with an impossible event can be cleared', async () => {
   const { page, faults } = await open(browser, `${server.address}#lesson=message-order&guess=c&events=deliver-1`, { reducedMotion: 'no-preference' });
   assert.match(await text(page, 'errors'), /event 1, "deliver-1", is not possible/);

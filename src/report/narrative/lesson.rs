@@ -30,6 +30,7 @@ static LESSONS: &[Lesson] = lessons![
     "scheduling" | "load-balancing" | "specialists",
     "one-or-many" | "money",
     "claims" | "knowledge",
+    "paper",
     "lost-updates" | "consistency",
     "deadlock",
     "message-order",
@@ -38,7 +39,10 @@ static LESSONS: &[Lesson] = lessons![
     "retries",
     "fencing",
     "election",
+    "atomic-commit" | "two-phase-commit",
     "consensus",
+    "replicated-log" | "raft",
+    "consistency-models" | "linearizability",
     "cap",
     "liars",
     "votes",
@@ -126,7 +130,7 @@ impl Lesson {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct LessonVersion {
-    /// `broken`, `correct`, or `version` for an alternative that is neither.
+    /// `broken`, `correct`, `blocked` if it is safe but cannot finish, or `version` for any other alternative.
     pub kind: &'static str,
     /// Its name on the switch.
     pub label: &'static str,

@@ -8,3 +8,4 @@ pub mod narrate;
 pub(super) mod phrases;
 pub(super) mod split_view;
 pub mod steps;
+pub(crate) mod transcript;

@@ -1,4 +1,5 @@
-//! Runs the commands in the "Try" of every lesson, and asserts the answer that the exercise is meant to show.
+//! Runs the commands in the "Try" of every lesson, and asserts the answer that the exercise is meant to show,
+//! on ten seeds.
 
 use std::path::Path;
 
@@ -7,19 +8,37 @@ use brooks::report::Lesson;
 use crate::binary::Ran;
 use crate::lessons::command;
 
+pub(super) const SEEDS: std::ops::RangeInclusive<u64> = 1..=10;
+
+/// A lesson whose commands run with one seed.
+#[derive(Clone, Copy)]
+struct Exercise {
+    lesson: Lesson,
+    seed: u64,
+}
+
+impl Exercise {
+    fn name(self) -> &'static str {
+        self.lesson.name()
+    }
+}
+
 /// Returns the code spans of a lesson's exercise.
-fn spans(lesson: Lesson) -> Vec<String> {
-    let exercise = lesson.markdown().split_once("**Try:**").expect("an exercise").1;
+fn spans(lesson: Exercise) -> Vec<String> {
+    let exercise = lesson.lesson.markdown().split_once("**Try:**").expect("an exercise").1;
     let exercise = exercise.split("\n\n").next().unwrap_or_default().replace('\n', " ");
     exercise.split('`').skip(1).step_by(2).map(str::to_owned).collect()
 }
 
-fn commands<const N: usize>(lesson: Lesson) -> [String; N] {
-    let lines: Vec<String> = spans(lesson).into_iter().filter(|span| span.starts_with("brooks ")).collect();
+fn commands<const N: usize>(lesson: Exercise) -> [String; N] {
+    let lines = spans(lesson).into_iter().filter(|span| span.starts_with("brooks "));
+    let lines: Vec<String> = lines
+        .map(|line| if line.contains("--seed") { line } else { format!("{line} --seed {}", lesson.seed) })
+        .collect();
     lines.try_into().unwrap_or_else(|lines| panic!("{}: expected {N} commands in {lines:?}", lesson.name()))
 }
 
-fn output(line: &str) -> String {
+pub(super) fn output(line: &str) -> String {
     command(line).run().done()
 }
 
@@ -28,11 +47,20 @@ fn verdict(line: &str) -> String {
     stdout.lines().next().unwrap_or_default().to_owned()
 }
 
+/// Splits a line of CSV at the commas outside quotes.
+fn cells(row: &str) -> Vec<&str> {
+    let mut is_quoted = false;
+    let is_separator = |c: char| {
+        is_quoted ^= c == '"';
+        c == ',' && !is_quoted
+    };
+    row.split(is_separator).collect()
+}
+
 /// Returns some columns of a sweep with `N` rows.
-fn sweep<const N: usize, const M: usize>(line: &str, columns: [&str; M]) -> [[f64; N]; M] {
+pub(super) fn sweep<const N: usize, const M: usize>(line: &str, columns: [&str; M]) -> [[f64; N]; M] {
     let text = output(&format!("{line} --format csv"));
-    // Counted from the right, because the values of axes may contain commas.
-    let rows: Vec<Vec<&str>> = text.lines().map(|row| row.rsplit(',').collect()).collect();
+    let rows: Vec<Vec<&str>> = text.lines().map(cells).collect();
     columns.map(|name| {
         let column = rows[0].iter().position(|&title| title == name).expect("a column");
         let values: Vec<f64> = rows[1..].iter().map(|row| row[column].parse().expect("a number")).collect();
@@ -41,7 +69,7 @@ fn sweep<const N: usize, const M: usize>(line: &str, columns: [&str; M]) -> [[f6
 }
 
 /// Runs an exercise that is a single sweep.
-fn only_sweep<const N: usize, const M: usize>(lesson: Lesson, columns: [&str; M]) -> [[f64; N]; M] {
+fn only_sweep<const N: usize, const M: usize>(lesson: Exercise, columns: [&str; M]) -> [[f64; N]; M] {
     let [line] = commands(lesson);
     sweep(&line, columns)
 }
@@ -50,10 +78,10 @@ fn is_close(one: f64, other: f64, share: f64) -> bool {
     (one - other).abs() <= share * other
 }
 
-const TIME: &str = "makespan_s.mean";
-const QUALITY: &str = "quality.mean";
+pub(super) const TIME: &str = "makespan_s.mean";
+pub(super) const QUALITY: &str = "quality.mean";
 
-fn check_scaling(lesson: Lesson) -> Option<bool> {
+fn check_scaling(lesson: Exercise) -> Option<bool> {
     Some(match lesson.name() {
         "first-run" => {
             let [run, sizes] = commands(lesson);
@@ -106,13 +134,13 @@ fn check_scaling(lesson: Lesson) -> Option<bool> {
     })
 }
 
-fn check_coordination(lesson: Lesson) -> Option<bool> {
+fn check_coordination(lesson: Exercise) -> Option<bool> {
     Some(match lesson.name() {
         "claims" => {
             let [knowledge, picks] = commands(lesson);
             let [[shared, stale], [cost, stale_cost]] = sweep(&knowledge, [TIME, "cost.mean"]);
             let [[first, random]] = sweep(&picks, ["lost_claims.mean"]);
-            stale > shared && is_close(stale_cost, cost, 0.02) && 0.0 < random && random < first / 2.0
+            stale > 1.1 * shared && is_close(stale_cost, cost, 0.02) && 0.0 < random && random < first / 2.0
         }
         "lost-updates" => {
             let [two] = commands(lesson);
@@ -128,7 +156,7 @@ fn check_coordination(lesson: Lesson) -> Option<bool> {
         }
         "message-order" => {
             let [[causal, total], completed] = only_sweep(lesson, [TIME, "completed"]);
-            total > causal && completed.iter().all(|&runs| runs >= 100.0)
+            total > 1.2 * causal && completed.iter().all(|&runs| runs >= 100.0)
         }
         "logical-clocks" => has_concurrent_promises(lesson),
         "crashes" => {
@@ -136,12 +164,7 @@ fn check_coordination(lesson: Lesson) -> Option<bool> {
             short < medium && medium < long && long > 0.8 * 600.0
         }
         // python/tests/test_assignments.py does these exercises.
-        "fencing" | "election" => {
-            let name = spans(lesson)[0].replace("python -m brooks.assignments start ", "");
-            let has =
-                |folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("python/{folder}/{name}.py")).is_file();
-            has("brooks/assignments/starters") && has("tests/solutions")
-        }
+        "fencing" | "election" => is_assignment(&spans(lesson)[0]),
         "consensus" => commands::<1>(lesson).iter().all(|it| verdict(it).starts_with("no violation in all")),
         // Nobody has a quorum, so the work begins after 70 s. With an available board all three do the setup.
         "cap" => {
@@ -154,14 +177,41 @@ fn check_coordination(lesson: Lesson) -> Option<bool> {
                 let line = safety.replace("quorum=2", &format!("quorum={quorum}"));
                 [verdict(&line), verdict(&format!("{line} {united}"))].map(|it| it.split(' ').next().map(str::to_owned))
             });
-            let expected = [["invariant", "no"], ["no", "no"], ["no", "deadlock"]];
+            let expected = [["invariant", "no"], ["no", "no"], ["no", "stall"]];
             answers == expected.map(|pair| pair.map(|word| Some(word.to_owned())))
         }
         _ => return None,
     })
 }
 
-fn has_concurrent_promises(lesson: Lesson) -> bool {
+fn check_protocols(lesson: Exercise) -> Option<bool> {
+    Some(match lesson.name() {
+        "paper" => commands::<1>(lesson).iter().all(|it| verdict(it).starts_with("no violation in all")),
+        "atomic-commit" => {
+            let [unanimous] = commands(lesson);
+            let with_a_no = format!("{unanimous} {}", spans(lesson)[1]);
+            verdict(&unanimous).starts_with("no violation in all") && verdict(&with_a_no).contains("agent 2 merged")
+        }
+        "replicated-log" => {
+            let [blind] = commands(lesson);
+            verdict(&blind).contains("without the granted claim") && is_assignment(&spans(lesson)[1])
+        }
+        "consistency-models" => {
+            let [session] = commands(lesson);
+            let own_writes = format!("{session} {}", spans(lesson)[2]);
+            verdict(&session).contains("not linearizable") && verdict(&own_writes).starts_with("no violation in all")
+        }
+        _ => return None,
+    })
+}
+
+fn is_assignment(command: &str) -> bool {
+    let name = command.replace("python -m brooks.assignments start ", "");
+    let has = |folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("python/{folder}/{name}.py")).is_file();
+    has("brooks/assignments/starters") && has("tests/solutions")
+}
+
+fn has_concurrent_promises(lesson: Exercise) -> bool {
     let ([line], folder) = (commands(lesson), tempfile::tempdir().expect("a folder"));
     command(&line).within(&folder).run().done();
     let svg = std::fs::read_to_string(folder.path().join("paxos.svg")).expect("the diagram");
@@ -172,8 +222,22 @@ fn has_concurrent_promises(lesson: Lesson) -> bool {
 
 #[test]
 fn slow_every_exercise_has_the_expected_answer() {
-    let is_wrong = |lesson: &&Lesson| check_scaling(**lesson).or_else(|| check_coordination(**lesson)) != Some(true);
-    let wrong: Vec<_> = Lesson::all().iter().filter(is_wrong).map(|lesson| lesson.name()).collect();
+    let mut wrong = Vec::new();
+    for &lesson in Lesson::all() {
+        for seed in SEEDS {
+            let exercise = Exercise { lesson, seed };
+            let is_right =
+                check_scaling(exercise).or_else(|| check_coordination(exercise)).or_else(|| check_protocols(exercise));
+            if is_right != Some(true) {
+                wrong.push((lesson.name(), seed));
+            }
+
+            // A search tries every order of events, whatever the seed.
+            if spans(exercise).iter().all(|span| !span.starts_with("brooks ") || span.starts_with("brooks explore ")) {
+                break;
+            }
+        }
+    }
     assert!(wrong.is_empty(), "no test, or another answer: {wrong:?}");
 }
 

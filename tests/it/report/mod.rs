@@ -4,6 +4,8 @@ mod answers;
 mod application;
 mod findings;
 mod lesson_exercises;
+mod lesson_guesses;
 mod screen;
+mod search_verdicts;
 mod seeds;
 mod studies;

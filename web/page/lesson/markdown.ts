@@ -24,6 +24,6 @@ export function render(markdown: string): HTMLElement[] {
     if (index % 2 === 0) return paragraphs(piece).map(block);
     const transcript = piece.slice(piece.indexOf('\n') + 1);
     // A table must keep its columns, and scrolls instead of wrapping.
-    return make('pre', { tabIndex: 0, className: piece.startsWith('console table\n') ? '' : 'wraps' }, transcript);
+    return make('pre', { tabIndex: 0, className: /^console (table|measured)\n/.test(piece) ? '' : 'wraps' }, transcript);
   });
 }

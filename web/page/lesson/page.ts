@@ -6,7 +6,7 @@ import type { Session } from '../session';
 import { inline, render } from './markdown';
 import { type LessonText, commandOf, read } from './text';
 
-const KINDS = ['broken', 'version', 'correct'];
+const KINDS = ['version', 'broken', 'correct', 'blocked'];
 
 /** Shows the lesson of the current state, if any. Returns false while the view would give away the answer. */
 export function show(session: Session, reveal: () => void): boolean {

@@ -31,8 +31,8 @@ export function read({ parts }: Lesson): LessonText {
   return { setup, invariant: labelled('**Invariant:**'), question: labelled('**Guess:**') ?? '', options, explanation };
 }
 
-/** Returns the index of the version that a lesson opens with: a broken one, if it has any. */
-export const firstVersion = ({ versions }: Lesson): number => Math.max(0, versions.findIndex(({ kind }) => kind === 'broken'));
+/** Returns the index of the version that a lesson opens with: the first that does not give the fix away. */
+export const firstVersion = ({ versions }: Lesson): number => Math.max(0, versions.findIndex(({ kind }) => kind !== 'correct'));
 
 /** Returns `run`, `sweep` or `explore`. */
 export const commandOf = (version: Version | undefined): string | undefined => version?.command.split(' ')[1];

@@ -25,6 +25,10 @@ function guided({ fault, completed, guided: run }: Run, invariant = 'No violatio
 
 export function headline(run: Run, { lesson, version, state }: Session): Headline {
   const invariant = lesson && read(lesson).invariant;
+  if (run.guided?.property === 'deadlock' && version?.kind === 'blocked') {
+    const question = `Safe, but stuck after ${plural(run.guided.events.length, 'event')}`;
+    return { question, advice: [run.fault ?? '', 'That is a failure of progress, not of safety.'], notes: [] };
+  }
   if (run.guided) return guided(run, invariant);
   const [verdict = '', ...notes] = run.advice;
   // A single task has no speedup to speak of.

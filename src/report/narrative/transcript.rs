@@ -1,0 +1,143 @@
+//! The transcripts of a lesson: a command, and the part of its output that the lesson shows.
+//!
+//! | code block | shows |
+//! |---|---|
+//! | `console`, with `\| head -N` after the command | the first lines |
+//! | `console table` | the first table |
+//! | `console measured` | the key `measured` of a sweep's JSON, as a table |
+//! | `console WORD` | the lines with that word, as `grep` would |
+
+use serde_json::Value;
+
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+
+/// A code block of a lesson that starts with a command.
+#[derive(Clone, Copy)]
+pub(crate) struct Transcript<'a> {
+    pub(crate) command: &'a str,
+    excerpt: Excerpt<'a>,
+}
+
+#[derive(Clone, Copy)]
+enum Excerpt<'a> {
+    Head(usize),
+    Table,
+    Measured,
+    LinesWith(&'a str),
+}
+
+impl<'a> Transcript<'a> {
+    /// Returns the transcripts of a page.
+    pub(crate) fn all(markdown: &'a str) -> impl Iterator<Item = Transcript<'a>> {
+        markdown.split("```").filter_map(Transcript::parse)
+    }
+
+    /// Reads the text between two fences.
+    pub(crate) fn parse(block: &'a str) -> Option<Transcript<'a>> {
+        let (kind, rest) = block.strip_prefix("console")?.split_once("\n$ ")?;
+        let line = rest.lines().next()?;
+
+        if let Some((command, count)) = line.split_once(" | head -") {
+            return Some(Transcript { command, excerpt: Excerpt::Head(count.parse().ok()?) });
+        }
+        let excerpt = match kind.trim() {
+            "table" => Excerpt::Table,
+            "measured" => Excerpt::Measured,
+            word => Excerpt::LinesWith(word),
+        };
+        Some(Transcript { command: line, excerpt })
+    }
+
+    pub(crate) fn takes_seed(self) -> bool {
+        takes_seed(self.command)
+    }
+
+    /// Returns the text between the fences, given the command as it ran and its output.
+    pub(crate) fn render(self, command: &str, output: &str) -> String {
+        match self.excerpt {
+            Excerpt::Head(count) => {
+                let head: String = output.split_inclusive('\n').take(count).collect();
+                format!("console\n$ {command} | head -{count}\n{head}")
+            }
+            Excerpt::Table => format!("console table\n$ {command}\n  ...\n{}", first_table(output)),
+            Excerpt::Measured => {
+                format!("console measured\n$ {command}\n  ... its key \"measured\", as a table:\n{}", measured(output))
+            }
+            Excerpt::LinesWith(word) => format!("console {word}\n$ {command}\n  ...\n{}", lines_with(output, word)),
+        }
+    }
+}
+
+/// Adds `--seed` to a command that draws random numbers and has no seed of its own.
+pub(crate) fn with_seed(command: &str, seed: Option<u64>) -> String {
+    match seed {
+        Some(seed) if takes_seed(command) => format!("{command} --seed {seed}"),
+        _ => command.to_owned(),
+    }
+}
+
+/// A search tries every order of events, and a plan is not simulated.
+fn takes_seed(command: &str) -> bool {
+    matches!(command.split(' ').nth(1), Some("run" | "sweep")) && !command.contains(" --seed ")
+}
+
+fn is_indented(line: &str) -> bool {
+    line.starts_with("  ")
+}
+
+/// Tables are indented, and a line of prose before them is not.
+fn first_table(output: &str) -> String {
+    let from_table = output.split_inclusive('\n').skip_while(|line| !is_indented(line));
+    from_table.take_while(|line| is_indented(line)).collect()
+}
+
+/// Returns the lines that contain `word`. An indented line after a line of prose continues that line.
+fn lines_with(output: &str, word: &str) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for line in output.lines() {
+        match lines.last_mut() {
+            Some(last) if is_indented(line) && !last.is_empty() && !last.starts_with(' ') => {
+                last.push(' ');
+                last.push_str(line.trim_start());
+            }
+            _ => lines.push(line.to_owned()),
+        }
+    }
+
+    lines.into_iter().filter(|line| line.contains(word)).map(|line| line + "\n").collect()
+}
+
+/// Puts the recorded time and share of finished runs beside the simulated ones, for each row of a sweep.
+fn measured(json: &str) -> String {
+    let sweep: Value = serde_json::from_str(json).unwrap_or_default();
+    let values = sweep["measured"]["values"].as_array().map_or(&[][..], Vec::as_slice);
+    let mut table = Table::new(vec![
+        Column::text("model", "model"),
+        Column::text("team", "team"),
+        Column::number("recorded_time", "recorded time"),
+        Column::number("simulated_time", "simulated"),
+        Column::number("recorded_share", "finished"),
+        Column::number("simulated_share", "simulated"),
+    ]);
+
+    for (index, row) in sweep["rows"].as_array().into_iter().flatten().enumerate() {
+        let value = |figure: &str, side: &str| {
+            let entry = values.iter().find(|entry| entry["row"] == index && entry["figure"] == figure)?;
+            entry[side].as_f64()
+        };
+        // The parameters of an architecture follow its name.
+        let name =
+            |key: &str| Cell::text(row[key].as_str().and_then(|text| text.split(' ').next()).unwrap_or_default());
+
+        table.push(vec![
+            name("team.model"),
+            name("architecture"),
+            Cell::shown(value("makespan_s", "measured"), number::seconds),
+            Cell::shown(value("makespan_s", "simulated"), number::seconds),
+            Cell::shown(value("completion", "measured"), number::whole_percent),
+            Cell::shown(value("completion", "simulated"), number::whole_percent),
+        ]);
+    }
+    table.to_text(false)
+}

@@ -1,0 +1,3 @@
+//! Tests of `crates/sim/src/architecture`.
+
+mod teaching;

@@ -1,0 +1,60 @@
+//! A verdict of `explore` names its premises, and tells a stall from a deadlock.
+
+use serde_json::Value;
+
+use crate::lessons::command;
+
+fn explore(arguments: &str) -> Value {
+    let ran = command(&format!("brooks explore {arguments} --format json")).run();
+    serde_json::from_str(&ran.stdout).unwrap_or_else(|_| panic!("{ran:?}"))
+}
+
+fn verdict(document: &Value) -> &str {
+    document["verdict"].as_str().expect("a verdict")
+}
+
+#[test]
+fn clean_verdict_says_how_each_fault_ends() {
+    for (arguments, clause, keys) in [
+        ("lessons/commit", "crashed agents recover", &["team.profile.recovery", "--lost", "network.order"][..]),
+        ("lessons/crash", "agent 1 never recovers", &["team.profile.recovery"]),
+        ("lessons/log", "agent 1 never recovers", &["--lost", "network.order"]),
+        ("forgotten-claim", "forgotten claims expire", &["team.profile.recovery", "team.profile.lease"]),
+        ("lost-update --set consistency=lock", "no faults injected", &["--crashes"]),
+        (
+            "lessons/forgetful -a preassigned --set 'failure.crashes=[{agent: 1, at: 1s}]'",
+            "crashed agents recover",
+            &["failure.crashes"],
+        ),
+    ] {
+        let document = explore(arguments);
+        let assumed: Vec<_> = document["assumed"].as_array().expect("a list").iter().map(|it| &it["key"]).collect();
+
+        assert!(document["violation"].is_null() && verdict(&document).contains(clause), "{}", verdict(&document));
+        assert_eq!(assumed, keys, "{arguments}");
+    }
+}
+
+#[test]
+fn only_a_clean_verdict_prints_its_premises() {
+    let clean = command("brooks explore lessons/commit").run().done();
+    let broken = command("brooks explore lessons/forgetful").run().exits(1).stdout;
+
+    assert!(clean.lines().nth(1).is_some_and(|line| line.starts_with("Assumed: ")), "{clean}");
+    assert!(!broken.contains("Assumed: "), "{broken}");
+}
+
+#[test]
+fn only_a_cycle_of_waits_is_called_a_deadlock() {
+    for (arguments, name) in [
+        ("lessons/locks", "deadlock"),
+        ("lessons/crash --set 'failure={}'", "stall"),
+        ("lessons/forgetful --property stall", "stall"),
+        ("lessons/locks --crashes 1 --set team.profile.recovery=never --set consistency.lock.acquire=ordered", "stall"),
+    ] {
+        let document = explore(arguments);
+
+        assert!(verdict(&document).starts_with(name), "{}", verdict(&document));
+        assert_eq!(document["violation"]["fault"], "deadlock", "programs rely on this name");
+    }
+}

@@ -1,0 +1,3 @@
+//! Tests of `crates/sim/src/team`.
+
+mod history;
