@@ -15,8 +15,9 @@ use crate::report::laws::fit_words::{confidence, how_sure, methods, plain, uncon
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::{number, terminal_plot};
 use crate::scaling::confidence::{Confidence, IntervalMethod};
+use crate::scaling::shapes::closeness::{FAR_MISS, Miss};
 use crate::scaling::study::Fitted;
-use crate::scaling::{FTest, Fit, LAWS, MeasurementKind, Study, amdahl, verdict};
+use crate::scaling::{FTest, Fit, LAWS, MeasurementKind, NoRegime, Study, Verdict, amdahl, verdict};
 use crate::table::measurements::CurveContext;
 
 /// A limit of this many times the highest measurement is far beyond the data.
@@ -89,7 +90,8 @@ impl FitReport {
             } else {
                 String::new()
             };
-            return format!("{label}{}{warnings}{measured}{}", self.without_law(curve), self.remarks(study));
+            let nearest = self.nearest_law(study).unwrap_or_default();
+            return format!("{label}{}{warnings}{measured}{nearest}{}", self.without_law(curve), self.remarks(study));
         };
         let (law, sure) = (self.law_in_words(study, fitted), confidence(study, fitted, !warnings.is_empty()));
         let law = self.superlinear(study).map(|text| format!("{text}\nthe curve otherwise {law}")).unwrap_or(law);
@@ -116,6 +118,23 @@ impl FitReport {
             ),
             _ => study.verdict.to_string(),
         }
+    }
+
+    /// Returns a further line on the largest miss of the best law, if no law is named because of such misses.
+    fn nearest_law(&self, study: &Study) -> Option<String> {
+        if !matches!(study.verdict, Verdict::NoRegime(NoRegime::Irregular { .. })) {
+            return None;
+        }
+        let fit = &study.best()?.fit;
+        let miss = Miss::largest(fit, &study.sample.points).filter(|miss| miss.factor > FAR_MISS)?;
+        let factor = if miss.factor.is_finite() { number::significant(miss.factor) } else { return None };
+
+        Some(format!(
+            "\nthe best fit ({}) is off by a factor of {factor} at {} = {}",
+            fit.law.name,
+            self.x,
+            plain(miss.n)
+        ))
     }
 
     /// Describes the sizes that are superlinear beyond the noise, if there are any.
@@ -149,7 +168,10 @@ impl FitReport {
             }
             format!("{own} over the fitted value at 1 ({} over the value in the data)", number::significant(measured))
         };
-        let most = limit.map_or(number::NONE.to_owned(), speedup);
+        let most = match limit {
+            Some(limit) => limit_above_the_data(study, fit).map_or_else(|| speedup(limit), number::significant),
+            None => number::NONE.to_owned(),
+        };
         let second_size = study.sample.points.get(1).map_or(0.0, |point| point.n);
         match fit.law.name {
             "usl" => {
@@ -217,6 +239,11 @@ impl FitReport {
                 range(fitted, "s"),
                 number::percent(1.0 - share("s")),
             ),
+            "power" => format!(
+                "follows a power law: the exponent is {}, so each doubling of the size multiplies the throughput by {}",
+                range(fitted, "exponent"),
+                number::significant(fit.speedup(2.0)),
+            ),
             "linear" if efficiency(study) < ALMOST => {
                 "rises less than linearly, but the measurements are too few or too noisy to single out a law".to_owned()
             }
@@ -231,18 +258,15 @@ impl FitReport {
     /// Reports the use of time of the largest measured team.
     fn where_time_goes(&self, study: &Study, fitted: &Fitted) -> String {
         let largest = study.sample.points.iter().map(|point| point.n).fold(1.0, f64::max);
-        if fitted.fit.law.name == "linear" && efficiency(study) < DOUBLES {
+        let law = fitted.fit.law.name;
+        if law == "power" || law == "linear" && efficiency(study) < DOUBLES {
             let measured = number::percent(efficiency(study));
             return format!("at {} = {}: the measured efficiency is {measured}", self.x, plain(largest));
         }
         let parts = Parts::of(&fitted.fit, largest);
         let mut text =
             format!("at {} = {}: {} of the time is work", self.x, plain(largest), number::percent(parts.work));
-        let waiting = if fitted.fit.law.name == "saturation" {
-            "waiting for a bottleneck"
-        } else {
-            "waiting for the serial part"
-        };
+        let waiting = if law == "saturation" { "waiting for a bottleneck" } else { "waiting for the serial part" };
         for (share, what) in [(parts.contention, waiting), (parts.coherency, "coherency (keeping in sync)")] {
             if share >= 0.005 {
                 let _ = write!(text, ", {} {what}", number::percent(share));
@@ -339,6 +363,15 @@ impl FitReport {
         let curve = |n: f64| speedup(fitted.fit.throughput(n));
         terminal_plot::fitted(&points, curve, ["speedup", &self.x, fitted.fit.law.name], color)
     }
+}
+
+/// Returns the limit as a speedup over the data's value at 1, if the law's own figure would be below a measured speedup.
+fn limit_above_the_data(study: &Study, fit: &Fit) -> Option<f64> {
+    let top = study.sample.points.iter().map(|point| point.x).fold(0.0, f64::max);
+    let fitted = fit.limit()?;
+    let is_exceeded = fitted < top || fitted / fit.throughput(1.0) < top / study.one;
+
+    if is_exceeded { Some(study.limit()? / study.one) } else { None }
 }
 
 /// Returns the measured efficiency of the largest size.
@@ -439,7 +472,7 @@ fn to_json(curve: &CurveView<'_>, report: &FitReport) -> Map<String, Value> {
             "evidence": peak_evidence(study, peak.n),
         })
     });
-    let limit = study.follows().and_then(|fitted| fitted.fit.limit()).map(json_number);
+    let limit = study.limit().map(json_number);
     let karp_flatt: Vec<Value> =
         study.karp_flatt().iter().map(|&(n, e)| json!({ "agents": json_number(n), "e": e })).collect();
     let law = curve.law();

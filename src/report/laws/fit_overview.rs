@@ -83,6 +83,7 @@ impl CurveView<'_> {
             (Some("amdahl"), _) => "Amdahl",
             (Some("gustafson"), _) => "Gustafson",
             (Some("usl"), _) => "USL (Gunther)",
+            (Some("power"), _) => "power law",
             (Some(law), _) => law,
             _ if self.peak().is_some() => "peaked",
             _ if self.study.breaks_off() => "breaks off",

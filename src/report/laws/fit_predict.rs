@@ -66,14 +66,20 @@ pub(in crate::report) fn predict(study: &Study, sizes: &[f64]) -> Vec<Prediction
 
 /// Builds a table with a row a team size.
 pub(in crate::report) fn table(study: &Study, sizes: &[f64], y: &str) -> Table {
-    let has_ceiling = study.best().is_some_and(|fitted| fitted.fit.law.name == "saturation");
+    let law = study.best().map(|fitted| fitted.fit.law.name);
+    let has_ceiling = law == Some("saturation");
+    let lost_time = match law {
+        Some("saturation") => "waiting",
+        Some("power") => "lost",
+        _ => "serial",
+    };
     let mut table = Table::new(vec![
         Column::number("agents", "n"),
         Column::number("value", y),
         Column::text("ci95", "95 % interval"),
         Column::number("speedup", "speedup"),
         Column::number("work", "work"),
-        Column::number("contention", if has_ceiling { "waiting" } else { "serial" }),
+        Column::number("contention", lost_time),
         Column::number("coherency", "coherency"),
         Column::text("note", "note"),
     ]);

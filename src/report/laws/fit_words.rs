@@ -6,11 +6,15 @@ use crate::report::render::number;
 use crate::scaling::bootstrap::Resampling as Drawn;
 use crate::scaling::confidence::IntervalMethod;
 use crate::scaling::sample::Weighting;
+use crate::scaling::shapes::closeness::{FAR_MISS, Miss};
 use crate::scaling::study::Fitted;
 use crate::scaling::{FTest, NoRegime, Study, Verdict};
 
 /// Difference in the information criterion at which one law is twice as likely as the other: 2 ln 2.
 const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
+
+/// High confidence needs a fit within this factor of every size. A logarithm passes the other tests of Amdahl's law.
+const CLOSE: f64 = 1.1;
 
 /// Levels of confidence: in text, and at the start of `verdict.reason` in JSON.
 const HIGH: (&str, &str) = ("high confidence", "sure");
@@ -48,9 +52,12 @@ pub(super) fn unconfirmed_fall(study: &Study) -> Option<(f64, f64)> {
 fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static str), &'static str)> {
     let points = &study.sample.points;
     let top = points.iter().map(|point| point.x).fold(0.0, f64::max);
+    let worst = Miss::largest(&fitted.fit, points).map_or(1.0, |miss| miss.factor);
     let is_far = fitted.fit.limit().is_some_and(|limit| limit > 2.0 * top);
     if points.iter().any(|point| (fitted.fit.throughput(point.n) - point.x).abs() > 0.2 * top) {
         Some((LOW, "the law misses a size by over a fifth of the highest throughput"))
+    } else if worst > FAR_MISS {
+        Some((LOW, "the fit misses a size by over 25 %"))
     } else if !study.superlinear().is_empty() {
         Some((LOW, "the law does not explain the superlinear sizes"))
     } else if points.len() < 4 {
@@ -61,6 +68,8 @@ fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static st
         Some((MEDIUM, "a decline is not ruled out"))
     } else if is_far {
         Some((if points.len() < 5 { LOW } else { MEDIUM }, "the data reach less than half of the limit"))
+    } else if worst > CLOSE {
+        Some((MEDIUM, "the fit misses a size by over 10 %"))
     } else {
         (points.len() < 5).then_some((MEDIUM, "fewer than 5 sizes"))
     }
@@ -68,6 +77,27 @@ fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static st
 
 /// `is_doubted` is true if the table gives a reason to doubt its measurements.
 fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str, &'static str), String) {
+    let (sure, text) = if fitted.fit.law.name == "power" { of_power(study, fitted) } else { of_tests(study, fitted) };
+    let doubt = is_doubted.then_some((LOW, "see the warning"));
+
+    match doubt.or_else(|| ceiling(study, fitted)).filter(|(most, _)| sure != LOW && sure != *most) {
+        Some((most, why)) => (most, format!("{text}; but {why}")),
+        None => (sure, text),
+    }
+}
+
+/// A power law has no mechanism behind it, so it never has high confidence.
+fn of_power(study: &Study, fitted: &Fitted) -> ((&'static str, &'static str), String) {
+    let miss = Miss::largest(&fitted.fit, &study.sample.points).map_or(0.0, |miss| miss.factor - 1.0);
+    let text =
+        format!(": it is within {:.0} % of every size, but may not hold beyond them", (100.0 * miss).ceil().max(1.0));
+    let lacks_fit = fitted.fit.lack_of_fit.is_some_and(|test| test.p < 0.05);
+
+    (if lacks_fit { LOW } else { MEDIUM }, text)
+}
+
+/// Returns the confidence that the tests between the laws give, and their results.
+fn of_tests(study: &Study, fitted: &Fitted) -> ((&'static str, &'static str), String) {
     let law = fitted.fit.law.name;
     let other = if law == "amdahl" { "usl" } else { "amdahl" };
     let nested = study.deciding_test();
@@ -123,11 +153,7 @@ fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str,
             shown_test(test)
         );
     }
-    let doubt = is_doubted.then_some((LOW, "see the warning"));
-    match doubt.or_else(|| ceiling(study, fitted)).filter(|(most, _)| sure != LOW && sure != *most) {
-        Some((most, why)) => (most, format!("{text}; but {why}")),
-        None => (sure, text),
-    }
+    (sure, text)
 }
 
 fn shown_test(test: FTest) -> String {

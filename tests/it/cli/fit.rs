@@ -231,7 +231,7 @@ fn tables_are_read_as_spreadsheets_write_them() {
     assert_eq!((&plain["laws"], &plain["verdict"]), (&exported["laws"], &exported["verdict"]));
     let thousands = json("t.csv", "n,throughput\n1,\"1,234.5\"\n2,\"2,345\"\n4,\"4,321\"\n", "");
     assert!((parameter(&thousands, "linear", "lambda")["estimate"].as_f64().expect("a rate") - 1100.0).abs() < 50.0);
-    refused("n,throughput\n1,\"1,234\"\n2,\"2,345\"\n4,\"4,321\"\n", "", &["may be decimal or thousands separators"]);
+    refused("n,throughput\n1,934\n2,\"1,845\"\n4,\"3,321\"\n", "", &["may be decimal or thousands separators"]);
     refused("n,time,time\n1,2,2\n2,3,3\n3,4,4\n", "", &["two columns are named time"]);
 }
 

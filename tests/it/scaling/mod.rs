@@ -1,3 +1,4 @@
 //! Tests of `crates/laws/src/scaling`.
+mod closeness;
 mod same_law;
 mod shapes;

@@ -66,6 +66,8 @@ pub(super) enum Measure {
 #[derive(Clone, Debug)]
 pub(super) struct ColumnName {
     words: Vec<String>,
+    /// True if the name has "per" and then a unit that another column counts, as `MB/s per port` beside `ports`.
+    is_per_counted_unit: bool,
 }
 
 fn is_in(word: &str, list: &str) -> bool {
@@ -103,7 +105,22 @@ impl ColumnName {
                 rests.into_iter().find(|rest| [CONCURRENCY, CLIENTS, WORKERS].iter().any(|it| is_in(rest, it)));
             member.map_or_else(|| vec![word.to_owned()], |member| vec!["num".to_owned(), member.to_owned()])
         };
-        ColumnName { words: spaced.to_lowercase().split_whitespace().flat_map(unglued).collect() }
+        let words = spaced.to_lowercase().split_whitespace().flat_map(unglued).collect();
+        ColumnName { words, is_per_counted_unit: false }
+    }
+
+    /// Tells the name about a column of whole numbers in its table. A rate per unit of that column is not a total.
+    pub(super) fn relate_to_count(&mut self, count: &ColumnName) {
+        let units = self.words.windows(2).filter(|pair| pair[0] == "per").map(|pair| pair[1].as_str());
+        let mut units = units.filter(|unit| unit.len() > 2 && !is_in(unit, TIME_UNITS) && !is_in(unit, TIMES));
+        let is_counted = units.any(|unit| count.has(unit));
+        self.is_per_counted_unit |= is_counted && !count.is_repetition();
+    }
+
+    /// Returns true for a name such as `ops per thread`.
+    fn is_per_member(&self) -> bool {
+        let lists = [MEMBERS, CLIENTS, WORKERS, "lane channel teammate"];
+        self.is_per_counted_unit || lists.iter().any(|list| self.has_pair("per", list))
     }
 
     /// Returns true if the name has one of these words.
@@ -223,7 +240,7 @@ impl ColumnName {
         } else if is_share || self.has("timestamp date") {
             None
         } else if self.has(RATES) || self.is_per_time() || self.is_per_member_time() || self.is_exactly("x") {
-            let is_each = self.has_pair("per", MEMBERS) || self.has("each single individual");
+            let is_each = self.is_per_member() || self.has("each single individual");
             Some(if is_each { Measure::MemberRate } else { Measure::Rate })
         } else if self.has(LATENCIES) && !self.has("count length size code token") || self.has("tpot itl") {
             Some(if self.has(PARTS) { Measure::PartialTime } else { Measure::Latency })

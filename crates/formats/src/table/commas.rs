@@ -146,6 +146,19 @@ pub(super) fn has_decimals(cells: &[CellValue], mark: char) -> bool {
     })
 }
 
+/// Returns true if every number has one comma before its last three digits. The two readings of such a column differ by a
+/// factor of 1,000 in every row, so they give the same ratios.
+pub(super) fn has_same_ratios_in_both_readings(cells: &[CellValue]) -> bool {
+    let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
+    let mut numbers =
+        cells.iter().filter_map(CellValue::text).filter(|text| text.contains(|c: char| c.is_ascii_digit()));
+
+    numbers.all(|text| {
+        let parts = number(&text).split_once(',');
+        parts.is_some_and(|(before, after)| is_digits(before) && is_digits(after) && after.len() == 3)
+    })
+}
+
 /// Option that settles an unclear notation.
 pub const SETTLED_BY: &str = "--decimal point or --decimal comma";
 

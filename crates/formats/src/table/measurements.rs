@@ -8,7 +8,7 @@ use crate::table::benchmarks::google;
 use crate::table::benchmarks::jmh::{self, JmhColumns};
 use crate::table::cells::CellValue;
 use crate::table::column_name::{ColumnName, Measure};
-use crate::table::commas::{Commas, SETTLED_BY, has_decimals};
+use crate::table::commas::{Commas, SETTLED_BY, has_decimals, has_same_ratios_in_both_readings};
 use crate::table::containers::{self, Wish};
 use crate::table::curve_checks::Work;
 pub use crate::table::measurement_columns::Columns;
@@ -299,7 +299,16 @@ impl<'a> CurveReader<'a> {
                 }
             }
         }
-        for (column, notation) in columns.iter().zip(&notations) {
+        for (place, (column, notation)) in columns.iter().zip(&mut notations).enumerate() {
+            // Only the ratios of measurements and of weights matter, unlike those of sizes.
+            if place > 0 && *notation == Commas::Unclear && has_same_ratios_in_both_readings(&bare[place]) {
+                *notation = Commas::Thousands;
+                reading.note(format!(
+                    "commas in {} are read as thousands separators; --decimal comma gives the same speedups",
+                    title(*column)
+                ));
+                continue;
+            }
             match notation.in_words(title(*column)) {
                 Some(message) if notation.is_unclear() => {
                     reading.bad(&file.path, 0, title(*column), message, SETTLED_BY);

@@ -3,7 +3,7 @@
 use crate::engine::SortedMap;
 use crate::problem::quantity::duration;
 use crate::table::cells::{CellValue, DataTable, MAX_CELLS};
-use crate::table::column_name::ColumnName;
+use crate::table::column_name::{ColumnName, Measure};
 use crate::table::commas::{Commas, DecimalMark};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::{format, totals};
@@ -88,7 +88,9 @@ impl Survey {
 
     pub(super) fn of_table(titles: &[String], table: DataTable, decimal: Option<DecimalMark>) -> Survey {
         let column = |(index, title): (usize, &String)| SurveyedColumn::new(title, &table, index, decimal);
-        Survey { columns: titles.iter().enumerate().map(column).collect(), table }
+        let mut columns: Vec<SurveyedColumn> = titles.iter().enumerate().map(column).collect();
+        relate_rates_to_counts(&mut columns);
+        Survey { columns, table }
     }
 
     pub(super) fn titles(&self) -> Vec<String> {
@@ -181,6 +183,23 @@ impl SurveyedColumn {
         let numbers = || self.numbers.iter().flatten();
         let is_whole = self.is_numeric && numbers().all(|it| it.fract() == 0.0);
         is_whole.then(|| Classes::new(numbers().filter(|it| **it >= 1.0).map(|it| it.to_bits())).count)
+    }
+}
+
+/// Marks the rates that are per unit of another column, whatever that unit is called.
+fn relate_rates_to_counts(columns: &mut [SurveyedColumn]) {
+    let is_rate_per_unit =
+        |column: &SurveyedColumn| column.name.has("per") && column.name.measure() == Some(Measure::Rate);
+    if !columns.iter().any(is_rate_per_unit) {
+        return;
+    }
+
+    let counts = columns.iter().filter(|column| !column.name.is_figure() && column.sizes() > Some(1));
+    let counts: Vec<ColumnName> = counts.map(|column| column.name.clone()).collect();
+    for column in columns {
+        for count in &counts {
+            column.name.relate_to_count(count);
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! The registry of scaling laws.
 
+use crate::scaling::shapes::power::Power;
 use crate::scaling::shapes::saturation::Saturation;
 use crate::scaling::{amdahl, gustafson, linear, usl};
 
@@ -22,7 +23,7 @@ pub struct Law {
     pub curve: &'static dyn ScalingLaw,
 }
 
-/// The smooth laws, fewest parameters first. [`law`] also finds `saturation`.
+/// The smooth laws, fewest parameters first. [`law`] also finds `saturation` and `power`.
 pub static LAWS: &[Law] = &[
     Law {
         name: "linear",
@@ -62,10 +63,18 @@ pub(crate) static SATURATION: Law = Law {
     curve: &Saturation,
 };
 
-/// Returns [`LAWS`] and saturation.
+pub(crate) static POWER: Law = Law {
+    name: "power",
+    about: "every doubling of the team gains the same factor",
+    equation: "X(n) = lambda n^exponent",
+    source: "a description of measurements, without a mechanism",
+    curve: &Power,
+};
+
+/// Returns [`LAWS`], saturation and the power law.
 #[doc(hidden)]
 pub fn all_laws() -> impl Iterator<Item = &'static Law> {
-    LAWS.iter().chain([&SATURATION])
+    LAWS.iter().chain([&SATURATION, &POWER])
 }
 
 /// The row of that name.

@@ -2,12 +2,13 @@
 
 use crate::scaling::bootstrap::{self, PeakInterval};
 use crate::scaling::confidence::{Confidence, confidence, of_curve};
-use crate::scaling::law::SATURATION;
+use crate::scaling::law::{POWER, SATURATION};
+use crate::scaling::shapes::closeness::follows_power;
 use crate::scaling::shapes::contest::{LEAST_SIZES, ShapeContest};
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{intervals, judge_means, needs};
-use crate::scaling::{FTest, Fit, FitError, LAWS, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
+use crate::scaling::{FTest, Fit, FitError, LAWS, Law, MeasurementKind, NoRegime, Sample, Verdict, fit, karp_flatt};
 
 #[doc(hidden)]
 pub use crate::compat::paths::scaling_study::*;
@@ -46,7 +47,7 @@ pub struct StudyOptions {
     /// Laws to fit.
     pub laws: Vec<&'static Law>,
     /// Judges exactly `laws`. Otherwise the curve is judged as in a sweep: Gustafson's law only where the work may
-    /// grow, the USL only after a decline, and saturation too.
+    /// grow, the USL only after a decline, saturation too, and a power law if no other is close.
     pub judge_all: bool,
     /// Seed of the bootstrap.
     pub seed: u64,
@@ -94,7 +95,12 @@ impl Study {
             judge_means(&sample.points, sample.pure, &fits)
         };
         let shared = shared.filter(|judgement| judgement.law().is_none_or(is_fitted));
-        let verdict = shared.map_or_else(among_fitted, |judgement| judgement.verdict);
+        let mut verdict = shared.as_ref().map_or_else(among_fitted, |judgement| judgement.verdict);
+        if competes && let Some(power) = shared.and_then(|judgement| power_instead(&judgement, &sample)) {
+            verdict = Verdict::Regime { law: POWER.name };
+            laws.retain(|fitted| fitted.fit.law.name != POWER.name);
+            laws.push(power);
+        }
         let find = |name: &str| laws.iter().find(|fitted| fitted.fit.law.name == name).map(|fitted| &fitted.fit);
         let f_test = find("amdahl").zip(find("usl")).and_then(|(amdahl, usl)| needs(amdahl, usl));
         let mut study = Study { sample, laws, left_out, f_test, verdict, peak: None, one: 0.0 };
@@ -161,6 +167,13 @@ impl Study {
         Some(others.fold([own.low(), own.high()], |[low, high], it| [low.min(it.low()), high.max(it.high())]))
     }
 
+    /// Returns the throughput that the law of the curve approaches, or the highest measurement if that exceeds it.
+    #[doc(hidden)]
+    pub fn limit(&self) -> Option<f64> {
+        let fitted = self.follows()?.fit.limit()?;
+        Some(self.sample.points.iter().map(|point| point.x).fold(fitted, f64::max))
+    }
+
     /// Returns the fit of the law of that name.
     pub fn law(&self, name: &str) -> Option<&Fitted> {
         self.laws.iter().find(|fitted| fitted.fit.law.name == name)
@@ -205,4 +218,16 @@ impl Study {
     pub fn superlinear(&self) -> Vec<f64> {
         ShapeContest::new(&self.sample).superlinear()
     }
+}
+
+/// Fits a power law to a curve that keeps rising and follows no other law. Returns `None` unless the power is close.
+fn power_instead(judgement: &Judgement, sample: &Sample) -> Option<Fitted> {
+    let is_lawless = matches!(judgement.verdict, Verdict::NoRegime(NoRegime::Irregular { .. }));
+    let is_rising = matches!(judgement.trend, Some(Trend::Rising { .. }));
+    if !is_lawless || !is_rising || judgement.is_superlinear || ShapeContest::new(sample).breaks_off() {
+        return None;
+    }
+
+    let fit = fit::fit_means(&POWER, &sample.points, sample.pure).ok()?;
+    follows_power(&fit, &sample.points).then(|| Fitted { intervals: confidence(&fit, &sample.points), fit })
 }

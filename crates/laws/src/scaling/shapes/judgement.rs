@@ -1,6 +1,7 @@
 //! The judgement of a measured curve: what it does, and which law has its shape. `sweep`, `fit` and `check` all use it.
 
 use crate::scaling::law::SATURATION;
+use crate::scaling::shapes::closeness::is_close_at_every_size;
 use crate::scaling::shapes::contest::ShapeContest;
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{decide, intervals};
@@ -72,6 +73,8 @@ pub struct Judgement {
     pub is_superlinear: bool,
     /// The number of sizes, and the largest.
     sizes: (usize, f64),
+    /// The highest measurement.
+    top: f64,
 }
 
 impl Judgement {
@@ -118,13 +121,15 @@ impl Judgement {
     }
 
     /// Returns the limit under Amdahl's law if the data determine it: the law fits five sizes closely, and the curve has
-    /// covered half of the way. A lead's load changes with the size, so its team has no such limit.
+    /// covered half of the way. A lead's load changes with the size, so its team has no such limit. It is never below a
+    /// measurement.
     #[doc(hidden)]
     pub fn limit(&self) -> Option<f64> {
         let (sizes, largest) = self.sizes;
         let is_determined = self.is_close && !self.counts_workers && sizes >= SIZES_OF_A_LIMIT;
         let fit = self.fit.as_ref().filter(|fit| fit.law.name == "amdahl" && is_determined)?;
-        fit.limit().filter(|limit| 2.0 * fit.throughput(largest) >= *limit)
+        let limit = fit.limit().filter(|limit| 2.0 * fit.throughput(largest) >= *limit)?;
+        Some(limit.max(self.top))
     }
 }
 
@@ -167,6 +172,7 @@ impl MeasuredSizes {
             dip,
             is_superlinear: false,
             sizes,
+            top: self.top,
         };
         let best = match verdict {
             Verdict::NoRegime(NoRegime::TooFewSizes { .. }) => return lawless(verdict, None, CurveShape::TooFewSizes),
@@ -178,7 +184,8 @@ impl MeasuredSizes {
             Verdict::Regime { law } => fits.into_iter().find(|fit| fit.law.name == law),
             Verdict::NoRegime(_) => None,
         };
-        let is_close = best.as_ref().is_some_and(|fit| self.is_close(fit));
+        let may_be_named = best.as_ref().is_some_and(|fit| is_close_at_every_size(fit, &self.points, self.pure));
+        let is_close = may_be_named && best.as_ref().is_some_and(|fit| self.is_close(fit));
         let overshoots = |(fit, (n, last)): (&Fit, &(f64, Interval))| fit.throughput(*n) > last.estimate;
         let shape = match (trend, best.as_ref().map(|fit| fit.law.name).filter(|_| is_close)) {
             (Trend::Plateau { .. }, _) => CurveShape::Plateau,
@@ -193,7 +200,7 @@ impl MeasuredSizes {
             _ => CurveShape::Irregular,
         };
         match best {
-            Some(fit) if self.is_near(&fit) => {
+            Some(fit) if may_be_named && self.is_near(&fit) => {
                 let misfit = self.distances(&fit).map(|(distance, _)| distance / self.top).fold(0.0, f64::max);
                 let named = lawless(Verdict::Regime { law: fit.law.name }, Some(trend), shape);
                 Judgement { fit: Some(fit), is_close, misfit, ..named }
