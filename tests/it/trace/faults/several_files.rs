@@ -180,3 +180,12 @@ fn trajectories_go_on_in_the_files_to_which_they_refer() {
     assert_eq!(found, [("s".to_owned(), 1, 2, 45.0)]);
     assert!(notes.contains("trajectory.cont-1.json, to which it refers, is missing"), "{notes}");
 }
+
+#[test]
+fn recordings_that_reuse_trace_ids_stay_separate() {
+    let recording = |end| otlp(&[span("b", 1, 0, "invoke_agent Planner", (0, end)), span("b", 2, 1, "chat", (0, end))]);
+    let (found, _) = runs(&[("before.json", &recording(60)), ("after.json", &recording(20))]);
+
+    let facts: Vec<(u64, f64)> = found.iter().map(|run| (run.2, run.3)).collect();
+    assert_eq!(facts, [(1, 20.0), (1, 60.0)]);
+}

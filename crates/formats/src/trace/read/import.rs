@@ -116,7 +116,10 @@ pub fn import(
     let (mut traces, draft) = read_files(importer, &files, options, &mut context);
     drop(files);
     for trace in &mut traces {
-        trace.header.source.files.clone_from(&sums);
+        // An importer may name the one file of the unit that a trace comes from.
+        let files = &mut trace.header.source.files;
+        let own = files.first().and_then(|(path, _)| unit.paths.iter().position(|it| it == path));
+        *files = own.and_then(|own| sums.get(own..=own)).unwrap_or(&sums).to_vec();
     }
     Ok(Imported { traces: traces.into_iter().map(|trace| checked(trace, unit)).collect(), context, draft })
 }

@@ -40,6 +40,7 @@ pub(super) mod position;
 mod remote;
 mod reply;
 mod requests;
+mod reused_ids;
 mod roles;
 mod sniff;
 mod span;
@@ -94,6 +95,9 @@ pub(super) fn traces(
     mut spans: Vec<Span>,
     reading: &mut ImportContext,
 ) -> Vec<Trace> {
+    if reused_ids::are_separate_recordings(&spans) {
+        return traces_of_each_file(format, producer, files, spans, reading);
+    }
     let file = files.first().map_or("", |file| file.path.as_str());
     assume_calls(file, &mut spans, reading);
     assume_calls_in_leaves(file, &mut spans, reading);
@@ -155,6 +159,30 @@ pub(super) fn traces(
         }
     }
     traces
+}
+
+/// Reads files whose traces only share their ids. Each trace names its file, without a checksum.
+fn traces_of_each_file(
+    format: &str,
+    producer: &str,
+    files: &[SourceFile],
+    spans: Vec<Span>,
+    reading: &mut ImportContext,
+) -> Vec<Trace> {
+    let mut by_file: SortedMap<usize, Vec<Span>> = SortedMap::new();
+    for span in spans {
+        by_file.entry(span.file).or_default().push(Span { file: 0, ..span });
+    }
+
+    let mut all = Vec::new();
+    for (index, spans) in by_file {
+        for mut trace in traces(format, producer, &files[index..=index], spans, reading) {
+            trace.header.source.files = vec![(files[index].path.clone(), String::new())];
+            all.push(trace);
+        }
+    }
+    number_duplicates(&mut all);
+    all
 }
 
 /// Takes the spans with a model or tokens, or else with the name of a call, for calls, in a file in which no span says that it is one.
