@@ -31,6 +31,7 @@ pub(crate) fn name(cause: &Cause) -> String {
         Some(resource) if ["review", "tests"].contains(&cause.kind.key) && resource != cause.kind.key => {
             format!("{} ({})", cause.kind.name, one_line(resource))
         }
+        _ if cause.is_tuned => format!("{} (a tuned value)", cause.kind.name),
         _ => cause.kind.name.to_owned(),
     }
 }
@@ -231,6 +232,9 @@ pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
         let mut entry = effect_json(json!({ "cause": finding.cause.kind.key }), &finding.effect);
         if let Some(resource) = &finding.cause.resource {
             entry["resource"] = resource.as_str().into();
+        }
+        if finding.cause.is_tuned {
+            entry["tuned"] = true.into();
         }
         entry["remedy"] = Value::Null;
         for Remedy { goal, set, effect } in &finding.remedies {

@@ -17,6 +17,7 @@ mod study;
 mod subject;
 mod switches;
 mod trial;
+mod tuned;
 mod work;
 
 pub(crate) use decline::DeclineBudget;

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::architecture::{Architecture, LeadDynamic, Pick, ProtocolSpec, SelfClaim};
 use crate::engine::{Dist, OrderBy, Stream, Time};
 use crate::experiment::causes::trial::Trial;
+use crate::experiment::causes::tuned::is_tuned;
 use crate::experiment::causes::work;
 use crate::spec::Pacing;
 use crate::team::provider::TokenCounting;
@@ -169,6 +170,8 @@ pub struct Cause {
     pub kind: &'static CauseKind,
     /// The name of the shared resource, if it is one.
     pub resource: Option<String>,
+    /// True if it rests on a value of a built-in profile that was tuned, and not counted.
+    pub is_tuned: bool,
 }
 
 impl PartialEq for Cause {
@@ -178,35 +181,39 @@ impl PartialEq for Cause {
 }
 
 impl Cause {
+    fn new(kind: &'static CauseKind) -> Cause {
+        Cause { kind, resource: None, is_tuned: false }
+    }
+
     /// Agents that idle even in a schedule without overheads, although tasks do not wait for each other. It has no switch.
     pub(super) fn whole_tasks() -> Cause {
         static KIND: CauseKind = kind("whole_tasks", "uneven division of tasks", "", |_| ());
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     /// The middle level of a hierarchy, which the laws count as workers. It has no switch.
     pub(super) fn group_leads() -> Cause {
         static KIND: CauseKind = kind("group_leads", "group leads that do no tasks", "", |_| ());
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     /// The part of the gap to a law that neither a switch nor the task graph accounts for.
     pub(crate) fn unexplained() -> Cause {
         static KIND: CauseKind = kind("unexplained", "unidentified causes", "", |_| ());
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     /// Tasks that overlap those which Amdahl's law takes to be serial. It has no switch.
     pub(super) fn beside_serial() -> Cause {
         static KIND: CauseKind = kind("beside_serial", "tasks beside the serial ones", "", |_| ());
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     /// The rest of a speedup stack: small causes and noise.
     #[doc(hidden)]
     pub fn other() -> Cause {
         static KIND: CauseKind = kind("other", "other causes", "", |_| ());
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     #[doc(hidden)]
@@ -218,7 +225,7 @@ impl Cause {
     pub(super) fn queueing() -> Cause {
         static KIND: CauseKind =
             kind("queueing", "waiting for a free agent", "if none had to wait", work::separate_arrivals);
-        Cause { kind: &KIND, resource: None }
+        Cause::new(&KIND)
     }
 
     /// Returns the causes that are active in a team.
@@ -229,7 +236,9 @@ impl Cause {
     /// Tries only the switches of some causes, since those of the tasks copy the whole graph.
     pub(super) fn active_among(team: &Trial, is_wanted: fn(&Cause) -> bool) -> Vec<Cause> {
         let resources = team.scenario.resources.iter().map(Cause::of_resource);
-        let all = resources.chain(KINDS.iter().map(|kind| Cause { kind, resource: None }));
+        let of_kind =
+            |kind: &'static CauseKind| Cause { is_tuned: is_tuned(kind.key, &team.scenario.team), ..Cause::new(kind) };
+        let all = resources.chain(KINDS.iter().map(of_kind));
         let mut trial = team.clone();
         let is_active = |cause: &Cause| {
             cause.switch_off(&mut trial);
@@ -272,7 +281,7 @@ impl Cause {
             _ if has_word(&["test", "tests", "testing", "pytest", "ci"]) => tests,
             _ => other,
         };
-        Cause { kind, resource: Some(resource.name.clone()) }
+        Cause { resource: Some(resource.name.clone()), ..Cause::new(kind) }
     }
 
     pub(super) fn switch_off(&self, trial: &mut Trial) {
