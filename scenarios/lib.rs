@@ -133,7 +133,7 @@ pub static FORMER_PRICES: &[(u32, &str)] = &[
     (8, include_str!("prices/former/0.7.yaml")),
 ];
 
-/// Means of 982 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.
+/// Means of all 1,413 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.
 ///
 /// From `github.com/emieczkowski/distributed-llm-teams`; MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.
 pub static PAPER_RUNS: &str = include_str!("measured/paper.csv");

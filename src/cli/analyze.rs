@@ -2,35 +2,26 @@
 
 use crate::cli::args::{AnalyzeArgs, StudyPreset};
 use crate::cli::console::{CommandResult, Console, Failure, command};
-use crate::cli::{prices, traces};
-use crate::corpus::{CorpusBaseline, Grouping, RecordedRun, findings, groups, paper};
+use crate::cli::recorded_sizes::{self, Recordings};
+use crate::corpus::{CorpusBaseline, Grouping, RecordedRun, SizedRuns, findings, groups, paper};
 use crate::report;
 use crate::report::analyze::{Analysis, AnalyzeReport};
 use crate::report::wording::terms::Terms;
-use crate::team::Prices;
-use crate::trace::read::RunCounts;
 
+/// The label of the team size, and of the concurrency of a request.
+const SIZE: &str = "agents";
 /// Labels required by the preset.
 const PAPER_LABELS: [&str; 4] = ["model", "suite", "p", "architecture"];
 
 pub(super) fn analyze(console: &Console, args: &AnalyzeArgs) -> CommandResult {
-    let mut billing = prices::Billing::new(&args.prices)?;
-    let (mut runs, mut counts) = (Vec::new(), RunCounts::default());
-    traces::each(console, &args.traces, |trace| {
-        let mut run = RecordedRun::from_trace(&trace, Prices::default());
-        // Summaries leave out NaN, so an unknown cost does not lower a mean.
-        run.metrics.cost = billing.bill(&trace).and_then(|bill| bill.total()).unwrap_or(f64::NAN);
-        runs.push(run);
-        counts.add(&trace);
-        Ok(())
-    })?;
+    let Recordings { sized, counts, billing } = recorded_sizes::read(console, &args.traces, &args.prices)?;
     billing.print_notes(console);
     match args.preset {
         Some(StudyPreset::Paper) if args.page.html.is_some() => {
             Err(Failure::Usage("--html shows groups of runs; expected it without --as".to_owned()))
         }
-        Some(StudyPreset::Paper) => as_paper(console, &runs),
-        None => in_groups(console, args, &runs, Terms { is_workflow: counts.are_all_requests(), ..Terms::default() }),
+        Some(StudyPreset::Paper) => as_paper(console, &sized.runs),
+        None => in_groups(console, args, &sized, Terms { is_workflow: counts.are_all_requests(), ..Terms::default() }),
     }
 }
 
@@ -42,8 +33,9 @@ fn as_paper(console: &Console, runs: &[RecordedRun]) -> CommandResult {
     console.emit_with_footer(&paper::figures(runs), None, None)
 }
 
-fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun], terms: Terms) -> CommandResult {
-    let by = if args.by.is_empty() { Grouping::by_what_differs(runs) } else { args.by.clone() };
+fn in_groups(console: &Console, args: &AnalyzeArgs, sized: &SizedRuns, terms: Terms) -> CommandResult {
+    let runs = &sized.runs[..];
+    let by = if args.by.is_empty() { default_labels(sized) } else { args.by.clone() };
     let mut known: Vec<&str> = runs.iter().flat_map(|run| run.labels.iter().map(|(name, _)| name.as_str())).collect();
     known.sort_unstable();
     known.dedup();
@@ -51,7 +43,8 @@ fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun], terms:
         let message = format!("--by {unknown}: no run has this label; expected one of {}", known.join(", "));
         return Err(Failure::Usage(message));
     }
-    let grouping = Grouping { by: by.clone(), baseline: baseline(&args.baseline, &by)? };
+    let grouping =
+        Grouping { by: by.clone(), baseline: with_smallest_size(baseline(&args.baseline, &by)?, sized, &by) };
     if let CorpusBaseline::Labels(labels) = &grouping.baseline {
         for (name, value) in labels {
             let mut values: Vec<&str> = runs.iter().map(|run| run.label(name)).collect();
@@ -78,6 +71,27 @@ fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun], terms:
         console.write_html(path, report.page_in(report::footer_without_seed(&command()), terms).to_html())?;
     }
     console.emit_with_footer(&Analysis { report: &report, terms }, None, None)
+}
+
+/// Returns the labels that differ. Requests at several concurrencies are grouped by those, however few they are.
+fn default_labels(sized: &SizedRuns) -> Vec<String> {
+    if !sized.are_requests || sized.sizes().len() < 2 {
+        return Grouping::by_what_differs(&sized.runs);
+    }
+    let mut labels = sized.conditions();
+    labels.push(SIZE.to_owned());
+    labels
+}
+
+/// Makes the smallest concurrency the baseline, if none was recorded at 1.
+fn with_smallest_size(baseline: CorpusBaseline, sized: &SizedRuns, by: &[String]) -> CorpusBaseline {
+    let is_by_size = sized.are_requests && by.iter().any(|name| name == SIZE);
+    match sized.sizes()[..] {
+        [smallest, _, ..] if smallest > 1 && is_by_size && baseline == CorpusBaseline::Own => {
+            CorpusBaseline::Labels(vec![(SIZE.to_owned(), smallest.to_string())])
+        }
+        _ => baseline,
+    }
 }
 
 /// Parses `self`, `solo`, or labels: `n=1,mode=alone`.

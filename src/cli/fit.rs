@@ -3,10 +3,10 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::{FitArgs, FitErrorChoice, FitKind};
+use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, PriceArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
-use crate::cli::input::InputKind;
-use crate::cli::regular_file;
+use crate::cli::{recorded_sizes, regular_file};
+use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
 use crate::experiment::load_test;
 use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves};
@@ -27,24 +27,82 @@ const SEED: u64 = 42;
 
 pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     let laws = laws(&args.law)?;
-    let seed = console.seed.unwrap_or(SEED);
     if args.table.is_dir() {
-        return fit_load_test(console, args, &load_tests_in(console, &args.table)?);
+        let load_tests = load_tests_in(console, &args.table)?;
+        if !load_tests.is_empty() {
+            return fit_load_test(console, args, &load_tests);
+        }
+        if !recorded_sizes::is_folder_of_recordings(&args.table) {
+            return Err(Failure::Usage(format!(
+                "{} is a folder without a load test or a recording; expected a table (CSV, JSON or Parquet), recordings at \
+                 several sizes, or saved results of vllm bench serve or SGLang",
+                args.table.display()
+            )));
+        }
+        return fit_recordings(console, args, laws);
     }
-    let is_recording = args.x.is_none() && InputKind::of(&args.table.to_string_lossy()) == InputKind::Recording;
+
+    let is_recording = args.x.is_none() && recorded_sizes::has_format_of_recording(&args.table);
     if is_recording && !table(&args.table).is_ok_and(|file| has_team_sizes(&file)) {
-        let (path, own) = (args.table.display(), shell_word(&args.table.to_string_lossy()));
-        return Err(Failure::Usage(format!(
-            "{path} is a recording, not a table of measurements; to fit the scaling laws to it, run brooks sweep {own} -v"
-        )));
+        return fit_recordings(console, args, laws);
     }
     let file = table(&args.table)?;
-    let columns = columns(args);
     if args.x.is_none() && args.y.is_none() && is_load_test(&file) {
         return fit_load_test(console, args, &[file]);
     }
-    let read = MeasuredTable::read(&file, &columns).map_err(|unread| question(&file, unread))?;
-    if let Some(growth) = growth::fit(&file, &columns, &read.amounts)? {
+    fit_table(console, args, laws, &file, &columns(args))
+}
+
+/// Fits the lengths of recorded runs over their size.
+fn fit_recordings(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) -> CommandResult {
+    let path = args.table.display().to_string();
+    let mut sized = recorded_sizes::read_path(console, &args.table, &PriceArgs::default())?.sized;
+    let recorded = sized.runs.len();
+    sized.runs.retain(RecordedRun::is_completed);
+
+    let why_not = if sized.sizes().len() < 2 {
+        Some("has no finished runs at two or more sizes")
+    } else {
+        sized.did_other_work().then_some("has runs that did different work at different sizes")
+    };
+    if let Some(why) = why_not {
+        return Err(Failure::Usage(format!(
+            "{path} is a recording that {why}; to predict other sizes and fit the scaling laws to them, run brooks sweep {} -v",
+            shell_word(&path)
+        )));
+    }
+    if sized.runs.len() < recorded {
+        console.note(&format!("left out {} that failed or did not finish", plural(recorded - sized.runs.len(), "run")));
+    }
+
+    let size = if sized.are_requests { "concurrency" } else { "agents" };
+    let mut columns = columns(args);
+    if columns.by.is_empty() {
+        columns.by = sized.conditions();
+    }
+    let mut labels = columns.by.clone();
+    labels.retain(|name| sized.runs.iter().any(|run| !run.label(name).is_empty()));
+    if columns.by.is_empty() {
+        columns.by.push("none".to_owned());
+    }
+    columns.x.get_or_insert_with(|| size.to_owned());
+    if columns.y.is_none() {
+        columns.y = Some("seconds".to_owned());
+        columns.kind.get_or_insert(MeasurementKind::Time);
+    }
+    fit_table(console, args, laws, &SourceFile { path, bytes: sized.to_table(&labels, size) }, &columns)
+}
+
+fn fit_table(
+    console: &Console,
+    args: &FitArgs,
+    laws: Vec<&'static Law>,
+    file: &SourceFile,
+    columns: &Columns,
+) -> CommandResult {
+    let seed = console.seed.unwrap_or(SEED);
+    let read = MeasuredTable::read(file, columns).map_err(|unread| question(file, unread))?;
+    if let Some(growth) = growth::fit(file, columns, &read.amounts)? {
         return print_growth(console, args, &growth);
     }
     let judge_all = !args.law.iter().any(|name| name.trim() == "all");
@@ -144,7 +202,7 @@ fn fit_load_test(console: &Console, args: &FitArgs, files: &[SourceFile]) -> Com
     args.svg.as_ref().map_or(Ok(()), |path| console.write(path, report.to_svg().as_bytes()))
 }
 
-/// Reads the results of load tests in a folder and in its subfolders.
+/// Reads the results of load tests in a folder and in its subfolders. There may be none.
 fn load_tests_in(console: &Console, folder: &Path) -> Result<Vec<SourceFile>, Failure> {
     let (mut folders, mut paths) = (vec![folder.to_owned()], Vec::new());
     while let Some(folder) = folders.pop() {
@@ -166,10 +224,7 @@ fn load_tests_in(console: &Console, folder: &Path) -> Result<Vec<SourceFile>, Fa
     for path in &paths {
         files.extend(Some(table(path)?).filter(is_load_test));
     }
-    if files.is_empty() {
-        let expected = "expected a table (CSV, JSON or Parquet), or saved results of vllm bench serve or SGLang";
-        return Err(Failure::Usage(format!("{} is a folder without a load test; {expected}", folder.display())));
-    } else if files.len() < paths.len() {
+    if !files.is_empty() && files.len() < paths.len() {
         console.note(&format!("skipped {} with no result of a load test", plural(paths.len() - files.len(), "file")));
     }
     Ok(files)

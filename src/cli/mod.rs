@@ -40,6 +40,7 @@ mod pages;
 mod plan;
 mod prices;
 mod progress;
+mod recorded_sizes;
 mod recording;
 mod regular_file;
 mod replay;

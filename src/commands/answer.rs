@@ -16,7 +16,8 @@ use crate::report::VERSION;
 use crate::report::answer::{Advice, Audience, PaperAdvice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, notes};
-use crate::report::measured::{errors, figure};
+use crate::report::measured::advice::MeasuredHeadline;
+use crate::report::measured::{advice, errors, figure};
 use crate::report::render::html::insert_section;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -134,10 +135,20 @@ impl<'a> Answer<'a> {
         self.measured().filter(|_| !self.advice.shows_measurements())
     }
 
+    fn measured_headline(&self) -> MeasuredHeadline {
+        match self.measured_to_add().zip(self.findings.as_ref()) {
+            Some(((sweep, _), findings)) => MeasuredHeadline::new(sweep, findings),
+            None => MeasuredHeadline::default(),
+        }
+    }
+
     /// Returns the key `measured` of the JSON document, if the sweep has measurements.
     #[doc(hidden)]
     pub fn measured_json(&self) -> Option<Value> {
-        self.measured().map(|(sweep, measured)| errors::to_json(sweep, measured))
+        let (sweep, measured) = self.measured()?;
+        let mut document = errors::to_json(sweep, measured);
+        document["advice"] = advice::to_json(&self.findings.as_ref()?.measured_advice(sweep));
+        Some(document)
     }
 
     /// Returns the sentences on the measurements, for a report with its own layout.
@@ -152,7 +163,7 @@ impl<'a> Answer<'a> {
 
     /// Returns the advice or the refusal, and then what qualifies it, one line each.
     pub fn headline(&self) -> Vec<String> {
-        self.advice.headline()
+        self.measured_headline().around(self.advice.headline())
     }
 
     /// Returns the advised team size, concurrency or number of votes. It is `None` if nothing is advised, or if the
@@ -194,6 +205,7 @@ impl<'a> Answer<'a> {
     pub fn outline(&self, is_narrow: bool) -> AnswerPage {
         self.study_for_people();
         let mut outline = self.advice.outline(is_narrow);
+        outline.verdict = self.measured_headline().around(outline.verdict);
         outline.method.extend(self.measured_sentences());
         outline.method.extend(self.assumed_line());
         outline
@@ -267,6 +279,7 @@ impl Report for Answer<'_> {
         self.study_for_people();
         let mut document = self.advice.document(detail);
         if let Some((sweep, measured)) = self.measured_to_add() {
+            self.measured_headline().add_to(&mut document);
             errors::add(&mut document, sweep, measured, detail);
         }
         assumptions::add(&mut document, self.assumptions(), detail);
@@ -280,6 +293,9 @@ impl Report for Answer<'_> {
         document["assumed"] = self.assumed_json();
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
+        }
+        if !self.measured_headline().is_empty() && document["answer"].is_object() {
+            document["answer"]["headline"] = self.headline().into();
         }
         document
     }

@@ -1,29 +1,54 @@
 //! `brooks sweep --measured`, and the check of the measurements before any run.
 
-use std::path::PathBuf;
+use std::path::Path;
 
-use crate::cli::args::{Format, SweepArgs};
+use crate::cli::args::{Format, PriceArgs, SweepArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::sweep::totals::SHOWN;
-use crate::cli::{input, regular_file};
+use crate::cli::{input, recorded_sizes, regular_file};
 use crate::commands::Job;
 use crate::experiment::measured::MeasuredPoints;
+use crate::experiment::measured_curves::unpacked;
 use crate::report::render::number;
 use crate::scenario::library::PAPER;
+use crate::table::measurements::has_team_sizes;
 
 /// Applies `--measured`. Unlike the key, its path is relative to the working directory.
-pub(super) fn with_table(job: Job, name: Option<&str>) -> Result<Job, Failure> {
+pub(super) fn with_table(console: &Console, job: Job, name: Option<&str>, prices: &PriceArgs) -> Result<Job, Failure> {
     let Some(name) = name else { return Ok(job) };
     let (name, table) = match name {
         PAPER | "none" => (name, Vec::new()),
         "-" => ("stdin", input::stdin()?),
-        _ => {
-            let path = PathBuf::from(name);
-            let table = regular_file::open(&path).and_then(regular_file::read_all);
-            (name, table.map_err(|error| Failure::Io { path, error })?)
-        }
+        _ => (name, table_at(console, Path::new(name), prices)?),
     };
     Ok(job.with_measurements(name, table)?)
+}
+
+/// Reads a table, or makes one of recorded runs.
+fn table_at(console: &Console, path: &Path, prices: &PriceArgs) -> Result<Vec<u8>, Failure> {
+    if recorded_sizes::is_folder_of_recordings(path) {
+        return table_of_recordings(console, path, prices);
+    }
+    let bytes = regular_file::open(path).and_then(regular_file::read_all);
+    let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+
+    // A table of runs with tokens looks like a log of calls, but has a column of team sizes.
+    let is_table = || unpacked(path.display().to_string(), bytes.clone()).is_ok_and(|file| has_team_sizes(&file));
+    if recorded_sizes::has_format_of_recording(path) && !is_table() {
+        return table_of_recordings(console, path, prices);
+    }
+    Ok(bytes)
+}
+
+fn table_of_recordings(console: &Console, path: &Path, prices: &PriceArgs) -> Result<Vec<u8>, Failure> {
+    let sized = recorded_sizes::read_path(console, path, prices)?.sized;
+    if sized.did_other_work() {
+        return Err(Failure::Usage(format!(
+            "--measured {}: its runs did different work at different sizes; expected recordings of the same job",
+            path.display()
+        )));
+    }
+    Ok(sized.to_table(&sized.varying_labels(), "agents"))
 }
 
 /// Reports an invalid table, and notes if the output has no place for the comparison.

@@ -56,7 +56,7 @@ pub(super) struct SweepCommand {
     /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
     #[arg(long, group = "until", conflicts_with = "sensitivity")]
     adaptive: bool,
-    /// Compare with a table of measurements, with a row for each run or each mean
+    /// Compare with a table of measurements, with a row for each run or each mean, or with recorded runs
     #[arg(long, value_name = "FILE", conflicts_with = "question")]
     measured: Option<String>,
     #[command(flatten)]
@@ -88,7 +88,8 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
         note_doubts(console, &unchanged, &unchanged.plan(None, args.max_reps));
         return crossover::crossover(console, args, unchanged.scenario());
     }
-    let job = measured::with_table(prepare::with_axes(&unchanged, args)?, given.measured.as_deref())?;
+    let job = prepare::with_axes(&unchanged, args)?;
+    let job = measured::with_table(console, job, given.measured.as_deref(), &given.prices)?;
     for note in job.scenario().axis_notes() {
         console.tell(note);
     }

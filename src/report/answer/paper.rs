@@ -9,7 +9,7 @@ use crate::report::answer::{Advice, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
-use crate::report::measured::paper_words::{self, CAPTION, FITTED, METHOD, TITLE};
+use crate::report::measured::paper_words::{self, CAPTION, FITTED, HEADLINE_CAPTION, METHOD, TITLE};
 use crate::report::measured::{errors, paper_figures};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{self, Provenance};
@@ -33,6 +33,9 @@ impl Report for PaperAdvice {
         let paper = &self.paper;
         let mut document = Document::titled(format!("{TITLE}, reproduced"));
         document.wrapped_headline(self.headline()).gap();
+        if let Some(table) = paper_words::headline_table(paper) {
+            document.captioned_table(HEADLINE_CAPTION, table, TableFit::Whole).gap();
+        }
         if detail.is_page() {
             document.markup(paper_figures::speedups_for_page(paper)).heading("Findings");
         }
@@ -57,6 +60,7 @@ impl Report for PaperAdvice {
     fn json(&self) -> Value {
         let mut document = data::teams(&self.answer(), &self.teams.command);
         document["findings"] = paper_words::to_json(&self.paper);
+        document["headline_figures"] = paper_words::headline_json(&self.paper);
         document
     }
 
@@ -69,7 +73,7 @@ impl Advice for PaperAdvice {
     fn headline(&self) -> Vec<String> {
         let mut sentences = paper_words::headline(&self.paper);
         if self.teams.result.rows.iter().any(|row| row.runs < 50) {
-            sentences.insert(1, FEW_RUNS.to_owned());
+            sentences.push(FEW_RUNS.to_owned());
         }
         sentences
     }
@@ -89,10 +93,11 @@ impl Advice for PaperAdvice {
     fn outline(&self, is_narrow: bool) -> AnswerPage {
         let table = format!("The table: {}.", CAPTION.trim_end_matches(':'));
         let notes = [table, paper_words::misses(&self.paper), FITTED.to_owned()];
+        let headline = paper_words::headline_table(&self.paper).map(|table| (HEADLINE_CAPTION.to_owned(), table));
         AnswerPage {
             verdict: self.headline(),
             pictures: vec![(String::new(), paper_figures::speedups(&self.paper, is_narrow))],
-            tables: vec![(CAPTION.to_owned(), paper_words::table(&self.paper))],
+            tables: headline.into_iter().chain([(CAPTION.to_owned(), paper_words::table(&self.paper))]).collect(),
             method: notes.into_iter().chain(METHOD.map(str::to_owned)).collect(),
             ..AnswerPage::default()
         }

@@ -11,6 +11,7 @@ use crate::prediction::answer::Findings;
 use crate::report::answer::{Advice, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
+use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, SweepReport};
 use crate::report::sweeps::{curve, rows, sweep};
@@ -86,6 +87,12 @@ impl Advice for TeamsAdvice {
     }
 
     fn html(&self, origin: &Provenance, _: bool) -> String {
-        SweepReport { sweep: &self.result, origin: origin.clone() }.html_of(&self.answer())
+        let mut answer = self.answer();
+        let measured = MeasuredHeadline::new(&self.result, &self.findings);
+        if !measured.is_empty() {
+            let headline = measured.around(answer.headline());
+            answer = answer.with_headline(headline);
+        }
+        SweepReport { sweep: &self.result, origin: origin.clone() }.html_of(&answer)
     }
 }

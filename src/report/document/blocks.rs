@@ -128,6 +128,14 @@ impl Document {
         self
     }
 
+    /// Puts an emphasised paragraph before everything else.
+    pub(crate) fn lead_with(&mut self, text: &str) -> &mut Document {
+        let before = self.blocks.len();
+        self.wrapped_headline([text]);
+        self.blocks.rotate_left(before);
+        self
+    }
+
     /// Puts a [warning](Self::warning) before everything else, unless it is empty.
     pub(crate) fn warn_first(&mut self, line: &str) -> &mut Document {
         let before = self.blocks.len();

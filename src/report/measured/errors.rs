@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value, json};
 
 use crate::experiment::SweepResult;
-use crate::experiment::measured::{FigureError, MeasuredComparison, TIME, simulated};
+use crate::experiment::measured::{FigureError, MeasuredComparison, SetupError, TIME, simulated};
 use crate::experiment::result::axis_name;
 use crate::problem::plural;
 use crate::report::document::{Detail, Document, TableFit};
@@ -62,7 +62,12 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
             errors.push(format!("-v has {} more", measured.figures.len() - most));
         }
         let (far_off, unmeasured) = (far_off(sweep, measured).unwrap_or_default(), unmeasured(sweep, measured));
-        format!("Median error at {count} measured in {source}{of_all}: {}.{far_off}{unmeasured}", errors.join("; "))
+        let runs = measured.total_runs().filter(|runs| *runs > points as u64);
+        let runs = runs.map_or_else(String::new, |runs| format!(", from {} runs", number::count(runs)));
+        format!(
+            "Median error at {count} measured in {source}{of_all}{runs}: {}.{far_off}{unmeasured}",
+            errors.join("; ")
+        )
     } else {
         format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes))
     };
@@ -70,7 +75,19 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
     let has_models = table.is_of_paper() && sweep.axes.iter().any(|axis| axis == MODEL_AXIS);
     let prices =
         has_models.then(|| "All models have the scenario's prices, so costs only compare their tokens.".to_owned());
-    std::iter::once(first).chain(prices).chain(notes).collect()
+    std::iter::once(first).chain(prices).chain(notes).chain(other_setups(&measured.apart)).collect()
+}
+
+/// Returns the errors against the runs that are not averaged with the others.
+fn other_setups(setups: &[SetupError]) -> Option<String> {
+    let in_words = |setup: &SetupError| {
+        let error =
+            setup.figure.as_ref().map(|figure| error_in_words(&FigureError { no_change: None, ..figure.clone() }));
+        let runs = plural(setup.runs as usize, "run");
+        format!("{} ({runs}): {}", setup.label, error.as_deref().unwrap_or("no figure"))
+    };
+    let errors: Vec<String> = setups.iter().map(in_words).collect();
+    (!errors.is_empty()).then(|| format!("Median error against {}.", errors.join("; against ")))
 }
 
 /// Returns a further sentence if the median of the first figure hides points that are far off.
@@ -151,9 +168,17 @@ pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Val
             values.push(json!({ "row": row, "figure": figure, "measured": mean, "simulated": own }));
         }
     }
+    let of_setup = |setup: &SetupError| {
+        let figure = setup.figure.as_ref();
+        json!({
+            "setup": setup.label, "runs": setup.runs, "figure": figure.map(|it| it.name),
+            "error": finite(figure.and_then(|it| it.error)), "bias": finite(figure.and_then(|it| it.bias)),
+        })
+    };
     let table = &measured.table;
     json!({
         "source": table.source, "points": measured.rows.len(), "figures": figures, "values": values,
-        "changed_settings": table.changes, "notes": table.notes,
+        "changed_settings": table.changes, "notes": table.notes, "runs": measured.total_runs(),
+        "other_setups": measured.apart.iter().map(of_setup).collect::<Value>(),
     })
 }

@@ -1,5 +1,6 @@
-//! Measurements beside a sweep: `errors` and `figure` for any table, and the others for the runs of the paper.
+//! Measurements beside a sweep: `advice`, `errors` and `figure` for any table, and the others for the runs of the paper.
 
+pub(crate) mod advice;
 pub(crate) mod errors;
 pub(crate) mod figure;
 pub(crate) mod paper_figures;

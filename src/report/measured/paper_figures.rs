@@ -1,11 +1,11 @@
 //! The figures of the paper: recorded dots on simulated lines.
 
 use crate::experiment::measured::{
-    CENTRALIZED, COMPLETION, DECENTRALIZED, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SPEEDUP, TIME,
+    CENTRALIZED, COMPLETION, DECENTRALIZED, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SPEEDUP, SideBySide, TIME,
     TOKEN_MULTIPLIER,
 };
 use crate::report::measured::figure::{for_page, line_and_dots, y_axis};
-use crate::report::measured::paper_words::{FITTED, TITLE, team_name};
+use crate::report::measured::paper_words::{FITTED, TITLE, precise, recorded_runs, team_name};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
 use crate::scaling::amdahl;
@@ -66,23 +66,31 @@ fn speedup_figure(paper: &PaperReproduction) -> Figure {
     for architecture in [CENTRALIZED, DECENTRALIZED] {
         panels.extend((0..paper.models.len()).map(|model| speedup_panel(paper, model, architecture)));
     }
-    let [centralized, decentralized] = [CENTRALIZED, DECENTRALIZED].map(|it| best_speedup(paper, it));
+    let [centralized, decentralized] = [CENTRALIZED, DECENTRALIZED].map(|architecture| {
+        let best = best_speedup(paper, architecture);
+        format!("{} (simulated: {})", precise(best.recorded), precise(best.simulated))
+    });
     Figure {
         title: format!(
-            "On 90 % parallel work, five simulated agents reach a speedup of up to {centralized:.1} with assigned tasks, \
-             and {decentralized:.1} if they claim them"
+            "On 90 % parallel work, five agents reached a speedup of up to {centralized} with assigned tasks, and \
+             {decentralized} if they claimed them"
         ),
         panels: on_one_scale(panels),
         caption: format!(
-            "Lines: simulated by brooks. Dots: recorded in \"{TITLE}\" (arXiv 2603.12229), about ten runs each. Dashed: \
-             Amdahl's law. {FITTED}"
+            "Lines: simulated by brooks. Dots: means of the {} of \"{TITLE}\" (arXiv 2603.12229). Dashed: \
+             Amdahl's law. {FITTED}",
+            recorded_runs(paper)
         ),
     }
 }
 
-fn best_speedup(paper: &PaperReproduction, architecture: &str) -> f64 {
+fn best_speedup(paper: &PaperReproduction, architecture: &str) -> SideBySide {
     let teams = PaperTeams { architecture, fractions: &[90], sizes: &[5] };
-    (0..paper.models.len()).map(|model| paper.mean(model, SPEEDUP, teams).simulated).fold(0.0, f64::max)
+    let means = || (0..paper.models.len()).map(|model| paper.mean(model, SPEEDUP, teams));
+    SideBySide {
+        recorded: means().map(|mean| mean.recorded).fold(0.0, f64::max),
+        simulated: means().map(|mean| mean.simulated).fold(0.0, f64::max),
+    }
 }
 
 fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) -> FigurePanel {

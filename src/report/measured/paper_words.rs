@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::experiment::measured::{
-    CENTRALIZED, COMPLETION, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SPEEDUP,
-    SideBySide, TOKEN_MULTIPLIER,
+    CENTRALIZED, COMPLETION, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperHeadline, PaperReproduction,
+    PaperTeams, SPEEDUP, SideBySide, TOKEN_MULTIPLIER,
 };
 use crate::report::listed;
 use crate::report::measured::errors::finite;
@@ -13,12 +13,15 @@ use crate::report::render::table::{Cell, Column, Table};
 
 pub(crate) const TITLE: &str = "Language Model Teams as Distributed Systems";
 pub(crate) const CAPTION: &str = "Teams of 4 and 5 agents, recorded / simulated:";
-pub(crate) const FITTED: &str = "The profiles were fitted to these runs, so this is a reproduction, not a prediction.";
-pub(crate) const METHOD: [&str; 5] = [
+pub(crate) const HEADLINE_CAPTION: &str = "The paper's headline figures, of successful runs:";
+pub(crate) const FITTED: &str = "The profiles were fitted to two of each model's three task suites, so this is mostly a reproduction, not a prediction.";
+pub(crate) const METHOD: [&str; 6] = [
     "Each job is 20 small functions. A centralized team (preassigned) gets its tasks up front, and a decentralized team \
      (self_claim) claims them from a board.",
     "Speedups are over one agent under the same architecture. All figures but the finished runs are means of finished runs.",
-    "A recorded point is the mean of about ten runs, so it is noisy too.",
+    "A recorded point is the mean of 10 to 21 runs, first within each task suite and then over the suites, so it is noisy too.",
+    "The paper's headline figures are quoted from it. The simulated medians are interpolated from the quantiles of each point, \
+     which may move them by 5 %.",
     "A finding is missed if the simulated figure is off by more than a factor of 1.5, if it lacks a trend of at least \
      20 % in the recorded runs, or if it stays more than 10 % below Amdahl's law where they reach it.",
     "Recorded runs: github.com/emieczkowski/distributed-llm-teams, MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.",
@@ -38,35 +41,129 @@ fn all_findings(paper: &PaperReproduction) -> Vec<Vec<FindingScore>> {
     (0..paper.models.len()).map(|model| paper.findings(model)).collect()
 }
 
-/// Returns how far the reproduction goes, and what the simulated teams of either kind achieve.
+/// Names the recorded runs that are shown: `1,413 recorded runs`.
+pub(super) fn recorded_runs(paper: &PaperReproduction) -> String {
+    match paper.recorded_runs() {
+        Some(runs) => format!("{} recorded runs", number::count(runs)),
+        None => "recorded runs".to_owned(),
+    }
+}
+
+/// Returns the paper's main result beside the simulated one, and the headline figures that the simulation misses.
 pub(crate) fn headline(paper: &PaperReproduction) -> Vec<String> {
-    let scores: Vec<FindingScore> = all_findings(paper).into_iter().flatten().collect();
-    let matched = scores.iter().filter(|score| !score.is_missed()).count();
-    let range = |figure, architecture, fractions| {
-        simulated_range(paper, figure, PaperTeams { architecture, fractions, sizes: &[4, 5] })
+    let runs = recorded_runs(paper);
+    let Some(figures) = PaperHeadline::new(paper) else {
+        let models: Vec<String> = paper.models.iter().map(|model| model_name(model).to_owned()).collect();
+        let first =
+            format!("\"{TITLE}\" (arXiv 2603.12229): the {runs} of {}, beside their simulation.", listed(&models));
+        return std::iter::once(first).chain((0..paper.models.len()).map(|model| of_model(paper, model))).collect();
     };
-    let [most, least] = [90, 20].map(PaperReproduction::amdahl);
+
+    let [assigned, claimed] = [figures.centralized_speedup, figures.decentralized_speedup];
+    let mut sentences = vec![
+        format!("\"{TITLE}\" (arXiv 2603.12229), from its {runs}:"),
+        format!(
+            "The median team is {} times as fast as one agent if its tasks are assigned (centralized), and {} \
+             times if it claims them (decentralized). brooks gives {} and {}.",
+            precise(assigned.recorded),
+            precise(claimed.recorded),
+            rough(assigned.simulated),
+            rough(claimed.simulated),
+        ),
+    ];
+    if figures.serial_tokens.is_missed() {
+        sentences.push(format!(
+            "It misses the cost of serial work: the paper's centralized teams use {} times one agent's tokens, the simulated \
+             ones {} times.",
+            precise(figures.serial_tokens.recorded),
+            rough(figures.serial_tokens.simulated),
+        ));
+    }
+    sentences
+}
+
+/// Describes one model by its recorded means, as the paper's own figures are of all three.
+fn of_model(paper: &PaperReproduction, model: usize) -> String {
+    let mean = |figure, architecture, fractions| {
+        let value = paper.mean(model, figure, PaperTeams { architecture, fractions, sizes: &[2, 3, 4, 5] });
+        format!("{} (simulated: {})", precise(value.recorded), precise(value.simulated))
+    };
+    format!(
+        "{}'s teams had a mean speedup of {} with assigned tasks, and of {} with claimed ones. On serial work, those with \
+         assigned tasks used {} times one agent's tokens.",
+        model_name(&paper.models[model]),
+        mean(SPEEDUP, CENTRALIZED, PAPER_FRACTIONS),
+        mean(SPEEDUP, DECENTRALIZED, PAPER_FRACTIONS),
+        mean(TOKEN_MULTIPLIER, CENTRALIZED, &[20]),
+    )
+}
+
+/// One of the paper's headline figures.
+struct HeadlineRow {
+    key: &'static str,
+    name: &'static str,
+    value: SideBySide,
+    /// The formats of the paper's figure and of the simulated one.
+    show: [fn(f64) -> String; 2],
+}
+
+fn headline_rows(paper: &PaperReproduction) -> Vec<HeadlineRow> {
+    let Some(it) = PaperHeadline::new(paper) else { return Vec::new() };
+    let ratio = |key, name, value| HeadlineRow { key, name, value, show: [precise, precise] };
+    let median = |key, name, value| HeadlineRow { key, name, value, show: [precise, rough] };
+    let count = |key, name, value| HeadlineRow { key, name, value, show: [whole, whole] };
     vec![
-        format!("brooks reproduces {matched} of {} results of \"{TITLE}\" (arXiv 2603.12229).", scores.len()),
-        format!(
-            "Simulated centralized teams of 4 and 5, with tasks assigned up front, are {} times as fast as one agent on 90 % parallel \
-             work, and {} times on 20 %. Amdahl's law gives {most:.1} and {least:.1}.",
-            range(SPEEDUP, CENTRALIZED, &[90]),
-            range(SPEEDUP, CENTRALIZED, &[20]),
-        ),
-        format!(
-            "Decentralized teams, which claim tasks, are {} times as fast, for {} times the tokens.",
-            range(SPEEDUP, DECENTRALIZED, PAPER_FRACTIONS),
-            range(TOKEN_MULTIPLIER, DECENTRALIZED, PAPER_FRACTIONS),
-        ),
+        median("centralized_speedup", "median speedup, centralized", it.centralized_speedup),
+        median("decentralized_speedup", "median speedup, decentralized", it.decentralized_speedup),
+        median("speedup_of_five", "median speedup of 5 centralized agents, 90 % parallel", it.speedup_of_five),
+        ratio("best_speedup", "best mean speedup of a model (Amdahl's law: 3.57)", it.best_speedup),
+        count("centralized_failed_tests", "median failed tests, centralized", it.centralized_failed_tests),
+        count("decentralized_failed_tests", "median failed tests, decentralized", it.decentralized_failed_tests),
+        ratio("serial_tokens", "tokens over one agent, centralized, 20 % parallel", it.serial_tokens),
     ]
 }
 
-/// Returns the range of a figure over the models: `1.3 to 3.4`.
-fn simulated_range(paper: &PaperReproduction, figure: &str, teams: PaperTeams<'_>) -> String {
-    let values = || (0..paper.models.len()).map(|model| paper.mean(model, figure, teams).simulated);
-    let [low, high] = [f64::min, f64::max].map(|pick| shown(figure, values().fold(f64::NAN, pick)));
-    if low == high { low } else { format!("{low} to {high}") }
+/// Returns the paper's headline figures beside the simulated ones, if all its models were simulated.
+pub(crate) fn headline_table(paper: &PaperReproduction) -> Option<Table> {
+    let columns = vec![
+        Column::text("figure", "figure"),
+        Column::number("paper", "paper"),
+        Column::number("simulated", "simulated"),
+        Column::text("missed", ""),
+    ];
+    let mut table = Table::new(columns);
+    for HeadlineRow { name, value, show, .. } in headline_rows(paper) {
+        table.push(vec![
+            Cell::text(name),
+            Cell::number(value.recorded, show[0](value.recorded)),
+            Cell::number(value.simulated, show[1](value.simulated)),
+            Cell::text(if value.is_missed() { "missed" } else { "" }),
+        ]);
+    }
+    (!table.rows().is_empty()).then_some(table)
+}
+
+pub(crate) fn headline_json(paper: &PaperReproduction) -> Value {
+    let entry = |row: HeadlineRow| {
+        json!({
+            "figure": row.key, "name": row.name, "paper": row.value.recorded,
+            "simulated": finite(Some(row.value.simulated)), "missed": row.value.is_missed(),
+        })
+    };
+    headline_rows(paper).into_iter().map(entry).collect()
+}
+
+/// Formats a figure with the two decimals of the paper.
+pub(super) fn precise(value: f64) -> String {
+    if value.is_finite() { format!("{value:.2}") } else { "?".to_owned() }
+}
+
+fn rough(value: f64) -> String {
+    shown(SPEEDUP, value)
+}
+
+fn whole(value: f64) -> String {
+    if value.is_finite() { format!("{value:.0}") } else { "?".to_owned() }
 }
 
 fn shown(figure: &str, value: f64) -> String {

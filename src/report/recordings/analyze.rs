@@ -115,7 +115,8 @@ impl AnalyzeReport {
     fn verdict(&self, terms: Terms) -> String {
         let speedup = |group: &&RunGroup| group.of_completed.as_ref().and_then(|figures| figures.speedup);
         if self.groups.iter().any(|group| group.is_other_work) {
-            return "no speedups: the runs did different work, as their prompts differ".to_owned();
+            let sign = if terms.is_workflow { "calls or roles" } else { "prompts" };
+            return format!("no speedups: the runs did different work, as their {sign} differ");
         }
         let best = self.groups.iter().filter(|group| speedup(group).is_some());
         let best = best.max_by(|a, b| speedup(a).unwrap_or(0.0).total_cmp(&speedup(b).unwrap_or(0.0)));
@@ -284,7 +285,8 @@ fn baseline(baseline: &CorpusBaseline, terms: Terms) -> String {
             "mean length of the fastest kind of single agent, divided by the row's (--baseline solo)".to_owned()
         }
         CorpusBaseline::Labels(labels) => {
-            let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name} {value}")).collect();
+            let labels: Vec<String> =
+                labels.iter().map(|(name, value)| format!("{} {value}", label(name, terms))).collect();
             format!("mean length with {}, divided by the row's", labels.join(", "))
         }
     }

@@ -66,6 +66,15 @@ fn failed_runs_count_only_for_completion() {
         "agents,seconds,status\n2,180,ok\n2,gave up,timeout\n",
         "agents,seconds,runs,completed\n2,180,10,5\n",
         "agents,seconds,completion\n2,180,50%\n",
+        "agents,seconds,failed\n2,180,0\n2,900,1\n",
+        "agents,seconds,failed\n2,180,no\n2,900,yes\n",
+        "agents,seconds,timed_out\n2,180,false\n2,900,true\n",
+        "agents,seconds,status,success\n2,180,ok,true\n2,900,ok,false\n",
+        "agents,seconds,outcome\n2,180,finished\n2,900,timed out\n",
+        "agents,seconds,exit_code\n2,180,0\n2,900,124\n",
+        "agents,seconds,error\n2,180,\n2,900,rate limit\n",
+        "agents,seconds\n2,180\n2,timeout\n",
+        "agents,seconds,runs,failed,timeouts\n2,180,4,1,1\n",
     ] {
         let measured = compared(table, "");
         assert_result(&measured, 1, 0.0, 0);
@@ -112,7 +121,7 @@ fn columns_match_axes() {
 }
 
 #[test]
-fn other_setups_are_noted_and_never_pooled() {
+fn distant_setups_are_noted_and_not_pooled() {
     for table in [
         "agents,seconds\n1,300\n2,180\n12,5\n",
         "agents,architecture,seconds\n1,self_claim,300\n2,self_claim,180\n2,preassigned,5\n",
@@ -123,6 +132,60 @@ fn other_setups_are_noted_and_never_pooled() {
     ] {
         assert_result(&compared(table, ""), 2, 0.0, 1);
     }
+}
+
+#[test]
+fn limit_of_time_is_not_an_ending() {
+    let measured = compared("agents,seconds,timeout\n1,300,900\n2,180,900\n", "");
+    assert_result(&measured, 2, 0.0, 1);
+    assert!(measured["figures"]["completion"].is_null());
+}
+
+#[test]
+fn results_of_a_run_never_select_it() {
+    for column in ["patches", "gizmos", "all_passed"] {
+        let table = format!("agents,seconds,{column}\n2,100,0\n2,190,1\n2,200,1\n2,230,1\n1,300,1\n1,300,0\n");
+        let measured = compared(&table, "");
+        assert_result(&measured, 2, 0.0, 1);
+        assert_eq!(measured["runs"], 6, "{column}");
+    }
+}
+
+#[test]
+fn order_of_rows_does_not_choose_the_setup() {
+    let rows = ["warmup,2,9", "warmup,2,11", "main,1,300", "main,1,300", "main,2,180", "main,2,180"];
+    let [first, last] = [rows.to_vec(), rows.into_iter().rev().collect()]
+        .map(|rows| compared(&format!("phase,agents,seconds\n{}\n", rows.join("\n")), ""));
+
+    assert_eq!(first, last);
+    assert_result(&first, 2, 0.0, 1);
+    let warmup = &first["other_setups"][0];
+    assert_eq!((&warmup["runs"], warmup["bias"].as_f64()), (&2.into(), Some(17.0)));
+}
+
+#[test]
+fn task_suites_count_the_same_and_have_their_own_speedups() {
+    let table = "suite,agents,seconds\na,1,100\na,1,100\na,1,100\nb,1,500\na,2,100\nb,2,260\nb,2,260\n";
+    let measured = compared(table, "");
+    assert_result(&measured, 2, 0.0, 1);
+
+    let values = measured["values"].as_array().unwrap();
+    let speedup = values.iter().find(|it| it["figure"] == "speedup" && it["row"] == 1).unwrap();
+    assert_eq!(speedup["measured"].as_f64(), Some(f64::midpoint(1.0, 500.0 / 260.0)));
+}
+
+#[test]
+fn profile_is_matched_by_its_name() {
+    let table = "model,agents,seconds\nquick,1,300\nslow,1,600\n";
+    let folder = folder_with(table);
+    let profiles = "team.profile: [{ name: quick, latency: 30s }, { name: slow, latency: 60s }]";
+    fs::write(folder.path().join("two.yaml"), JOB.replace("sweep: {", &format!("sweep: {{ {profiles},"))).unwrap();
+    let both = brooks("sweep two.yaml --measured runs.csv --format json").within(&folder).run().json();
+    assert_result(&both["measured"], 2, 0.0, 0);
+
+    assert_result(&compared(table, "--set team.profile.name=slow --set latency=60s"), 1, 0.0, 1);
+    let releases = "model,agents,seconds\nacme/big-2-20260101,1,300\nacme/big-2-mini,1,5\n";
+    assert_result(&compared(releases, "--set team.profile.name=big-2"), 1, 0.0, 1);
 }
 
 #[test]

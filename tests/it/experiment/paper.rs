@@ -22,7 +22,7 @@ fn findings_have_recorded_and_simulated_means() {
     let [four, five] = [23, 24].map(|row| document["rows"][row]["speedup.mean"].as_f64().unwrap());
     let sides = |finding: &Value| ["recorded", "simulated"].map(|side| finding["value"][side].as_f64().unwrap());
     let [recorded, simulated] = sides(&findings[0]);
-    assert!((recorded - f64::midpoint(3.372, 3.915)).abs() < 1e-9);
+    assert!((recorded - f64::midpoint(2.781, 3.351)).abs() < 1e-9);
     assert!((simulated - f64::midpoint(four, five)).abs() < 1e-9);
     for finding in findings {
         let [recorded, simulated] = sides(finding);
@@ -31,14 +31,67 @@ fn findings_have_recorded_and_simulated_means() {
 }
 
 #[test]
+fn headline_figures_are_the_papers_own() {
+    let document = sweep("paper");
+    assert_eq!(document["measured"]["runs"], 1413);
+
+    let figure = |key: &str| {
+        let figures = document["headline_figures"].as_array().unwrap();
+        figures.iter().find(|it| it["figure"] == key).unwrap().clone()
+    };
+    let largest = |values: Vec<&Value>| values.into_iter().filter_map(Value::as_f64).fold(0.0, f64::max);
+    let speedups = document["measured"]["values"].as_array().unwrap().iter().filter(|it| it["figure"] == "speedup");
+    let best = figure("best_speedup");
+    assert!(
+        (best["paper"].as_f64().unwrap() - largest(speedups.clone().map(|it| &it["measured"]).collect())).abs() < 0.005
+    );
+    assert_eq!(best["simulated"].as_f64(), Some(largest(speedups.map(|it| &it["simulated"]).collect())));
+    assert_eq!(figure("serial_tokens")["paper"], 5.83);
+
+    // The paper's figures are of all its models.
+    assert_eq!(sweep("paper --set team.profile=gpt-5.2")["headline_figures"], serde_json::json!([]));
+}
+
+#[test]
+fn cause_says_if_it_rests_on_a_tuned_value() {
+    let run = |options: &str| {
+        let job = "run paper --set team.profile=claude-sonnet-4.6 --set parallel_fraction=0.2 -a centralized -n 4";
+        let document = brooks(&format!("{job} --format json {options}")).run().json();
+        let causes = document["causes"].as_array().unwrap();
+        causes.iter().find(|it| it["cause"] == "helper_files").unwrap()["tuned"] == true
+    };
+    assert!(run("--seed 1"));
+    assert!(!run("--set helpers=0.9"));
+}
+
+#[test]
+#[ignore = "needs BROOKS_DATA"]
+fn published_table_of_runs_gives_the_built_in_means() {
+    let means = |table: &str| {
+        let measured = sweep(&format!("paper --measured {table}"))["measured"].take();
+        assert_eq!((&measured["points"], &measured["runs"]), (&90.into(), &1413.into()), "{}", measured["notes"]);
+        let values = measured["values"].as_array().unwrap().iter();
+        let values =
+            values.filter(|it| ["makespan_s", "speedup", "completion"].iter().any(|name| it["figure"] == *name));
+        values.map(|it| it["measured"].as_f64().unwrap()).collect::<Vec<f64>>()
+    };
+    let built_in = means("paper");
+    let published = means(&crate::data("paper-all").join("runs.parquet").display().to_string());
+
+    assert_eq!((built_in.len(), published.len()), (270, 270));
+    assert!(built_in.iter().zip(published).all(|(a, b)| (a - b).abs() < 1e-3));
+}
+
+#[test]
 fn screen_is_short_and_figure_has_every_recorded_point() {
     let folder = TempDir::new().unwrap();
     let ran = brooks("sweep paper -r 5 -o out").within(&folder).run().exits(0);
-    assert!(ran.stdout.lines().count() <= 32 && !ran.stdout.contains('$'), "{}", ran.stdout);
+    assert!(ran.stdout.lines().count() <= 42 && !ran.stdout.contains('$'), "{}", ran.stdout);
     assert!(ran.stdout.contains("fewer than 50 runs"), "{}", ran.stdout);
     assert!(!ran.stderr.contains("no effect"), "{}", ran.stderr);
     let figure = fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
     assert_eq!(figure.matches("<circle").count(), 90);
+    assert!(ran.stdout.contains("1,413") && figure.contains("1,413"), "{}", ran.stdout);
     let report = brooks("report out").within(&folder).run().done();
     assert!(report.lines().take(20).eq(ran.stdout.lines().take(20)), "{report}");
     let fit = brooks("fit out/sweep.csv --law amdahl --resamples 0 --format json").within(&folder).run().json();
@@ -107,10 +160,19 @@ fn slow_table_of_the_tutorial_is_current() {
         let [time, input, output, completed, runs] =
             ["makespan_s.mean", "input_tokens.mean", "output_tokens.mean", "completed", "runs"]
                 .map(|column| document["rows"][0][column].as_f64().unwrap());
-        let (tokens, finished) = (brooks::report::render::number::tokens(input + output), 100.0 * completed / runs);
         let is_measured = document["measured"]["points"] == 1 && document["measured"]["changed_settings"][0].is_null();
         let measured = if is_measured { "yes" } else { "no" };
-        lines.push(format!("{question} | `{options}` | {time:.0} | {tokens} | {finished:.0} % | {measured} |"));
+        let cell = |figure: &str, simulated: f64, show: fn(f64) -> String| {
+            let values = document["measured"]["values"].as_array().unwrap();
+            match values.iter().find(|it| is_measured && it["figure"] == figure) {
+                Some(value) => format!("{} ({})", show(simulated), show(value["measured"].as_f64().unwrap())),
+                None => show(simulated),
+            }
+        };
+        let seconds = cell("makespan_s", time, |time| format!("{time:.0}"));
+        let tokens = cell("tokens", input + output, brooks::report::render::number::tokens);
+        let finished = cell("completion", completed / runs, |share| format!("{:.0} %", 100.0 * share));
+        lines.push(format!("{question} | `{options}` | {seconds} | {tokens} | {finished} | {measured} |"));
         times.push(time);
     }
     crate::golden::check("../../docs/book/paper.md", &(lines.join("\n") + "\n"));

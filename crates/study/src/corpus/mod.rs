@@ -4,10 +4,13 @@ pub mod anomalies;
 mod findings;
 mod group;
 pub mod paper;
+mod sizes;
 
 pub use findings::{Finding, SIGNIFICANT, findings};
 pub(crate) use group::{COORDINATION, LabelKey, SIZES};
 pub use group::{CorpusBaseline, GroupFigures, Grouping, RunGroup, Scope, groups};
+#[doc(hidden)]
+pub use sizes::{SizeCollector, SizedRuns};
 
 use crate::engine::{OrderBy, Time};
 use crate::record::{Ending, Metrics, Stats};

@@ -1,83 +1,74 @@
 //! Which column of a table of measurements holds which setting or figure of a sweep.
 
-use crate::experiment::measured::figures::{self, COMPLETION, TIME};
+use crate::engine::SortedSet;
+use crate::experiment::measured::endings::Endings;
+use crate::experiment::measured::figures::{self, TIME};
 use crate::experiment::result::axis_number;
 use crate::experiment::sweep::label;
 use crate::scenario::library::PROFILES;
-use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{MODEL_AXIS, Node, ScenarioFile, TEAM_SIZE};
 use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
 
 const ARCHITECTURE: &str = "architecture";
 const PROFILE: &str = "team.profile";
 
 /// Other names of columns, and the keys that they stand for.
-const ALIASES: [(&str, &str); 7] = [
+const ALIASES: [(&str, &str); 8] = [
     ("arch", ARCHITECTURE),
     ("model", PROFILE),
     ("organisation", ARCHITECTURE),
     ("organization", ARCHITECTURE),
     ("p", "workload.amdahl.parallel_fraction"),
+    ("p_true", "workload.amdahl.parallel_fraction"),
     ("protocol", ARCHITECTURE),
     ("team_model", PROFILE),
 ];
+
+/// The names of architectures in the paper's harness.
+const HARNESS_NAMES: [(&str, &str); 2] = [("preassign_nolead", "preassigned"), ("preassign", "preassigned_lead")];
+/// Words after the name of a model that leave it the same model, as dates do.
+const RELEASE_WORDS: [&str; 2] = ["latest", "preview"];
+/// A number with so many digits after the name of a model starts its date.
+const DATE_DIGITS: usize = 4;
 
 /// An axis of the sweep, or a value that it keeps fixed.
 pub(super) struct Setting<'a> {
     pub(super) path: String,
     /// Its values in the sweep.
     pub(super) labels: Vec<String>,
+    /// For a profile, each label with the `name` of its profile.
+    names: Vec<(String, String)>,
     pub(super) column: Option<&'a ResultColumn>,
-}
-
-/// What the numbers in the column of the completion stand for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum CompletionUnit {
-    Share,
-    /// Percentages that are not marked as such.
-    Percent,
-    Runs,
-}
-
-impl CompletionUnit {
-    fn of(column: &ResultColumn) -> CompletionUnit {
-        let has_word = |words: &[&str]| column.name.split('_').any(|word| words.contains(&word));
-        // The table has already turned marked percentages into shares.
-        let has_sign = column.texts.iter().flatten().chain([&column.title]).any(|text| text.contains('%'));
-        if has_sign || column.numbers.iter().flatten().all(|value| *value <= 1.0) {
-            CompletionUnit::Share
-        } else if has_word(&["rate", "ratio", "share", "pct", "percent", "percentage"]) {
-            CompletionUnit::Percent
-        } else {
-            CompletionUnit::Runs
-        }
-    }
 }
 
 /// The meaning of every column.
 pub(super) struct ColumnRoles<'a> {
     /// The axes in their order, and then the fixed values that have a column.
     pub(super) settings: Vec<Setting<'a>>,
+    /// All figures but the completion, which follows from the endings.
     pub(super) figures: Vec<(&'static str, &'a ResultColumn)>,
     /// The number of runs behind each row.
     pub(super) runs: Option<&'a ResultColumn>,
-    pub(super) completion_unit: CompletionUnit,
+    pub(super) endings: Endings<'a>,
     pub(super) unknown: Vec<&'a ResultColumn>,
 }
 
 impl<'a> ColumnRoles<'a> {
     pub(super) fn new(table: &'a ResultTable, file: &ScenarioFile) -> ColumnRoles<'a> {
         let unknown = table.columns.iter().collect();
-        let mut roles = ColumnRoles {
-            settings: Vec::new(),
-            figures: Vec::new(),
-            runs: None,
-            completion_unit: CompletionUnit::Share,
-            unknown,
-        };
+        let mut roles =
+            ColumnRoles { settings: Vec::new(), figures: Vec::new(), runs: None, endings: Endings::default(), unknown };
         for axis in file.axes() {
-            let column = roles.take(|column| names_key(column, &axis.path));
-            let labels = axis.values.iter().map(label).collect();
-            roles.settings.push(Setting { path: axis.path.clone(), labels, column });
+            let mut setting = Setting::new(&axis.path, axis.values.iter().map(label).collect());
+            if setting.is_profile() {
+                let named = |value| Some((label(value), profile_name(file, &[(&axis.path, value)])?));
+                setting.names = axis.values.iter().filter_map(named).collect();
+            }
+            // Of two columns for one key, such as `p` with `p09` and `p_true` with 0.9, the one with its values is meant.
+            setting.column = roles
+                .take(|column| names_key(column, &axis.path) && setting.has_value_in(column, file))
+                .or_else(|| roles.take(|column| names_key(column, &axis.path)));
+            roles.settings.push(setting);
         }
         roles.runs = roles.take(|column| ["runs", "n_runs", "num_runs", "replications"].contains(&&*column.name));
         roles.unknown.retain(|column| !matches!(column.hint, ColumnHint::Repetition | ColumnHint::Unit));
@@ -85,6 +76,7 @@ impl<'a> ColumnRoles<'a> {
         roles.take_fixed_settings(file);
         roles.take_size(file);
         roles.take_axes_by_values(file);
+        roles.take_fixed_names_by_values(file);
         roles
     }
 
@@ -101,6 +93,7 @@ impl<'a> ColumnRoles<'a> {
     }
 
     fn take_figures(&mut self) {
+        self.endings = Endings::take(&mut self.unknown, self.runs);
         for column in std::mem::take(&mut self.unknown) {
             match figures::named(&column.name).filter(|figure| self.column_of(figure).is_none()) {
                 Some(figure) => self.figures.push((figure, column)),
@@ -111,11 +104,9 @@ impl<'a> ColumnRoles<'a> {
             let time = self.take_best(|hint| matches!(hint, ColumnHint::Time(_)));
             self.figures.extend(time.map(|column| (TIME, column)));
         }
-        let outcome = self.take_best(|hint| *hint == ColumnHint::Outcome);
-        if self.column_of(COMPLETION).is_none() {
-            self.figures.extend(outcome.map(|column| (COMPLETION, column)));
+        if let Some(times) = self.column_of(TIME) {
+            self.endings.watch_times(times);
         }
-        self.completion_unit = self.column_of(COMPLETION).map_or(CompletionUnit::Share, CompletionUnit::of);
     }
 
     pub(super) fn column_of(&self, figure: &str) -> Option<&'a ResultColumn> {
@@ -126,13 +117,12 @@ impl<'a> ColumnRoles<'a> {
         for column in std::mem::take(&mut self.unknown) {
             let name = if column.title.contains('.') { &column.title } else { &column.name };
             let path = alias(column).map_or_else(|| file.full_path(name), str::to_owned);
-            let path = if path == "profile" { PROFILE.to_owned() } else { path };
-            // Labels such as `name`, and a model that brooks has no profile of, only describe the runs.
-            let is_description = ["name", "about", "baseline", "metric"].contains(&path.as_str())
-                || path == PROFILE && !names_profile(column, file);
+            let path = if ["profile", MODEL_AXIS].contains(&path.as_str()) { PROFILE.to_owned() } else { path };
+            // A profile is matched by its values, and labels such as `name` only describe the runs.
+            let is_description = ["name", "about", "baseline", "metric", PROFILE].contains(&path.as_str());
             let is_taken = self.settings.iter().any(|setting| setting.path == path);
             match own_value(file, &path).filter(|_| !is_description && !is_taken) {
-                Some(value) => self.settings.push(Setting { path, labels: vec![value], column: Some(column) }),
+                Some(value) => self.settings.push(Setting { column: Some(column), ..Setting::new(&path, vec![value]) }),
                 None => self.unknown.push(column),
             }
         }
@@ -148,22 +138,64 @@ impl<'a> ColumnRoles<'a> {
             self.settings[axis].column = column;
         } else {
             let labels = Vec::from_iter(own_value(file, TEAM_SIZE));
-            self.settings.push(Setting { path: TEAM_SIZE.to_owned(), labels, column });
+            self.settings.push(Setting { column, ..Setting::new(TEAM_SIZE, labels) });
         }
     }
 
     /// A column of any name belongs to an axis if it has that axis's words, such as the names of architectures.
     fn take_axes_by_values(&mut self, file: &ScenarioFile) {
         for setting in self.settings.iter_mut().filter(|setting| setting.column.is_none()) {
-            let has_values = |column: &&ResultColumn| {
-                !column.is_numeric && (0..column.texts.len()).any(|row| setting.find(column, row, file).is_some())
-            };
+            let has_values = |column: &&ResultColumn| !column.is_numeric && setting.has_value_in(column, file);
             setting.column = self.unknown.iter().position(has_values).map(|index| self.unknown.remove(index));
+        }
+    }
+
+    /// The same holds for the architecture and the profile of a scenario that does not vary them.
+    fn take_fixed_names_by_values(&mut self, file: &ScenarioFile) {
+        if self.settings.iter().all(|setting| setting.path != ARCHITECTURE) {
+            let mut setting = Setting::new(ARCHITECTURE, Vec::from_iter(own_value(file, ARCHITECTURE)));
+            setting.column = self.take(|column| !column.is_numeric && setting.has_value_in(column, file));
+            self.settings.extend(setting.column.is_some().then_some(setting));
+        }
+
+        if !self.settings.iter().any(Setting::is_profile) {
+            let Some(name) = profile_name(file, &[]) else { return };
+            let label = own_value(file, PROFILE).unwrap_or_else(|| name.clone());
+            let mut setting = Setting { names: vec![(label.clone(), name)], ..Setting::new(PROFILE, vec![label]) };
+            // The runs of another built-in model are not those of this one. An unknown model may well be.
+            let has_base = own_value(file, PROFILE).is_some();
+            setting.column = self
+                .take(|column| !column.is_numeric && setting.has_value_in(column, file))
+                .or_else(|| self.take(|column| has_base && names_built_in_profile(column)));
+            self.settings.extend(setting.column.is_some().then_some(setting));
         }
     }
 }
 
 impl Setting<'_> {
+    fn new(path: &str, labels: Vec<String>) -> Self {
+        Setting { path: path.to_owned(), labels, names: Vec::new(), column: None }
+    }
+
+    fn is_profile(&self) -> bool {
+        [PROFILE, MODEL_AXIS].contains(&self.path.trim_end_matches(".base"))
+    }
+
+    fn has_value_in(&self, column: &ResultColumn, file: &ScenarioFile) -> bool {
+        let mut seen = SortedSet::default();
+        let mut distinct = (0..column.texts.len()).filter(|&row| seen.insert(&column.texts[row]));
+        distinct.any(|row| self.find(column, row, file).is_some())
+    }
+
+    /// Returns the label of the only profile that has this name, or that is named after this model.
+    fn find_profile(&self, text: &str) -> Option<&String> {
+        let name_of = |label: &String| self.names.iter().find(|(own, _)| own == label).map(|(_, name)| name.as_str());
+        let named =
+            self.labels.iter().filter(|label| name_of(label).is_some_and(|name| name.eq_ignore_ascii_case(text)));
+        let alike = self.labels.iter().filter(|label| name_of(label).is_some_and(|name| is_id_of_model(text, name)));
+        only(named).or_else(|| only(alike))
+    }
+
     /// Returns the label that a cell stands for. A name may leave out its parameters, if only one value has that name.
     pub(super) fn find(&self, column: &ResultColumn, row: usize, file: &ScenarioFile) -> Option<&String> {
         let text = column.texts[row].as_deref()?;
@@ -174,11 +206,42 @@ impl Setting<'_> {
             let is_equal = |value: f64| (value - number).abs() <= 1e-9 * number.abs();
             return self.labels.iter().find(|label| axis_number(label).is_some_and(is_equal));
         }
+        if self.is_profile() {
+            return self.find_profile(text);
+        }
+
         let spelled = text.to_lowercase().replace(['-', ' '], "_");
-        let name = file.architecture_meant(&spelled);
-        let mut namesakes = self.labels.iter().filter(|label| label.split(" (").next() == Some(name));
-        namesakes.next().filter(|_| namesakes.next().is_none())
+        let of_harness = HARNESS_NAMES.iter().find(|(name, _)| *name == spelled).map(|(_, meant)| *meant);
+        let name = of_harness.unwrap_or_else(|| file.architecture_meant(&spelled));
+        only(self.labels.iter().filter(|label| label.split(" (").next() == Some(name)))
     }
+}
+
+fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
+    let first = items.next();
+    if items.next().is_none() { first } else { None }
+}
+
+/// Returns true if a text is the name of a model, perhaps after its provider and before its release, such as
+/// `google_gemini-3-flash-preview` for `gemini-3-flash`.
+fn is_id_of_model(text: &str, name: &str) -> bool {
+    let [text, name] = [text, name].map(str::to_lowercase);
+    let [words, own] = [&text, &name]
+        .map(|it| -> Vec<&str> { it.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect() });
+    let is_number = |word: &&str| word.bytes().all(|byte| byte.is_ascii_digit());
+    let is_release = |rest: &[&str]| {
+        let starts_well = rest.first().is_none_or(|first| !is_number(first) || first.len() >= DATE_DIGITS);
+        starts_well && rest.iter().all(|word| is_number(word) || RELEASE_WORDS.contains(word))
+    };
+    // One word alone, such as `fast`, may be part of any label.
+    let most_before = if own.len() > 1 { 2 } else { 0 };
+
+    (0..=most_before).any(|start| words.get(start..).and_then(|it| it.strip_prefix(&own[..])).is_some_and(is_release))
+}
+
+/// Returns the `name` of the team's profile at a point.
+fn profile_name(file: &ScenarioFile, point: &[(&str, &Node)]) -> Option<String> {
+    Some(file.at(point).ok()?.team.last()?.profile.name.clone())
 }
 
 fn alias(column: &ResultColumn) -> Option<&'static str> {
@@ -200,10 +263,9 @@ fn names_key(column: &ResultColumn, path: &str) -> bool {
     !is_result && (alias(column) == Some(path) || has_ending(path) || has_ending(path.trim_end_matches(".mean")))
 }
 
-fn names_profile(column: &ResultColumn, file: &ScenarioFile) -> bool {
-    let own = own_value(file, PROFILE);
-    let is_known = |text: &String| own.as_ref() == Some(text) || PROFILES.iter().any(|profile| profile.name == text);
-    column.texts.iter().flatten().any(is_known)
+fn names_built_in_profile(column: &ResultColumn) -> bool {
+    let is_named = alias(column) == Some(PROFILE) || ["profile", "team_profile"].contains(&column.name.as_str());
+    is_named && column.texts.iter().flatten().any(|text| PROFILES.iter().any(|profile| profile.name == text))
 }
 
 /// Returns the value that the scenario has at a path, apart from its sweep.

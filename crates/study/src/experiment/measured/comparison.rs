@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use crate::engine::SortedMap;
 use crate::experiment::measured::figures::{self, SPEEDUP, TIME, simulated};
-use crate::experiment::measured::points::MeasuredPoints;
+use crate::experiment::measured::means::PointRuns;
+use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans};
 use crate::experiment::result::{SweepResult, is_agents};
 use crate::scaling::median;
 
 /// How well a sweep agrees with its measurements.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 #[doc(hidden)]
 pub struct MeasuredComparison {
     pub table: MeasuredPoints,
@@ -16,6 +18,21 @@ pub struct MeasuredComparison {
     pub rows: BTreeMap<usize, BTreeMap<String, f64>>,
     /// The figures of the table, the most telling first.
     pub figures: Vec<FigureError>,
+    /// The runs that are not averaged with the others.
+    pub apart: Vec<SetupError>,
+    /// The runs behind the means, by row of the sweep.
+    pub(super) runs: SortedMap<usize, PointRuns>,
+}
+
+/// The error against the runs of another setup, in its most telling figure.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct SetupError {
+    /// The column and its value: `temperature 1`.
+    pub label: String,
+    pub runs: u64,
+    /// `None` if the setup has no figure at any point of the sweep.
+    pub figure: Option<FigureError>,
 }
 
 /// The median error of one figure.
@@ -41,23 +58,43 @@ pub(crate) fn relative_error(measured: f64, predicted: f64) -> f64 {
 impl MeasuredComparison {
     #[doc(hidden)]
     pub fn new(sweep: &SweepResult, table: &MeasuredPoints) -> MeasuredComparison {
-        let by_labels: BTreeMap<_, _> = table.points.iter().map(|(labels, means)| (labels, means)).collect();
-        let mut rows = BTreeMap::new();
-        for (index, row) in sweep.distinct_rows() {
-            if let Some(&means) = by_labels.get(&row.axes).filter(|means| !means.is_empty()) {
-                rows.insert(index, means.clone());
-            }
-        }
-        let mut comparison = MeasuredComparison { table: table.clone(), rows, figures: Vec::new() };
+        let mut comparison = MeasuredComparison::of_points(sweep, &table.points, &table.runs);
+        comparison.table = table.clone();
+        comparison.apart = table.apart.iter().map(|setup| SetupError::new(sweep, setup)).collect();
+
         let note = comparison.baseline_note(sweep);
         comparison.table.notes.extend(note);
+        if !comparison.has(SPEEDUP) {
+            comparison.add_speedups(sweep);
+        }
+        comparison
+    }
+
+    fn of_points(sweep: &SweepResult, points: &[PointMeans], runs: &[PointRuns]) -> MeasuredComparison {
+        let places: SortedMap<_, _> = points.iter().enumerate().map(|(place, (labels, _))| (labels, place)).collect();
+        let mut comparison = MeasuredComparison::default();
+        for (index, row) in sweep.distinct_rows() {
+            let Some(&place) = places.get(&row.axes).filter(|&&place| !points[place].1.is_empty()) else { continue };
+            comparison.rows.insert(index, points[place].1.clone());
+            comparison.runs.extend(runs.get(place).map(|runs| (index, runs.clone())));
+        }
+
         let singles = comparison.single_agents(sweep);
         let measured = figures::all().filter(|figure| comparison.has(figure));
         comparison.figures = measured.map(|figure| comparison.error_of(figure, sweep, &singles)).collect();
-        if !comparison.has(SPEEDUP) {
-            comparison.add_speedups(sweep, &singles);
-        }
         comparison
+    }
+
+    /// Returns the number of measured runs at a row of the sweep, finished or not.
+    #[doc(hidden)]
+    pub fn runs_at(&self, row: usize) -> Option<u64> {
+        self.runs.get(&row).map(|point| point.runs.round() as u64)
+    }
+
+    /// Returns the number of measured runs at all rows, if it was stored.
+    #[doc(hidden)]
+    pub fn total_runs(&self) -> Option<u64> {
+        self.rows.keys().map(|&row| self.runs_at(row)).try_fold(0_u64, |sum, runs| Some(sum.saturating_add(runs?)))
     }
 
     /// Returns the measured mean of a figure at a row of the sweep.
@@ -121,13 +158,28 @@ impl MeasuredComparison {
     }
 
     /// Derives speedups where the job is the same for every team.
-    fn add_speedups(&mut self, sweep: &SweepResult, singles: &BTreeMap<usize, usize>) {
-        for (&index, &single) in singles {
+    fn add_speedups(&mut self, sweep: &SweepResult) {
+        for (index, single) in self.single_agents(sweep) {
             let row = &sweep.rows[index];
-            let Some((alone, team)) = self.value(single, TIME).zip(self.value(index, TIME)) else { continue };
-            if team > 0.0 && row.over_one_agent && !sweep.is_scaled(row) {
-                self.rows.entry(index).or_default().insert(SPEEDUP.to_owned(), alone / team);
+            let Some(speedup) = self.speedup(index, single) else { continue };
+            if row.over_one_agent && !sweep.is_scaled(row) {
+                self.rows.entry(index).or_default().insert(SPEEDUP.to_owned(), speedup);
             }
         }
+    }
+
+    fn speedup(&self, row: usize, single: usize) -> Option<f64> {
+        if let Some((team, alone)) = self.runs.get(&row).zip(self.runs.get(&single)) {
+            return team.speedup_over(alone);
+        }
+        let team = self.value(row, TIME).filter(|time| *time > 0.0)?;
+        Some(self.value(single, TIME)? / team)
+    }
+}
+
+impl SetupError {
+    fn new(sweep: &SweepResult, setup: &SetupMeans) -> SetupError {
+        let figure = MeasuredComparison::of_points(sweep, &setup.points, &[]).figures.into_iter().next();
+        SetupError { label: setup.label.clone(), runs: setup.runs.round() as u64, figure }
     }
 }

@@ -15,13 +15,14 @@ pub const TOKEN_MULTIPLIER: &str = "token_multiplier";
 pub const COMPLETION: &str = "completion";
 
 /// Other names of columns, and their figures.
-const ALIASES: [(&str, &str); 17] = [
+const ALIASES: [(&str, &str); 18] = [
     ("calls", "llm_calls"),
     ("completion_pct", COMPLETION),
     ("completion_rate", COMPLETION),
     ("completion_tokens", "output_tokens"),
     ("cost_dollars", "cost"),
     ("cost_usd", "cost"),
+    ("dollar_cost", "cost"),
     ("dollars", "cost"),
     ("finished", COMPLETION),
     ("messages", "messages_sent"),

@@ -1,20 +1,30 @@
 //! Measurements beside a sweep.
 //!
-//! `columns` and `points` turn a table into means at the points of the sweep, before it runs. `comparison` lays them beside
-//! the rows, and `paper` judges the findings of arXiv 2603.12229 by that comparison.
+//! `points` turns a table into means at the points of the sweep, before it runs, with the help of `columns`, `endings`, `setups`
+//! and `means`. `comparison` lays them beside the rows, and `advice` holds the advice against them. `paper` and `paper_headline`
+//! judge the findings of arXiv 2603.12229.
 
+mod advice;
 mod columns;
 mod comparison;
+mod endings;
 mod figures;
+mod means;
 mod paper;
+mod paper_headline;
 mod points;
+mod setups;
 
+#[doc(hidden)]
+pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, ScaledFigure};
 pub(crate) use comparison::relative_error;
 #[doc(hidden)]
-pub use comparison::{FigureError, MeasuredComparison};
+pub use comparison::{FigureError, MeasuredComparison, SetupError};
 #[doc(hidden)]
 pub use figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, TOKENS, simulated};
 #[doc(hidden)]
 pub use paper::{CENTRALIZED, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SideBySide};
+#[doc(hidden)]
+pub use paper_headline::PaperHeadline;
 #[doc(hidden)]
 pub use points::MeasuredPoints;

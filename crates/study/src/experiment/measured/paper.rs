@@ -17,6 +17,8 @@ const TEAMS: &[u32] = &[2, 3, 4, 5];
 const LARGE: &[u32] = &[4, 5];
 /// Two architectures, three fractions and five sizes.
 const POINTS_OF_MODEL: usize = 30;
+/// The runs that the built-in profiles were fitted to. They are all that 0.7 stored beside a sweep.
+const FITTED_RUNS: u64 = 982;
 /// A recorded ratio beyond this factor is a trend.
 const CLEAR: f64 = 1.2;
 /// A simulated ratio beyond this factor, on the same side, shows that trend.
@@ -96,7 +98,7 @@ impl FindingScore {
     /// Returns true if the simulated figure is too far from the recorded one.
     #[doc(hidden)]
     pub fn misses_value(&self) -> bool {
-        !(1.0 / TOLERATED..=TOLERATED).contains(&(self.value.simulated / self.value.recorded))
+        self.value.is_missed()
     }
 
     #[doc(hidden)]
@@ -161,6 +163,23 @@ impl PaperReproduction {
         SideBySide { recorded, simulated }
     }
 
+    /// Returns the simulated rows of an architecture, at one parallel fraction in percent or at all.
+    pub(super) fn rows<'a>(
+        &'a self,
+        architecture: &'a str,
+        percent: Option<u32>,
+    ) -> impl Iterator<Item = &'a PointResult> {
+        let points = self.points.iter().filter(move |point| percent.is_none_or(|own| own == point.fraction));
+        points.map(|point| &point.row).filter(move |row| row.architecture.starts_with(architecture))
+    }
+
+    /// Returns the number of recorded runs that are shown. A folder of 0.7 has stored it for no single model.
+    #[doc(hidden)]
+    pub fn recorded_runs(&self) -> Option<u64> {
+        let has_all_models = self.points.len() == self.measured.table.points.len() && self.models.len() > 2;
+        self.measured.total_runs().or(has_all_models.then_some(FITTED_RUNS))
+    }
+
     /// Returns the mean of Amdahl's law for teams of four and five, at a parallel fraction in percent.
     #[doc(hidden)]
     pub fn amdahl(percent: u32) -> f64 {
@@ -206,6 +225,12 @@ impl PaperReproduction {
 }
 
 impl SideBySide {
+    /// Returns true if the simulated figure is too far from the recorded one.
+    #[doc(hidden)]
+    pub fn is_missed(self) -> bool {
+        !(1.0 / TOLERATED..=TOLERATED).contains(&(self.simulated / self.recorded))
+    }
+
     fn over(self, other: SideBySide) -> SideBySide {
         SideBySide { recorded: self.recorded / other.recorded, simulated: self.simulated / other.simulated }
     }

@@ -1,23 +1,22 @@
 //! The means of a table of measurements at the points of a sweep.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::measured::columns::{ColumnRoles, CompletionUnit, Setting, own_value};
-use crate::experiment::measured::figures::COMPLETION;
+use crate::engine::SortedSet;
+use crate::experiment::measured::columns::{ColumnRoles, Setting, own_value};
+use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint};
+use crate::experiment::measured::setups::{Setups, listed, values_in};
 use crate::experiment::measured_curves::unpacked;
 use crate::experiment::result::short;
 use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::PAPER;
 use crate::scenario::{ScenarioFile, TEAM_SIZE, keys};
-use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
+use crate::table::result_table::{ResultColumn, ResultTable};
 
-/// Most values that a note lists.
-const MOST_LISTED: usize = 5;
-
-/// The rows of the table, by their labels on the axes.
-type RowsByPoint = BTreeMap<Vec<String>, Vec<usize>>;
+/// The labels on the axes, and the mean of each figure.
+pub(super) type PointMeans = (Vec<String>, BTreeMap<String, f64>);
 
 /// Measurements in the terms of one sweep. They are stored beside its rows, so that reports do not need the table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -32,8 +31,20 @@ pub struct MeasuredPoints {
     pub changes: Vec<String>,
     /// The scenario's own profile, if the measurements are the paper's.
     pub(super) profile: Option<String>,
-    /// The labels on the axes, and the mean of each figure.
-    pub(super) points: Vec<(Vec<String>, BTreeMap<String, f64>)>,
+    pub(super) points: Vec<PointMeans>,
+    /// The runs behind each of the `points`. A sweep of 0.7 has stored none.
+    pub(super) runs: Vec<PointRuns>,
+    /// The runs that are not averaged with the others.
+    pub(super) apart: Vec<SetupMeans>,
+}
+
+/// The means of runs that have another value in a column without an axis.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct SetupMeans {
+    pub(super) label: String,
+    pub(super) runs: f64,
+    pub(super) points: Vec<PointMeans>,
 }
 
 impl MeasuredPoints {
@@ -47,7 +58,7 @@ impl MeasuredPoints {
 
         let mut measured = MeasuredPoints { source: one_line(name).into_owned(), ..MeasuredPoints::default() };
         measured.notes.clone_from(&table.notes);
-        if let Some(column) = roles.column_of(COMPLETION).filter(|_| roles.completion_unit == CompletionUnit::Percent) {
+        for column in roles.endings.unmarked_percentages() {
             measured
                 .notes
                 .push(format!("{} has values above 1, so it is read as a percentage", one_line(&column.title)));
@@ -59,9 +70,8 @@ impl MeasuredPoints {
         for setting in roles.settings.iter_mut().filter(|it| it.column.is_none() && it.labels.len() > 1) {
             measured.notes.push(narrow_to_own_value(setting, file));
         }
-        let mut rows = measured.match_rows(table.lines.len(), &roles, file);
-        measured.leave_out(&roles.unknown, &mut rows);
-        measured.points = rows.into_iter().map(|(labels, rows)| (labels, means(&roles, &rows))).collect();
+        let rows = measured.match_rows(table.lines.len(), &roles, file);
+        measured.average(Setups::new(&roles, rows), &roles);
         Ok(Some(measured))
     }
 
@@ -108,29 +118,37 @@ impl MeasuredPoints {
         points
     }
 
-    /// Notes the columns that match nothing. Where one tells setups apart, only the rows of the first setup are kept.
-    fn leave_out(&mut self, unknown: &[&ResultColumn], points: &mut RowsByPoint) {
-        let mut unused = Vec::new();
-        for column in unknown {
-            let first = points.values().flatten().copied().min();
-            let Some(first) = first.filter(|_| separates_setups(column, points)) else {
-                unused.push(column.title.as_str());
-                continue;
-            };
-            for rows in points.values_mut() {
-                rows.retain(|&row| column.texts[row] == column.texts[first]);
-            }
-            points.retain(|_, rows| !rows.is_empty());
-            let (title, value) = (one_line(&column.title), listed(values_in(column, &[first])));
-            self.notes.push(format!(
-                "rows differ by {title}, which is no axis of the sweep, so only those with {title} {value} are compared"
-            ));
+    fn average(&mut self, setups: Setups<'_>, roles: &ColumnRoles<'_>) {
+        let Setups { main, apart, work, notes } = setups;
+        self.notes.extend(notes);
+        self.notes.extend(uneven_work(&main, &work));
+
+        for (labels, rows) in main {
+            let rows = PointRows::new(&rows, &work);
+            self.points.push((labels, rows.means(roles)));
+            self.runs.push(rows.runs(roles));
         }
-        if !unused.is_empty() {
-            let count = plural(unused.len(), "column");
-            self.notes.push(format!("left out {count} without a matching axis or figure: {}", listed(unused)));
+        for setup in apart {
+            let runs = setup.points.values().flatten().map(|&row| roles.endings.runs(row)).sum();
+            let means = |(labels, rows): (Vec<String>, Vec<usize>)| (labels, PointRows::new(&rows, &work).means(roles));
+            self.apart.push(SetupMeans {
+                label: setup.label,
+                runs,
+                points: setup.points.into_iter().map(means).collect(),
+            });
         }
     }
+}
+
+/// Returns a note if some points lack a piece of work that others have.
+fn uneven_work(points: &RowsByPoint, work: &[&ResultColumn]) -> Option<String> {
+    let column = work.iter().find(|column| {
+        let sets: SortedSet<SortedSet<&str>> =
+            points.values().map(|rows| values_in(column, rows).into_iter().collect()).collect();
+        sets.len() > 1
+    })?;
+    let title = one_line(&column.title);
+    Some(format!("not every {title} was run at every point, so speedups compare only the runs of the same {title}"))
 }
 
 fn check(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Result<(), Problems> {
@@ -139,30 +157,32 @@ fn check(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Result<(),
         problems.push(Problem::new("table", name, line, column, message, expected));
     };
     let titles = listed(table.columns.iter().map(|column| column.title.as_str()).collect());
-    if roles.figures.is_empty() {
+    if roles.figures.is_empty() && roles.endings.is_empty() {
         let expected = "a column such as seconds, speedup, tokens, cost, completed, or one of `brooks list metrics`";
         report(0, "", format!("no column is a figure of the sweep: {titles}"), expected);
     }
     if roles.settings.iter().any(|it| it.path == TEAM_SIZE && it.labels.len() > 1 && it.column.is_none()) {
         report(0, "", format!("no column has the team sizes: {titles}"), "a column such as agents");
     }
-    for (figure, column) in &roles.figures {
+    for (_, column) in &roles.figures {
         if column.has_unclear_commas {
             let message = "its commas or points may separate thousands or decimals".to_owned();
             report(0, &column.title, message, "numbers such as 1250 or 1.25");
         }
         for (row, text) in column.texts.iter().enumerate() {
             // The figures of a failed run are not used, and may be words such as `timeout`.
-            let Some(text) = text.as_ref().filter(|_| completion(roles, row) != Some(0.0)) else { continue };
-            let (value, most, expected) = if *figure == COMPLETION {
-                (completion(roles, row), 1.0, "true or false, a share from 0 to 1, or a count beside a column runs")
-            } else {
-                (column.numbers[row], 1e50, "a number of at least 0, or an empty cell")
-            };
-            if !value.is_some_and(|value| (0.0..=most).contains(&value)) {
+            let Some(text) = text.as_ref().filter(|_| roles.endings.completion(row) != Some(0.0)) else { continue };
+            if !column.numbers[row].is_some_and(|value| (0.0..=1e50).contains(&value)) {
+                let expected = "a number of at least 0, or an empty cell";
                 report(table.lines[row], &column.title, format!("\"{text}\""), expected);
             }
         }
+    }
+    for (column, row) in roles.endings.invalid_cells() {
+        let text = column.texts[row].as_deref().unwrap_or_default();
+        let expected =
+            "true or false, a word such as ok or timeout, a share from 0 to 1, or a count beside a column runs";
+        report(table.lines[row], &column.title, format!("\"{text}\""), expected);
     }
     if let Some(column) = roles.runs {
         for (row, text) in column.texts.iter().enumerate() {
@@ -190,75 +210,4 @@ fn narrow_to_own_value(setting: &mut Setting<'_>, file: &ScenarioFile) -> String
 fn default_value(path: &str) -> Option<String> {
     let (_, key) = keys::all().into_iter().find(|(own, _)| own == path && !path.starts_with("team.profile"))?;
     key.default.map(str::to_owned)
-}
-
-/// Returns true for a column such as `machine`, and false for one such as `commit` or `memory` that differs from run to run.
-fn separates_setups(column: &ResultColumn, points: &RowsByPoint) -> bool {
-    let by_point: Vec<usize> = points.values().map(|rows| values_in(column, rows).len()).collect();
-    let is_result = column.is_numeric && matches!(column.hint, ColumnHint::Time(_) | ColumnHint::OtherFigure);
-    let rows: Vec<usize> = points.values().flatten().copied().collect();
-    if by_point.iter().all(|values| *values == 1) || rows.iter().any(|&row| column.texts[row].is_none()) {
-        return false;
-    }
-    let values = values_in(column, &rows).len();
-    let complete = by_point.iter().filter(|own| **own == values).count();
-    let is_crossed = if is_result { complete == points.len() } else { 2 * complete >= points.len() };
-    2 * values <= rows.len() && (!column.is_numeric || is_crossed)
-}
-
-/// Returns the different values of some rows, in their order.
-fn values_in<'a>(column: &'a ResultColumn, rows: &[usize]) -> Vec<&'a str> {
-    let mut seen = BTreeSet::new();
-    rows.iter()
-        .map(|&row| column.texts[row].as_deref().unwrap_or("(empty)"))
-        .filter(|text| seen.insert(*text))
-        .collect()
-}
-
-fn listed(mut values: Vec<&str>) -> String {
-    if values.len() > MOST_LISTED {
-        values.truncate(MOST_LISTED);
-        values.push("..");
-    }
-    one_line(&values.join(", ")).into_owned()
-}
-
-fn runs(roles: &ColumnRoles<'_>, row: usize) -> f64 {
-    roles.runs.and_then(|column| column.numbers[row]).map_or(1.0, |runs| runs.clamp(0.0, 1e15))
-}
-
-/// Returns the share of a row's runs that completed.
-fn completion(roles: &ColumnRoles<'_>, row: usize) -> Option<f64> {
-    let column = roles.column_of(COMPLETION)?;
-    let value = match column.texts[row].as_deref()?.to_lowercase().as_str() {
-        "true" | "yes" => column.numbers[row].unwrap_or(1.0),
-        "false" | "no" => column.numbers[row].unwrap_or(0.0),
-        _ => column.numbers[row]?,
-    };
-    Some(match roles.completion_unit {
-        CompletionUnit::Share => value,
-        CompletionUnit::Percent => value / 100.0,
-        CompletionUnit::Runs => value / runs(roles, row).max(1.0),
-    })
-}
-
-/// Averages the rows of one point. As in a sweep, all figures but the completion are those of completed runs.
-fn means(roles: &ColumnRoles<'_>, rows: &[usize]) -> BTreeMap<String, f64> {
-    let mut means = BTreeMap::new();
-    for (figure, column) in &roles.figures {
-        let (mut sum, mut weights) = (0.0, 0.0);
-        for &row in rows {
-            let completed = completion(roles, row);
-            let (value, share) =
-                if *figure == COMPLETION { (completed, 1.0) } else { (column.numbers[row], completed.unwrap_or(1.0)) };
-            if let Some(value) = value {
-                sum += value * share * runs(roles, row);
-                weights += share * runs(roles, row);
-            }
-        }
-        if weights > 0.0 {
-            means.insert((*figure).to_owned(), sum / weights);
-        }
-    }
-    means
 }

@@ -8,7 +8,7 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
-use crate::experiment::measured::MeasuredComparison;
+use crate::experiment::measured::{MeasuredAdvice, MeasuredComparison};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::sweep::settings_of;
@@ -143,6 +143,23 @@ impl Findings {
     pub fn study(&self, every_size: bool) {
         self.study_bottleneck();
         self.summary.study_gaps(every_size);
+    }
+
+    /// Holds each advised row against the measurements. There is nothing to say if they are of another experiment.
+    #[doc(hidden)]
+    pub fn measured_advice(&self, sweep: &SweepResult) -> Vec<MeasuredAdvice> {
+        let Some(measured) = self.measured.as_ref().filter(|it| it.table.changes.is_empty()) else { return Vec::new() };
+        let time = self.focus.time().name();
+        let contests: Vec<&Vec<usize>> = match &self.decision.policy {
+            Policy::Concurrency { curves, .. } => curves.iter().map(|(rows, _)| rows).collect(),
+            _ => self.teams.groups.iter().map(|(rows, _)| rows).collect(),
+        };
+
+        let judge = |advised: &AdvisedRow| {
+            let contest = contests.iter().find(|rows| rows.contains(&advised.row))?;
+            Some(measured.judge(sweep, advised.row, contest, time))
+        };
+        self.decision.advised.iter().filter_map(judge).collect()
     }
 
     /// Returns the row that was studied, and its diagnosis.

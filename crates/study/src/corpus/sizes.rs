@@ -1,0 +1,210 @@
+//! Recorded runs as a scaling experiment: the size of each run, and whether the sizes did the same work.
+//!
+//! The size of a team is its number of agents. That of an application is its concurrency, which `replay` reports: the most tasks
+//! that any request of a recording had under way at once.
+
+use serde_json::{Map, Value};
+
+use crate::corpus::{Grouping, RecordedRun, SIZES};
+use crate::engine::{SortedMap, SortedSet};
+use crate::trace::Trace;
+use crate::trace::workflow::{OrderReading, Workflow, is_workflow, role_stem};
+
+/// Requests whose mean numbers of calls differ by more than this factor did different work.
+const SAME_CALLS: f64 = 1.2;
+/// Fewest requests in a row that show a change of the concurrency within one recording.
+const FEWEST_IN_STRETCH: usize = 2;
+
+/// What a request of an application shows about its concurrency and its work.
+struct Request {
+    /// Its place among the runs.
+    run: usize,
+    width: u32,
+    calls: usize,
+    roles: SortedSet<String>,
+}
+
+/// Collects runs, and keeps what their sizes depend on.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct SizeCollector {
+    runs: Vec<RecordedRun>,
+    /// The requests of each recording, by the checksum of its first file.
+    recordings: SortedMap<String, Vec<Request>>,
+}
+
+/// Runs whose label `agents` holds their size.
+#[doc(hidden)]
+pub struct SizedRuns {
+    pub runs: Vec<RecordedRun>,
+    /// True if all runs are requests, so that their size is a concurrency.
+    pub are_requests: bool,
+}
+
+impl SizeCollector {
+    /// Adds a run. Its trace must have the checksums of its files.
+    #[doc(hidden)]
+    pub fn add(&mut self, trace: &Trace, run: RecordedRun) {
+        let states_size = SIZES.iter().any(|name| trace.label(name).is_some());
+        if !states_size
+            && is_workflow(trace)
+            && let Some(graph) = Workflow::of(trace, OrderReading::Likely)
+        {
+            let recording = trace.header.source.files.first().map(|(_, checksum)| checksum.clone()).unwrap_or_default();
+            self.recordings.entry(recording).or_default().push(Request {
+                run: self.runs.len(),
+                width: graph.width.max(1) as u32,
+                calls: graph.calls().count(),
+                roles: graph.roles.iter().map(|role| role_stem(role).to_owned()).collect(),
+            });
+        }
+        self.runs.push(run);
+    }
+
+    #[doc(hidden)]
+    pub fn finish(mut self) -> SizedRuns {
+        let mut by_size = SortedMap::<u32, Vec<&Request>>::default();
+        for requests in self.recordings.values() {
+            let widest = requests.iter().map(|request| request.width).max().unwrap_or(1);
+            let was_changed = has_changing_concurrency(requests);
+            for request in requests {
+                by_size.entry(if was_changed { request.width } else { widest }).or_default().push(request);
+            }
+        }
+
+        let works: Vec<Work<'_>> = by_size.values().filter_map(|requests| Work::new(requests, &self.runs)).collect();
+        let is_same_work = works.iter().all(|work| work.is_like(&works[0]));
+        for (size, requests) in &by_size {
+            for request in requests {
+                let run = &mut self.runs[request.run];
+                set_size(run, *size);
+                if !is_same_work {
+                    run.work = Some(format!("concurrency {size}"));
+                }
+            }
+        }
+
+        SizedRuns { are_requests: !by_size.is_empty(), runs: self.runs }
+    }
+}
+
+/// Returns true if one recording holds the same work at several widths, one after the other. Widths that alternate are chance.
+fn has_changing_concurrency(requests: &[Request]) -> bool {
+    let stretches: Vec<&[Request]> = requests.chunk_by(|a, b| a.width == b.width).collect();
+    let widths: SortedSet<u32> = stretches.iter().map(|stretch| stretch[0].width).collect();
+    let calls: Vec<f64> = stretches.iter().map(|stretch| mean_calls(stretch.iter())).collect();
+
+    widths.len() == stretches.len()
+        && stretches.iter().all(|stretch| stretch.len() >= FEWEST_IN_STRETCH)
+        && calls.iter().all(|own| are_alike(*own, calls[0]))
+}
+
+fn mean_calls<'a>(requests: impl ExactSizeIterator<Item = &'a Request>) -> f64 {
+    let count = requests.len() as f64;
+    requests.map(|request| request.calls as f64).sum::<f64>() / count
+}
+
+fn are_alike(calls: f64, other: f64) -> bool {
+    calls.max(other) <= SAME_CALLS * calls.min(other)
+}
+
+/// What the completed requests of one size did.
+struct Work<'a> {
+    calls: f64,
+    roles: SortedSet<&'a str>,
+}
+
+impl<'a> Work<'a> {
+    fn new(requests: &[&'a Request], runs: &[RecordedRun]) -> Option<Work<'a>> {
+        let completed: Vec<&Request> = requests.iter().copied().filter(|it| runs[it.run].is_completed()).collect();
+        let roles = completed.iter().copied().flat_map(|request| request.roles.iter()).map(String::as_str).collect();
+
+        (!completed.is_empty()).then(|| Work { calls: mean_calls(completed.iter().copied()), roles })
+    }
+
+    /// A rare branch may be missing at one size, so most roles in common are enough.
+    fn is_like(&self, other: &Work<'a>) -> bool {
+        let shared = self.roles.iter().filter(|role| other.roles.contains(*role)).count();
+        are_alike(self.calls, other.calls) && 2 * shared > self.roles.len().max(other.roles.len())
+    }
+}
+
+fn set_size(run: &mut RecordedRun, size: u32) {
+    run.agents = size;
+    for (_, value) in run.labels.iter_mut().filter(|(name, _)| name == "agents") {
+        *value = size.to_string();
+    }
+}
+
+/// Returns the size that the labels of a run state, or else its number of agents.
+fn size_of(run: &RecordedRun) -> u32 {
+    SIZES.iter().find_map(|name| run.label(name).parse().ok()).unwrap_or(run.agents)
+}
+
+impl SizedRuns {
+    /// Returns the different sizes, ascending.
+    #[doc(hidden)]
+    pub fn sizes(&self) -> Vec<u32> {
+        self.runs.iter().map(size_of).collect::<SortedSet<u32>>().into_iter().collect()
+    }
+
+    /// Returns true if the sizes are known to have done different work, so that their times give no speedups.
+    #[doc(hidden)]
+    pub fn did_other_work(&self) -> bool {
+        let mut works = SortedMap::<u32, SortedSet<&Option<String>>>::default();
+        for run in &self.runs {
+            works.entry(size_of(run)).or_default().insert(&run.work);
+        }
+        let works: Vec<_> = works.values().collect();
+        works.windows(2).any(|pair| pair[0] != pair[1])
+    }
+
+    /// Returns the labels other than the size that tell setups apart.
+    #[doc(hidden)]
+    pub fn conditions(&self) -> Vec<String> {
+        let mut labels = Grouping::by_what_differs(&self.runs);
+        labels.retain(|name| !SIZES.contains(&name.as_str()) && !self.repeats_size(name));
+        labels
+    }
+
+    /// Returns those labels, and all others that divide the runs in the same way. Any of them may match an axis of a sweep.
+    #[doc(hidden)]
+    pub fn varying_labels(&self) -> Vec<String> {
+        let conditions = self.conditions();
+        let count = |names: [&str; 2]| {
+            self.runs.iter().map(|run| names.map(|name| run.label(name))).collect::<SortedSet<_>>().len()
+        };
+        let is_like = |name: &str, other: &str| [[name, name], [other, other]].map(count) == [count([name, other]); 2];
+
+        let names: SortedSet<&String> = self.runs.iter().flat_map(|run| &run.labels).map(|(name, _)| name).collect();
+        names.into_iter().filter(|name| conditions.iter().any(|other| is_like(name, other))).cloned().collect()
+    }
+
+    /// Returns true for a label such as `deployment`, which has one value for each size.
+    fn repeats_size(&self, name: &str) -> bool {
+        let pairs: SortedSet<(u32, &str)> = self.runs.iter().map(|run| (size_of(run), run.label(name))).collect();
+        pairs.len() == self.sizes().len()
+    }
+
+    /// Returns a table in JSON Lines with a row for each run: these labels, the size in the column `size`, and the figures.
+    #[doc(hidden)]
+    pub fn to_table(&self, labels: &[String], size: &str) -> Vec<u8> {
+        let mut table = String::new();
+        for run in &self.runs {
+            let mut row: Map<String, Value> =
+                labels.iter().map(|name| (name.clone(), run.label(name).into())).collect();
+            row.insert(size.to_owned(), size_of(run).into());
+            row.insert("seconds".to_owned(), run.wall_clock_s.into());
+            row.insert("completed".to_owned(), run.is_completed().into());
+            if run.has_tokens {
+                row.insert("tokens".to_owned(), run.tokens().into());
+            }
+            if run.metrics.cost.is_finite() {
+                row.insert("cost".to_owned(), run.metrics.cost.into());
+            }
+            table.push_str(&Value::Object(row).to_string());
+            table.push('\n');
+        }
+        table.into_bytes()
+    }
+}

@@ -1,0 +1,210 @@
+//! What the measurements say about an advised team: its figures scaled to them, and whether they contradict the advice.
+
+use crate::engine::math::{exp, ln};
+use crate::experiment::advice::AdviceGoal;
+use crate::experiment::measured::comparison::MeasuredComparison;
+use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, simulated};
+use crate::experiment::result::{SweepResult, curve_of};
+use crate::scaling::Proportion;
+
+/// Where the noise of the measurements is unknown, a team must take this many times as long as another to count as slower.
+const CLEARLY_SLOWER: f64 = 1.25;
+/// Shares of finished runs that differ by less than this are alike.
+const ALIKE_COMPLETION: f64 = 0.1;
+/// A team whose quality is lower by more than this is no rival, as in the rule for advice.
+const ALIKE_QUALITY: f64 = 0.02;
+/// A measured speedup that is off by more than this factor refutes what the simulated curve says about the laws.
+const OTHER_CURVE: f64 = 1.25;
+
+/// A simulated figure, multiplied by the geometric mean of measured over simulated on its curve.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct ScaledFigure {
+    pub value: f64,
+    pub factor: f64,
+    /// The figure under the least and under the greatest ratio of a single point.
+    pub range: [f64; 2],
+    /// The measured points of the curve.
+    pub points: usize,
+}
+
+/// How the measurements speak against an advised team.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub enum Contradiction {
+    /// Another team was clearly faster.
+    Slower(MeasuredRivals),
+    /// A smaller team, which the simulation finds too slow, was as fast.
+    NoFaster(MeasuredRivals),
+    /// Far fewer of the runs at this row finished than in the simulation.
+    Fails { row: usize, completion: f64, runs: u64 },
+}
+
+/// Two measured rows, and their mean times on the work that both did.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct MeasuredRivals {
+    /// The advised row, or the nearest size on its curve that was measured.
+    pub row: usize,
+    pub time: f64,
+    pub rival: usize,
+    pub rival_time: f64,
+}
+
+/// An advised row in the light of the measurements.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct MeasuredAdvice {
+    pub row: usize,
+    pub time: Option<ScaledFigure>,
+    pub cost: Option<ScaledFigure>,
+    pub contradiction: Option<Contradiction>,
+}
+
+impl MeasuredComparison {
+    /// Judges the advice for `row`, which was chosen from the rows of `contest` by the figure `time`.
+    pub(crate) fn judge(&self, sweep: &SweepResult, row: usize, contest: &[usize], time: &str) -> MeasuredAdvice {
+        let judge = Judge { measured: self, sweep, time };
+        MeasuredAdvice {
+            row,
+            time: self.scaled(sweep, row, time),
+            cost: self.scaled(sweep, row, "cost"),
+            contradiction: judge.contradiction(row, contest),
+        }
+    }
+
+    /// Returns true if the measured speedups on the curve of a row are far from the simulated ones.
+    #[doc(hidden)]
+    pub fn refutes_curve(&self, sweep: &SweepResult, row: usize) -> bool {
+        let ratios = self.ratios(sweep, row, TIME);
+        let least = ratios.iter().copied().fold(f64::INFINITY, f64::min);
+        let is_uneven = ratios.iter().any(|ratio| *ratio > OTHER_CURVE * least);
+
+        is_uneven || self.ratios(sweep, row, SPEEDUP).iter().any(|ratio| ratio.max(1.0 / ratio) > OTHER_CURVE)
+    }
+
+    fn scaled(&self, sweep: &SweepResult, row: usize, figure: &str) -> Option<ScaledFigure> {
+        let own = simulated(&sweep.rows[row], figure)?;
+        let ratios = self.ratios(sweep, row, figure);
+        let least = ratios.iter().copied().reduce(f64::min)?;
+        let greatest = ratios.iter().copied().reduce(f64::max)?;
+        let factor = exp(ratios.iter().map(|ratio| ln(*ratio)).sum::<f64>() / ratios.len() as f64);
+
+        Some(ScaledFigure { value: own * factor, factor, range: [own * least, own * greatest], points: ratios.len() })
+    }
+
+    /// Returns measured over simulated at each point on the curve of a row.
+    fn ratios(&self, sweep: &SweepResult, row: usize, figure: &str) -> Vec<f64> {
+        let ratio = |other: usize| Some(self.value(other, figure)? / simulated(&sweep.rows[other], figure)?);
+        self.on_curve(sweep, row).filter_map(ratio).filter(|ratio| ratio.is_finite() && *ratio > 0.0).collect()
+    }
+
+    /// Returns the measured rows that differ from a row only in size.
+    fn on_curve(&self, sweep: &SweepResult, row: usize) -> impl Iterator<Item = usize> {
+        let curve = curve_of(&sweep.axes, &sweep.rows[row].axes);
+        self.rows.keys().copied().filter(move |&other| curve_of(&sweep.axes, &sweep.rows[other].axes) == curve)
+    }
+}
+
+struct Judge<'a> {
+    measured: &'a MeasuredComparison,
+    sweep: &'a SweepResult,
+    /// The figure by which teams are judged.
+    time: &'a str,
+}
+
+impl Judge<'_> {
+    fn contradiction(&self, advised: usize, contest: &[usize]) -> Option<Contradiction> {
+        let row = self.nearest_measured(advised)?;
+        // Larger teams then do more work, so their times say nothing about each other.
+        if self.sweep.is_scaled(&self.sweep.rows[advised]) {
+            return self.fails(row);
+        }
+
+        let others = contest.iter().copied().filter(|&other| other != row && self.is_rival(other, row));
+        let pairs: Vec<MeasuredRivals> = others.filter_map(|other| self.pair(row, other)).collect();
+        let faster = pairs.iter().filter(|pair| self.is_slower(pair));
+        if let Some(fastest) = faster.max_by(|a, b| (a.time / a.rival_time).total_cmp(&(b.time / b.rival_time))) {
+            return Some(Contradiction::Slower(*fastest));
+        }
+
+        let as_fast = pairs.iter().filter(|pair| self.is_no_faster(pair));
+        let smallest = as_fast.min_by_key(|pair| self.sweep.rows[pair.rival].agents).copied();
+        self.fails(row).or(smallest.map(Contradiction::NoFaster))
+    }
+
+    /// Returns the advised row if it was measured, or else the largest smaller team on its curve that was.
+    fn nearest_measured(&self, advised: usize) -> Option<usize> {
+        let size = |row: &usize| self.sweep.rows[*row].agents;
+        self.measured.on_curve(self.sweep, advised).filter(|row| size(row) <= size(&advised)).max_by_key(size)
+    }
+
+    fn fails(&self, row: usize) -> Option<Contradiction> {
+        let completion = self.measured.value(row, COMPLETION)?;
+        let runs = self.measured.runs_at(row).filter(|runs| *runs > 0)?;
+        let finished = Proportion::new((completion * runs as f64).round() as u64, runs);
+
+        let expected = simulated(&self.sweep.rows[row], COMPLETION)?;
+        (finished.high < expected - ALIKE_COMPLETION).then_some(Contradiction::Fails { row, completion, runs })
+    }
+
+    /// A team that finishes less often or does worse work may be faster without being better.
+    fn is_rival(&self, other: usize, row: usize) -> bool {
+        let completion = |row: usize| self.measured.value(row, COMPLETION).unwrap_or(1.0);
+        let quality =
+            |row: usize| self.measured.value(row, "quality").or(self.simulated(row, "quality")).unwrap_or(1.0);
+
+        completion(other) >= completion(row) - ALIKE_COMPLETION && quality(other) >= quality(row) - ALIKE_QUALITY
+    }
+
+    fn pair(&self, row: usize, rival: usize) -> Option<MeasuredRivals> {
+        let [time, rival_time] = match self.measured.runs.get(&row).zip(self.measured.runs.get(&rival)) {
+            Some((own, other)) if self.time == TIME => own.times_beside(other)?,
+            _ => [self.measured.value(row, self.time)?, self.measured.value(rival, self.time)?],
+        };
+        (time > 0.0 && rival_time > 0.0).then_some(MeasuredRivals { row, time, rival, rival_time })
+    }
+
+    /// Returns the half-width of the difference between two times, if it is known.
+    fn noise(&self, pair: &MeasuredRivals) -> Option<f64> {
+        if self.time != TIME {
+            return None;
+        }
+        let excess = self.measured.runs.get(&pair.row)?.excess_over(self.measured.runs.get(&pair.rival)?)?;
+        Some(excess.half_width)
+    }
+
+    /// The advice may knowingly accept a slower team, so only the time beyond the simulated gap counts.
+    fn is_slower(&self, pair: &MeasuredRivals) -> bool {
+        let accepted = pair.rival_time * self.simulated_ratio(pair).unwrap_or(1.0).max(1.0);
+        match self.noise(pair) {
+            Some(noise) => pair.time > tolerated() * accepted && pair.time - accepted > noise,
+            None => pair.time > CLEARLY_SLOWER * accepted,
+        }
+    }
+
+    /// Returns true if the simulation promises a clear gain over a smaller team, and the measurements rule that gain out.
+    fn is_no_faster(&self, pair: &MeasuredRivals) -> bool {
+        let is_smaller = self.sweep.rows[pair.rival].agents < self.sweep.rows[pair.row].agents;
+        let Some(ratio) = self.simulated_ratio(pair).filter(|ratio| is_smaller && *ratio * tolerated() < 1.0) else {
+            return false;
+        };
+
+        let promised = ratio * pair.rival_time;
+        let noise = self.noise(pair).unwrap_or((CLEARLY_SLOWER - 1.0) * promised);
+        pair.rival_time <= tolerated() * pair.time && pair.time - promised > noise
+    }
+
+    fn simulated_ratio(&self, pair: &MeasuredRivals) -> Option<f64> {
+        Some(self.simulated(pair.row, self.time)? / self.simulated(pair.rival, self.time)?)
+    }
+
+    fn simulated(&self, row: usize, figure: &str) -> Option<f64> {
+        simulated(&self.sweep.rows[row], figure).filter(|value| value.is_finite())
+    }
+}
+
+/// Returns the factor by which the advised team may be slower than the fastest.
+fn tolerated() -> f64 {
+    1.0 + AdviceGoal::default().time_tolerance
+}

@@ -1,0 +1,274 @@
+//! How the runs of a table ended. A run that failed or timed out counts as a failure, and has no time.
+
+use crate::experiment::measured::figures::{self, COMPLETION};
+use crate::table::result_table::{ColumnHint, ResultColumn};
+
+/// Words that a name may have beside the one that gives its meaning, as in `is_failed` or `run_status`.
+const FILLERS: [&str; 10] = ["is", "was", "has", "did", "hit", "n", "num", "run", "runs", "final"];
+const RATES: [&str; 6] = ["rate", "ratio", "share", "pct", "percent", "percentage"];
+
+const FAILED: [&str; 14] = [
+    "aborted",
+    "canceled",
+    "cancelled",
+    "crashed",
+    "dnf",
+    "errored",
+    "fail",
+    "failed",
+    "failure",
+    "killed",
+    "stalled",
+    "timed_out",
+    "timedout",
+    "timeout",
+];
+/// Without a number of runs beside them, these count something within a run.
+const COUNTS_OF_FAILED: [&str; 3] = ["crashes", "failures", "timeouts"];
+const ERRORS: [&str; 4] = ["error", "error_message", "error_type", "exception"];
+const EXIT_CODES: [&str; 5] = ["exit_code", "exit_status", "exitcode", "return_code", "returncode"];
+const STATUSES: [&str; 8] =
+    ["end_reason", "ending", "exit_reason", "exit_status", "outcome", "result", "state", "status"];
+
+const SUCCESS_WORDS: [&str; 11] = [
+    "complete",
+    "completed",
+    "done",
+    "finished",
+    "ok",
+    "pass",
+    "passed",
+    "submitted",
+    "succeeded",
+    "success",
+    "successful",
+];
+/// Parts of the words for a failure, such as `timed out` or `RateLimitError`, in lower case and without separators.
+const FAILURE_STEMS: [&str; 16] = [
+    "abort",
+    "cancel",
+    "crash",
+    "dnf",
+    "error",
+    "exceeded",
+    "fail",
+    "incomplete",
+    "killed",
+    "limit",
+    "oom",
+    "stall",
+    "timedout",
+    "timeout",
+    "unfinished",
+    "unsuccessful",
+];
+
+/// What the numbers of a column stand for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Unit {
+    Share,
+    /// Percentages that are not marked as such.
+    Percent,
+    Runs,
+}
+
+impl Unit {
+    fn new(column: &ResultColumn, has_runs: bool) -> Unit {
+        let is_rate = column.name.split('_').any(|word| RATES.contains(&word));
+        // The table has already turned marked percentages into shares.
+        let has_sign = column.texts.iter().flatten().chain([&column.title]).any(|text| text.contains('%'));
+        let numbers = || column.numbers.iter().flatten();
+        let counts_failures = has_runs && !is_rate && is_named_as_failures(column);
+
+        if counts_failures && column.is_numeric && !has_sign && numbers().all(|value| value.fract() == 0.0) {
+            Unit::Runs
+        } else if has_sign || numbers().all(|value| *value <= 1.0) {
+            Unit::Share
+        } else if is_rate {
+            Unit::Percent
+        } else {
+            Unit::Runs
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Meaning {
+    Successes(Unit),
+    Failures(Unit),
+    /// Any message, and any code but 0, stands for a failure.
+    Error,
+}
+
+/// The columns of a table that say how its runs ended.
+#[derive(Default)]
+pub(super) struct Endings<'a> {
+    columns: Vec<(&'a ResultColumn, Meaning)>,
+    /// The column of times, if it has words such as `timeout` in place of some.
+    times: Option<&'a ResultColumn>,
+    /// The number of runs behind each row.
+    runs: Option<&'a ResultColumn>,
+}
+
+impl<'a> Endings<'a> {
+    /// Takes its columns out of `unknown`.
+    pub(super) fn take(unknown: &mut Vec<&'a ResultColumn>, runs: Option<&'a ResultColumn>) -> Endings<'a> {
+        let has_share = unknown.iter().any(|column| figures::named(&column.name) == Some(COMPLETION));
+        let mut columns = Vec::new();
+        unknown.retain(|&column| {
+            let Some(meaning) = meaning(column, runs.is_some()) else { return true };
+            // A count of finished runs only repeats their share.
+            if !(has_share && meaning == Meaning::Successes(Unit::Runs) && column.hint == ColumnHint::Outcome) {
+                columns.push((column, meaning));
+            }
+            false
+        });
+        Endings { columns, times: None, runs }
+    }
+
+    /// Also reads words for a failure in the column of times.
+    pub(super) fn watch_times(&mut self, times: &'a ResultColumn) {
+        if times.texts.iter().flatten().any(|text| success_in_words(text) == Some(false)) {
+            self.times = Some(times);
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.columns.is_empty() && self.times.is_none()
+    }
+
+    /// Returns the number of runs behind a row.
+    pub(super) fn runs(&self, row: usize) -> f64 {
+        self.runs.and_then(|column| column.numbers[row]).map_or(1.0, |runs| runs.clamp(0.0, 1e15))
+    }
+
+    /// Returns the share of a row's runs that finished, if the table tells.
+    pub(super) fn completion(&self, row: usize) -> Option<f64> {
+        let mut successes: Option<f64> = None;
+        let mut failures: Option<f64> = None;
+        for &(column, meaning) in &self.columns {
+            let Some(share) = self.share(column, meaning, row) else { continue };
+            if matches!(meaning, Meaning::Successes(_)) {
+                successes = Some(successes.map_or(share, |other| other.min(share)));
+            } else {
+                failures = Some(failures.unwrap_or(0.0) + share);
+            }
+        }
+        if let Some(times) = self.times {
+            let has_failed = times.texts[row].as_deref().and_then(success_in_words) == Some(false);
+            failures = Some(failures.unwrap_or(0.0) + f64::from(has_failed));
+        }
+
+        let without_failure = failures.map(|share| (1.0 - share).max(0.0));
+        successes.into_iter().chain(without_failure).reduce(f64::min)
+    }
+
+    /// Returns the column and the row of each cell that tells no ending.
+    pub(super) fn invalid_cells(&self) -> Vec<(&'a ResultColumn, usize)> {
+        let mut cells = Vec::new();
+        for &(column, meaning) in &self.columns {
+            for row in (0..column.texts.len()).filter(|&row| column.texts[row].is_some()) {
+                if !self.share(column, meaning, row).is_some_and(|share| (0.0..=1.0).contains(&share)) {
+                    cells.push((column, row));
+                }
+            }
+        }
+        cells
+    }
+
+    /// Returns the columns that are read as percentages although nothing marks them as such.
+    pub(super) fn unmarked_percentages(&self) -> impl Iterator<Item = &'a ResultColumn> {
+        let is_percent =
+            |meaning| matches!(meaning, Meaning::Successes(Unit::Percent) | Meaning::Failures(Unit::Percent));
+        self.columns.iter().filter(move |(_, meaning)| is_percent(*meaning)).map(|(column, _)| *column)
+    }
+
+    /// Returns the share of a row's runs that a column counts: its successes, or its failures.
+    fn share(&self, column: &ResultColumn, meaning: Meaning, row: usize) -> Option<f64> {
+        let Some(text) = column.texts[row].as_deref() else {
+            return if matches!(meaning, Meaning::Successes(_)) { None } else { Some(0.0) };
+        };
+        let (unit, counts_successes) = match meaning {
+            Meaning::Successes(unit) => (unit, true),
+            Meaning::Failures(unit) => (unit, false),
+            Meaning::Error => {
+                let is_none = text == "none" || text.parse() == Ok(0.0) || truth(text) == Some(false);
+                return Some(f64::from(!is_none));
+            }
+        };
+
+        if let Some(is_true) = truth(text) {
+            return Some(f64::from(is_true));
+        }
+        if let Some(has_succeeded) = success_in_words(text) {
+            return Some(f64::from(has_succeeded == counts_successes));
+        }
+        let number = column.numbers[row]?;
+        // The table reads `2/10` as a share of successes, also in a column of failures.
+        let is_inverted = !counts_successes && column.hint == ColumnHint::Outcome && !column.is_numeric;
+        Some(match unit {
+            _ if is_inverted => 1.0 - number,
+            Unit::Share => number,
+            Unit::Percent => number / 100.0,
+            Unit::Runs => number / self.runs(row).max(1.0),
+        })
+    }
+}
+
+/// Returns what a column says about the endings of runs, if anything.
+fn meaning(column: &ResultColumn, has_runs: bool) -> Option<Meaning> {
+    let name = core_name(column);
+    let texts = || column.texts.iter().flatten();
+    let is_flag = texts().all(|text| truth(text).is_some() || text.parse().is_ok_and(|it: f64| it == 0.0 || it == 1.0));
+    let unit = Unit::new(column, has_runs);
+    texts().next()?;
+
+    if is_named_as_failures(column) {
+        let is_rate = column.name.split('_').any(|word| RATES.contains(&word));
+        // A number under `timeout` is the limit itself.
+        let is_count = has_runs && name != "timeout";
+        let is_of_one_run = FAILED.contains(&name.as_str()) && (is_flag || !column.is_numeric);
+        return (is_rate || is_count || is_of_one_run).then_some(Meaning::Failures(unit));
+    }
+    let is_error = ERRORS.contains(&column.name.as_str()) || ["is_error", "has_error"].contains(&column.name.as_str());
+    if is_error && (is_flag || !column.is_numeric) || EXIT_CODES.contains(&name.as_str()) && column.is_numeric {
+        return Some(Meaning::Error);
+    }
+
+    let is_status = STATUSES.contains(&name.as_str()) && texts().all(|text| success_in_words(text).is_some());
+    let counts_successes =
+        column.hint == ColumnHint::Outcome && !column.name.contains("fail") && !column.name.contains("err");
+    let is_completion = figures::named(&column.name) == Some(COMPLETION);
+    (is_status || counts_successes || is_completion).then_some(Meaning::Successes(unit))
+}
+
+fn is_named_as_failures(column: &ResultColumn) -> bool {
+    let name = core_name(column);
+    FAILED.contains(&name.as_str()) || COUNTS_OF_FAILED.contains(&name.as_str())
+}
+
+fn core_name(column: &ResultColumn) -> String {
+    let words = column.name.split('_').filter(|word| !FILLERS.contains(word) && !RATES.contains(word));
+    words.collect::<Vec<_>>().join("_")
+}
+
+/// Reads `true`, `no` and the like.
+pub(super) fn truth(text: &str) -> Option<bool> {
+    match text.to_lowercase().as_str() {
+        "true" | "yes" | "y" => Some(true),
+        "false" | "no" | "n" => Some(false),
+        _ => None,
+    }
+}
+
+/// Reads a word for an ending, such as `ok` or `timed out`.
+fn success_in_words(text: &str) -> Option<bool> {
+    let letters: String = text.chars().filter(char::is_ascii_alphabetic).collect();
+    let letters = letters.to_ascii_lowercase();
+
+    if SUCCESS_WORDS.contains(&letters.as_str()) {
+        Some(true)
+    } else {
+        FAILURE_STEMS.iter().any(|stem| letters.contains(stem)).then_some(false)
+    }
+}

@@ -1,0 +1,152 @@
+//! The means of the runs at one point.
+//!
+//! As in a sweep, all figures but the completion are those of finished runs. Where runs did different work, such as task
+//! suites, each piece of work is averaged first, and counts the same.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::engine::SortedMap;
+use crate::experiment::measured::columns::ColumnRoles;
+use crate::experiment::measured::endings::Endings;
+use crate::experiment::measured::figures::{COMPLETION, TIME};
+use crate::scaling::stats::t95;
+use crate::scaling::tails::t_quantile;
+use crate::scaling::{Interval, Welford};
+use crate::table::result_table::ResultColumn;
+
+/// From this many pieces of work, their scatter gives the noise. With fewer, that of the repetitions does.
+const ENOUGH_WORKS: usize = 4;
+
+/// The rows of the table, by their labels on the axes.
+pub(super) type RowsByPoint = BTreeMap<Vec<String>, Vec<usize>>;
+
+/// The runs behind the means of one point.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct PointRuns {
+    pub(super) runs: f64,
+    /// The times of the finished runs, by their piece of work, in the order of its name.
+    pub(super) times: Vec<(String, Times)>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Times {
+    mean: f64,
+    /// The variance of that mean, and its degrees of freedom. It is unknown for one run, and for a table of means.
+    noise: Option<(f64, f64)>,
+}
+
+/// The rows of one point, by their piece of work.
+pub(super) struct PointRows(SortedMap<String, Vec<usize>>);
+
+impl PointRows {
+    pub(super) fn new(rows: &[usize], work: &[&ResultColumn]) -> PointRows {
+        let mut by_work = SortedMap::<String, Vec<usize>>::default();
+        for &row in rows {
+            let names: Vec<&str> = work.iter().filter_map(|column| column.texts[row].as_deref()).collect();
+            by_work.entry(names.join("\n")).or_default().push(row);
+        }
+        PointRows(by_work)
+    }
+
+    /// Returns the mean of each figure.
+    pub(super) fn means(&self, roles: &ColumnRoles<'_>) -> BTreeMap<String, f64> {
+        let mut means = BTreeMap::new();
+        for (figure, column) in &roles.figures {
+            let of_works = self.0.values().filter_map(|rows| mean(column, rows, &roles.endings));
+            means.extend(average(of_works).map(|mean| ((*figure).to_owned(), mean)));
+        }
+
+        let completions = self.0.values().filter_map(|rows| completion(rows, &roles.endings));
+        means.extend(average(completions).map(|mean| (COMPLETION.to_owned(), mean)));
+        means
+    }
+
+    pub(super) fn runs(&self, roles: &ColumnRoles<'_>) -> PointRuns {
+        let runs = self.0.values().flatten().map(|&row| roles.endings.runs(row)).sum();
+        let of_work = |(work, rows): (&String, &Vec<usize>)| {
+            Some((work.clone(), Times::new(roles.column_of(TIME)?, rows, &roles.endings)?))
+        };
+        PointRuns { runs, times: self.0.iter().filter_map(of_work).collect() }
+    }
+}
+
+impl Times {
+    fn new(column: &ResultColumn, rows: &[usize], endings: &Endings<'_>) -> Option<Times> {
+        let finished = rows.iter().filter(|&&row| endings.completion(row) != Some(0.0));
+        let times: Vec<f64> = finished.filter_map(|&row| column.numbers[row]).collect();
+        let are_single_runs = rows.iter().all(|&row| endings.runs(row) <= 1.0);
+
+        let count = times.len() as f64;
+        let sd = times.iter().copied().collect::<Welford>().sd();
+        let noise = (are_single_runs && times.len() > 1).then(|| (sd * sd / count, count - 1.0));
+        Some(Times { mean: mean(column, rows, endings)?, noise })
+    }
+}
+
+impl PointRuns {
+    /// Returns the times of this point and of another, for each piece of work that both did.
+    fn shared_with<'a>(&'a self, other: &'a PointRuns) -> impl Iterator<Item = (&'a Times, &'a Times)> {
+        self.times.iter().filter_map(|(work, own)| {
+            let place = other.times.binary_search_by(|(name, _)| name.cmp(work)).ok()?;
+            Some((own, &other.times[place].1))
+        })
+    }
+
+    /// Returns the mean of the speedups within each piece of work.
+    pub(super) fn speedup_over(&self, alone: &PointRuns) -> Option<f64> {
+        average(self.shared_with(alone).filter(|(team, _)| team.mean > 0.0).map(|(team, alone)| alone.mean / team.mean))
+    }
+
+    /// Returns the mean times of this point and of another, on the work that both did.
+    pub(super) fn times_beside(&self, other: &PointRuns) -> Option<[f64; 2]> {
+        let own = average(self.shared_with(other).map(|(own, _)| own.mean))?;
+        let others = average(self.shared_with(other).map(|(_, other)| other.mean))?;
+        Some([own, others])
+    }
+
+    /// Returns how much longer this point takes than another, in seconds. Returns `None` if the noise is unknown.
+    pub(super) fn excess_over(&self, other: &PointRuns) -> Option<Interval> {
+        let excesses: Welford = self.shared_with(other).map(|(own, other)| own.mean - other.mean).collect();
+        let works = self.shared_with(other).count();
+        if works >= ENOUGH_WORKS {
+            return Some(Interval { estimate: excesses.mean(), half_width: excesses.half_width(t95(works)) });
+        }
+
+        // Welch's interval.
+        let noises = self.shared_with(other).flat_map(|(own, other)| [own.noise, other.noise]);
+        let noises = noises.collect::<Option<Vec<_>>>().filter(|noises| !noises.is_empty())?;
+        let variance: f64 = noises.iter().map(|(variance, _)| variance).sum();
+        let spread: f64 = noises.iter().map(|(variance, df)| variance * variance / df).sum();
+        let half_width =
+            if spread > 0.0 { t_quantile(0.975, variance * variance / spread) * variance.sqrt() } else { 0.0 };
+        Some(Interval { estimate: excesses.mean(), half_width: half_width / works as f64 })
+    }
+}
+
+/// Returns the mean of a column over the finished runs of some rows.
+pub(super) fn mean(column: &ResultColumn, rows: &[usize], endings: &Endings<'_>) -> Option<f64> {
+    let finished = |row: usize| endings.completion(row).unwrap_or(1.0) * endings.runs(row);
+    weighted(rows.iter().filter_map(|&row| Some((column.numbers[row]?, finished(row)))))
+}
+
+fn completion(rows: &[usize], endings: &Endings<'_>) -> Option<f64> {
+    weighted(rows.iter().filter_map(|&row| Some((endings.completion(row)?, endings.runs(row)))))
+}
+
+fn average(values: impl Iterator<Item = f64>) -> Option<f64> {
+    weighted(values.map(|value| (value, 1.0)))
+}
+
+fn weighted(values: impl Iterator<Item = (f64, f64)>) -> Option<f64> {
+    let mut sum = 0.0;
+    let mut weights = 0.0;
+    for (value, weight) in values.filter(|(_, weight)| *weight > 0.0) {
+        sum += value * weight;
+        weights += weight;
+    }
+    (weights > 0.0).then(|| sum / weights)
+}

@@ -1,0 +1,247 @@
+//! What to do with the columns of a table that match nothing in the sweep.
+//!
+//! Runs are averaged over such a column, unless their mean would describe none of them. Those that are set apart are compared
+//! separately. A result of a run never selects it, and neither does the order of the rows.
+
+use std::cmp::Reverse;
+
+use crate::corpus::LabelKey;
+use crate::engine::math::{exp, ln};
+use crate::engine::{SortedMap, SortedSet};
+use crate::experiment::measured::columns::ColumnRoles;
+use crate::experiment::measured::endings::truth;
+use crate::experiment::measured::figures::TIME;
+use crate::experiment::measured::means::{RowsByPoint, mean};
+use crate::problem::{one_line, plural};
+use crate::table::result_table::{ColumnHint, ResultColumn};
+
+/// Most values that a note lists.
+const MOST_LISTED: usize = 5;
+/// A column with more values describes single runs or tasks, and not setups.
+const MOST_SETUPS: usize = 8;
+/// Setups whose times differ by more than this factor are not averaged.
+const FAR_APART: f64 = 2.0;
+/// An experimenter gives each value of a setting about the same number of runs: at most this many times that of another.
+const BALANCED: f64 = 1.5;
+
+/// Words for the piece of work that a run did, and those that may accompany them.
+const WORK: &str = "benchmark case dataset instance issue job pool problem project repo repository suite task workload";
+const OF_WORK: &str = "id kind label name set test type";
+/// Words for something that is chosen before a run.
+const SETTINGS: &str = "budget effort limit max temp temperature top version";
+/// Words for something that a run produces.
+const RESULTS: &str = "accepted accuracy answer attempts calls commits conflict conflicts correct edits error errors fail \
+    failed failure failures grade lines merge merged messages outcome pass passed patches quality reason resolved result \
+    retries reward rounds score solved status steps tests turns verdict winner";
+
+/// Runs that differ from the main ones in a column that the sweep has no axis for.
+pub(super) struct ApartSetup {
+    /// The column and its value: `temperature 1`.
+    pub(super) label: String,
+    pub(super) points: RowsByPoint,
+}
+
+/// The rows of a table, divided by its unmatched columns.
+pub(super) struct Setups<'a> {
+    pub(super) main: RowsByPoint,
+    pub(super) apart: Vec<ApartSetup>,
+    /// The columns that name the work of a run, such as a task suite.
+    pub(super) work: Vec<&'a ResultColumn>,
+    pub(super) notes: Vec<String>,
+}
+
+impl<'a> Setups<'a> {
+    pub(super) fn new(roles: &ColumnRoles<'a>, main: RowsByPoint) -> Setups<'a> {
+        let mut setups = Setups { main, apart: Vec::new(), work: Vec::new(), notes: Vec::new() };
+        let (work, others): (Vec<_>, Vec<_>) = roles.unknown.iter().copied().partition(|column| names_work(column));
+        let mut averaged = Vec::new();
+        let mut unused = Vec::new();
+
+        for column in work.into_iter().chain(others) {
+            if names_work(column) && setups.differs_only_between_points(column) {
+                let title = one_line(&column.title);
+                setups
+                    .notes
+                    .push(format!("{title} differs from point to point, so the points may have done different work"));
+                continue;
+            }
+            if !setups.divides_runs(column) {
+                unused.push(column.title.as_str());
+                continue;
+            }
+            setups.set_apart(column, roles);
+            if setups.differs_within_points(column) {
+                averaged.push(column.title.as_str());
+                setups.work.extend(names_work(column).then_some(column));
+            }
+        }
+
+        if !averaged.is_empty() {
+            setups.notes.push(format!("runs are averaged over {}, for which the sweep has no axis", listed(averaged)));
+        }
+        if !unused.is_empty() {
+            let count = plural(unused.len(), "column");
+            setups.notes.push(format!("left out {count} without a matching axis or figure: {}", listed(unused)));
+        }
+        setups
+    }
+
+    fn rows(&self) -> Vec<usize> {
+        self.main.values().flatten().copied().collect()
+    }
+
+    fn differs_within_points(&self, column: &ResultColumn) -> bool {
+        self.main.values().any(|rows| values_in(column, rows).len() > 1)
+    }
+
+    fn differs_only_between_points(&self, column: &ResultColumn) -> bool {
+        !self.differs_within_points(column) && values_in(column, &self.rows()).len() > 1
+    }
+
+    /// Returns true for a column such as `machine`, and false for one such as `commit` or `patches`.
+    fn divides_runs(&self, column: &ResultColumn) -> bool {
+        let rows = self.rows();
+        let values = values_in(column, &rows);
+        let has_gaps = rows.iter().any(|&row| column.texts[row].is_none());
+        if has_gaps || 2 * values.len() > rows.len() || !self.differs_within_points(column) {
+            return false;
+        }
+        if names_work(column) {
+            return true;
+        }
+        if self.follows_from_work(column, &rows) || values.len() > MOST_SETUPS {
+            return false;
+        }
+        if has_word(column, SETTINGS) {
+            return true;
+        }
+
+        let is_figure = matches!(column.hint, ColumnHint::Time(_) | ColumnHint::OtherFigure);
+        if has_word(column, RESULTS) || column.is_numeric && is_figure {
+            return false;
+        }
+        // A number or a flag of unknown meaning may be a result, unless the runs were clearly planned around it.
+        let may_be_result = column.is_numeric || values.iter().all(|value| truth(value).is_some());
+        !may_be_result || self.is_balanced(column, values.len())
+    }
+
+    /// Returns true for a property of the work, such as the number of features in a task.
+    fn follows_from_work(&self, column: &ResultColumn, rows: &[usize]) -> bool {
+        self.work.iter().any(|work| {
+            let pairs: SortedSet<_> = rows.iter().map(|&row| (&work.texts[row], &column.texts[row])).collect();
+            pairs.len() == values_in(work, rows).len()
+        })
+    }
+
+    /// Returns true if each of several points has about as many runs with each value.
+    fn is_balanced(&self, column: &ResultColumn, values: usize) -> bool {
+        let is_even = |rows: &Vec<usize>| {
+            let mut counts = SortedMap::<_, f64>::default();
+            for &row in rows {
+                *counts.entry(&column.texts[row]).or_default() += 1.0;
+            }
+            let fewest = counts.values().copied().fold(f64::INFINITY, f64::min);
+            counts.len() == values && counts.values().all(|count| *count <= BALANCED * fewest)
+        };
+        self.main.len() > 1 && self.main.values().all(is_even)
+    }
+
+    /// Moves the values of a column that must not be averaged with its main value out of the main rows.
+    fn set_apart(&mut self, column: &ResultColumn, roles: &ColumnRoles<'_>) {
+        let groups = self.by_value(column);
+        let Some((main_value, main)) = widest(&groups).filter(|_| groups.len() <= MOST_SETUPS) else { return };
+        let is_work = names_work(column);
+        // The mean of two doses describes neither.
+        let is_setting = !is_work && (column.is_numeric || groups.keys().all(|value| truth(value).is_some()));
+
+        let mut moved = Vec::new();
+        for (&value, own) in groups.iter().filter(|(value, _)| **value != main_value) {
+            if is_setting || is_stray(own, main) || !is_work && are_far_apart(own, main, roles) {
+                moved.push(value);
+                let label = one_line(&format!("{} {value}", column.title)).into_owned();
+                self.apart.push(ApartSetup { label, points: own.clone() });
+            }
+        }
+        if moved.is_empty() {
+            return;
+        }
+
+        for rows in self.main.values_mut() {
+            rows.retain(|&row| !moved.contains(&text(column, row)));
+        }
+        self.main.retain(|_, rows| !rows.is_empty());
+        let title = one_line(&column.title);
+        let kept = listed(groups.keys().copied().filter(|value| !moved.contains(value)).collect());
+        self.notes.push(format!(
+            "rows differ by {title}, which is no axis of the sweep; the measured values are those of {title} {kept}, and the \
+             other rows are compared separately"
+        ));
+    }
+
+    fn by_value<'c>(&self, column: &'c ResultColumn) -> SortedMap<&'c str, RowsByPoint> {
+        let mut groups = SortedMap::<_, RowsByPoint>::default();
+        for (labels, rows) in &self.main {
+            for &row in rows {
+                groups.entry(text(column, row)).or_default().entry(labels.clone()).or_default().push(row);
+            }
+        }
+        groups
+    }
+}
+
+/// Returns the value that covers most points, then most rows. Of equal ones, the least is taken.
+fn widest<'g, 'c>(groups: &'g SortedMap<&'c str, RowsByPoint>) -> Option<(&'c str, &'g RowsByPoint)> {
+    let rank = |(value, points): &(&str, &RowsByPoint)| (points.len(), count(points), Reverse(LabelKey::new(value)));
+    groups.iter().map(|(value, points)| (*value, points)).max_by_key(rank)
+}
+
+/// Returns true for a few runs at one point of a wider experiment, such as a warm-up. They would only distort that point.
+fn is_stray(own: &RowsByPoint, main: &RowsByPoint) -> bool {
+    own.len() == 1 && main.len() > 1 && count(own) < count(main) && own.keys().all(|labels| main.contains_key(labels))
+}
+
+/// Compares two setups by the geometric mean of the ratios of their times, at the points that both have.
+fn are_far_apart(own: &RowsByPoint, main: &RowsByPoint, roles: &ColumnRoles<'_>) -> bool {
+    let Some(column) = roles.column_of(TIME).or(roles.figures.first().map(|(_, column)| *column)) else { return false };
+    let log_ratio = |(labels, rows): (&Vec<String>, &Vec<usize>)| {
+        let ratio = mean(column, rows, &roles.endings)? / mean(column, main.get(labels)?, &roles.endings)?;
+        Some(ln(ratio)).filter(|log| log.is_finite())
+    };
+    let logs: Vec<f64> = own.iter().filter_map(log_ratio).collect();
+
+    !logs.is_empty() && exp((logs.iter().sum::<f64>() / logs.len() as f64).abs()) > FAR_APART
+}
+
+fn count(points: &RowsByPoint) -> usize {
+    points.values().map(Vec::len).sum()
+}
+
+fn has_word(column: &ResultColumn, list: &str) -> bool {
+    column.name.split('_').any(|word| is_in(word, list))
+}
+
+fn is_in(word: &str, list: &str) -> bool {
+    list.split_whitespace().any(|known| known == word)
+}
+
+fn names_work(column: &ResultColumn) -> bool {
+    has_word(column, WORK) && column.name.split('_').all(|word| is_in(word, WORK) || is_in(word, OF_WORK))
+}
+
+fn text(column: &ResultColumn, row: usize) -> &str {
+    column.texts[row].as_deref().unwrap_or("(empty)")
+}
+
+/// Returns the different values of some rows, in their order.
+pub(super) fn values_in<'a>(column: &'a ResultColumn, rows: &[usize]) -> Vec<&'a str> {
+    let mut seen = SortedSet::default();
+    rows.iter().map(|&row| text(column, row)).filter(|text| seen.insert(*text)).collect()
+}
+
+pub(super) fn listed(mut values: Vec<&str>) -> String {
+    if values.len() > MOST_LISTED {
+        values.truncate(MOST_LISTED);
+        values.push("..");
+    }
+    one_line(&values.join(", ")).into_owned()
+}

@@ -1,0 +1,85 @@
+//! Measurements against the advice of a sweep.
+
+use std::fs;
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::binary::{Ran, brooks};
+
+/// One, two, four and eight agents take exactly 240, 120, 60 and 30 seconds.
+const JOB: &str = "name: job
+workload: { tasks: 24, size: 400 tokens }
+team: { profile: { latency: 10s } }
+architecture: preassigned
+prices: { input: 3, output: 15 }
+sweep: { agents: [1, 2, 4, 8] }
+replications: 2
+";
+const SLOWER: &str = "agents,seconds\n1,238\n1,242\n2,470\n2,490\n4,950\n4,970\n";
+
+fn sweep(table: &str, options: &str) -> (Ran, TempDir) {
+    let folder = TempDir::new().unwrap();
+    fs::write(folder.path().join("job.yaml"), JOB).unwrap();
+    fs::write(folder.path().join("runs.csv"), table).unwrap();
+    (brooks(&format!("sweep job.yaml --measured runs.csv {options}")).within(&folder).run(), folder)
+}
+
+fn advice(table: &str) -> Value {
+    sweep(table, "--format json").0.json()["measured"]["advice"][0].take()
+}
+
+#[test]
+fn time_and_cost_are_scaled_by_the_geometric_mean() {
+    let document = sweep("agents,seconds,cost\n1,240,1\n2,240,1\n4,240,1\n", "--format json").0.json();
+    let advised = &document["measured"]["advice"][0];
+    let number = |value: &Value| (value.as_f64().unwrap() * 1e6).round() / 1e6;
+
+    // The ratios are 1, 2 and 4.
+    let time = &advised["scaled_time_s"];
+    assert_eq!(
+        [&time["factor"], &time["value"], &time["range"][0], &time["range"][1]].map(number),
+        [2.0, 60.0, 30.0, 120.0]
+    );
+    let cost = number(&document["rows"][3]["cost.mean"]) * number(&advised["scaled_cost"]["factor"]);
+    assert!((number(&advised["scaled_cost"]["value"]) / cost - 1.0).abs() < 1e-3);
+}
+
+#[test]
+fn slower_teams_contradict_advice_beyond_the_measured_sizes() {
+    let found = &advice(SLOWER)["contradiction"];
+    assert_eq!((&found["kind"], &found["row"], &found["rival_row"]), (&"slower".into(), &2.into(), &0.into()));
+}
+
+#[test]
+fn missing_gain_and_failures_contradict_the_advice() {
+    assert_eq!(advice("agents,seconds\n4,59\n4,61\n8,58\n8,60\n")["contradiction"]["kind"], "no_faster");
+    assert_eq!(advice("agents,seconds,failed\n8,30,0\n8,900,1\n8,900,1\n8,900,1\n")["contradiction"]["kind"], "fails");
+}
+
+#[test]
+fn agreement_and_noise_contradict_nothing() {
+    for table in [
+        "agents,seconds\n1,720\n2,360\n4,180\n8,90\n",
+        "agents,seconds\n4,20\n4,100\n8,10\n8,150\n",
+        // The large team had the long task as well.
+        "task,agents,seconds\na,4,60\na,4,62\na,8,30\na,8,31\nb,8,900\nb,8,910\nb,1,7000\nb,1,7100\n",
+    ] {
+        let advised = advice(table);
+        assert!(advised["row"] == 3 && advised["contradiction"].is_null(), "{table}: {advised}");
+    }
+}
+
+#[test]
+fn contradiction_leads_every_format() {
+    let first = sweep(SLOWER, "--format json").0.json()["answer"]["headline"][0].take();
+    let first = first.as_str().unwrap();
+    assert!(first.contains("contradict") && first.contains("16m 00s"), "{first}");
+
+    let (ran, folder) = sweep(SLOWER, "-o out --html page.html");
+    let stored = brooks("report out").within(&folder).run().done();
+    for screen in [ran.done(), stored] {
+        assert!(screen.replace('\n', " ").starts_with(first), "{screen}");
+    }
+    assert!(fs::read_to_string(folder.path().join("page.html")).unwrap().contains(first));
+}
