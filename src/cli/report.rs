@@ -95,10 +95,12 @@ fn print(
         screen.closing.push(format!("Charts and all points: {}", output.display()));
         let mut document = screen.document(console.detail());
         document.footer(&footer(seed, &command()));
-        console.show(document.extend_opening(&whole.measured_sentences()).warn_first(gaps));
+        whole.add_measurements(&mut document, console.detail());
+        console.show(document.warn_first(gaps));
         return Ok(());
     }
-    let mut verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };
+    let verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };
+    let mut verdict = whole.measured_headline().around(verdict);
     verdict.extend(whole.measured_sentences());
     if !gaps.is_empty() {
         verdict.retain(|line| line != gaps);

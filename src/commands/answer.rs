@@ -135,7 +135,7 @@ impl<'a> Answer<'a> {
         self.measured().filter(|_| !self.advice.shows_measurements())
     }
 
-    fn measured_headline(&self) -> MeasuredHeadline {
+    pub(crate) fn measured_headline(&self) -> MeasuredHeadline {
         match self.measured_to_add().zip(self.findings.as_ref()) {
             Some(((sweep, _), findings)) => MeasuredHeadline::new(sweep, findings),
             None => MeasuredHeadline::default(),
@@ -154,6 +154,14 @@ impl<'a> Answer<'a> {
     /// Returns the sentences on the measurements, for a report with its own layout.
     pub(crate) fn measured_sentences(&self) -> Vec<String> {
         self.measured_to_add().map(|(sweep, measured)| errors::sentences(sweep, measured)).unwrap_or_default()
+    }
+
+    /// Adds the measurements to a document that has the advice and its findings.
+    pub(crate) fn add_measurements(&self, document: &mut Document, detail: Detail) {
+        if let Some((sweep, measured)) = self.measured_to_add() {
+            self.measured_headline().add_to(document);
+            errors::add(document, sweep, measured, detail);
+        }
     }
 
     /// Draws the measured figures on their simulated curves, as a file.
@@ -206,7 +214,9 @@ impl<'a> Answer<'a> {
         self.study_for_people();
         let mut outline = self.advice.outline(is_narrow);
         outline.verdict = self.measured_headline().around(outline.verdict);
-        outline.method.extend(self.measured_sentences());
+        outline.method.extend(
+            self.measured_to_add().map(|(sweep, measured)| errors::beside_finding(sweep, measured)).unwrap_or_default(),
+        );
         outline.method.extend(self.assumed_line());
         outline
     }
@@ -278,10 +288,7 @@ impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
         self.study_for_people();
         let mut document = self.advice.document(detail);
-        if let Some((sweep, measured)) = self.measured_to_add() {
-            self.measured_headline().add_to(&mut document);
-            errors::add(&mut document, sweep, measured, detail);
-        }
+        self.add_measurements(&mut document, detail);
         assumptions::add(&mut document, self.assumptions(), detail);
         document
     }

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::experiment::SweepResult;
+use crate::experiment::advice::TimeMetric;
 use crate::experiment::measured::{Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, ScaledFigure};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
@@ -29,7 +30,7 @@ impl MeasuredHeadline {
         let only = advice.iter().find(|advised| Some(advised.row) == findings.decision.only && sweep.rows.len() > 1);
         MeasuredHeadline {
             before: words.contradictions(&advice),
-            after: only.and_then(|advised| scaled(advised, measured, findings.focus.time().name())),
+            after: only.and_then(|advised| scaled(advised, measured, findings)),
         }
     }
 
@@ -128,7 +129,14 @@ impl Words<'_> {
     }
 }
 
-fn scaled(advised: &MeasuredAdvice, measured: &MeasuredComparison, time: &str) -> Option<String> {
+fn scaled(advised: &MeasuredAdvice, measured: &MeasuredComparison, findings: &Findings) -> Option<String> {
+    let time = findings.focus.time().name();
+    let subject = match findings.focus.time() {
+        TimeMetric::Makespan if findings.focus.subject.is_workflow() => "the mean request at the advised concurrency",
+        TimeMetric::Makespan => "the advised team",
+        TimeMetric::Response => "the advised team's mean response",
+        TimeMetric::RequestP95 => "the p95 at the advised concurrency",
+    };
     let takes = advised.time.map(|time| format!("takes {}", with_range(time, number::seconds)));
     let costs = advised.cost.map(|cost| format!("costs {}", with_range(cost, number::money)));
     let figures: Vec<String> = takes.into_iter().chain(costs).collect();
@@ -136,8 +144,8 @@ fn scaled(advised: &MeasuredAdvice, measured: &MeasuredComparison, time: &str) -
 
     // The factor is a mean over the curve, so the team's own runs may say otherwise.
     let own = measured.value(advised.row, time).filter(|_| points > 1);
-    let own = own.map_or_else(String::new, |time| format!(" Its own runs took {}.", number::seconds(time)));
-    Some(format!("Scaled to {}, the advised team {}.{own}", plural(points, "measured point"), figures.join(" and ")))
+    let own = own.map_or_else(String::new, |time| format!(" Its own measurement is {}.", number::seconds(time)));
+    Some(format!("Scaled to {}, {subject} {}.{own}", plural(points, "measured point"), figures.join(" and ")))
 }
 
 fn with_range(figure: ScaledFigure, show: fn(f64) -> String) -> String {

@@ -1,12 +1,9 @@
 //! The errors of a sweep against its measurements, as sentences, a table and JSON.
 
-use std::collections::BTreeSet;
-
 use serde_json::{Map, Value, json};
 
 use crate::experiment::SweepResult;
-use crate::experiment::measured::{FigureError, MeasuredComparison, SetupError, TIME, simulated};
-use crate::experiment::result::axis_name;
+use crate::experiment::measured::{Agreement, FigureError, MeasuredComparison, SetupError, TIME, simulated};
 use crate::problem::plural;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
@@ -15,7 +12,7 @@ use crate::report::{json_number, listed};
 use crate::scenario::MODEL_AXIS;
 
 /// Most figures in a sentence.
-const MOST_FIGURES: usize = 6;
+const MOST_FIGURES: usize = 4;
 /// Most figures of the paper's runs that a screen shows beside a sweep of something else.
 const MOST_OF_PAPER: usize = 1;
 pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
@@ -35,47 +32,68 @@ fn percent(error: f64) -> String {
     if error.is_finite() { number::percent(error) } else { "unknown, as no simulated run completed".to_owned() }
 }
 
-/// Adds the comparison to the report of a sweep.
+/// Adds what the finding and the columns leave out to the report of a sweep.
 pub(crate) fn add(document: &mut Document, sweep: &SweepResult, measured: &MeasuredComparison, detail: Detail) {
-    document.extend_opening(&sentences(sweep, measured));
+    document.extend_opening(why_not_compared(measured).as_slice());
+    document.paragraphs(remarks(sweep, measured));
     if !detail.is_screen() && !measured.figures.is_empty() {
         document.gap().captioned_table(CAPTION, table(measured), TableFit::Whole);
     }
 }
 
-/// Returns the errors, what lies outside the measurements, and the notes on the table.
+/// Returns the errors, what lies outside the measurements, and the notes on the table, for a report without findings.
 pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
+    let errors = Agreement::new(sweep, measured).map(|agreement| finding(&agreement));
+    errors.into_iter().chain(beside_finding(sweep, measured)).collect()
+}
+
+/// Returns those [`sentences`] that are not part of the finding.
+pub(crate) fn beside_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
+    why_not_compared(measured).into_iter().chain(remarks(sweep, measured)).collect()
+}
+
+fn why_not_compared(measured: &MeasuredComparison) -> Option<String> {
     let table = &measured.table;
     let source = if table.is_of_paper() { "the paper" } else { &table.source };
-    let (points, all) = (measured.rows.len(), sweep.rows.len());
-    let first = if points == 0 && table.is_of_paper() {
-        "This sweep is outside what the paper measured: centralized and decentralized teams of 1 to 5, of its three models."
-            .to_owned()
-    } else if points == 0 {
-        format!("No point of this sweep was measured in {source}.")
+
+    if measured.rows.is_empty() && table.is_of_paper() {
+        let teams = "centralized and decentralized teams of 1 to 5, of its three models";
+        Some(format!("This sweep is outside what the paper measured: {teams}."))
+    } else if measured.rows.is_empty() {
+        Some(format!("No point of this sweep was measured in {source}."))
     } else if table.changes.is_empty() {
-        let count = plural(points, "point");
-        let of_all = if points < all { format!(" (of {all} simulated)") } else { String::new() };
-        let most = if table.is_of_paper() { MOST_OF_PAPER } else { MOST_FIGURES };
-        let mut errors: Vec<String> = measured.figures.iter().take(most).map(error_in_words).collect();
-        if measured.figures.len() > most {
-            errors.push(format!("-v has {} more", measured.figures.len() - most));
-        }
-        let (far_off, unmeasured) = (far_off(sweep, measured).unwrap_or_default(), unmeasured(sweep, measured));
-        let runs = measured.total_runs().filter(|runs| *runs > points as u64);
-        let runs = runs.map_or_else(String::new, |runs| format!(", from {} runs", number::count(runs)));
-        format!(
-            "Median error at {count} measured in {source}{of_all}{runs}: {}.{far_off}{unmeasured}",
-            errors.join("; ")
-        )
+        None
     } else {
-        format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes))
-    };
+        Some(format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes)))
+    }
+}
+
+/// Returns the notes on the table, and the errors against its other setups.
+fn remarks(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
+    let table = &measured.table;
     let notes = table.notes.iter().map(|note| format!("{}: {note}.", table.source));
     let has_models = table.is_of_paper() && sweep.axes.iter().any(|axis| axis == MODEL_AXIS);
     let prices =
         has_models.then(|| "All models have the scenario's prices, so costs only compare their tokens.".to_owned());
-    std::iter::once(first).chain(prices).chain(notes).chain(other_setups(&measured.apart)).collect()
+
+    prices.into_iter().chain(notes).chain(other_setups(&measured.apart)).collect()
+}
+
+/// Words the errors, and the values of the axes that have no measurement.
+pub(crate) fn finding(agreement: &Agreement) -> String {
+    let most = if agreement.source.is_some() { MOST_FIGURES } else { MOST_OF_PAPER };
+    let mut errors: Vec<String> = agreement.figures.iter().take(most).map(error_in_words).collect();
+    if agreement.figures.len() > most {
+        errors.push(format!("-v has {} more", agreement.figures.len() - most));
+    }
+
+    let points = plural(agreement.points, "point");
+    let source = agreement.source.as_deref().unwrap_or("the paper");
+    let runs = agreement.runs.filter(|runs| *runs > agreement.points as u64);
+    let runs = runs.map_or_else(String::new, |runs| format!(" ({} runs)", number::count(runs)));
+    let first = format!("Median error at {points} measured in {source}{runs}: {}.", errors.join("; "));
+
+    [Some(first), far_off(agreement), unmeasured(agreement)].into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the errors against the runs that are not averaged with the others.
@@ -91,32 +109,22 @@ fn other_setups(setups: &[SetupError]) -> Option<String> {
 }
 
 /// Returns a further sentence if the median of the first figure hides points that are far off.
-fn far_off(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
-    let figure = measured.figures.first()?;
-    let ratio = |row: &usize| Some(simulated(&sweep.rows[*row], figure.name)? / measured.value(*row, figure.name)?);
-    let ratios = measured.rows.keys().filter_map(ratio);
-    let count = ratios.filter(|ratio: &f64| ratio.is_finite() && !(0.5..=2.0).contains(ratio)).count();
-    let is_hidden = count > 0 && 2 * count <= figure.points;
-    is_hidden.then(|| {
-        format!(" Off by more than a factor of 2: {} at {}.", figure_name(figure.name), plural(count, "point"))
-    })
+fn far_off(agreement: &Agreement) -> Option<String> {
+    let figure = agreement.figures.first()?;
+    let is_hidden = agreement.far_off > 0 && 2 * agreement.far_off <= figure.points;
+    let points = plural(agreement.far_off, "point");
+
+    is_hidden.then(|| format!("Off by more than a factor of 2: {} at {points}.", figure_name(figure.name)))
 }
 
-/// Returns a further sentence with the values of the axes that have no measurement at all.
-fn unmeasured(sweep: &SweepResult, measured: &MeasuredComparison) -> String {
-    let mut parts = Vec::new();
-    for axis in 0..sweep.axes.len() {
-        let mut seen: BTreeSet<&str> = measured.rows.keys().map(|&row| sweep.rows[row].axes[axis].as_str()).collect();
-        let labels = sweep.rows.iter().map(|row| row.axes[axis].as_str());
-        let values: Vec<&str> = labels.filter(|label| seen.insert(*label)).collect();
-        let name = axis_name(&sweep.axes, axis);
-        match values[..] {
-            [] => {}
-            [first, second, _, _, .., last] => parts.push(format!("{name} {first}, {second}, .., {last}")),
-            _ => parts.push(format!("{name} {}", values.join(", "))),
-        }
-    }
-    if parts.is_empty() { String::new() } else { format!(" Not measured: {}.", parts.join("; ")) }
+fn unmeasured(agreement: &Agreement) -> Option<String> {
+    let of_axis = |(name, values): &(String, Vec<String>)| match &values[..] {
+        [first, second, _, _, .., last] => format!("{name} {first}, {second}, .., {last}"),
+        _ => format!("{name} {}", values.join(", ")),
+    };
+    let parts: Vec<String> = agreement.unmeasured.iter().map(of_axis).collect();
+
+    (!parts.is_empty()).then(|| format!("Not measured: {}.", parts.join("; ")))
 }
 
 fn error_in_words(figure: &FigureError) -> String {

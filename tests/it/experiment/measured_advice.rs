@@ -83,3 +83,22 @@ fn contradiction_leads_every_format() {
     }
     assert!(fs::read_to_string(folder.path().join("page.html")).unwrap().contains(first));
 }
+
+#[test]
+fn table_has_the_measured_times_even_if_they_are_equal() {
+    let screen = sweep("agents,seconds\n1,77\n2,77\n4,77\n8,77\n", "-t 1").0.done();
+    let rows = screen.lines().filter(|line| line.trim_start().starts_with(['1', '2', '4', '8']));
+    assert_eq!(rows.filter(|row| row.starts_with(' ') && row.contains("1m 17s")).count(), 4, "{screen}");
+}
+
+#[test]
+fn law_is_found_only_if_the_measurements_follow_it_too() {
+    let kinds = |table: &str| -> Vec<Value> {
+        let findings = sweep(table, "--format json").0.json()["answer"]["findings"].take();
+        findings.as_array().unwrap().iter().map(|finding| finding["kind"].clone()).collect()
+    };
+    let [agreeing, slower] = ["agents,seconds\n1,720\n2,360\n4,180\n", SLOWER].map(kinds);
+
+    assert!(agreeing[0] == "measured" && agreeing.contains(&"law_holds".into()), "{agreeing:?}");
+    assert!(slower[0] == "measured" && !slower.contains(&"law_holds".into()), "{slower:?}");
+}

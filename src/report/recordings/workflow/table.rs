@@ -3,6 +3,7 @@
 use crate::experiment::advice::TimeMetric;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
+use crate::report::measured;
 use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -14,6 +15,7 @@ use crate::report::wording::terms::Terms;
 
 pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> PointFigures<'a> {
     let mut columns = times(answer);
+    columns.extend(measured::columns::of(&answer.result, findings));
     if answer.curves.iter().any(|(curve, _)| curve.len() > 1) {
         let speedup =
             |row: usize| Some(answer.result.rows[row].speedup?.estimate).filter(|_| is_single(&answer.rows[row]));

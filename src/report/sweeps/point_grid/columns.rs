@@ -24,6 +24,8 @@ pub(crate) enum ColumnRole {
     Main,
     /// It stays, however large the table is.
     Kept,
+    /// A measurement. It stays like a kept column, and is shown even if it does not vary.
+    Measured,
     /// A prediction. It is shown once if it is the same across the table.
     Law,
     /// It gives way if the table is too large.
@@ -69,7 +71,7 @@ impl FigureColumn {
         let count = self.known().count();
         match self.role {
             ColumnRole::Main => true,
-            ColumnRole::Law => count > 0,
+            ColumnRole::Law | ColumnRole::Measured => count > 0,
             // A figure that only some points have, such as a measurement, tells them apart.
             ColumnRole::Kept if count > 0 && self.cells.contains(&Cell::default()) => true,
             _ => count > 0 && (self.cells.len() == 1 || self.constant().is_none()),

@@ -2,7 +2,6 @@
 
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
 use crate::experiment::{PointResult, SweepResult};
-use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
@@ -13,6 +12,7 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
 use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
 use crate::report::wording::terms::time_name;
+use crate::report::{listed, measured};
 
 pub(super) fn of<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     let sweep = view.sweep;
@@ -27,6 +27,8 @@ pub(super) fn of<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
         column(("response_p95", "p95"), Spare(SpareColumn::SecondTime), |team| team.response_p95, number::seconds),
         column(("simulated", "simulated"), Spare(SpareColumn::SecondTime), simulated_time, number::seconds),
     ];
+
+    columns.extend(measured::columns::of(sweep, &view.findings));
 
     // The speedup of a stream only shows the rate of its arrivals.
     if time == TimeMetric::Makespan {

@@ -9,9 +9,11 @@ use serde_json::{Value, json};
 
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, ComparedTime, Diagnosis, RemedyGoal};
+use crate::experiment::measured::{Agreement, OtherSpeedup};
 use crate::experiment::result::short;
 use crate::experiment::summary::findings::{Claim, Finding, MainCause, Sensitivity, SerialLaw, of_diagnosis};
 use crate::problem::one_line;
+use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, grounds};
 pub(crate) use laws::{gain_reason, law_name, times};
@@ -68,6 +70,7 @@ impl FindingWords<'_> {
                 causes::text(finding, &self.diagnosed_team(finding), &causes::name)
             }
             Claim::Sensitive(change) => self.sensitivity(finding, change),
+            Claim::Measured(agreement) => self.agreement(agreement),
         };
         one_line(&text).into_owned()
     }
@@ -76,6 +79,15 @@ impl FindingWords<'_> {
     fn diagnosed_team(&self, finding: &Finding) -> String {
         let row = finding.rows.first().copied().filter(|&row| self.advised != Some(row) && self.summary.points > 1);
         row.map_or(String::new(), |row| format!(" with {}", self.point(row)))
+    }
+
+    fn agreement(&self, agreement: &Agreement) -> String {
+        let errors = errors::finding(agreement);
+        let Some(OtherSpeedup { row, measured, simulated }) = agreement.speedup else { return errors };
+        format!(
+            "With {}, the measured speedup is {measured:.2}x, the simulated {simulated:.2}x. {errors}",
+            self.point(row)
+        )
     }
 
     fn sensitivity(&self, finding: &Finding, change: &Sensitivity) -> String {
@@ -155,7 +167,7 @@ fn law_of(finding: &Finding) -> Option<SerialLaw> {
 /// Returns how important a finding is, 0 being the most; none if it belongs only in the details.
 fn rank(finding: &Finding, all: &[Finding], telling: Telling) -> Option<u8> {
     let goal = match &finding.claim {
-        Claim::Failure { .. } | Claim::NoBaseline { .. } => return Some(0),
+        Claim::Measured(_) | Claim::Failure { .. } | Claim::NoBaseline { .. } => return Some(0),
         Claim::NoEffect { .. } | Claim::LawHolds { .. } | Claim::LawBeaten { .. } => return Some(1),
         Claim::Ceiling(ceiling) => {
             let is_rival = |it: &&Finding| matches!(it.claim, Claim::Ceiling(_)) && law_of(it) == Some(ceiling.law);
@@ -259,6 +271,7 @@ fn details(claim: &Claim) -> Value {
             "is_joint": loss.together.is_some(),
         }),
         Claim::Remedy { goal, set, .. } => json!({ "goal": goal_key(*goal), "set": set }),
+        Claim::Measured(agreement) => json!({ "figure": agreement.figures.first().map(|figure| figure.name) }),
         Claim::Split { task, .. } => json!({ "task": task }),
         Claim::Sensitive(change) => {
             json!({ "set": [format!("{}={}", change.path, change.value)], "time_saved": rounded(change.time_saved) })

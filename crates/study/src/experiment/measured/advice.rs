@@ -1,10 +1,11 @@
 //! What the measurements say about an advised team: its figures scaled to them, and whether they contradict the advice.
 
+use crate::engine::SortedMap;
 use crate::engine::math::{exp, ln};
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::measured::comparison::MeasuredComparison;
 use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, simulated};
-use crate::experiment::result::{SweepResult, curve_of};
+use crate::experiment::result::{SweepResult, curve_of, is_agents};
 use crate::scaling::Proportion;
 
 /// Where the noise of the measurements is unknown, a team must take this many times as long as another to count as slower.
@@ -73,9 +74,22 @@ impl MeasuredComparison {
         }
     }
 
+    /// Returns all rows of the curves that the measurements refute, ascending.
+    pub(crate) fn refuted_rows(&self, sweep: &SweepResult) -> Vec<usize> {
+        if !self.table.changes.is_empty() {
+            return Vec::new();
+        }
+        let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
+        let mut is_refuted = SortedMap::new();
+        for &row in self.rows.keys() {
+            is_refuted.entry(curve(row)).or_insert_with(|| self.refutes_curve(sweep, row));
+        }
+
+        (0..sweep.rows.len()).filter(|&row| is_refuted.get(&curve(row)) == Some(&true)).collect()
+    }
+
     /// Returns true if the measured speedups on the curve of a row are far from the simulated ones.
-    #[doc(hidden)]
-    pub fn refutes_curve(&self, sweep: &SweepResult, row: usize) -> bool {
+    pub(super) fn refutes_curve(&self, sweep: &SweepResult, row: usize) -> bool {
         let ratios = self.ratios(sweep, row, TIME);
         let least = ratios.iter().copied().fold(f64::INFINITY, f64::min);
         let is_uneven = ratios.iter().any(|ratio| *ratio > OTHER_CURVE * least);
@@ -101,8 +115,10 @@ impl MeasuredComparison {
 
     /// Returns the measured rows that differ from a row only in size.
     fn on_curve(&self, sweep: &SweepResult, row: usize) -> impl Iterator<Item = usize> {
-        let curve = curve_of(&sweep.axes, &sweep.rows[row].axes);
-        self.rows.keys().copied().filter(move |&other| curve_of(&sweep.axes, &sweep.rows[other].axes) == curve)
+        let is_alike = move |other: usize, axis: usize| {
+            sweep.rows[other].axes[axis] == sweep.rows[row].axes[axis] || is_agents(&sweep.axes[axis])
+        };
+        self.rows.keys().copied().filter(move |&other| (0..sweep.axes.len()).all(|axis| is_alike(other, axis)))
     }
 }
 

@@ -36,7 +36,7 @@ pub struct SetupError {
 }
 
 /// The median error of one figure.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct FigureError {
     pub name: &'static str,

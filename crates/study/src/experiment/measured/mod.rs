@@ -1,10 +1,11 @@
 //! Measurements beside a sweep.
 //!
 //! `points` turns a table into means at the points of the sweep, before it runs, with the help of `columns`, `endings`, `setups`
-//! and `means`. `comparison` lays them beside the rows, and `advice` holds the advice against them. `paper` and `paper_headline`
+//! and `means`. `comparison` lays them beside the rows, `agreement` sums that up, and `advice` holds the advice against them. `paper` and `paper_headline`
 //! judge the findings of arXiv 2603.12229.
 
 mod advice;
+mod agreement;
 mod columns;
 mod comparison;
 mod endings;
@@ -17,6 +18,8 @@ mod setups;
 
 #[doc(hidden)]
 pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, ScaledFigure};
+#[doc(hidden)]
+pub use agreement::{Agreement, OtherSpeedup};
 pub(crate) use comparison::relative_error;
 #[doc(hidden)]
 pub use comparison::{FigureError, MeasuredComparison, SetupError};

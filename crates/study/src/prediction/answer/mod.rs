@@ -8,9 +8,9 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
-use crate::experiment::measured::{MeasuredAdvice, MeasuredComparison};
+use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::{self, Claim, Finding};
+use crate::experiment::summary::findings::{self, Claim, Finding, FoundFigure};
 use crate::experiment::sweep::settings_of;
 use crate::prediction::what_if::WorkflowAnswer;
 
@@ -35,6 +35,10 @@ pub struct Findings {
     runs: u64,
     diagnosis: OnceLock<Option<Diagnosis>>,
     support: Support,
+    /// The finding on the measurements.
+    agreement: Option<Finding>,
+    /// The rows of the curves whose measured speedups are far from the simulated ones.
+    refuted: Vec<usize>,
 }
 
 /// The findings that the rows can support.
@@ -92,9 +96,12 @@ impl Findings {
         });
         let of_teams = doubts.filter(|_| focus.doubts.is_empty()).unwrap_or_else(|| doubts::restored(&focus.doubts));
         let largest = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
+        let measured = focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table));
         Findings {
             doubts: doubts::of_task_order(focus.subject, largest).into_iter().chain(of_teams).collect(),
-            measured: focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table)),
+            agreement: measured.as_ref().and_then(|measured| agreement(sweep, measured)),
+            refuted: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
+            measured,
             focus: focus.clone(),
             decision,
             teams: Arc::new(teams),
@@ -117,7 +124,7 @@ impl Findings {
     #[doc(hidden)]
     pub fn found(&self) -> Vec<Finding> {
         if self.support == Support::None {
-            return Vec::new();
+            return Vec::from_iter(self.agreement.clone());
         }
 
         let mut found = findings::of_sweep(&self.summary, self.diagnosis());
@@ -125,6 +132,13 @@ impl Findings {
             found
                 .retain(|it| !matches!(it.claim, Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_)));
         }
+
+        // A law that only the simulation follows is no finding about the job.
+        found.retain(|it| {
+            let is_on_law = matches!(it.claim, Claim::LawHolds { .. } | Claim::LawBeaten { .. });
+            !(is_on_law && it.rows.iter().any(|row| self.refuted.binary_search(row).is_ok()))
+        });
+        found.splice(0..0, self.agreement.clone());
         found
     }
 
@@ -167,6 +181,14 @@ impl Findings {
     pub fn diagnosis(&self) -> Option<(usize, &Diagnosis)> {
         Some((self.studied.as_ref()?.0, self.diagnosis.get()?.as_ref()?))
     }
+}
+
+fn agreement(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Finding> {
+    let agreement = Agreement::new(sweep, measured)?;
+    let [low, high] = agreement.range;
+    let figure = FoundFigure { value: agreement.figures.first()?.error.unwrap_or(f64::NAN), low, high };
+
+    Some(Finding { claim: Claim::Measured(agreement), rows: measured.rows.keys().copied().collect(), figure })
 }
 
 /// Returns the policy that stands for these choices of a workflow's own rule.

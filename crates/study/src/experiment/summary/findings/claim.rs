@@ -3,6 +3,7 @@
 use crate::experiment::causes::{
     Cause, ComparedTime, DeclineCauses, Diagnosis, NOTABLE, PairedEffect, RemedyGoal, StoppingLimit,
 };
+use crate::experiment::measured::Agreement;
 use crate::scaling::Interval;
 
 /// One thing that the runs support.
@@ -101,6 +102,9 @@ pub enum Claim {
     /// A changed assumption calls for the team of the second row, or for none. The figure is how much longer the
     /// advised team then takes than the fastest.
     Sensitive(Sensitivity),
+    /// The errors at the rows that were measured. The figure is the median error of the first figure, between the least
+    /// and the greatest.
+    Measured(Agreement),
 }
 
 impl Claim {
@@ -123,6 +127,7 @@ impl Claim {
             Claim::Remedy { .. } => "remedy",
             Claim::Split { .. } => "split",
             Claim::Sensitive(_) => "sensitive",
+            Claim::Measured(_) => "measured",
         }
     }
 }

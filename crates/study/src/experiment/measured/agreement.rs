@@ -1,0 +1,86 @@
+//! How well a sweep agrees with its measurements as a whole, and where it has none.
+
+use crate::engine::SortedSet;
+use crate::experiment::measured::comparison::{FigureError, MeasuredComparison, relative_error};
+use crate::experiment::measured::figures::{SPEEDUP, simulated};
+use crate::experiment::result::{SweepResult, axis_name};
+
+/// A point whose first figure is off by more than this factor is counted, as a median may hide it.
+const FAR_OFF: f64 = 2.0;
+
+/// The content of the finding on measurements.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Agreement {
+    /// The name of the table; `None` for the built-in runs of the paper.
+    pub source: Option<String>,
+    pub points: usize,
+    pub runs: Option<u64>,
+    /// The most telling first.
+    pub figures: Vec<FigureError>,
+    /// The least and the greatest error of a point in the first figure.
+    pub range: [f64; 2],
+    /// The points at which the first figure is off by more than a factor of 2.
+    pub far_off: usize,
+    /// The speedup that differs most, on a curve whose shape the measurements refute.
+    pub speedup: Option<OtherSpeedup>,
+    /// The name of each axis with its values that have no measurement at all.
+    pub unmeasured: Vec<(String, Vec<String>)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct OtherSpeedup {
+    pub row: usize,
+    pub measured: f64,
+    pub simulated: f64,
+}
+
+impl Agreement {
+    /// Returns `None` if nothing was measured, or only under other settings.
+    #[doc(hidden)]
+    pub fn new(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Agreement> {
+        let table = &measured.table;
+        let first = measured.figures.first().filter(|_| table.changes.is_empty())?;
+        let error = |row: &usize| {
+            Some(relative_error(measured.value(*row, first.name)?, simulated(&sweep.rows[*row], first.name)?))
+        };
+        let errors: Vec<f64> = measured.rows.keys().filter_map(error).filter(|error| error.is_finite()).collect();
+
+        Some(Agreement {
+            source: (!table.is_of_paper()).then(|| table.source.clone()),
+            points: measured.rows.len(),
+            runs: measured.total_runs(),
+            figures: measured.figures.clone(),
+            range: [f64::min, f64::max].map(|pick| errors.iter().map(|error| error.abs()).fold(f64::NAN, pick)),
+            far_off: errors.iter().filter(|error| !(1.0 / FAR_OFF..=FAR_OFF).contains(&(1.0 + **error))).count(),
+            speedup: other_speedup(sweep, measured),
+            unmeasured: unmeasured(sweep, measured),
+        })
+    }
+}
+
+fn other_speedup(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<OtherSpeedup> {
+    let at = |&row: &usize| {
+        let own =
+            simulated(&sweep.rows[row], SPEEDUP).filter(|speedup| *speedup > 0.0 && sweep.rows[row].agents > 1)?;
+        Some(OtherSpeedup { row, measured: measured.value(row, SPEEDUP)?, simulated: own })
+    };
+    let factor = |it: &OtherSpeedup| (it.measured / it.simulated).max(it.simulated / it.measured);
+    let furthest = measured.rows.keys().filter_map(at).max_by(|a, b| factor(a).total_cmp(&factor(b)))?;
+
+    measured.refutes_curve(sweep, furthest.row).then_some(furthest)
+}
+
+fn unmeasured(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<(String, Vec<String>)> {
+    let mut axes = Vec::new();
+    for axis in 0..sweep.axes.len() {
+        let mut seen: SortedSet<&String> = measured.rows.keys().map(|&row| &sweep.rows[row].axes[axis]).collect();
+        let labels = sweep.rows.iter().map(|row| &row.axes[axis]);
+        let values: Vec<String> = labels.filter(|label| seen.insert(*label)).cloned().collect();
+        if !values.is_empty() {
+            axes.push((axis_name(&sweep.axes, axis).to_owned(), values));
+        }
+    }
+    axes
+}
