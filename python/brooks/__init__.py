@@ -8,6 +8,9 @@
 `advise` gives the advice on a scenario, a plan, a trace or a pilot. `simulate` runs one simulation, `sweep` every point
 of a scenario many times, `fit` fits scaling laws to measurements, and `brooks.ray.sweep` distributes a sweep over a Ray
 cluster. The same scenario, seed and version give the same numbers on every machine and for any split.
+
+Every result has `notes`, each with `level`, `code`, `key` and `text`. Those of the level `warning` are also raised, as
+`BrooksWarning`.
 """
 
 from __future__ import annotations
@@ -16,7 +19,6 @@ import json
 import operator
 import os
 import shlex
-import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Union
 
@@ -29,12 +31,14 @@ from brooks._errors import InputError, Problem, ScenarioError, TableError
 from brooks._forecast import forecast
 from brooks._frames import Frame, csv_text, is_frame, json_lines
 from brooks._host import protocols_in, with_names
+from brooks._notes import BrooksWarning, raise_warnings
 from brooks._protocol import Context, Protocol, ProtocolError
 from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
 from brooks._story import Exploration, Story
 
 __all__ = [
     "SCENARIOS",
+    "BrooksWarning",
     "Context",
     "Exploration",
     "InputError",
@@ -83,7 +87,7 @@ def load(
 
     `scenario` is the name of a built-in scenario (`brooks.SCENARIOS`), the path of a scenario, a plan or a recording,
     the text of a scenario file (with a line break or an opening brace), its contents as a dict, or a data frame with
-    the rows of a plan, a pilot or a table of calls. Notes on a recording are warnings. `set` and `overrides` set keys
+    the rows of a plan, a pilot or a table of calls. `set` and `overrides` set keys
     by path, like `--set`:
     `agents=4`, `consistency="lock"`, `set={"team.profile.error_rate": 0.2}`. Text is parsed as on the command line
     (`"1..8"`, `"lognormal(mean=4s, cv=0.5)"`); numbers, lists and dicts are used directly. `protocols` are classes
@@ -92,7 +96,9 @@ def load(
     Raises `ScenarioError` with all problems.
     """
     opened = _open(scenario, protocols, set, overrides, columns=columns)
-    return _changed(opened, _set_steps({**(set or {}), **overrides}))
+    loaded = _changed(opened, _set_steps({**(set or {}), **overrides}))
+    raise_warnings(loaded.early_notes())
+    return loaded
 
 
 def simulate(
@@ -118,6 +124,7 @@ def simulate(
     loaded = _changed(opened, _set_steps({**(set or {}), **overrides, **given}))
     replication = _whole("replication", replication, 0)
     document: dict[str, Any] = json.loads(loaded.run(replication, _command("run", loaded, replication)))
+    raise_warnings(document["notes"])
     return document
 
 
@@ -147,6 +154,8 @@ def advise(
     loaded = _with_measurements(loaded, measured)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     document: dict[str, Any] = json.loads(loaded.advise(workers, _command("sweep", loaded)))
+    # The `notes` of a pilot are strings.
+    raise_warnings(document.get("note_details", document["notes"]))
     return document
 
 
@@ -221,6 +230,7 @@ def prepare(
     if adaptive and times is not None:
         settings["replications"], times = times, None
     loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes, columns), measured)
+    raise_warnings(loaded.early_notes())
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
 
 
@@ -293,7 +303,7 @@ def fit(
     standard. `kind` is time, throughput, speedup or response; `by` the columns that separate curves; `weight` the column
     of weights; `error` is same or share (proportional to the measurement); `law` the laws; `predict` team sizes.
 
-    Notes about the table are warnings. Raises `TableError` if no law can be fitted.
+    Raises `TableError` if no law can be fitted.
     """
     by, law = ([value] if isinstance(value, str) else list(value) for value in (by, law))
     is_file = isinstance(table, (str, os.PathLike))
@@ -308,14 +318,13 @@ def fit(
     words += ["--resamples", str(resamples)] if resamples != 2000 else []
     words += ["--seed", str(seed)]
     seed, resamples = _whole("seed", seed, 0), _whole("resamples", resamples, 0, 1_000_000)
-    text, notes = _fit(name, rows, x, y, kind, by, weight, error, law, sizes, seed, resamples, shlex.join(words))
-    for note in notes:
-        warnings.warn(note, stacklevel=2)
+    text = _fit(name, rows, x, y, kind, by, weight, error, law, sizes, seed, resamples, shlex.join(words))
     document: dict[str, Any] = json.loads(text)
+    raise_warnings(document["notes"])
     return document
 
 
-def _open(scenario: ScenarioLike, *settings: Any, columns: Columns | None = None, stacklevel: int = 3) -> Scenario:
+def _open(scenario: ScenarioLike, *settings: Any, columns: Columns | None = None) -> Scenario:
     """Opens a scenario that knows the protocol classes in it and in `settings`."""
     protocols = list(dict.fromkeys(protocols_in([scenario, settings])))
     mapping = columns_text(columns)
@@ -338,8 +347,6 @@ def _open(scenario: ScenarioLike, *settings: Any, columns: Columns | None = None
     else:
         expected = "a built-in name, a path, the text of a scenario file, a dict, or a brooks.Scenario"
         raise TypeError(f"scenario: {type(scenario).__name__} given; expected {expected}")
-    for note in opened.notes:
-        warnings.warn(note, stacklevel=stacklevel)
     return opened
 
 
@@ -355,10 +362,7 @@ def _with_axes(
     for path, values in {**(axes or {}), "architecture": architecture, "agents": agents}.items():
         if values is not None:
             steps.append(("axis", path, _axis(path, values)))
-    loaded = _changed(_open(scenario, architecture, axes, settings, columns=columns, stacklevel=4), steps)
-    for note in loaded.axis_notes:
-        warnings.warn(note.removeprefix("warning: "), stacklevel=3)
-    return loaded
+    return _changed(_open(scenario, architecture, axes, settings, columns=columns), steps)
 
 
 def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
@@ -370,8 +374,7 @@ def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
         scenario = scenario.changed([("measured", "measured.csv", csv_text(table))])
     elif table is not None:
         scenario = scenario.changed([("measured", "measured.jsonl", json_lines(table).decode())])
-    for note in scenario.check_measurements():
-        warnings.warn(f"measured: {note}", stacklevel=3)
+    scenario.check_measurements()
     return scenario
 
 

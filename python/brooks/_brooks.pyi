@@ -54,6 +54,7 @@ class Scenario:
     @property
     def axes(self) -> list[tuple[str, list[str]]]:
         """Axes of the sweep by path, with their values as text; the last axis varies fastest."""
+    def early_notes(self) -> list[dict[str, Any]]: ...
     def check_measurements(self) -> list[str]: ...
     def run(self, replication: int, command: str) -> str: ...
     def advise(self, threads: int, command: str) -> str: ...
@@ -117,6 +118,9 @@ class Table:
         """Column by name, as a list; None for missing values."""
     def rows(self) -> list[dict[str, Any]]:
         """Rows as dicts."""
+    @property
+    def notes(self) -> list[dict[str, Any]]:
+        """Notes on the input and the scenario, each with `level`, `code`, `key` and `text`."""
     def summary(self) -> dict[str, Any]:
         """The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
 
@@ -149,7 +153,7 @@ def fit(
     seed: int,
     resamples: int,
     command: str,
-) -> tuple[str, list[str]]: ...
+) -> str: ...
 def replay(
     path: str, columns: str | None, format: str | None, skip_bad: bool, prices: str | None, command: str
 ) -> str: ...

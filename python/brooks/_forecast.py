@@ -11,6 +11,7 @@ from typing import Any
 
 from brooks._brooks import forecast as _native
 from brooks._frames import Frame, csv_text, is_frame
+from brooks._notes import BrooksWarning
 from brooks._replay import Columns, columns_text
 
 PathLike = str | os.PathLike[str]
@@ -115,7 +116,7 @@ def forecast(
 
     document: dict[str, Any] = json.loads(_native(arguments, text))
     for warning in document["warnings"]:
-        warnings.warn(warning, stacklevel=2)
+        warnings.warn(BrooksWarning(warning, "plan"), stacklevel=2)
     return document
 
 

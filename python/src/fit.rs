@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use brooks::experiment::measured_curves;
-use brooks::report;
 use brooks::report::fit::table_json;
 use brooks::scaling::MeasurementKind;
 use brooks::scaling::study::StudyOptions;
 use brooks::table::measurements::Columns;
+use brooks::{Note, report};
 use pyo3::exceptions::{PyOSError, PyValueError};
 use pyo3::prelude::*;
 
@@ -15,7 +15,7 @@ use crate::errors::{InputKind, raise};
 use crate::shelf::read_file;
 use crate::work;
 
-/// Returns the JSON document of `brooks fit --format json`, and notes about the table.
+/// Returns the JSON document of `brooks fit --format json`.
 ///
 /// `rows` is JSON Lines; without it the file `name` is read.
 #[pyfunction]
@@ -35,7 +35,7 @@ pub(crate) fn fit(
     seed: u64,
     resamples: u32,
     command: String,
-) -> PyResult<(String, Vec<String>)> {
+) -> PyResult<String> {
     let kinds =
         [MeasurementKind::Time, MeasurementKind::Throughput, MeasurementKind::Speedup, MeasurementKind::Response];
     let find = |kind: &str| {
@@ -70,5 +70,6 @@ pub(crate) fn fit(
     if let Some(document) = document.as_object_mut() {
         document.extend(fitted);
     }
-    Ok((document.to_string(), notes))
+    document["notes"] = Note::from_lines("general", &notes).iter().map(Note::to_json).collect();
+    Ok(document.to_string())
 }

@@ -7,6 +7,7 @@ mod command;
 mod errors;
 mod fit;
 mod forecast;
+mod notes;
 mod protocol;
 mod random;
 mod replay;

@@ -13,7 +13,7 @@ use pyo3::types::{PyBytes, PyTuple};
 use crate::errors::{InputKind, raise};
 use crate::protocol::Protocols;
 use crate::shelf::{Kept, Shelf};
-use crate::work;
+use crate::{notes, work};
 
 /// Change: kind ("set" or "axis"), path, and value as on the command line. The kind "measured" has the name and the text of
 /// a table.
@@ -74,7 +74,7 @@ impl Scenario {
             // The runs store their warnings, so both lists have those.
             let own: Vec<String> = job.notes().iter().filter(|note| !notes.contains(note)).cloned().collect();
             notes.extend(own);
-            Ok((changed(&job, &steps)?, notes))
+            Ok((changed(&job.with_notes(notes.clone()), &steps)?, notes))
         };
         let (job, notes) = py.detach(open).map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
         Ok(Scenario { job, source, shelf, lines, steps, protocols, notes })
@@ -199,6 +199,15 @@ impl Scenario {
         self.file().axis_notes().iter().map(brooks::Note::line).collect()
     }
 
+    /// Returns the notes that are known before a sweep, as dicts.
+    fn early_notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        // Some notes take a few runs, which a protocol in Python should not see.
+        let is_hosted = !self.protocols.classes.is_empty();
+        let notes =
+            work::run(py, 1, None, |_| if is_hosted { self.job.note_values() } else { self.job.early_notes() })?;
+        notes::to_dicts(py, &notes)
+    }
+
     /// Checks the table of measurements, and returns the notes on it. Raises `TableError`.
     fn check_measurements(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         self.job.check_measurements().map_err(|problems| raise(py, &problems, InputKind::Table))
@@ -207,7 +216,7 @@ impl Scenario {
     /// Simulates one run; returns the JSON document of `brooks run --format json`.
     fn run(&self, py: Python<'_>, replication: u64, command: String) -> PyResult<String> {
         let document = || -> Result<String, Problems> {
-            Ok(RunAnswer::new(self.file(), replication, command)?.to_json()?.to_string())
+            Ok(RunAnswer::new(self.file(), replication, command)?.to_json_with(self.job.note_values())?.to_string())
         };
         let document = work::run(py, 1, None, |_| document());
         self.protocols.raise_failure(py)?;

@@ -307,6 +307,15 @@ impl Table {
         py.import("json")?.getattr("loads")?.call1((text,))
     }
 
+    /// Notes on the input and the scenario, as under `notes` of `brooks sweep --format json`. It is empty for a table
+    /// without its sweep: a later shard, a pickle of an earlier version, or a sweep of Python protocols.
+    #[getter]
+    fn notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        let of_sweep = |source: &sweep::Sweep| source.job().notes_on(&source.sweep());
+        let found = work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map(of_sweep).unwrap_or_default())?;
+        crate::notes::to_dicts(py, &found)
+    }
+
     /// Writes the same bytes as `sweep.csv` of `brooks sweep`.
     fn to_csv(&self, py: Python<'_>, path: PathBuf) -> PyResult<()> {
         let write = || {

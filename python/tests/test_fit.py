@@ -76,9 +76,9 @@ def test_what_is_wrong_is_told():
         brooks.fit("nowhere.csv")
 
 
-def test_notes_are_warnings():
-    with pytest.warns(UserWarning, match="without a value of time"):
-        brooks.fit({"n": [*SIZES, 64], "time": [*TIMES, float("nan")]})
+def test_notes_are_in_the_result():
+    fitted = brooks.fit({"n": [*SIZES, 64], "time": [*TIMES, float("nan")]})
+    assert "without a value of time" in fitted["notes"][0]["text"]
     with warnings.catch_warnings():
         warnings.simplefilter("error")
         brooks.fit({"n": SIZES, "time": TIMES})

@@ -21,10 +21,10 @@ def test_sweep_equals_that_of_the_command(command, name):
         assert list(frame[column]) == pytest.approx([row[column] for row in printed["rows"]])
 
 
-def test_recording_warns_and_survives_pickling(tmp_path):
+def test_recording_has_notes_and_survives_pickling(tmp_path):
     shutil.copytree(ROOT / "docs/book/session", tmp_path / "session")
-    with pytest.warns(UserWarning, match="the recorded work took"):
-        loaded = brooks.load(tmp_path / "session")
+    loaded = brooks.load(tmp_path / "session")
+    assert any("the recorded work took" in note["text"] for note in brooks.simulate(loaded)["notes"])
     pickled = pickle.dumps(loaded)
     shutil.rmtree(tmp_path / "session")
     assert brooks.simulate(pickle.loads(pickled))["digest"] == brooks.simulate(loaded)["digest"]

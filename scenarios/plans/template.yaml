@@ -3,6 +3,7 @@ name: tasks
 
 workload:
   time: 5m                  # one agent's mean time on a task that states none
+  uncertainty: { job: 0.3, task: 0.3 }      # how far a whole job, and each task, may be off that mean
   pace: coding-agent        # the profile for which times are stated; a slower one takes longer
   tasks:                    # or `file: tasks.md` to read a plan
     - { id: schema, writes: [db/schema.sql] }

@@ -6,7 +6,7 @@ workload: { tasks: [{ id: answer, size: 400 tokens }] }   # one question, and th
 team:
   agents: 5
   profile:
-    latency: 15s              # time of a call
+    latency: { task: 15s, idle: 15s }       # time of the answer, and of a call in the debate
     tokens:
       system: 1000            # prompt of every call
       per_message: 300        # a proposal: written once, and read by every other agent

@@ -6,8 +6,9 @@ workload:                     # 4 tasks in a chain, then 16 that can run in para
 
 team:
   profile:
-    latency: lognormal(mean=30s, cv=0.5)   # time of a task; cv is its spread
-    tokens: { system: 2000 }
+    latency: { task: "lognormal(mean=30s, cv=0.5)", idle: 3s }   # a task (cv is its spread); a lead's assignment
+    tokens: { system: 2000, per_message: 50 }
+    detection: 1              # agents notice and redo every wrong attempt
 prices: { input: 3.00, output: 15.00 }     # dollars per million tokens
 
 sweep:                        # every combination is simulated; any key can be an axis

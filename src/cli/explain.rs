@@ -14,6 +14,7 @@ use crate::report::incidents::{plural_name, singular_name};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::time_uses;
 use crate::scaling::law::all_laws;
+use crate::scenario::assumed_defaults;
 use crate::scenario::concept_hint;
 use crate::scenario::keys::{self, Expects};
 
@@ -112,6 +113,20 @@ fn element_keys(expects: &Expects) -> String {
     lines.concat()
 }
 
+/// Returns a line for what the default of a key assumes, unless it is neutral.
+fn assumption(path: &str) -> String {
+    let own: Vec<&str> = assumed_defaults().filter(|(key, _)| *key == path).map(|(_, assumes)| assumes).collect();
+    if own.is_empty() { String::new() } else { format!("\nif it is not set, brooks assumes: {}", own.join("; or: ")) }
+}
+
+/// Returns a line for each kind of job, or one for all if the key means the same in them.
+fn by_kind_of_job(path: &str) -> String {
+    let Some(meanings) = keys::meanings_by_job(path) else {
+        return "\nthe same for tasks, a workflow and coding agents".to_owned();
+    };
+    meanings.map(|(kind, meaning)| format!("\nfor {kind}: {meaning}")).concat()
+}
+
 fn meanings() -> Vec<Meaning> {
     let words = words().map(|w| Meaning { kind: "word", name: w.word.to_owned(), text: w.means.to_owned() });
     let metrics = METRICS.iter().map(|m| {
@@ -149,6 +164,7 @@ fn meanings() -> Vec<Meaning> {
         let default = key.default.filter(|default| !default.is_empty());
         let default = default.map_or(String::new(), |default| format!("; default: {default}"));
         let text = format!("{}\nexpects {}{default}{}", key.about, key.expects.describe(), element_keys(&key.expects));
+        let text = text + &assumption(&path) + &by_kind_of_job(&path);
         Meaning { kind: "scenario key", name: path, text }
     });
     let errors = ERRORS.iter().map(|error| Meaning {

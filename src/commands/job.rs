@@ -115,7 +115,9 @@ impl Job {
         Ok(Job::new(file, recording.session).with_notes(notes))
     }
 
-    pub(crate) fn with_notes(self, notes: Vec<String>) -> Job {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_notes(self, notes: Vec<String>) -> Job {
         Job { notes, ..self }
     }
 
@@ -196,6 +198,12 @@ impl Job {
     #[doc(hidden)]
     pub fn notes_on(&self, sweep: &Sweep<'_>) -> Vec<Note> {
         [self.sweep_input_notes(), Question::of_sweep(&self.file, sweep).notes()].concat()
+    }
+
+    /// Returns the notes that are known without trying the keys of the scenario.
+    #[doc(hidden)]
+    pub fn early_notes(&self) -> Vec<Note> {
+        [self.sweep_input_notes(), Question::of_file(&self.file).reasoned_notes()].concat()
     }
 
     fn sweep_input_notes(&self) -> Vec<Note> {

@@ -6,7 +6,7 @@ use crate::commands::job::Job;
 use crate::experiment::advice::Focus;
 use crate::experiment::causes::Subject;
 use crate::experiment::{LoggedRun, doubts, solo_baseline};
-use crate::problem::Problems;
+use crate::problem::{Note, Problems};
 use crate::record::{Ending, Log, Stats};
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Audience, RunAdvice};
@@ -74,9 +74,19 @@ impl<'a> RunAnswer<'a> {
     ///
     /// If the further runs of a workflow are invalid.
     pub fn to_json(&self) -> Result<serde_json::Value, Problems> {
+        self.to_json_with(Job::from(self.file.clone()).note_values())
+    }
+
+    /// Like [`RunAnswer::to_json`], with these notes on the input.
+    ///
+    /// # Errors
+    ///
+    /// As for [`RunAnswer::to_json`].
+    #[doc(hidden)]
+    pub fn to_json_with(&self, input_notes: Vec<Note>) -> Result<serde_json::Value, Problems> {
         let job = Job::from(self.file.clone());
         let answer = job.run(self, &[Audience::Json], false)?;
-        Ok(answer.resting_on(Grounds::without_runs(self.file, job.note_values())).to_json())
+        Ok(answer.resting_on(Grounds::without_runs(self.file, input_notes)).to_json())
     }
 }
 

@@ -146,7 +146,7 @@ fn settings_without_effect_are_told() {
         .run();
     assert!(ran.stderr.contains("note: network: no effect: without delay and loss "), "{}", ran.stderr);
     // A network without messages, for some architectures of a question.
-    let note = "note: network: no effect under preassigned and self_claim, where agents send no messages\n";
+    let note = "note: network: agents send no messages under preassigned and self_claim, so it affects only the other";
     for command in ["sweep hello -n 1,2 --reps 5", "compare hello -n 2 -a preassigned,self_claim,lead_dynamic --reps 5"]
     {
         let ran = brooks(&format!("{command} --set network.delay=5s")).run();

@@ -6,7 +6,7 @@ use brooks::report::VERSION;
 use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::sweep_page::{Provenance, SweepReport};
 use brooks::scenario::{Node, ScenarioFile};
-use brooks::{Job, Sweep};
+use brooks::{Job, Note, Sweep};
 use serde_json::{Value, json};
 
 use crate::answer::{Failure, table};
@@ -82,6 +82,11 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     let told = curves.as_ref();
     // The paper's answer has no curves beside the laws, but its points are those of any sweep.
     let has_points = curves.is_some() || answer.measured_json().is_some();
+    let (warnings, remarks): (Vec<Note>, Vec<Note>) = answer.notes().into_iter().partition(Note::is_warning);
+    let mut notes =
+        told.map_or(outline.method, |it| [it.notes_beside_findings(), Vec::from_iter(answer.assumed_line())].concat());
+    notes.extend(remarks.iter().map(ToString::to_string));
+    let warnings: Vec<&str> = warnings.iter().map(Note::text).chain(adaptive_note).collect();
     Ok(json!({
         "name": file.name(),
         "question": file.question(),
@@ -91,8 +96,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "law_chart": law_chart,
         "stack": stack,
         "laws": laws,
-        "notes": told.map_or(outline.method, SweepAnswer::notes_beside_findings),
-        "warnings": Vec::from_iter(adaptive_note),
+        "notes": notes,
+        "warnings": warnings,
         "chart": main_stack.or(outline.pictures.last().map(|(_, chart)| chart)),
         "table": outline.tables.last().map(|(_, results)| table(results)),
         "pictures": (question.details && has_points).then(|| report.pictures()),

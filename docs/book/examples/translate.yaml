@@ -5,7 +5,7 @@ workload:
   size: 800 tokens
 team:
   profile:
-    latency: lognormal(mean=40s, cv=0.5)
+    latency: { task: "lognormal(mean=40s, cv=0.5)", idle: 3s }   # idle: a lead's assignment
     error_rate: 0.05
     tokens: { system: 2000 }
 prices: { model: claude-sonnet-5 }

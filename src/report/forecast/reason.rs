@@ -3,7 +3,7 @@
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::forecast::Forecast;
 use crate::report::forecast::words::{advice, label, rough_money, rough_time};
-use crate::report::wording::advice::reason_with_rival;
+use crate::report::wording::advice::{ReasonWords, reason_clause, reason_in_words};
 
 /// Returns the advice, its range and the rule that chose it, a sentence each. A plain chain without a goal has no rule.
 pub fn headline(forecast: &Forecast) -> Vec<String> {
@@ -18,25 +18,24 @@ fn reason(forecast: &Forecast) -> Option<String> {
         return None;
     }
     let mean = rough_time(team.judged().mean);
-    let sentence = reason_with_rival(goal, choice, &|index| {
+    let opening = format!("With a mean of {mean}, it is");
+    // Unreliable teams have been left out before, so only peers are ineligible.
+    let words = ReasonWords { has_prices: team.cost.is_some(), eligible: "team other than peers", opening: &opening };
+    if has_goal && choice.lower_quality.is_none() {
+        return Some(format!("{} ({}).", reason_clause(goal, choice, words), deciding_figures(forecast)));
+    }
+
+    let describe = |index: usize| {
         let rival = &forecast.teams()[index];
-        let (name, time) = (label(rival), rough_time(rival.judged().mean));
+        let name = label(rival);
+        let time = rough_time(rival.judged().mean);
         if choice.lower_quality.is_some() {
             format!("{name} (mean {time})")
         } else {
             format!("mean {mean}; {name}: {time}")
         }
-    });
-    let sentence = if choice.lower_quality.is_some() || !has_goal && choice.fastest != choice.team {
-        sentence
-    } else if has_goal {
-        format!("{} ({}).", sentence.trim_end_matches('.'), deciding_figures(forecast))
-    } else {
-        sentence.replacen("It is", &format!("With a mean of {mean}, it is"), 1)
     };
-    // Unreliable teams have been left out before, so only peers are ineligible.
-    let sentence = sentence.replace("reliable team", "team other than peers");
-    Some(if team.cost.is_some() { sentence } else { in_tokens(&sentence) })
+    Some(reason_in_words(goal, choice, &describe, words))
 }
 
 /// Lists the figures of the advised team that a deadline, a budget or a value of time was compared with.
@@ -54,12 +53,4 @@ fn deciding_figures(forecast: &Forecast) -> String {
         team.cost.map(|cost| format!("mean cost {}", money(cost.mean))),
     ];
     figures.into_iter().flatten().collect::<Vec<_>>().join(", ")
-}
-
-/// Rewords a reason for teams that have no price and were compared by tokens.
-fn in_tokens(reason: &str) -> String {
-    reason
-        .replace("cheapest team", "team with the fewest tokens")
-        .replace("same cost", "same token use")
-        .replace("is clearly cheaper", "uses clearly fewer tokens")
 }

@@ -50,7 +50,9 @@ fn phrase(team: &TeamForecast) -> String {
     match team.architecture.as_str() {
         "worktrees" => format!("{} agents in separate worktrees", team.agents),
         "peers" => format!("{} agents that coordinate as peers", team.agents),
-        _ => label(team).replace("lead +", "a lead with"),
+        "subagents" => format!("a lead with {}", plural(team.workers, "subagent")),
+        "teammates" => format!("a lead with {}", plural(team.workers, "teammate")),
+        _ => label(team),
     }
 }
 

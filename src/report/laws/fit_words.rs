@@ -17,14 +17,14 @@ const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
 const CLOSE: f64 = 1.1;
 
 /// Levels of confidence: in text, and at the start of `verdict.reason` in JSON.
-const HIGH: (&str, &str) = ("high confidence", "sure");
-const MEDIUM: (&str, &str) = ("medium confidence", "fairly sure");
-const LOW: (&str, &str) = ("low confidence", "in doubt");
+const HIGH: (&str, &str) = ("high", "sure");
+const MEDIUM: (&str, &str) = ("medium", "fairly sure");
+const LOW: (&str, &str) = ("low", "in doubt");
 
 /// Reports the confidence in a verdict, and the tests behind it.
 pub(in crate::report) fn confidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> String {
     let ((level, _), tests) = evidence(study, fitted, is_doubted);
-    format!("{level}{tests}")
+    format!("{level} confidence{tests}")
 }
 
 /// Like [`confidence`], for JSON.
@@ -35,7 +35,7 @@ pub(in crate::report) fn how_sure(study: &Study, fitted: &Fitted, is_doubted: bo
 
 /// Returns the level of confidence alone.
 pub(super) fn level(study: &Study, fitted: &Fitted, is_doubted: bool) -> &'static str {
-    evidence(study, fitted, is_doubted).0.0.trim_end_matches(" confidence")
+    evidence(study, fitted, is_doubted).0.0
 }
 
 /// Returns the fastest size and the share that the largest loses against it, if that is notable but may be noise.

@@ -199,8 +199,7 @@ impl AnalyzeReport {
         ]);
         for finding in &self.findings {
             let is_told = finding.adjusted_p < SIGNIFICANT;
-            let says =
-                if is_told { direction(&finding.direction, terms) } else { "no significant difference".to_owned() };
+            let says = if is_told { direction(finding, terms) } else { "no significant difference".to_owned() };
             table.push(vec![
                 Cell::text(finding.figure),
                 Cell::text(label(&finding.label, terms)),
@@ -264,8 +263,13 @@ fn figures_json(figures: &GroupFigures) -> Map<String, Value> {
     line
 }
 
-fn direction(words: &str, terms: Terms) -> String {
-    if terms.is_workflow { words.replace("size of the team", "concurrency") } else { words.to_owned() }
+fn direction(finding: &Finding, terms: Terms) -> String {
+    // Only the trend over the size has a rank correlation.
+    match finding.values.iter().find(|(name, _)| terms.is_workflow && name == "rho") {
+        Some((_, rho)) if *rho < 0.0 => "falls with the concurrency".to_owned(),
+        Some(_) => "grows with the concurrency".to_owned(),
+        None => finding.direction.clone(),
+    }
 }
 
 fn label(name: &str, terms: Terms) -> &str {

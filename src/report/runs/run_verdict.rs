@@ -70,7 +70,11 @@ impl RunReport {
         };
         let excess = above_amdahl(speedup, &self.laws()).filter(|_| alone.agents == 1);
         let excess = excess.map_or(String::new(), |why| format!("\n{why}"));
-        let baseline = self.over.strip_prefix(&format!("{}: ", self.baseline)).unwrap_or(&self.over);
+        let baseline = match self.baseline.as_str() {
+            "self" => "one agent under the same architecture",
+            "solo" => "one agent alone",
+            _ => self.over.as_str(),
+        };
         Some(format!("baseline: {baseline} takes {} in this run{law}{excess}", alone.makespan))
     }
 

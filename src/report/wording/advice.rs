@@ -10,30 +10,48 @@ const NOTABLE: f64 = 0.05;
 
 /// Says in one sentence why a team was chosen, or which limit no team meets. Costs are taken to be money.
 pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
+    format!("{}.", reason_clause(goal, choice, ReasonWords::USUAL))
+}
+
+/// The words of a reason that depend on the command.
+#[derive(Clone, Copy)]
+pub(in crate::report) struct ReasonWords<'a> {
+    /// False if teams were compared by their tokens.
+    pub(in crate::report) has_prices: bool,
+    /// The teams that may be advised, after "the fastest".
+    pub(in crate::report) eligible: &'a str,
+    /// The start of the sentence on a team that is the fastest.
+    pub(in crate::report) opening: &'a str,
+}
+
+impl ReasonWords<'_> {
+    const USUAL: ReasonWords<'static> = ReasonWords { has_prices: true, eligible: "reliable team", opening: "It is" };
+}
+
+/// Returns a [`reason`] without its full stop.
+pub(in crate::report) fn reason_clause(goal: &AdviceGoal, choice: &TeamChoice, words: ReasonWords<'_>) -> String {
+    let cheapest = if words.has_prices { "cheapest team" } else { "team with the fewest tokens" };
+    let tolerance = number::percent_of(goal.time_tolerance);
     let budget = goal.budget.map_or(String::new(), |budget| format!(" within the budget of {}", number::money(budget)));
     let deadline =
         goal.deadline.map(|deadline| format!("finishes within {} in 9 of 10 runs", number::seconds(deadline)));
+
     match (deadline, goal.value_of_hour) {
         (Some(deadline), _) if choice.misses_budget && choice.misses_deadline => {
-            format!("No team stays{budget}, and none of the cheapest {deadline}.")
+            format!("No team stays{budget}, and none of the cheapest {deadline}")
         }
-        _ if choice.misses_budget => format!("No team stays{budget}; this one is the cheapest."),
-        (Some(deadline), _) if choice.misses_deadline => format!("No team{budget} {deadline}; this one comes closest."),
+        _ if choice.misses_budget => format!("No team stays{budget}; this one is the cheapest"),
+        (Some(deadline), _) if choice.misses_deadline => format!("No team{budget} {deadline}; this one comes closest"),
         (deadline, Some(hour)) => {
             let deadline = deadline.map_or(String::new(), |deadline| format!(" that {deadline}"));
-            format!("With an hour worth {}, it is the cheapest team{budget}{deadline}.", number::money(hour))
+            format!("With an hour worth {}, it is the {cheapest}{budget}{deadline}", number::money(hour))
         }
-        (Some(deadline), None) => format!("It is the cheapest team{budget} that {deadline}."),
+        (Some(deadline), None) => format!("It is the {cheapest}{budget} that {deadline}"),
         (None, None) if choice.wins_by_size => {
-            let tolerance = number::percent_of(goal.time_tolerance);
-            format!("At about the same cost, it is the smallest team within {tolerance} of the fastest{budget}.")
+            let cost = if words.has_prices { "cost" } else { "token use" };
+            format!("At about the same {cost}, it is the smallest team within {tolerance} of the fastest{budget}")
         }
-        (None, None) => {
-            format!(
-                "On average it is the cheapest team within {} of the fastest{budget}.",
-                number::percent_of(goal.time_tolerance)
-            )
-        }
+        (None, None) => format!("On average it is the {cheapest} within {tolerance} of the fastest{budget}"),
     }
 }
 
@@ -146,10 +164,10 @@ pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'sta
 }
 
 /// Returns the words after "the fastest" if a faster team was tried and ruled out.
-fn among(choice: &TeamChoice) -> Option<&'static str> {
+fn among<'a>(choice: &TeamChoice, words: ReasonWords<'a>) -> Option<&'a str> {
     match choice.among {
         FastestAmong::All => None,
-        FastestAmong::Eligible => Some("reliable team"),
+        FastestAmong::Eligible => Some(words.eligible),
         FastestAmong::BestQuality => Some("team of the best quality"),
     }
 }
@@ -160,19 +178,28 @@ pub(in crate::report) fn reason_with_rival(
     choice: &TeamChoice,
     describe: &dyn Fn(usize) -> String,
 ) -> String {
+    reason_in_words(goal, choice, describe, ReasonWords::USUAL)
+}
+
+/// Like [`reason_with_rival`], in other words.
+pub(in crate::report) fn reason_in_words(
+    goal: &AdviceGoal,
+    choice: &TeamChoice,
+    describe: &dyn Fn(usize) -> String,
+    words: ReasonWords<'_>,
+) -> String {
     match choice.lower_quality {
         Some(index) => format!("Ruled out for lower quality: {}.", describe(index)),
-        None if *goal != AdviceGoal::default() => reason(goal, choice),
+        None if *goal != AdviceGoal::default() => format!("{}.", reason_clause(goal, choice, words)),
         None if choice.fastest == choice.team => {
-            format!(
-                "It is the fastest {}, and no team within {} of it is clearly cheaper.",
-                among(choice).unwrap_or("team tried"),
-                number::percent_of(goal.time_tolerance)
-            )
+            let among = among(choice, words).unwrap_or("team tried");
+            let tolerance = number::percent_of(goal.time_tolerance);
+            let is_cheaper = if words.has_prices { "is clearly cheaper" } else { "uses clearly fewer tokens" };
+            format!("{} the fastest {among}, and no team within {tolerance} of it {is_cheaper}.", words.opening)
         }
         None => {
-            let among = among(choice).map_or(String::new(), |among| format!(" {among}"));
-            format!("{}{among} ({}).", reason(goal, choice).trim_end_matches('.'), describe(choice.fastest))
+            let among = among(choice, words).map_or(String::new(), |among| format!(" {among}"));
+            format!("{}{among} ({}).", reason_clause(goal, choice, words), describe(choice.fastest))
         }
     }
 }

@@ -56,7 +56,7 @@ pub(in crate::report) fn direction(axis: &str, is_up: bool) -> String {
     match (axis, SHARES.iter().find(|(key, _)| *key == axis)) {
         (_, Some((_, events))) => format!("{} {events}", pick("more", "fewer")),
         ("latency.task" | "latency", _) => format!("{} tasks", pick("longer", "shorter")),
-        _ if axis.ends_with('s') || name(axis).contains("s per ") => {
+        _ if axis.ends_with('s') || axis == "per_message" || axis.contains("s_per_") || axis.contains("s.per_") => {
             format!("{} {}", pick("more", "fewer"), name(axis))
         }
         _ => format!("a {} {}", pick("higher", "lower"), name(axis)),

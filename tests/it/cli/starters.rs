@@ -25,7 +25,10 @@ fn listed_starters_are_short_and_rely_on_no_hidden_default() {
     assert_eq!(starters.len(), 8);
     for name in starters[2..].iter().map(|starter| starter["name"].as_str().unwrap()) {
         assert!(done(&format!("new - --from {name}")).lines().count() <= 16, "{name}");
-        let notes = ask(name, "run --set replications=2").exits(0).stderr;
+        let text = done(&format!("new - --from {name}"));
+        let ran = brooks("run - --set replications=2").stdin(text.as_bytes()).run().exits(0);
+        assert!(!ran.stdout.contains("Assumed:"), "{}", ran.stdout);
+        let notes = ran.stderr;
         // Any debate and any workflow has one note on its model.
         assert_eq!(notes.lines().count(), usize::from(matches!(name, "debate" | "token-limit")), "{notes}");
     }

@@ -1,5 +1,6 @@
 //! Tests of `crates/study/src/experiment`.
 
+mod assumptions;
 mod causes;
 mod decisions;
 mod grounds;

@@ -1,6 +1,7 @@
 //! Tests of `crates/study/src/scenario`.
 
 mod compressed;
+mod defaults;
 mod every_key;
 mod files;
 mod hints;

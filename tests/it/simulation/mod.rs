@@ -3,6 +3,7 @@
 mod conflict_window;
 mod habits;
 mod hard_tasks;
+mod job_kinds;
 mod loads;
 mod panels;
 mod servers;

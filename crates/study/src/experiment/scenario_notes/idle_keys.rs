@@ -19,8 +19,10 @@ pub const NO_EFFECT: &str = "no-effect";
 /// without it.
 const NOT_OF_RUNS: &str =
     "measured name about question metric replications adaptive diagnosis baseline assert check sweep prices limits";
-/// Keys of a file that are not tried: they say what the job is, or only label something.
-const NOT_TRIED: &str = "workload architecture seed scaling agents count name about origin role base prices behaviour";
+/// Keys of a file that are not tried: they say what the job is, only label something, or, like the time of a
+/// lead's task, matter only for the baseline.
+const NOT_TRIED: &str =
+    "workload architecture seed scaling agents count name about origin role base prices behaviour task";
 /// Keys that only group others.
 const GROUPS: [&str; 3] = ["team", "profile", "members"];
 /// The most tasks in all runs that test one setting.

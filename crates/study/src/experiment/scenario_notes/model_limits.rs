@@ -106,6 +106,7 @@ fn runs_out_of_attempts(scenario: &Scenario) -> bool {
 /// guarantees change nothing, as every message arrives at once.
 fn idle_network(specs: &[Spec<'_>]) -> Option<Note> {
     let mut silent: Vec<&str> = Vec::new();
+    let mut is_used = false;
     for spec in specs {
         let network = &spec.rules.network;
         let has_board = has_placed_board(spec);
@@ -123,6 +124,8 @@ fn idle_network(specs: &[Spec<'_>]) -> Option<Note> {
             has_board && (!network.disruptions.is_empty() || network.board != BoardPlacement::Available);
         if spec.is_team() && !has_messages(spec) && !board_listens {
             silent.push(spec.architecture_name);
+        } else {
+            is_used |= spec.is_team();
         }
     }
     silent.sort_unstable();
@@ -130,10 +133,12 @@ fn idle_network(specs: &[Spec<'_>]) -> Option<Note> {
 
     let (last, others) = silent.split_last()?;
     let names = if others.is_empty() { (*last).to_owned() } else { format!("{} and {last}", others.join(", ")) };
-    Some(
-        Note::new(NO_EFFECT, format!("network: no effect under {names}, where agents send no messages"))
-            .with_key("network"),
-    )
+    let text = if is_used {
+        format!("network: agents send no messages under {names}, so it affects only the other teams")
+    } else {
+        format!("network: no effect under {names}, where agents send no messages")
+    };
+    Some(Note::new(NO_EFFECT, text).with_key("network"))
 }
 
 /// Returns the notes on what the messages of a team do not change.

@@ -42,10 +42,16 @@ struct Checker<'a> {
 /// Error of a single value: code and message. The table contains the expected value.
 type ValueError = (&'static str, String);
 
+/// Stands for the code `not-a-choice` if the message suggests an allowed word.
+const NEAR_CHOICE: &str = "near-choice";
+/// Stands for the code `quantity` if the message suggests a family of distributions.
+const NEAR_FAMILY: &str = "near-family";
+
 impl<'a> Checker<'a> {
-    fn report(&mut self, line: u32, code: &'static str, message: String, mut expected: String) {
-        if message.contains("did you mean") {
+    fn report(&mut self, line: u32, mut code: &'static str, message: String, mut expected: String) {
+        if code == NEAR_CHOICE || code == NEAR_FAMILY {
             // The suggestion replaces the expected value.
+            code = if code == NEAR_CHOICE { "not-a-choice" } else { "quantity" };
             expected.clear();
         }
         let file = if line == 0 { "--set" } else { self.file }.to_owned();
@@ -160,9 +166,11 @@ impl<'a> Checker<'a> {
         }
         let names: Vec<&str> = names.collect();
         let path = shown(&self.path[..self.path.len() - 1]);
-        let near = hints::key(&key.name, &names, Parent { path: &path, node, keys });
-        let expected = format!("one of {}", names.join(", "));
-        self.report(key.line, "unknown-key", format!("no such key{near}"), expected);
+        let (hint, expected) = match hints::key(&key.name, &names, Parent { path: &path, node, keys }) {
+            hints::KeyHint::Suggestion(hint) => (hint, String::new()),
+            hints::KeyHint::Remark(hint) => (hint, format!("one of {}", names.join(", "))),
+        };
+        self.report(key.line, "unknown-key", format!("no such key{hint}"), expected);
     }
 
     /// `{name: {parameter: value}}`.
@@ -232,7 +240,9 @@ impl<'a> Checker<'a> {
         }
         // Report the most specific error: an invalid quantity is more specific than a wrong type.
         let specificity = |(code, _): &ValueError| {
-            ["wrong-type", "not-a-choice", "quantity", "out-of-range"].iter().position(|known| known == code)
+            ["wrong-type", "not-a-choice", NEAR_CHOICE, "quantity", NEAR_FAMILY, "out-of-range"]
+                .iter()
+                .position(|known| known == code)
         };
         let wrong = tried.into_iter().filter_map(Result::err).max_by_key(specificity);
         let (code, message) = wrong.unwrap_or_else(|| wrong_type(node));
@@ -286,7 +296,8 @@ fn scalar(node: &Node, expects: &Expects) -> Result<(), ValueError> {
         },
         Expects::Dist(unit) => match &node.kind {
             NodeKind::Text(_) | NodeKind::Int(_) | NodeKind::Float(_) => {
-                distribution::read(node, *unit).map(|_| ()).map_err(|message| ("quantity", message))
+                let code = || if distribution::is_misspelt(node) { NEAR_FAMILY } else { "quantity" };
+                distribution::read(node, *unit).map(|_| ()).map_err(|message| (code(), message))
             }
             _ => Err(wrong_type(node)),
         },
@@ -309,7 +320,8 @@ fn choice(node: &Node, words: &[&str]) -> Result<(), ValueError> {
     let concept = concept_hint(text).filter(|_| words.contains(&"self_claim") || words.contains(&"worker"));
     let near = suggestion(text, words.iter().copied());
     let hint = if near.is_empty() { concept.unwrap_or_default() } else { near };
-    Err(("not-a-choice", format!("{} is not an allowed value{hint}", quoted(text))))
+    let code = if hint.is_empty() { "not-a-choice" } else { NEAR_CHOICE };
+    Err((code, format!("{} is not an allowed value{hint}", quoted(text))))
 }
 
 fn whole(node: &Node, low: i128, high: i128) -> Result<(), ValueError> {

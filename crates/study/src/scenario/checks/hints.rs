@@ -96,20 +96,20 @@ const FORMS: [(&str, &str); 5] = [
 ];
 
 /// Returns what follows "no such key" for an unknown key beside `siblings`, such as `; did you mean "x"?`.
-pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Parent<'_>) -> String {
+pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Parent<'_>) -> KeyHint {
     let is_top_level = parent.path.is_empty();
     let rows = SYNONYMS.iter().filter(|(guesses, _)| guesses.split(' ').any(|guess| guess == name));
     let meant: Vec<&str> = rows.flat_map(|(_, keys)| keys.split(' ')).collect();
-    let ask = |key: &str| format!("; did you mean \"{key}\"?");
+    let ask = |key: &str| KeyHint::Suggestion(format!("; did you mean \"{key}\"?"));
     if let Some(sibling) = meant.iter().copied().find(|key| siblings.iter().any(|sibling| sibling == key)) {
         return ask(sibling);
     }
     if let Some(hint) = concept_hint(name) {
-        return hint;
+        return KeyHint::Suggestion(hint);
     }
     let near = suggestion(name, siblings.iter().copied());
     if !near.is_empty() {
-        return near;
+        return KeyHint::Suggestion(near);
     }
     if !is_top_level && let Some(path) = below(name, &meant, parent) {
         return ask(&path);
@@ -127,13 +127,21 @@ pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Pa
     };
     let limit = meant.first().filter(|key| key.ends_with("_per_minute")).copied().unwrap_or(name);
     if keys::expected_at(&format!("rate_limits[0].{limit}")).is_some() && limit.ends_with("_per_minute") {
-        return format!("; did you mean rate_limits: [{{ {limit}: .. }}]?");
+        return KeyHint::Suggestion(format!("; did you mean rate_limits: [{{ {limit}: .. }}]?"));
     }
     let placed = std::iter::once(name).chain(meant.iter().copied()).find_map(place);
     match placed.or_else(anywhere) {
-        Some(path) if path == name => " here, only at the top level".to_owned(),
-        path => path.map_or_else(String::new, |path| ask(&path)),
+        Some(path) if path == name => KeyHint::Remark(" here, only at the top level".to_owned()),
+        Some(path) => ask(&path),
+        None => KeyHint::Remark(String::new()),
     }
+}
+
+/// The end of the message on an unknown key.
+pub(in crate::scenario) enum KeyHint {
+    /// It names the key that was probably meant, so the list of all keys can be left out.
+    Suggestion(String),
+    Remark(String),
 }
 
 /// Describes what is expected at `path`, with the correct form of the invalid `node` where that is clear.

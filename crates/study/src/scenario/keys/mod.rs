@@ -4,6 +4,7 @@
 
 mod check;
 mod habits;
+mod job_kinds;
 mod key;
 mod learned_profile;
 pub mod prices;
@@ -12,6 +13,8 @@ mod workflow;
 mod workload;
 
 pub(super) use crate::scenario::keys::key::{key, needed, section};
+#[doc(hidden)]
+pub use job_kinds::meanings_by_job;
 pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 
 use crate::problem::quantity::Unit;

@@ -111,15 +111,23 @@ fn from_text(text: &str, unit: Unit) -> Result<Written<'_>, String> {
 }
 
 fn family(name: &str) -> Result<&'static Family, String> {
-    FAMILIES.iter().find(|family| family.name == name).ok_or_else(|| {
-        let names = FAMILIES.iter().map(|family| family.name);
-        let near = match name.to_ascii_lowercase().as_str() {
-            "exp" | "poisson" => "; did you mean \"exponential\", as in exponential(mean=4s)?".to_owned(),
-            "normal" | "gaussian" => "; did you mean \"lognormal\", which is never negative?".to_owned(),
-            _ => suggestion(name, names),
-        };
-        format!("\"{name}\" is not a distribution{near}")
-    })
+    let known = FAMILIES.iter().find(|family| family.name == name);
+    known.ok_or_else(|| format!("\"{name}\" is not a distribution{}", near_family(name)))
+}
+
+/// Suggests the family that an unknown name may stand for; empty if there is none.
+fn near_family(name: &str) -> String {
+    match name.to_ascii_lowercase().as_str() {
+        "exp" | "poisson" => "; did you mean \"exponential\", as in exponential(mean=4s)?".to_owned(),
+        "normal" | "gaussian" => "; did you mean \"lognormal\", which is never negative?".to_owned(),
+        _ => suggestion(name, FAMILIES.iter().map(|family| family.name)),
+    }
+}
+
+/// Returns true if a value names an unknown family that resembles a known one.
+pub(in crate::scenario) fn is_misspelt(node: &Node) -> bool {
+    let name = node.text().and_then(|text| text.split_once('(')).map(|(name, _)| name.trim());
+    name.is_some_and(|name| family(name).is_err() && !near_family(name).is_empty())
 }
 
 fn lacks(family: &Family, text: &str) -> String {

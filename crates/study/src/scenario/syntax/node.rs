@@ -174,7 +174,8 @@ impl Node {
                         other => return Err((here(), format!("is {other}, which has no key \"{name}\""))),
                     };
                     let index = entries.iter().position(|(key, _)| key.name == name).unwrap_or_else(|| {
-                        entries.push((NodeKey { name: name.to_owned(), line, column }, Node::new(NodeKind::Null)));
+                        let placed = Node { kind: NodeKind::Null, line, column };
+                        entries.push((NodeKey { name: name.to_owned(), line, column }, placed));
                         entries.len() - 1
                     });
                     &mut entries[index].1

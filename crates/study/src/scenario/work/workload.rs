@@ -16,7 +16,8 @@ use crate::simulation::GraphSource;
 use crate::team::tool_loop::Efforts;
 use crate::workload::{
     BaseWork, CompiledGenerator, Direction, Discovery, DrawnWork, Free, Generator, GeneratorError, GraphError,
-    ListedTask, MAX_TASKS, PotentialWork, Task, TaskGraph, TaskOrder, TaskSpec, Unfolding, UnfoldingWork, drawn_size,
+    ListedTask, MAX_EDGES, MAX_TASKS, PotentialWork, Task, TaskGraph, TaskOrder, TaskSpec, Unfolding, UnfoldingWork,
+    drawn_size,
 };
 
 /// Workload for any team.
@@ -457,14 +458,14 @@ impl Resolver<'_> {
 
 /// Splits an error of a generator into field, message and expected value.
 pub(in crate::scenario) fn limit(error: GeneratorError) -> (&'static str, String, String) {
-    let field = match error {
-        GeneratorError::Zero { field } | GeneratorError::NotAFraction { field, .. } => field,
-        _ => "",
-    };
-    let text = error.to_string();
-    let text = text.strip_prefix(&format!("{field}: ")).unwrap_or(&text);
-    let (message, expected) = text.split_once("; expected ").unwrap_or((text, ""));
-    (field, message.to_owned(), expected.to_owned())
+    let at_most = |limit: u64| format!("at most {limit}");
+    match error {
+        GeneratorError::Zero { field } => (field, "0".to_owned(), "at least 1".to_owned()),
+        GeneratorError::NotAFraction { field, value } => (field, value.to_string(), "a number from 0 to 1".to_owned()),
+        GeneratorError::TooManyTasks { tasks } => ("", format!("{tasks} tasks"), at_most(MAX_TASKS)),
+        GeneratorError::TooManyEdges { edges } => ("", format!("about {edges} dependencies"), at_most(MAX_EDGES)),
+        GeneratorError::TooManyPairs { .. } => ("", error.to_string(), String::new()),
+    }
 }
 
 /// Distribution of the size of a task, ready for sampling. Draws are keyed by names of tasks, as in generators.

@@ -1,0 +1,81 @@
+//! What each key does in each kind of job, for `brooks explain`.
+
+const SAME: &str = "as described";
+const REFUSED: &str = "refused";
+
+/// The kinds of job, in the order of the columns of [`MEANINGS`].
+const KINDS: [&str; 3] = ["tasks", "a workflow", "coding agents"];
+
+/// Keys, with all keys below them, and their meaning in each kind of job. The longest path applies. A key that is not
+/// listed means the same in all.
+#[rustfmt::skip]
+const MEANINGS: &[(&str, [&str; 3])] = &[
+    ("workload.amdahl workload.chain workload.fork_join workload.layered workload.tree workload.random workload.lattice \
+      workload.stream workload.tasks workload.file workload.trace workload.discovery workload.draw order scaling \
+      verification agreement team.profile.prices", [SAME, REFUSED, SAME]),
+    ("workload.workflow workload.items workload.speakers workload.reading workload.prices roles tools",
+        [REFUSED, SAME, REFUSED]),
+    ("workload.calls workload.scale workload.uncertainty workload.pace workload.tasks[].calls workload.tasks[].scale \
+      teamwork", [REFUSED, REFUSED, SAME]),
+    ("team.profile.batching team.profile.behaviour team.profile.habits", [SAME, REFUSED, REFUSED]),
+    ("team.profile.variation team.profile.tool servers", [SAME, SAME, REFUSED]),
+
+    ("workload.requests", [REFUSED, "each request has its own slots, and they share only the provider and the servers",
+        REFUSED]),
+    ("workload.size workload.tasks[].size", ["output tokens, which also weigh a task's time", REFUSED,
+        "only weighs tasks against each other"]),
+    ("workload.time workload.tasks[].time", ["the mean of the latency, which keeps its own spread", REFUSED,
+        "a mean, around which jobs and tasks vary by workload.uncertainty"]),
+    ("roles.*.model", [REFUSED, "sets the price only if the scenario has no prices of its own", REFUSED]),
+    ("roles.*.max_rounds", [REFUSED, "for a recording only", REFUSED]),
+    ("team.agents", ["agents, including any lead", "steps at a time; under load, for each request",
+        "agents, including any lead"]),
+    ("team.members", [SAME, "refused, unless all have latency: recorded", "all or none must have a tool loop"]),
+    ("architecture", ["calls of a lead or a debate take latency.idle",
+        "calls of a lead or a debate take no time and have no prompt", "teamwork sets the overheads"]),
+    ("pacing", ["a round lasts as long as its slowest call", "a round lasts as long as its slowest step",
+        "a round lasts as long as its slowest task"]),
+    ("consistency", ["matters if tasks write the same files", "no effect, because steps share no files",
+        "by default, branches are merged and teamwork charges for conflicts"]),
+    ("teamwork.setup", ["only subagents has an effect: the lead works in waves", "as for tasks", SAME]),
+    ("team.profile.tool_loop", ["turns the agents into coding agents", REFUSED, SAME]),
+    ("team.profile.latency", [SAME, "must be recorded, because each step has its own time", REFUSED]),
+    ("team.profile.input_tokens_per_second team.profile.cached_tokens_per_second",
+        [SAME, "no effect, because the time of a step includes reading its input", REFUSED]),
+    ("team.profile.tokens", ["with any of these keys, a call also reads the outputs that its task depends on",
+        "added to the tokens of each call", REFUSED]),
+    ("team.profile.tokens.cached_share", [SAME, "applies to the whole input of each call", REFUSED]),
+    ("team.profile.tokens.verbosity team.profile.tokens.overhead",
+        [SAME, "no effect on the steps, which have their own output tokens", REFUSED]),
+    ("team.profile.tokens.cache_lifetime", [SAME, "keeps tokens.system, but not the input of a step", REFUSED]),
+    ("team.profile.error_rate team.profile.stall_rate team.profile.no_progress",
+        ["per call", "per call and per tool step", "per task, not per call"]),
+    ("team.profile.crash_rate", ["per call", "per call", "per task, not per call"]),
+    ("resources", ["used once by each attempt at a task", "used by each call and each tool step",
+        "used once by each attempt at a task"]),
+    ("escalation.profile", [SAME, "the step keeps its input, and takes this profile's time and prices",
+        "needs a tool loop too"]),
+    ("retry api_errors rate_limits", ["after the last attempt of a call, its task starts again",
+        "after the last attempt of a call, its request fails", "after the last attempt of a call, the agent goes on"]),
+    ("limits", ["applies to the job", "applies to the request; under load, to all requests together",
+        "applies to the job"]),
+    ("limits.rounds", ["needs pacing: rounds", "needs pacing: rounds", "needs pacing: rounds"]),
+    ("prices.cached_input", ["needs tokens.cached_share or tokens.cache_lifetime in the profile",
+        "needs recorded cache reads, or tokens.cached_share", "applies to most of the input"]),
+    ("prices.cache_write", ["needs tokens.cache_lifetime in the profile", "needs recorded cache writes", SAME]),
+    ("prices.cache_lifetime", ["sets only the price of cache writes", "sets only the price of cache writes",
+        "sets that price and the expiry of the cache"]),
+];
+
+/// Returns each kind of job with the meaning of a key in it, or `None` if the key means the same in all. `path` is as
+/// in [`all`](crate::scenario::keys::all).
+#[doc(hidden)]
+pub fn meanings_by_job(path: &str) -> Option<[(&'static str, &'static str); 3]> {
+    let is_above =
+        |listed: &&str| path.strip_prefix(*listed).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']));
+    let depth = |paths: &str| paths.split_whitespace().filter(is_above).map(str::len).max();
+
+    let matches = MEANINGS.iter().filter_map(|(paths, meanings)| Some((depth(paths)?, meanings)));
+    let (_, meanings) = matches.max_by_key(|(depth, _)| *depth)?;
+    Some([0, 1, 2].map(|kind| (KINDS[kind], meanings[kind])))
+}

@@ -1,0 +1,123 @@
+//! Notes are values, and reach every format.
+
+use brooks::{Job, Note, ScenarioFile, no_files};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+const IDLE: &str = "
+name: idle
+workload: { tasks: 12 }
+team: { agents: 3, profile: { latency: 10s } }
+failure: { checkpoint: 5s }
+rate_limits: [{ requests_per_minute: 6000, when_limited: wait }]
+replications: 2
+sweep: { agents: [1, 2, 4] }
+";
+const TASKS: &str = "workload: { tasks: 4 }\nteam: { agents: 2, profile: { latency: 10s } }";
+const LOOPS: &str = "workload: { tasks: 2 }\nteam: { agents: 2, profile: coding-agent }";
+const WORKFLOW: &str = "
+workload:
+  workflow:
+    - { role: read, per: item, time: 2s, input: 1000, output: 10 }
+    - { role: fetch, time: 1s }
+    - { role: write, time: 2s, input: 1000, output: 10 }
+  items: 3
+team: { agents: 2 }
+";
+
+fn notes_on(scenario: &str, settings: &[(&str, &str)]) -> Vec<Note> {
+    let file = ScenarioFile::parse("job.yaml", scenario.as_bytes(), &no_files()).unwrap();
+    let settings = settings.iter().chain(&[("replications", "2"), ("diagnosis.runs", "0")]);
+    let settings: Vec<_> = settings.map(|&(path, value)| (path.to_owned(), value.to_owned())).collect();
+    Job::from(file.with(&settings).unwrap()).sweep().unwrap().notes()
+}
+
+#[test]
+fn every_format_has_the_notes_of_the_library() {
+    let notes = notes_on(IDLE, &[]);
+    let keys: Vec<_> = notes.iter().map(Note::key).collect();
+    assert_eq!(keys, [Some("failure.checkpoint"), Some("rate_limits")]);
+
+    let folder = TempDir::new().unwrap();
+    std::fs::write(folder.path().join("idle.yaml"), IDLE).unwrap();
+    let run = |line: &str| brooks(line).within(&folder).run().exits(0);
+    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
+    run("baseline record idle.yaml");
+
+    let texts = [
+        run("sweep idle.yaml -o out --html page.html").stderr,
+        read("page.html"),
+        run("report out -o -").stdout,
+        run("sweep idle.yaml -q --format markdown").stdout.replace('\\', ""),
+        run("check idle.yaml").stdout,
+    ];
+    for (text, note) in texts.iter().flat_map(|text| notes.iter().map(move |note| (text, note))) {
+        assert!(text.contains(note.text()), "{note} is missing from {text}");
+    }
+
+    let values: Value = notes.iter().map(Note::to_json).collect();
+    for line in ["sweep idle.yaml", "check idle.yaml", "report out"] {
+        assert_eq!(run(&format!("{line} -q --format json")).json()["notes"], values, "{line}");
+    }
+    assert_eq!(serde_json::from_str::<Value>(&read("out/notes.json")).unwrap()["notes"], values);
+    for line in ["run idle.yaml", "compare idle.yaml -a self_claim,preassigned", "optimal idle.yaml -a self_claim"] {
+        assert_eq!(run(&format!("{line} -q --format json")).json()["notes"][0], values[0], "{line}");
+    }
+}
+
+#[test]
+fn keys_that_differ_by_kind_of_job_get_a_note() {
+    let errors = ("api_errors.rate", "0.1");
+    let load = ("workload.requests.count", "3");
+    let cases: &[(&str, &[(&str, &str)], &str)] = &[
+        (TASKS, &[errors, ("retry.attempts", "1")], "retry.attempts"),
+        (LOOPS, &[errors], "api_errors"),
+        (TASKS, &[("limits.rounds", "9")], "limits.rounds"),
+        (TASKS, &[("prices.cached_input", "1")], "prices.cached_input"),
+        (LOOPS, &[("crash_rate", "0.1")], "team.profile.crash_rate"),
+        (LOOPS, &[("workload.time", "5m")], "workload.time"),
+        (LOOPS, &[("prices.cache_lifetime", "5m"), ("tool_loop.cache_lifetime", "1h")], "prices.cache_lifetime"),
+        (WORKFLOW, &[load], "workload.requests"),
+        (WORKFLOW, &[load, ("limits.time", "1h")], "limits.time"),
+        (WORKFLOW, &[("architecture", "lead_dynamic")], "architecture"),
+        (WORKFLOW, &[("pacing", "rounds")], "pacing"),
+        (WORKFLOW, &[("consistency", "lock")], "consistency"),
+        (WORKFLOW, &[("resources.review.service", "1s")], "resources"),
+        (WORKFLOW, &[("failure.checkpoint", "1s")], "failure.checkpoint"),
+        (WORKFLOW, &[("team.profile.recovery", "1s")], "team.profile.recovery"),
+        (WORKFLOW, &[("team.profile.tokens.verbosity", "2")], "team.profile.tokens.verbosity"),
+        (WORKFLOW, &[("team.profile.input_tokens_per_second", "9")], "team.profile.input_tokens_per_second"),
+        (WORKFLOW, &[("prices.input", "9"), ("roles.read.model", "claude-haiku-4-5")], "roles.read.model"),
+        (WORKFLOW, &[("roles.read.model", "claude-haiku-4-5")], "roles"),
+    ];
+    for (job, settings, key) in cases {
+        let notes = notes_on(job, settings);
+        assert!(notes.iter().any(|note| note.key() == Some(*key)), "{settings:?}: {notes:?}");
+    }
+}
+
+#[test]
+fn clean_jobs_and_stated_defaults_get_no_note() {
+    for job in [TASKS, LOOPS, WORKFLOW] {
+        assert_eq!(notes_on(job, &[]), [], "{job}");
+        assert_eq!(notes_on(job, &[("pacing", "async"), ("team.profile.error_rate", "0")]), [], "{job}");
+    }
+}
+
+#[test]
+fn idle_settings_do_not_depend_on_the_order_of_the_points() {
+    for architectures in ["self_claim,lead_dynamic", "lead_dynamic,self_claim"] {
+        let line = format!("compare - -n 1..32 -r 2 -a {architectures} --set network.delay=20s --set diagnosis.runs=0");
+        let notes = brooks(&line).stdin(TASKS.as_bytes()).run().exits(0).stderr;
+        assert_eq!(notes.lines().count(), 1, "{notes}");
+        assert!(notes.contains("no messages under self_claim"), "{notes}");
+    }
+}
+
+#[test]
+fn error_on_an_axis_of_the_file_has_its_line() {
+    let scenario = format!("{TASKS}\nsweep: {{ retry.attempts: [1, 3] }}");
+    brooks("sweep -").stdin(scenario.as_bytes()).run().fails(2, "stdin:3");
+}

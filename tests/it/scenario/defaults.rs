@@ -1,0 +1,87 @@
+//! Every default is classified, and `explain` says what a key does in each kind of job.
+
+use brooks::scenario::{assumed_defaults, keys};
+use brooks::{ScenarioFile, no_files};
+
+use crate::binary::done;
+
+const NEUTRAL: &str = include_str!("../../neutral_defaults.txt");
+
+fn neutral_patterns() -> impl Iterator<Item = &'static str> {
+    NEUTRAL.lines().filter(|line| !line.starts_with('#')).flat_map(str::split_whitespace)
+}
+
+fn covers(pattern: &str, path: &str) -> bool {
+    let Some(parent) = pattern.strip_suffix(".**") else { return pattern == path };
+    path.strip_prefix(parent).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+#[test]
+fn every_default_is_classified() {
+    let mut unclassified = Vec::new();
+    for (path, key) in keys::all() {
+        let has_default = key.default.is_some_and(|default| !["", "(none)", "(nothing)"].contains(&default));
+        let is_assumed = assumed_defaults().any(|(key, _)| key == path);
+        if has_default && !is_assumed && !neutral_patterns().any(|pattern| covers(pattern, &path)) {
+            unclassified.push(path);
+        }
+    }
+    assert!(
+        unclassified.is_empty(),
+        "add to scenario/defaults/table.rs or tests/neutral_defaults.txt: {unclassified:?}"
+    );
+}
+
+#[test]
+fn classified_keys_exist() {
+    let all = keys::all();
+    for pattern in neutral_patterns() {
+        assert!(all.iter().any(|(path, _)| covers(pattern, path)), "{pattern}");
+    }
+    for (key, _) in assumed_defaults().filter(|(key, _)| !key.starts_with("architecture.")) {
+        assert!(keys::expected_at(&key.replace("[]", "[0]")).is_some(), "{key}");
+    }
+}
+
+#[test]
+fn explain_says_which_kinds_of_job_refuse_a_key() {
+    let jobs = [
+        "workload: { tasks: 4 }\nteam: { agents: 2, profile: { latency: 10s } }",
+        "workload: { workflow: [{ role: read, per: item, time: 1s, input: 9 }] }\nteam: { agents: 2 }",
+        "workload: { tasks: 4 }\nteam: { agents: 2, profile: coding-agent }",
+    ];
+    let settings = [
+        ("workload.size", "500"),
+        ("workload.time", "1m"),
+        ("workload.calls", "9"),
+        ("workload.items", "3"),
+        ("workload.requests.count", "3"),
+        ("order", "longest_first"),
+        ("verification.by", "peer"),
+        ("agreement.of", "3"),
+        ("teamwork.dispatch", "1s"),
+        ("team.profile.batching.tasks", "2"),
+        ("team.profile.prices.input", "2"),
+        ("team.profile.variation.call", "0.2"),
+        ("team.profile.tokens.system", "100"),
+        ("team.profile.input_tokens_per_second", "100"),
+        ("team.profile.error_rate", "0.1"),
+        ("servers", "[{ slots: 1 }]"),
+    ];
+
+    for (path, value) in settings {
+        let meanings = keys::meanings_by_job(path).expect(path);
+        for (job, (kind, meaning)) in jobs.iter().zip(meanings) {
+            let file = ScenarioFile::parse("job.yaml", job.as_bytes(), &no_files()).unwrap();
+            let is_refused = file.with(&[(path.to_owned(), value.to_owned())]).is_err();
+            assert_eq!(meaning == "refused", is_refused, "{path} for {kind}");
+        }
+    }
+}
+
+#[test]
+fn explain_names_the_meanings_and_the_assumption() {
+    let text = done("explain retry.attempts");
+    assert!(text.contains("its request fails") && text.contains("a call gets three attempts"), "{text}");
+    assert!(done("explain failure.hedge").contains("the same for"));
+}
