@@ -121,3 +121,9 @@ fn error_on_an_axis_of_the_file_has_its_line() {
     let scenario = format!("{TASKS}\nsweep: {{ retry.attempts: [1, 3] }}");
     brooks("sweep -").stdin(scenario.as_bytes()).run().fails(2, "stdin:3");
 }
+
+#[test]
+fn keys_derived_from_a_session_are_not_tried() {
+    let notes = brooks("run docs/book/session --set replications=2").run().exits(0).stderr;
+    assert!(!notes.contains("the same without it"), "{notes}");
+}

@@ -35,12 +35,16 @@ fn effect_is_that_of_setting_the_key() {
     let answer = ask(LED, "run -");
     let assumption = &answer["assumed"][0];
     let effect = &assumption["effects"][0];
-    let changed = ask(LED, &format!("run - --set {IDLE}={}", assumption["other_value"].as_str().unwrap()));
+    let mean_time = |setting: &str| {
+        let sweep = ask(LED, &format!("sweep - -n 4 -r {} --set diagnosis.runs=0 {setting}", effect["runs"]));
+        sweep["rows"][0]["makespan_s.mean"].as_f64().unwrap()
+    };
+    let changed = format!("--set {IDLE}={}", assumption["other_value"].as_str().unwrap());
 
     assert_eq!(assumption["key"], IDLE);
     assert_eq!(effect["figure"], "time_s");
-    assert_eq!(effect["before"].as_f64(), answer["metrics"]["makespan_s"].as_f64());
-    assert_eq!(effect["after"].as_f64(), changed["metrics"]["makespan_s"].as_f64());
+    assert!((effect["before"].as_f64().unwrap() - mean_time("")).abs() < 1e-6, "{effect}");
+    assert!((effect["after"].as_f64().unwrap() - mean_time(&changed)).abs() < 1e-6, "{effect}");
 }
 
 #[test]

@@ -22,7 +22,7 @@ pub fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option<String
     }
     let unstated = points.iter().filter(|point| point.iter().all(|(path, _)| *path != KEY));
     let assuming = unstated.filter_map(|point| Some((point, file.at(point).ok().filter(assumes_independence)?)));
-    let (point, scenario) = assuming.max_by_key(|(_, scenario)| scenario.mechanisms.agreement.of)?;
+    let (point, scenario) = assuming.max_by_key(|(_, scenario)| stakes(scenario))?;
     let agreement = &scenario.mechanisms.agreement;
     let typical = Node::new(NodeKind::Float(TYPICAL_CORRELATION));
     let (none, mut settings) = (Node::from(0), point.clone());
@@ -50,6 +50,13 @@ pub fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option<String
          Set that key (0 for independence), or learn it from a pilot: brooks sweep answers.csv",
         after.in_words(&before, agreement.of)
     ))
+}
+
+/// Ranks a point by how much the assumption matters: by its votes, then by its highest error rate, then by its size.
+fn stakes(scenario: &Scenario) -> (u32, Option<u64>, usize) {
+    // The bits of numbers that are not negative have the same order as the numbers.
+    let error_rate = scenario.team.iter().map(|agent| agent.profile.fallibility.error_rate.to_bits()).max();
+    (scenario.mechanisms.agreement.of, error_rate, scenario.team.len())
 }
 
 pub(super) fn assumes_independence(scenario: &Scenario) -> bool {

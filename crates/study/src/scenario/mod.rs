@@ -49,6 +49,7 @@ pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewri
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
 pub(crate) use mentions::Mentions;
 pub use price_file::{PriceFile, PriceMatch};
+pub(crate) use profile_chain::is_learned_profile;
 pub use schema::schema;
 #[doc(hidden)]
 pub use sections::servers::servers_text;

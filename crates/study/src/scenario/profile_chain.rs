@@ -6,8 +6,8 @@ use crate::scenario::syntax::read::read;
 
 /// The resolver refuses a longer chain.
 const MOST_LAYERS: usize = 20;
-/// `brooks calibrate` writes all of these keys, which a person hardly does.
-const KEYS_OF_LEARNED: [&str; 3] = ["origin", "tool_loop.pace_spread", "tool_loop.uncached"];
+/// A profile that brooks has learned from logs has all of these keys, which a person hardly writes.
+const KEYS_OF_LEARNED: [&str; 3] = ["tool_loop.first_cached", "tool_loop.cache_miss", "tool_loop.uncached"];
 
 struct Layer {
     keys: Node,
@@ -40,12 +40,16 @@ impl ProfileChain {
     /// Returns true if the value at a path is the user's choice, and not that of a built-in or learned profile.
     pub(in crate::scenario) fn is_chosen(&self, path: &str) -> bool {
         let Some(layer) = self.0.iter().find(|layer| layer.keys.get(path).is_some()) else { return false };
-        let is_learned = KEYS_OF_LEARNED.iter().all(|key| layer.keys.get(key).is_some());
         // A value from the command line has no line, and may have been set within a learned profile.
         let is_set = layer.keys.get(path).is_some_and(|value| value.line == 0);
 
-        is_set || !(layer.is_built_in || is_learned)
+        is_set || !(layer.is_built_in || is_learned_profile(&layer.keys))
     }
+}
+
+/// Returns true if brooks has written the keys of a profile, from the logs of coding agents.
+pub(crate) fn is_learned_profile(profile: &Node) -> bool {
+    KEYS_OF_LEARNED.iter().all(|key| profile.get(key).is_some())
 }
 
 fn read_layer(node: Node, files: &Files) -> Option<Layer> {

@@ -60,7 +60,7 @@ fn failures(answer: &WorkflowAnswer) -> Option<Remark> {
         None => ", and the time leaves them out",
     };
     let refused = answer.result.rows[row].incident(IncidentKind::CallRefused as usize).is_some_and(|calls| calls > 0.0);
-    let attempts = format!("A call has {}; set retry.attempts to your client's.", plural(own.attempts, "attempt"));
+    let attempts = format!("A call has {}.", plural(own.attempts, "attempt"));
     let search =
         if own.rate.is_some() && refused { " brooks optimal --objective load finds the highest load." } else { "" };
     let text = format!("{at}{share} of the requests fail{times}. {attempts}{search}");

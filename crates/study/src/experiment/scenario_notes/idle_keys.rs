@@ -8,7 +8,7 @@ use crate::experiment::Replications;
 use crate::experiment::scenario_notes::question::{Question, scenario_at};
 use crate::problem::Note;
 use crate::record::Metrics;
-use crate::scenario::{Node, ScenarioFile, overlap};
+use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
@@ -65,6 +65,7 @@ pub(super) fn notes(question: &Question, known: &[Note]) -> Vec<Note> {
     // The user has not written the keys that come from a pilot, a plan or a recorded session.
     let is_generated = file.pilot().is_some()
         || file.root().get("workload.trace").is_some()
+        || file.root().get("team.profile").is_some_and(is_learned_profile)
         || file.plan().is_some() && file.root().get("workload.file").is_none();
     // Each try would read a learned profile again, and the keys that it ignores are refused anyway.
     let is_learned = first.team.iter().any(|agent| agent.profile.learned_policy.is_some());

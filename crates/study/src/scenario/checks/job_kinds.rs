@@ -62,7 +62,7 @@ const DIFFERENCES: &[Difference] = &[
     },
     Difference {
         keys: &["profile.error_rate", "profile.stall_rate"],
-        when: has_tools,
+        when: |spec| has_tools(spec) && spec.team.iter().any(|agent| can_err_or_stall(&agent.profile)),
         unless: &[],
         meaning: "in a workflow, the rate applies to every tool step too, not only to the model calls",
     },
@@ -133,6 +133,10 @@ fn has_tools(spec: &Spec<'_>) -> bool {
 fn has_negotiation(spec: &Spec<'_>) -> bool {
     let protocol = spec.architecture.spec();
     protocol.handlers.is_some() && !protocol.has_lead
+}
+
+fn can_err_or_stall(profile: &Profile) -> bool {
+    profile.fallibility.error_rate + profile.fallibility.stall_rate > 0.0
 }
 
 fn can_lose_a_task(profile: &Profile) -> bool {
