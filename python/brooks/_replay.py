@@ -13,6 +13,7 @@ from typing import Any
 
 from brooks._brooks import replay as _native
 from brooks._frames import Frame, csv_text, is_frame
+from brooks._notes import BrooksWarning
 
 Columns = str | os.PathLike[str] | Mapping[str, str]
 """The value of `--columns`, the path of a file with a mapping, or a dict such as `{"input_tokens": "usage.in"}`."""
@@ -56,7 +57,7 @@ def replay(
 
     document: dict[str, Any] = json.loads(text)
     for warning in document["warnings"]:
-        warnings.warn(warning, stacklevel=2)
+        warnings.warn(BrooksWarning(warning, "recording"), stacklevel=2)
     return document
 
 

@@ -10,13 +10,15 @@ use crate::prediction::answer::AdvisedRow;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{fits, rows, sweep_summary};
 use crate::report::with_header;
+use crate::report::wording::terms::Terms;
 use crate::report::wording::{causes, grounds, streams};
 
 /// Returns the document of `brooks sweep`. `words` gives the advice on one contest.
 pub(crate) fn sweep(answer: &SweepAnswer<'_>, words: &dyn Fn(&Contest) -> Option<String>, command: &str) -> Value {
     let (sweep, findings) = (answer.sweep(), answer.findings());
     let fit = |curve: &Curve<'_>| {
-        let mut fits = fits::verdict_json(&CurveVerdict::new(curve, sweep.is_scaled(curve.rows[0])));
+        let verdict = CurveVerdict::new(curve, sweep.is_scaled(curve.rows[0]));
+        let mut fits = fits::verdict_json(&verdict, Terms::of(&findings.focus));
         fits["curve"] = curve.label.as_str().into();
         fits
     };

@@ -98,8 +98,7 @@ impl CheckedScenario {
     fn largest_change(&self, point: &PointOutcome) -> Option<String> {
         let metric = point.most_moved()?;
         let name = if metric.held.metric == "makespan_s" { "time" } else { metric.held.metric };
-        let with_interval = difference(metric)?;
-        let size = with_interval.split(" [").next()?;
+        let (size, _) = size_and_interval(metric)?;
         let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_PLACE;
         let place = if is_long { plural(point.agents, "agent") } else { self.place(point) };
         Some(format!("largest change: {name} {size} at {place}"))
@@ -251,17 +250,23 @@ pub fn shown(metric: &str, value: f64) -> String {
 
 /// Formats a difference: `+3.0 % [+2.9, +3.1]`; for shares of runs in percentage points.
 pub fn difference(metric: &MetricOutcome) -> Option<String> {
+    let (size, interval) = size_and_interval(metric)?;
+    Some(size + &interval)
+}
+
+/// Returns the two parts of a [`difference`]. The second is empty or starts with a space.
+fn size_and_interval(metric: &MetricOutcome) -> Option<(String, String)> {
     let Difference { estimate, low, high, .. } = metric.difference?;
     let unit = if metric.held.is_fraction() { "points" } else { "%" };
     if estimate.is_infinite() {
-        return Some("from nothing".to_owned());
+        return Some(("from nothing".to_owned(), String::new()));
     }
     let decimals = if (0.0..0.002).contains(&(high - low)) && high > low { 2 } else { 1 };
     let [estimate, low, high] = [estimate, low, high].map(|value| {
         let text = format!("{:+.decimals$}", 100.0 * value);
         if text.trim_start_matches(['+', '-', '0', '.']).is_empty() { format!("{:.decimals$}", 0.0) } else { text }
     });
-    Some(format!("{estimate} {unit} [{low}, {high}]"))
+    Some((format!("{estimate} {unit}"), format!(" [{low}, {high}]")))
 }
 
 /// Returns the reason of a point's verdict in one line.

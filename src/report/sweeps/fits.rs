@@ -6,6 +6,7 @@ use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::advice::law_name;
+use crate::report::wording::terms::Terms;
 use crate::scaling::shapes::judgement::CurveShape;
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
@@ -29,57 +30,69 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
 
 /// Says what a curve does, and which law describes it.
 pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bool) -> String {
-    let Some(trend) = verdict.judgement.trend else { return without_trend(&verdict.fits) };
+    verdict_in(verdict, with_intervals, Terms::default())
+}
+
+/// Returns what the size of a curve counts, and the name of several sizes.
+fn nouns(terms: Terms) -> (&'static str, &'static str) {
+    if terms.is_workflow { ("slot", "concurrencies") } else { ("agent", "team sizes") }
+}
+
+fn verdict_in(verdict: &CurveVerdict, with_intervals: bool, terms: Terms) -> String {
+    let Some(trend) = verdict.judgement.trend else { return without_trend(&verdict.fits, terms) };
+    let (unit, sizes) = nouns(terms);
     let largest = verdict.fits.largest;
     let law = match (&verdict.judgement.fit, verdict.judgement.shape) {
         (Some(fit), _) => followed_law(verdict, fit, with_intervals),
         _ if matches!(verdict.fits.verdict, Verdict::NoRegime(NoRegime::Undecided { .. })) => {
-            "too few team sizes to fit a law".to_owned()
+            format!("too few {sizes} to fit a law")
         }
         _ if verdict.judgement.is_superlinear => "fits no law, as it is superlinear".to_owned(),
         (None, CurveShape::Steps) => "fits no law, as it rises in steps".to_owned(),
         (None, CurveShape::Bends) => "fits no law, as it flattens sooner than the best fit".to_owned(),
         (None, CurveShape::OtherPeak) => "fits no law, as Gunther's law misses the shape of its peak".to_owned(),
         (None, _) => match verdict.judgement.dip {
-            Some(size) => format!("fits no law, as it dips at {size} agents"),
+            Some(size) => format!("fits no law, as it dips at {size} {unit}s"),
             None => "fits no law, as the best fit misses some sizes by more than their noise".to_owned(),
         },
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so larger teams may be slower" } else { "" };
     if let (Trend::Rising { .. }, Some(bound)) = (trend, verdict.reached_bound) {
-        return format!("speedup is about at its work-span bound of {bound:.2} with {largest} agents; {law}{warning}");
+        return format!("speedup is about at its work-span bound of {bound:.2} with {largest} {unit}s; {law}{warning}");
     }
     match trend {
         Trend::Rising { to } if to < f64::from(largest) => {
-            format!("speedup rises up to {to} agents; try more than {largest} to tell a plateau from a peak{warning}")
+            format!("speedup rises up to {to} {unit}s; try more than {largest} to tell a plateau from a peak{warning}")
         }
-        Trend::Rising { .. } => format!("speedup still rises at {largest} agents; {law}{warning}"),
+        Trend::Rising { .. } => format!("speedup still rises at {largest} {unit}s; {law}{warning}"),
         Trend::Peak { at, slower } => {
-            format!("peak at {}; {largest} take {} longer; {law}", plural(at, "agent"), number::percent(slower))
+            format!("peak at {}; {largest} take {} longer; {law}", plural(at, unit), number::percent(slower))
         }
         Trend::Plateau { from, level, slower } if slower > DECLINE => format!(
             "speedup reaches {level:.2} at {}; {largest} take {} longer, which more runs may confirm as a decline",
-            plural(from, "agent"),
+            plural(from, unit),
             number::percent(slower)
         ),
         Trend::Plateau { from, level, .. } => {
             let bound = verdict.reached_bound.map_or(String::new(), |bound| format!(" (work-span bound {bound:.2})"));
             let is_rising_law = verdict.judgement.law().is_some_and(|name| name != "saturation");
             let law = if is_rising_law { format!("; {law}") } else { String::new() };
-            format!("speedup saturates at {level:.2} from {}{bound}{law}{warning}", plural(from, "agent"))
+            format!("speedup saturates at {level:.2} from {}{bound}{law}{warning}", plural(from, unit))
         }
     }
 }
 
 /// Describes a curve on which no team is clearly faster than the smallest.
-fn without_trend(fits: &Fits) -> String {
+fn without_trend(fits: &Fits, terms: Terms) -> String {
+    let (unit, sizes) = nouns(terms);
     match fits.verdict {
         Verdict::NoRegime(NoRegime::Flat { .. }) => "no team is over 5 % faster than the smallest".to_owned(),
         Verdict::NoRegime(NoRegime::Falling { gain }) => {
             let longer = number::whole_percent(1.0 / (1.0 + gain) - 1.0);
-            format!("speedup falls; {} agents take {longer} longer than the smallest team", fits.largest)
+            format!("speedup falls; {} {unit}s take {longer} longer than the smallest team", fits.largest)
         }
-        Verdict::NoRegime(NoRegime::Scatter { .. }) => "the differences between team sizes may be noise".to_owned(),
+        Verdict::NoRegime(NoRegime::Scatter { .. }) => format!("the differences between {sizes} may be noise"),
+        _ if terms.is_workflow => format!("no law can be fitted to these {sizes}"),
         other => other.to_string(),
     }
 }
@@ -91,7 +104,13 @@ fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> Stri
     let shape = if fit.law.name == "linear" {
         format!("is {roughly}a straight line")
     } else {
-        let name = law_name(fit.law.name).replace(" law", " shape");
+        let name = match fit.law.name {
+            "amdahl" => "Amdahl's shape",
+            "gustafson" => "Gustafson's shape",
+            "usl" => "Gunther's shape",
+            "saturation" => "Amdahl's shape up to a plateau",
+            other => law_name(other),
+        };
         format!("has {roughly}{name} (fitted {})", parameters(fit, with_intervals))
     };
     let mut remarks = Vec::new();
@@ -108,11 +127,11 @@ fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> Stri
 }
 
 /// Returns [`to_json`] with the shape of the curve.
-pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
+pub(in crate::report) fn verdict_json(verdict: &CurveVerdict, terms: Terms) -> Value {
     let (mut document, judgement) = (to_json(&verdict.fits), &verdict.judgement);
     let (shape, agents) = judgement.trend.map(trend_key).unzip();
     document["verdict"] = json!({
-        "regime": judgement.fit.is_some(), "law": judgement.law(), "reason": verdict_text(verdict, false),
+        "regime": judgement.fit.is_some(), "law": judgement.law(), "reason": verdict_in(verdict, false, terms),
         "shape": shape, "agents": agents.flatten(), "limit": judgement.limit(), "overhead_grows": verdict.overhead_grows,
         "close_fit": judgement.is_close,
     });

@@ -82,12 +82,6 @@ pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
         }
     }
     document["servers"] = servers::to_json(answer);
-    // The laws speak of teams.
-    for fit in document["fits"].as_array_mut().into_iter().flatten() {
-        if let Some(Value::String(reason)) = fit.pointer_mut("/verdict/reason") {
-            *reason = reason.replace(" agent", " slot").replace("team sizes", "concurrencies");
-        }
-    }
     document["suggestions"] = suggestions::to_json(answer);
     document["slow_requests"] = answer.slow_requests.as_ref().map_or(Value::Null, application::slow_json);
     document["causes"] = causes::to_json(answer.diagnosis.as_ref());
