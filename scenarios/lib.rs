@@ -201,6 +201,36 @@ pub static STARTERS: &[Starter] = &[
         next: "brooks optimal FILE --response-time 2m",
         text: include_str!("starters/stream.yaml"),
     },
+    Starter {
+        name: "router",
+        question: "What does a router save if most requests are easy?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/router.yaml"),
+    },
+    Starter {
+        name: "critic",
+        question: "How many review rounds should a writer get?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/critic.yaml"),
+    },
+    Starter {
+        name: "supervisor",
+        question: "What does a supervisor that delegates to specialists cost?",
+        next: "brooks sweep FILE, brooks compare FILE OTHER",
+        text: include_str!("starters/supervisor.yaml"),
+    },
+    Starter {
+        name: "swarm",
+        question: "What does a swarm of agents with handoffs cost?",
+        next: "brooks sweep FILE, brooks compare FILE OTHER",
+        text: include_str!("starters/swarm.yaml"),
+    },
+    Starter {
+        name: "pool",
+        question: "How many workers does this load of requests need?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/pool.yaml"),
+    },
 ];
 
 /// The plan that the help uses as its example.

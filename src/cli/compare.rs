@@ -1,6 +1,7 @@
 //! `brooks compare`: architectures, or any settings, with common random numbers.
 
 use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
+use crate::cli::compare_designs;
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
@@ -16,13 +17,23 @@ use crate::scenario::{Node, TEAM_SIZE};
 pub(super) struct CompareCommand {
     #[command(flatten)]
     args: CompareArgs,
+    /// More scenario files or recordings, to compare with the first in one table
+    #[arg(value_name = "OTHER")]
+    others: Vec<String>,
     #[command(flatten)]
     plan: InputFlags,
     #[command(flatten)]
     prices: PriceArgs,
 }
 
-pub(super) fn compare(console: &Console, CompareCommand { args, plan, prices }: &CompareCommand) -> CommandResult {
+pub(super) fn compare(
+    console: &Console,
+    CompareCommand { args, others, plan, prices }: &CompareCommand,
+) -> CommandResult {
+    if !others.is_empty() {
+        return compare_designs::compare(console, args, others, plan, prices);
+    }
+
     let input = Input::open_priced(&args.scenario.scenario, &plan.options(), prices)?;
     let job = input.job(input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?);
     job.refuse_pilot("compare")?;

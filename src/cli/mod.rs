@@ -13,6 +13,7 @@ mod calibrate_summary;
 mod check;
 mod command_line;
 mod compare;
+mod compare_designs;
 mod console;
 mod diagram;
 mod diff;

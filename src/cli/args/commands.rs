@@ -20,7 +20,7 @@ macro_rules! with_released_commands {
             Merge(args::MergeArgs),
             /// Write the results of a sweep as an HTML page with a summary, charts and all points
             Report(args::ReportArgs),
-            /// Compare architectures or settings, using the same random numbers for each
+            /// Compare architectures, settings or several scenarios, using the same random numbers for each
             Compare($compare),
             /// Explain why one team is slower than another by comparing where their time goes
             Diff($diff),

@@ -103,7 +103,7 @@ pub(in crate::cli) fn fixed_axes(file: &ScenarioFile, variants: &[Variant], alon
     });
     let mut fixed: Vec<String> = others
         .filter(|axis| !is_compared(&axis.path))
-        .map(|axis| match file.root().get(&axis.path) {
+        .map(|axis| match file.value_at(&axis.path) {
             Some(value) => format!("{} = {value}", axis.label),
             None => format!("{} at its default", axis.label),
         })

@@ -30,6 +30,7 @@ pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &Quot
         WaitCause::Lead => "for the lead".to_owned(),
         WaitCause::Lock => "for a lock".to_owned(),
         WaitCause::MODEL_SERVER => "for the model server".to_owned(),
+        WaitCause::TOOL_SLOT => "for a slot of the tool".to_owned(),
         WaitCause::Queue(resource) => {
             facts.resource(resource).map_or("in a queue".to_owned(), |name| format!("in the {}", queue_name(name)))
         }

@@ -3,6 +3,7 @@
 use crate::report::reference::glossary_advice::ADVICE;
 use crate::report::reference::glossary_faults::FAULTS;
 use crate::report::reference::glossary_output::OUTPUT;
+use crate::report::reference::glossary_patterns::PATTERNS;
 use crate::report::reference::glossary_scaling::SCALING;
 
 /// Term with its definition.
@@ -22,7 +23,7 @@ const fn word(word: &'static str, means: &'static str, see: &'static [&'static s
 
 /// Returns the glossary in reading order; the faults of explorations and the terms of scaling and of tables are at its end.
 pub fn words() -> impl Iterator<Item = Word> {
-    let more = FAULTS.iter().chain(SCALING).chain(ADVICE).chain(OUTPUT);
+    let more = FAULTS.iter().chain(SCALING).chain(ADVICE).chain(PATTERNS).chain(OUTPUT);
     WORDS.iter().copied().chain(more.map(|(term, means, see)| word(term, means, see)))
 }
 

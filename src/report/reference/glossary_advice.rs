@@ -62,7 +62,11 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ("recording", "A trace or log of real runs.", &["trace", "request"]),
     ("request", "One run of a workflow, from its input to its answer.", &["load", "concurrency"]),
     ("concurrency", "The most branches of one request that may run at once.", &["branch", "slot"]),
-    ("slot", "Room for one branch of a request, or for one call on a model server.", &["concurrency", "model server"]),
+    (
+        "slot",
+        "Room for one branch of a request, one call on a model server, one run of a tool, or one request in a pool of workers.",
+        &["concurrency", "model server"],
+    ),
     ("branch", "Steps that run in sequence, beside other branches or instead of them.", &["fan-out"]),
     (
         "fan-out",
@@ -72,7 +76,7 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ("overlap", "Steps that run at the same time.", &["fan-out"]),
     (
         "loop",
-        "Steps that repeat, such as a draft and its critique. `roles.NAME.max_rounds` limits the rounds.",
+        "Steps that repeat, such as a draft and its critique. `repeats` describes one, and `roles.NAME.max_rounds` limits the rounds.",
         &["request"],
     ),
     ("load", "Requests that arrive over time and share the rate limits and servers.", &["request", "p95"]),

@@ -5,4 +5,5 @@ pub mod glossary;
 pub(super) mod glossary_advice;
 mod glossary_faults;
 pub(super) mod glossary_output;
+mod glossary_patterns;
 pub(super) mod glossary_scaling;

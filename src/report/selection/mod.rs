@@ -3,6 +3,7 @@
 pub mod compare;
 pub(crate) mod compare_report;
 pub(crate) mod concurrency;
+pub(crate) mod designs;
 pub mod front_picture;
 pub mod optimal;
 pub(crate) mod optimal_report;

@@ -9,6 +9,7 @@ mod check_summary;
 mod check_undecided;
 mod check_upgrades;
 mod conventions;
+mod designs;
 mod fit;
 mod manual;
 mod recorded;

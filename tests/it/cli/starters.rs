@@ -22,7 +22,7 @@ fn assert_near(value: &Value, expected: f64, tolerance: f64) {
 fn listed_starters_are_short_and_rely_on_no_hidden_default() {
     let listed = brooks("new --format json").run().json();
     let starters = listed["starters"].as_array().unwrap();
-    assert_eq!(starters.len(), 8);
+    assert_eq!(starters.len(), 13);
     for name in starters[2..].iter().map(|starter| starter["name"].as_str().unwrap()) {
         assert!(done(&format!("new - --from {name}")).lines().count() <= 16, "{name}");
         let text = done(&format!("new - --from {name}"));
@@ -90,4 +90,40 @@ fn slow_stream_follows_the_erlang_formula() {
         let team = answer["teams"].as_array().unwrap().iter().find(|team| team["agents"] == agents).unwrap();
         assert_near(&team["on_time"]["share"], 1.0 - late, 0.2 * late);
     }
+}
+
+#[test]
+fn router_sends_three_in_ten_to_the_expert() {
+    let rows = rows("router", "--set faq.probability=0.7");
+    assert_near(&rows[0]["makespan_s.mean"], 1.0 + 0.7 * 3.0 + 0.3 * 22.0, 0.05);
+    assert_near(&rows[0]["request_p95_s.mean"], 23.0, 1e-9);
+}
+
+#[test]
+fn critic_needs_a_geometric_number_of_rounds() {
+    let rows = rows("critic", "--set critic.repeats.most=3");
+    assert_near(&rows[0]["makespan_s.mean"], 55.0 * 1.56, 0.03);
+    assert_near(&rows[0]["all_right.mean"], 1.0 - 0.064, 0.02);
+}
+
+#[test]
+fn supervisor_makes_two_calls_a_turn() {
+    let rows = rows("supervisor", "");
+    assert_near(&rows[0]["makespan_s.mean"], 1.417 * 9.6 + 4.0, 0.03);
+    assert_near(&rows[0]["llm_calls.mean"], 1.417 * 2.0 + 1.0, 0.03);
+}
+
+#[test]
+fn swarm_makes_one_call_a_turn() {
+    let rows = rows("swarm", "");
+    assert_near(&rows[0]["makespan_s.mean"], 2.0 + 1.624 * 7.6, 0.03);
+    assert_near(&rows[0]["llm_calls.mean"], 1.0 + 1.624, 0.03);
+}
+
+#[test]
+fn pool_keeps_seven_and_a_half_workers_busy() {
+    let answer = ask("pool", "sweep --axis requests.slots=7,10 -r 1").json();
+    let loads = &answer["slots"]["loads"];
+    assert_eq!([&loads[0]["overloaded"], &loads[1]["overloaded"]], [true, false]);
+    assert_near(&loads[1]["utilisation"], 0.75, 0.02);
 }

@@ -178,7 +178,7 @@ impl Maker {
         // The keys of workflows exclude many others; see tests/it/workflow_sweeps.rs.
         remove(&mut document, "roles");
         remove(&mut document, "tools");
-        for key in ["items", "speakers", "requests", "reading", "prices"] {
+        for key in ["items", "speakers", "history", "requests", "reading", "prices"] {
             remove(&mut document["workload"], key);
         }
         if document["workload"].get("workflow").is_some() {
@@ -261,7 +261,9 @@ fn every_key_is_accepted() {
         scenario.unwrap_or_else(|problems| panic!("{problems}"));
     }
     for (path, key) in keys::all() {
-        assert!(used.iter().any(|(_, name)| *name == key.name), "{path}");
+        // The generated documents have no workflow; tests/key_cases.txt has a case for each key of its entries.
+        let is_of_entry = path.starts_with("workload.workflow[]");
+        assert!(is_of_entry || used.iter().any(|(_, name)| *name == key.name), "{path}");
         assert!(!key.about.is_empty() && key.about.ends_with('.'), "{path}: {}", key.about);
     }
 }

@@ -7,5 +7,6 @@ mod files;
 mod hints;
 mod idle_mechanisms;
 mod keys;
+mod patterns;
 mod studies;
 mod workload;

@@ -238,6 +238,9 @@ impl WaitCause {
     /// A slot of a model server, or the other calls on it. No resource has this index.
     #[doc(hidden)]
     pub const MODEL_SERVER: WaitCause = WaitCause::Queue(255);
+    /// A slot of a workflow's tool. No resource has this index.
+    #[doc(hidden)]
+    pub const TOOL_SLOT: WaitCause = WaitCause::Queue(254);
 }
 
 /// An agent has waited, for one cause. Intervals of one agent do not overlap.

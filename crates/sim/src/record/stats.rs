@@ -32,6 +32,8 @@ pub struct Stats {
     workflow_cost: Option<f64>,
     /// The right steps of a workflow that do not count toward the quality.
     unjudged: u32,
+    /// The share of a workflow's requests in which a loop was cut off. Their answers do not count as right.
+    cut_off_share: f64,
     /// Set if the next step has the prices of the stronger profile, which come after those of the agents.
     is_stronger: bool,
     tasks: u32,
@@ -135,7 +137,8 @@ impl Stats {
             metrics.response_s = Time::from_us(self.open).as_secs() / f64::from(self.tasks.max(1));
         }
         let judged = self.tasks.saturating_sub(self.unjudged).max(1);
-        metrics.quality = (self.right - i64::from(self.unjudged)) as f64 / f64::from(judged);
+        metrics.quality =
+            (self.right - i64::from(self.unjudged)) as f64 / f64::from(judged) * (1.0 - self.cut_off_share);
         metrics.cost = self.workflow_cost.unwrap_or_else(|| self.cost());
         metrics
     }
@@ -199,6 +202,7 @@ impl Observer for Stats {
         self.waiting = WaitingByCause::default();
         self.right = 0;
         self.unjudged = 0;
+        self.cut_off_share = 0.0;
         self.unseen_ms = 0;
         self.open = 0;
         self.responses.begin(tasks);
@@ -389,6 +393,7 @@ impl Observer for Stats {
     fn workflow(&mut self, totals: &WorkflowTotals) {
         self.workflow_cost = Some(f64::from_bits(totals.cost_bits));
         self.unjudged = totals.unjudged;
+        self.cut_off_share = f64::from(totals.cut_off) / f64::from(totals.requests.max(1));
         let counts = &mut self.metrics.incidents;
         counts.increase(AddedFigure::Requests, totals.requests);
         counts.increase(AddedFigure::FailedRequests, totals.failed);

@@ -14,6 +14,17 @@ pub struct Script {
     pub requests: Vec<ScriptRequest>,
     /// The models of all calls that any replication can make, sorted.
     pub models: Arc<[String]>,
+    pub slots: ScriptSlots,
+}
+
+/// The capacity that all requests of a workflow share.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct ScriptSlots {
+    /// The most requests that are under way at once.
+    pub requests: Option<u32>,
+    /// The name of each tool with a limit, and the most runs of it at once.
+    pub tools: Arc<[(String, u32)]>,
 }
 
 /// A model call, a tool, or program code.
@@ -36,6 +47,10 @@ pub struct ScriptStep {
     pub cache_write: u32,
     /// Per million tokens: input, cache writes, cache reads and output.
     pub prices: [f64; 4],
+    /// An index into [`ScriptSlots::tools`], for a tool with a limit.
+    pub limited_tool: Option<u32>,
+    /// Set on the last step of a request in which a loop reached its cap and asked for another round.
+    pub is_cut_off: bool,
 }
 
 impl ScriptStep {
@@ -67,6 +82,10 @@ impl Script {
             )
         };
         let steps: Vec<String> = self.steps.iter().map(step).collect();
-        format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests)
+        let identity = format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests);
+        if self.slots == ScriptSlots::default() {
+            return identity;
+        }
+        format!("{identity} with {:?} and {:?}", self.slots.requests, self.slots.tools)
     }
 }

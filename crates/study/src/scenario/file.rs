@@ -24,6 +24,7 @@ use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::sections::hard_tasks;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
 use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put, reshaped_key};
+use crate::scenario::syntax::step_paths;
 use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
 use crate::scenario::{
     axis_values, checks::check, sections::architecture, sections::organisation, sections::prices, sections::team,
@@ -265,6 +266,12 @@ impl ScenarioFile {
         short_paths::completed(&self.root, path, &self.file, 0).unwrap_or_else(|_| path.to_owned())
     }
 
+    /// Returns the value at a full path, which may name a step of a workflow by its role.
+    #[doc(hidden)]
+    pub fn value_at(&self, path: &str) -> Option<&Node> {
+        step_paths::value_at(&self.root, path)
+    }
+
     /// Returns the architecture that a word of the paper, such as `centralized`, stands for. Any other name stays.
     #[doc(hidden)]
     pub fn architecture_meant<'a>(&self, name: &'a str) -> &'a str {
@@ -478,7 +485,7 @@ impl ScenarioFile {
             notes.extend(Note::from_lines("pilot", &pilot.simulation_notes(&self.root, points)));
         }
         if let Some(workflow) = self.workflow() {
-            notes.extend(workflow.notes(&self.root, self.axes()));
+            notes.extend(workflow.notes(&self.root, self.axes(), points));
         }
         notes.extend(unused_keys::notes(&self.root, points));
         notes.extend(hard_tasks::notes(points));

@@ -63,6 +63,6 @@ pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 pub use syntax::write::to_yaml;
 #[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
-pub(crate) use workflow::role_key;
 #[doc(hidden)]
 pub use workflow::{ModelSharing, NamedStep, PromptJump, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals};
+pub(crate) use workflow::{SharedSteps, role_key};

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::architecture::{self, ARCHITECTURES, ORGANISATIONS};
-use crate::scenario::keys::{Expects, SCENARIO, Section};
+use crate::scenario::keys::{ENTRY, Expects, NESTED_ENTRY, SCENARIO, Section};
 use crate::scenario::library::PROFILES;
 
 /// Returns the schema (draft-07) of scenarios.
@@ -15,6 +15,11 @@ pub fn schema() -> Value {
     if let (Value::Object(schema), Value::Object(section)) = (&mut schema, section_schema(&SCENARIO)) {
         schema.extend(section);
     }
+
+    // The groups of a workflow contain entries again, so entries are defined once.
+    let mut entry = section_schema(&ENTRY);
+    entry["dependencies"] = json!({ "role": ["time"] });
+    schema["definitions"] = json!({ "entry": entry });
     schema
 }
 
@@ -76,6 +81,9 @@ fn value_schema(expects: &Expects) -> Value {
                 { "type": "array", "minItems": 1 },
             ],
         }),
+        Expects::Section(section) if [&ENTRY, &NESTED_ENTRY].iter().any(|entry| std::ptr::eq(*entry, *section)) => {
+            json!({ "$ref": "#/definitions/entry" })
+        }
         Expects::Section(section) => section_schema(section),
         Expects::ListOf(item) => json!({ "type": "array", "items": value_schema(item) }),
         Expects::MapOf(_, value) => json!({ "type": "object", "additionalProperties": value_schema(value) }),

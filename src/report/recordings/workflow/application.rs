@@ -14,6 +14,7 @@ const MOST_STEPS: usize = 3;
 
 /// Returns the row that the summary describes, if there is a summary.
 pub(super) fn summarised_row(answer: &WorkflowAnswer) -> Option<usize> {
+    answer.recorded.as_ref()?;
     let row = answer.current_row()?;
     let own = &answer.rows[row];
     (own.has_percentiles && own.rate.is_none() && !own.is_overloaded()).then_some(row)

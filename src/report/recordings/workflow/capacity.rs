@@ -7,7 +7,7 @@ use crate::prediction::what_if::{Capacity, FEWEST_FOR_INTERVAL, LimitUse, LoadTr
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::recordings::workflow::load::{limit_name, max_tokens, per_minute, rate_number};
-use crate::report::recordings::workflow::{doubt, servers};
+use crate::report::recordings::workflow::{doubt, servers, slots};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, csv};
 use crate::report::{footer, listed, with_header};
@@ -51,6 +51,11 @@ impl CapacityReport {
 
     fn limit(&self) -> String {
         let is_full = self.capacity.is_server_tightest && self.capacity.failed.is_none();
+        if let Some(owner) = &self.capacity.tightest_slots
+            && is_full
+        {
+            return slots::owner_name(owner);
+        }
         self.capacity.binding().map_or_else(|| if is_full { "model server" } else { "deadline" }.to_owned(), limit_name)
     }
 

@@ -7,10 +7,12 @@ mod doubt;
 mod headline;
 mod load;
 mod notes;
+mod paths;
 mod reading;
 mod remark;
 mod remarks;
 mod servers;
+mod slots;
 mod steps;
 mod suggestions;
 mod table;
@@ -72,6 +74,7 @@ impl WorkflowReport {
         let all = [
             ("unreproduced", doubt::missed(answer)),
             ("shared_server", servers::open(answer)),
+            ("overloaded_slots", slots::overload(answer)),
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::sentence(answer)),
             ("unknown_speed", doubt::unknown_speeds(&answer.unknown_speeds)),
@@ -85,6 +88,7 @@ impl WorkflowReport {
     pub(crate) fn extend_json(&self, document: &mut Value) {
         data::extend_json(document, &self.answer);
         steps::extend_json(document, &self.answer);
+        slots::extend_json(document, &self.answer);
         reading::extend_json(document, &self.answer);
         document["assumptions"] = self.method().into();
     }

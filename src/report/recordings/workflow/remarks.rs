@@ -2,10 +2,19 @@
 
 use crate::prediction::what_if::WorkflowAnswer;
 use crate::report::recordings::workflow::remark::Remark;
-use crate::report::recordings::workflow::{doubt, load, reading, servers, steps};
+use crate::report::recordings::workflow::{doubt, load, paths, reading, servers, slots, steps};
 
-const REMARKS: &[fn(&WorkflowAnswer) -> Vec<Remark>] =
-    &[servers::remarks, steps::remarks, doubt::remarks, reading::remarks, room, load::remarks, quality];
+const REMARKS: &[fn(&WorkflowAnswer) -> Vec<Remark>] = &[
+    servers::remarks,
+    steps::remarks,
+    doubt::remarks,
+    reading::remarks,
+    slots::remarks,
+    paths::remarks,
+    room,
+    load::remarks,
+    quality,
+];
 
 pub(super) fn all(answer: &WorkflowAnswer) -> impl Iterator<Item = Remark> {
     REMARKS.iter().flat_map(move |of| of(answer))

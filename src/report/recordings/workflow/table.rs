@@ -1,5 +1,6 @@
 //! The figures of a workflow's points, as the columns of its table.
 
+use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
@@ -78,6 +79,14 @@ fn spending(answer: &WorkflowAnswer) -> FigureColumn {
     FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
 }
 
+/// Returns the share of the requests that succeed. Under load, `all_right` is about all requests of a run together.
+fn success(row: &WorkflowRow, point: &PointResult) -> Option<f64> {
+    match row.rate {
+        None => Some(point.metric("all_right")?.mean),
+        Some(_) => Some(1.0 - row.cut_off_share? - row.figures.failed_share),
+    }
+}
+
 /// Returns the shares of requests that fail and that succeed, and what the rate limits sustain.
 fn outcomes(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
     let mut columns = Vec::new();
@@ -86,7 +95,7 @@ fn outcomes(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
         columns.push(FigureColumn::of(("failed", "failed"), Kept, shares, number::percent));
     }
 
-    let successes = || answer.result.rows.iter().map(|row| Some(row.metric("all_right")?.mean));
+    let successes = || answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| success(row, point));
     if answer.recorded.is_none() && successes().flatten().any(|share| share < 1.0) {
         columns.push(FigureColumn::of(("success", "success"), Kept, successes(), number::percent));
     }
@@ -99,12 +108,18 @@ fn outcomes(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
 }
 
 fn marks(answer: &WorkflowAnswer) -> Vec<PointMark> {
-    let plain = |row: &WorkflowRow| if row.is_overloaded() { PointMark::Overloaded } else { PointMark::None };
-    let mut marks: Vec<PointMark> = answer.rows.iter().map(plain).collect();
+    let mut marks = vec![PointMark::None; answer.rows.len()];
 
-    for (_, advised) in answer.curves.iter().filter(|(curve, _)| curve.len() > 1) {
-        if let Some(row) = advised {
-            marks[*row] = PointMark::Advised;
+    // If slots are swept, their advice includes the concurrency.
+    let by_slots = answer.slots.advice.iter().filter_map(|advice| advice.advised);
+    let curves = answer.curves.iter().filter(|(curve, _)| curve.len() > 1 && answer.slots.advice.is_empty());
+    for row in by_slots.chain(curves.filter_map(|(_, advised)| *advised)) {
+        marks[row] = PointMark::Advised;
+    }
+
+    for (row, mark) in marks.iter_mut().enumerate() {
+        if answer.rows[row].is_overloaded() || answer.slots.overload(row).is_some() {
+            *mark = PointMark::Overloaded;
         }
     }
     marks

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::engine::{Time, key_of};
 use crate::workload::graph::TaskGraph;
-use crate::workload::script::{Script, ScriptRequest, ScriptStep};
+use crate::workload::script::{Script, ScriptRequest, ScriptSlots, ScriptStep};
 use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 
 /// Appends steps that depend only on earlier ones, so no name is looked up and no cycle can arise.
@@ -28,6 +28,12 @@ impl ScriptBuilder {
         let graph = TaskGraph { tasks, artifacts, skills, topological, reference_size: 0.0, script: None };
         let artifacts = Arc::into_inner(names).unwrap_or_default();
         ScriptBuilder { graph, artifacts, script: Script { models, ..Script::default() }, request: (Time::ZERO, 0) }
+    }
+
+    /// Sets the capacity that the requests share.
+    #[doc(hidden)]
+    pub fn set_slots(&mut self, slots: ScriptSlots) {
+        self.script.slots = slots;
     }
 
     /// Returns the index of a model.
@@ -96,6 +102,18 @@ impl ScriptBuilder {
         graph.topological = TaskId::all(graph.len()).collect();
         graph.reference_size = graph.tasks.iter().map(|task| task.size).sum::<f64>() / graph.len() as f64;
         TaskGraph { script: Some(Box::new(script)), ..graph }
+    }
+}
+
+impl TaskGraph {
+    /// Returns the same workflow with another shared capacity. It must list the same tools.
+    #[doc(hidden)]
+    pub fn with_slots(&self, slots: ScriptSlots) -> TaskGraph {
+        let mut graph = self.clone();
+        if let Some(script) = &mut graph.script {
+            script.slots = slots;
+        }
+        graph
     }
 }
 

@@ -50,6 +50,14 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
             let slots = team.rules.servers.iter().enumerate().filter_map(|(index, it)| Some((index, it.server.slots?)));
             slots.map(|(index, slots)| format!("servers[{index}].slots={}", 2 * slots)).collect()
         }
+        ("tool_slots", _) => {
+            let tools = team.scenario.graph.script().into_iter().flat_map(|script| script.slots.tools.iter());
+            tools.map(|(name, slots)| format!("tools.{name}.slots={}", 2 * slots)).collect()
+        }
+        ("request_slots", _) => {
+            let slots = team.scenario.graph.script().and_then(|script| script.slots.requests);
+            Vec::from_iter(slots.map(|slots| format!("workload.requests.slots={}", 2 * slots)))
+        }
         ("cache_expiry", _) => listed(&[&format!("{cache}=5m"), &format!("{cache}=1h")]),
         ("context_growth", _) if has_loops => listed(&["team.profile.tool_loop.keep_context=0"]),
         ("verification", _) => listed(&["verification.by=self", "verification.at=end"]),

@@ -71,6 +71,8 @@ static KINDS: &[CauseKind] = &[
     kind("model_server", "the shared model server", "if calls did not slow each other down", |trial| {
         trial.rules.servers.clear();
     }),
+    kind("tool_slots", "waiting for a slot of a tool", "with enough slots", work::lift_tool_slots),
+    kind("request_slots", "waiting for a free worker", "with enough workers", work::lift_request_slots),
     kind("cache_expiry", "the expiring prompt cache", "if the cache never expired", |trial| {
         trial.edit_profiles(|it| it.tokens.cache_lifetime = it.tokens.cache_lifetime.and(Some(Time::LONGEST)));
         trial.edit_loops(|agent| agent.cache_lifetime = Time::LONGEST.as_secs());
@@ -262,7 +264,7 @@ impl Cause {
     /// Returns true for a capacity that the agents compete for.
     #[doc(hidden)]
     pub fn is_shared_limit(&self) -> bool {
-        self.resource.is_some() || ["rate_limit", "quota", "model_server"].contains(&self.kind.key)
+        self.resource.is_some() || ["rate_limit", "quota", "model_server", "tool_slots"].contains(&self.kind.key)
     }
 
     /// Returns true for what every agent pays, even alone, and what is usually the largest part of its bill.

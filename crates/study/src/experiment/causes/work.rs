@@ -6,7 +6,7 @@ use crate::engine::{Time, key_of};
 use crate::experiment::causes::trial::Trial;
 use crate::spec::Limits;
 use crate::team::tool_loop::Effort;
-use crate::workload::{RecordedCost, Task, TaskGraph, TaskId, TaskSpec};
+use crate::workload::{RecordedCost, ScriptSlots, Task, TaskGraph, TaskId, TaskSpec};
 
 /// Replications from which the mean size of a task is taken.
 const SIZE_DRAWS: u32 = 64;
@@ -15,6 +15,19 @@ pub(super) fn remove_dependencies(trial: &mut Trial) {
     if trial.scenario.graph.edges() > 0 && trial.workers().len() > 1 {
         trial.edit_work(TaskGraph::without_dependencies);
     }
+}
+
+pub(super) fn lift_tool_slots(trial: &mut Trial) {
+    let Some(script) = trial.scenario.graph.script().filter(|script| !script.slots.tools.is_empty()) else { return };
+    let tools = script.slots.tools.iter().map(|(name, _)| (name.clone(), u32::MAX)).collect();
+    let slots = ScriptSlots { tools, ..script.slots.clone() };
+    trial.edit_work(move |graph| graph.with_slots(slots.clone()));
+}
+
+pub(super) fn lift_request_slots(trial: &mut Trial) {
+    let Some(script) = trial.scenario.graph.script().filter(|script| script.slots.requests.is_some()) else { return };
+    let slots = ScriptSlots { requests: None, ..script.slots.clone() };
+    trial.edit_work(move |graph| graph.with_slots(slots.clone()));
 }
 
 /// Makes all tasks available at the start, unless they are a stream.

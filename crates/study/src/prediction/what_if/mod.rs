@@ -28,8 +28,8 @@ pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAM
 #[doc(hidden)]
 pub use workflow::{
     Capacity, Doubt, FEWEST_FOR_INTERVAL, LimitUse, LoadTrial, NARROW, RANGED, RecordedWorkflow, RequestFigures,
-    SlowRequests, SlowStep, Suggestion, Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowAnswer, WorkflowChange,
-    WorkflowRow, is_same,
+    SlotAdvice, SlotFindings, SlotLoad, SlotOwner, SlowRequests, SlowStep, Suggestion, Suggestions, TOLERATED_FAILURES,
+    TimeRanges, WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

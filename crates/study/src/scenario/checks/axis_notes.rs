@@ -10,6 +10,7 @@ use crate::scenario::keys::distribution_at;
 use crate::scenario::syntax::distribution::{self, Written};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::canonical;
+use crate::scenario::syntax::step_paths;
 use crate::team::Latency;
 
 const LATENCIES: [&str; 2] = ["team.profile.latency", "team.profile.latency.task"];
@@ -44,7 +45,7 @@ impl ScenarioFile {
             let Latency::PerTask { task, .. } = &scenario.team.last()?.profile.latency else { return None };
             (!task.is_constant(), "task times lose", "latency")
         } else {
-            let given = distribution::read(self.root().get(path)?, distribution_at(path)?).ok()?;
+            let given = distribution::read(step_paths::value_at(self.root(), path)?, distribution_at(path)?).ok()?;
             (!matches!(given, Written::Here(dist) if dist.is_constant()), "the values lose", path)
         };
         (is_random && !is_given(self.root(), &spread_of(path))).then(|| {

@@ -8,7 +8,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::axis_values;
 use crate::scenario::checks::concepts::concept_hint;
 use crate::scenario::checks::hints::{self, Parent};
-use crate::scenario::keys::{Expects, Key, Section};
+use crate::scenario::keys::{Expects, Key, Section, unnested};
 use crate::scenario::sections::architecture::registered;
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::distribution;
@@ -69,7 +69,7 @@ impl<'a> Checker<'a> {
             return;
         }
         match (expects, &node.kind) {
-            (Expects::Section(section), _) => self.section(node, section),
+            (Expects::Section(section), _) => self.section(node, unnested(section)),
             (Expects::ListOf(item), NodeKind::List(items)) => {
                 for (index, node) in items.iter().enumerate() {
                     self.path.push(PathStep::Index(index));

@@ -1,7 +1,7 @@
 //! Words for things that brooks models under another name, or outside the scenario.
 
 /// Guessed words, what they stand for, and the starter that shows it.
-const CONCEPTS: [(&str, &str, &str); 6] = [
+const CONCEPTS: [(&str, &str, &str); 10] = [
     (
         "review reviews reviewer reviewers reviewed_by verify verifier critic",
         "verification: { by: lead } or { by: peer }, at the top level",
@@ -22,6 +22,14 @@ const CONCEPTS: [(&str, &str, &str); 6] = [
         "workload.fork_join: { stages: 1, width: 10 }, or the steps of workload.workflow",
         "token-limit",
     ),
+    ("router routes routing branches switch choice", "one_of: [..] in workload.workflow", "router"),
+    (
+        "loop loops while until max_iterations max_turns",
+        "repeats: { probability: 0.4, most: 3 } in workload.workflow",
+        "critic",
+    ),
+    ("supervisor orchestrator", "repeats and one_of in workload.workflow", "supervisor"),
+    ("swarm handoff handoffs", "repeats and one_of in workload.workflow, with workload.history: all", "swarm"),
     ("debate debate_rounds", "architecture: { debate: { rounds: 3 } }", "debate"),
     ("tasks_per_agent weak_scaling grows", "scaling: scaled, at the top level", "growing"),
 ];

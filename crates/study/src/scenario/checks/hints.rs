@@ -4,6 +4,7 @@ use crate::problem::suggest::{nearest, suggestion};
 use crate::scenario::checks::concepts::concept_hint;
 use crate::scenario::keys::{self, Expects, Key};
 use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::step_paths::role_key;
 
 /// Guessed names, and the keys that they may mean, the likeliest first.
 const SYNONYMS: [(&str, &str); 21] = [
@@ -95,6 +96,16 @@ const FORMS: [(&str, &str); 5] = [
     ("workload.time", "a duration such as \"4s\"; team.profile.latency.cv gives task times a spread"),
 ];
 
+/// Returns the place of a key that stands on a step of a workflow, but belongs under `roles` or `tools`.
+fn of_role_or_tool(name: &str, parent: Parent<'_>) -> Option<String> {
+    if !parent.path.starts_with("workload.workflow") {
+        return None;
+    }
+    let role = role_key(parent.node.key("role")?.text()?);
+    let paths = ["roles", "tools"].map(|section| format!("{section}.{role}.{name}"));
+    paths.into_iter().find(|path| keys::expected_at(path).is_some())
+}
+
 /// Returns what follows "no such key" for an unknown key beside `siblings`, such as `; did you mean "x"?`.
 pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Parent<'_>) -> KeyHint {
     let is_top_level = parent.path.is_empty();
@@ -103,6 +114,9 @@ pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Pa
     let ask = |key: &str| KeyHint::Suggestion(format!("; did you mean \"{key}\"?"));
     if let Some(sibling) = meant.iter().copied().find(|key| siblings.iter().any(|sibling| sibling == key)) {
         return ask(sibling);
+    }
+    if let Some(path) = of_role_or_tool(name, parent) {
+        return ask(&path);
     }
     if let Some(hint) = concept_hint(name) {
         return KeyHint::Suggestion(hint);

@@ -24,9 +24,10 @@ const DIFFERENCES: &[Difference] = &[
     Difference {
         keys: &["workload.requests"],
         when: |spec| spec.rules.requests.is_some() && spec.team.len() > 1,
-        unless: &["servers"],
+        unless: &["servers", "workload.requests.slots"],
         meaning: "the concurrency (team.agents) applies to each request and is not a shared pool, so requests never wait \
-                  for each other's slots; servers[].slots limits all calls together",
+                  for each other's slots; workload.requests.slots is a pool of workers, and servers[].slots limits all \
+                  calls together",
     },
     Difference {
         keys: &["limits.time", "limits.cost", "limits.tokens", "limits.calls"],

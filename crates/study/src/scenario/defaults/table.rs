@@ -126,6 +126,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("retry.attempts", "10", "a call gets three attempts", |team| team.can_fail()),
     row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.can_fail()),
     row("workload.requests.interarrival", "2s", "all requests arrive at once", |team| team.gives("workload.requests")),
+    row("workload.history", "all", "a call in a loop reads only the last output, not the earlier rounds",
+        |team| team.gives("workload.workflow") && team.states("repeats")).needing_prices(),
 
     // Prices.
     price("prices.cached_input", 0.1, "cached input costs as much as other input",

@@ -16,6 +16,7 @@ pub(super) use crate::scenario::keys::key::{key, needed, section};
 #[doc(hidden)]
 pub use job_kinds::meanings_by_job;
 pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
+pub(super) use workflow::{ENTRY, GROUPS, MOST_NESTED_GROUPS, NESTED_ENTRY, unnested};
 
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::check::{ASSERT, CHECK};
@@ -310,7 +311,13 @@ pub(super) fn distribution_at(path: &str) -> Option<Unit> {
 /// Returns what is expected one step into a value.
 pub(super) fn below(expects: &Expects, step: PathStep<'_>) -> Option<&'static Expects> {
     match (expects, step) {
-        (Expects::Section(section), PathStep::Key(name)) => section.find(name).map(|key| &key.expects),
+        (Expects::Section(section), PathStep::Key(name)) => unnested(section).find(name).map(|key| &key.expects),
+        // A step is also addressed by its role.
+        (Expects::ListOf(item @ Expects::Section(entry)), PathStep::Key(_))
+            if std::ptr::eq(*entry, &raw const ENTRY) =>
+        {
+            Some(item)
+        }
         (Expects::MapOf(_, value), PathStep::Key(_)) => Some(value),
         (Expects::ListOf(item), PathStep::Index(_)) => Some(item),
         (Expects::Dist(_), PathStep::Key("cv")) => Some(&Expects::Number(0.0, 10.0)),

@@ -7,6 +7,12 @@ use crate::workload::MAX_TASKS;
 
 const COUNT: Expects = Expects::Count(1, MAX_TASKS);
 const TOKENS: Expects = Expects::Count(0, 100_000_000);
+const ROUNDS: Expects = Expects::Count(1, 100);
+
+/// The keys that make an entry of a workflow a group.
+pub(in crate::scenario) const GROUPS: [&str; 3] = ["steps", "parallel", "one_of"];
+/// The most groups around a step.
+pub(in crate::scenario) const MOST_NESTED_GROUPS: usize = 12;
 
 pub(in crate::scenario) const WORKFLOW: Key =
     key("workflow", FILE_OR_STEPS, "", "Calls and tools of an agent framework: a file of spans, or a list of steps.");
@@ -14,6 +20,8 @@ pub(in crate::scenario) const ITEMS: Key =
     key("items", COUNT, "(as recorded, or 1)", "Items of the largest fan-out of a workflow.");
 pub(in crate::scenario) const SPEAKERS: Key =
     key("speakers", COUNT, "(as recorded, or 1)", "Members of the group chat of a workflow.");
+pub(in crate::scenario) const HISTORY: Key =
+    key("history", HISTORIES, "previous", "What a call of a handwritten workflow reads besides its input.");
 pub(in crate::scenario) const REQUESTS: Key =
     key("requests", Expects::Section(&LOAD), "(one)", "Requests that run a workflow side by side.");
 pub(in crate::scenario) const READING: Key =
@@ -31,7 +39,8 @@ pub(in crate::scenario) const ROLES: Key =
 pub(in crate::scenario) const TOOLS: Key =
     key("tools", BY_TOOL, "(none)", "Changes to the tools and retrievers of a workflow.");
 
-const FILE_OR_STEPS: Expects = Expects::Either(&[Expects::File, Expects::ListOf(&Expects::Section(&STEP))]);
+const FILE_OR_STEPS: Expects = Expects::Either(&[Expects::File, Expects::ListOf(&Expects::Section(&ENTRY))]);
+const ENTRIES: Expects = Expects::ListOf(&Expects::Section(&NESTED_ENTRY));
 const BY_ROLE: Expects = Expects::MapOf("the name of a role", &Expects::Section(&ROLE));
 const BY_TOOL: Expects = Expects::MapOf("the name of a tool", &Expects::Section(&TOOL));
 
@@ -41,14 +50,54 @@ const READINGS: Expects = Expects::OneOf(&[
     ("independent", "if none overlapped, all but conversations"),
 ]);
 
-static STEP: Section = section(
-    "A step of a workflow. Each call reads the outputs of the step before it.",
+const HISTORIES: Expects = Expects::OneOf(&[
+    ("previous", "the output of the call before it, or of each branch, and what tools have returned since"),
+    ("all", "every earlier output and tool result"),
+    ("none", "nothing"),
+]);
+
+pub(in crate::scenario) static ENTRY: Section = Section {
+    exactly_one: &["role", "steps", "parallel", "one_of"],
+    ..section(
+        "A step of a workflow, or a group of steps.",
+        &[
+            key("role", Expects::Text, "", "Name of the role. It makes the entry a step."),
+            key("time", Expects::Dist(Unit::Seconds), "(a step needs one)", "Time of the call or tool."),
+            key("input", TOKENS, "0", "Tokens of its own prompt."),
+            key("output", TOKENS, "0", "Output tokens. A step without tokens is a tool."),
+            key("per", PER, "request", "How often an entry of the outer list runs."),
+            key("returns", TOKENS, "(none)", "Tokens that a tool adds to what later calls read."),
+            key("compacts", Expects::Bool, "false", "Whether the output of a call replaces the history that it read."),
+            key("steps", ENTRIES, "", "A group of entries that run in sequence."),
+            key("parallel", ENTRIES, "", "A group of entries that run side by side."),
+            key("one_of", ENTRIES, "", "A group of entries, of which one is drawn."),
+            key(
+                "probability",
+                Expects::Probability,
+                "(1; in one_of, an equal share of the rest)",
+                "Probability that the entry runs.",
+            ),
+            key("items", COUNT, "(one)", "Copies of the entry that run side by side."),
+            key("repeats", COUNT_OR_LOOP, "(once)", "Rounds of the entry: a fixed number, or a loop."),
+        ],
+    )
+};
+
+/// Stands for [`ENTRY`] inside a group. A direct reference would be a cycle, and programs walk the table to its end.
+pub(in crate::scenario) static NESTED_ENTRY: Section = section("An entry like those of workload.workflow.", &[]);
+
+/// Returns the section that has the keys of this one.
+pub(in crate::scenario) fn unnested(section: &'static Section) -> &'static Section {
+    if std::ptr::eq(section, &raw const NESTED_ENTRY) { &ENTRY } else { section }
+}
+
+const COUNT_OR_LOOP: Expects = Expects::Either(&[ROUNDS, Expects::Section(&LOOP)]);
+
+static LOOP: Section = section(
+    "A loop. A request whose last round asks for another does not count as right.",
     &[
-        needed("role", Expects::Text, "Name of the role."),
-        needed("time", Expects::Dist(Unit::Seconds), "Time of the call or tool."),
-        key("input", TOKENS, "0", "Tokens of its own prompt."),
-        key("output", TOKENS, "0", "Output tokens. A step without tokens is a tool."),
-        key("per", PER, "request", "How often it runs."),
+        needed("probability", Expects::Probability, "Probability of another round after each one. 1 fixes the count."),
+        key("most", ROUNDS, "10", "Most rounds."),
     ],
 );
 
@@ -63,6 +112,7 @@ static LOAD: Section = section(
     &[
         key("count", COUNT, "100", "Number of requests."),
         key("interarrival", Expects::Dist(Unit::Seconds), "0s", "Time between two arrivals."),
+        key("slots", COUNT, "(none)", "Most requests under way at once, as in a pool of workers. The others wait."),
     ],
 );
 
@@ -80,11 +130,16 @@ static ROLE: Section = section(
         key(
             "max_rounds",
             COUNT,
-            "(as recorded)",
+            "(as recorded or written)",
             "Most runs of the role in a loop; if it never runs twice, most calls.",
         ),
     ],
 );
 
-static TOOL: Section =
-    section("Changes to a tool.", &[key("time_factor", Expects::Number(0.0, 1e6), "1", "Factor on its time.")]);
+static TOOL: Section = section(
+    "Changes to a tool.",
+    &[
+        key("time_factor", Expects::Number(0.0, 1e6), "1", "Factor on its time."),
+        key("slots", COUNT, "(none)", "Most runs of the tool at once, over all requests. The others wait."),
+    ],
+);

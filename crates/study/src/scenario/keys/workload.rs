@@ -3,7 +3,7 @@
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
-use crate::scenario::keys::workflow::{COLUMNS, ITEMS, MODELS, READING, REQUESTS, SPEAKERS, WORKFLOW};
+use crate::scenario::keys::workflow::{COLUMNS, HISTORY, ITEMS, MODELS, READING, REQUESTS, SPEAKERS, WORKFLOW};
 use crate::scenario::sections::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
@@ -35,6 +35,7 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         WORKFLOW,
         ITEMS,
         SPEAKERS,
+        HISTORY,
         REQUESTS,
         READING,
         COLUMNS,

@@ -8,5 +8,6 @@ pub(super) mod path;
 pub(super) mod read;
 pub(super) mod short_paths;
 pub(super) mod shorthands;
+pub(super) mod step_paths;
 pub(super) mod typed_numbers;
 pub(super) mod write;

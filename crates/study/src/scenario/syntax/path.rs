@@ -2,7 +2,7 @@
 
 use crate::scenario::keys::{Expects, Key, SCENARIO, distribution_at};
 use crate::scenario::syntax::node::{Node, NodeKind};
-use crate::scenario::{syntax::distribution, syntax::typed_numbers};
+use crate::scenario::{syntax::distribution, syntax::step_paths, syntax::typed_numbers};
 
 /// Path of the team size.
 pub const TEAM_SIZE: &str = "team.agents";
@@ -32,6 +32,10 @@ pub(in crate::scenario) fn canonical(path: &str) -> String {
 /// Sets a value. A missing profile is first set to its default, so that only this value changes. `none` removes
 /// a key that is off when it is left out.
 pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> Result<(), (String, String)> {
+    if let Some(paths) = step_paths::by_position(root, path) {
+        return paths?.iter().try_for_each(|path| put(root, path, value.clone()));
+    }
+    spell_out_rounds(root, path)?;
     if is_none(&value) && !path.contains("profile.") && key_at(path).is_some_and(is_off_by_default) {
         let (section, name) = path.rsplit_once('.').unwrap_or(("", path));
         let companions = COMPANIONS.iter().find(|(key, _)| *key == name).map_or(&[][..], |(_, keys)| keys);
@@ -69,6 +73,17 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
         root.set(&format!("{latency}.idle"), whole)?;
     }
     root.set(path, value)
+}
+
+/// Turns `repeats: 3` into the loop that it stands for, if `path` is a key of that loop.
+fn spell_out_rounds(root: &mut Node, path: &str) -> Result<(), (String, String)> {
+    let Some((repeats, _)) = path.rsplit_once('.').filter(|(above, _)| above.ends_with(".repeats")) else {
+        return Ok(());
+    };
+    let Some(rounds) = root.get(repeats).filter(|node| node.whole().is_some()).cloned() else { return Ok(()) };
+    root.set(repeats, Node { kind: NodeKind::Map(Vec::new()), ..rounds })?;
+    root.set(&format!("{repeats}.probability"), Node { kind: NodeKind::Int(1), ..rounds })?;
+    root.set(&format!("{repeats}.most"), rounds)
 }
 
 /// Splits the path of a mean or a spread, which applies to whatever distribution is set, into the key and `mean` or `cv`.

@@ -5,6 +5,7 @@ use crate::scenario::keys::{self, SCENARIO, distribution_at, expected_at};
 use crate::scenario::resolver::file_at;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{canonical, reshaped_key};
+use crate::scenario::syntax::step_paths;
 
 /// Most keys that an error lists.
 const LISTED: usize = 6;
@@ -21,6 +22,12 @@ const CONFUSED: [(&str, &str); 1] = [("conflict", "team.profile.conflict_probabi
 /// The path is ambiguous. `line` is where it stands in `file`, or 0 for the command line.
 pub(in crate::scenario) fn completed(root: &Node, path: &str, file: &str, line: u32) -> Result<String, Problems> {
     let full = canonical(path);
+    // A role may have the name of a section, as in `requests.count`.
+    if let Some(of_step) = step_paths::completed(root, &full)
+        && (expected_at(&of_step).is_some() || keys_ending_in(root, path).is_empty())
+    {
+        return Ok(of_step);
+    }
     if SCENARIO.find(full.split(['.', '[']).next().unwrap_or_default()).is_some() {
         return Ok(with_brackets(root, path));
     }
@@ -50,7 +57,7 @@ pub(in crate::scenario) fn completed(root: &Node, path: &str, file: &str, line: 
     let near: Vec<&String> = all.iter().filter(has_section).collect();
     let set: Vec<&String> = all.iter().filter(|key| root.get(key).is_some()).collect();
     match (&all[..], &near[..], &set[..]) {
-        ([], ..) => Ok(path.to_owned()),
+        ([], ..) => Ok(step_paths::with_unknown_role(root, path).unwrap_or_else(|| path.to_owned())),
         ([only], ..) | (_, &[only], _) | (.., &[only]) => Ok(only.clone()),
         _ => {
             let keys = if near.is_empty() { all.iter().collect() } else { near };
@@ -108,7 +115,16 @@ fn keys_ending_in(root: &Node, ending: &str) -> Vec<String> {
     let is_setting =
         |path: &str| !["assert", "baseline.", "team.profile.behaviour."].iter().any(|it| path.starts_with(it));
     let patterns = keys::all().into_iter().filter(|(path, key)| key.name == name && is_setting(path));
-    patterns.flat_map(|(path, _)| expanded(root, &path)).filter(|path| dotted(path).ends_with(&ending)).collect()
+    let paths = patterns.flat_map(|(path, _)| expanded(root, &path)).filter(|path| dotted(path).ends_with(&ending));
+    paths.filter(|path| ending[1..].contains('.') || !gives_way(root, path)).collect()
+}
+
+/// Returns true for a key of a workflow whose bare name means another key, unless the scenario has only this one.
+fn gives_way(root: &Node, path: &str) -> bool {
+    if path.ends_with(".slots") && !path.starts_with("servers") {
+        return root.get(path).is_none() || root.key("servers").is_some();
+    }
+    path.starts_with("workload.workflow[") && path.ends_with(".items") && root.get(path).is_none()
 }
 
 /// Replaces each `[]` and `*` of a path by what `root` has there.

@@ -3,17 +3,12 @@
 use std::borrow::Cow;
 
 use crate::engine::{SortedMap, Time};
+pub(crate) use crate::scenario::syntax::step_paths::role_key;
 use crate::trace::ServiceTier;
 use crate::trace::workflow::{RoundUnit, SpeedFit, Workflow, WorkflowStep, role_stem};
 
 /// A prompt that exceeds twice the longest recorded one by this many tokens takes an unknown time to read.
 const LONG_PROMPT: f64 = 10_000.0;
-
-/// Returns the name of a role or tool as it can be written in a path such as `roles.NAME.time_factor`.
-pub(crate) fn role_key(role: &str) -> String {
-    let key = role.replace(|c: char| !c.is_alphanumeric() && c != '-', "_");
-    if key.is_empty() { "_".to_owned() } else { key }
-}
 
 /// Returns true if a key names a role, or the role without its number.
 pub(super) fn names_role(key: &str, role: &str) -> bool {
@@ -68,7 +63,7 @@ fn output(call: &WorkflowStep) -> f64 {
 }
 
 /// Changes by [`role_key`].
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct StepChanges {
     pub(super) role_factors: SortedMap<String, f64>,
     pub(super) tool_factors: SortedMap<String, f64>,

@@ -2,17 +2,19 @@
 //! docs/mechanisms/workflows.md.
 
 mod changes;
+mod design;
 mod names;
 mod prices;
 mod reader;
 mod roles;
 pub(super) mod runs;
 mod sharing;
+mod slots;
 mod source;
-mod steps;
 mod totals;
 
 pub(crate) use changes::role_key;
+pub(crate) use design::SharedSteps;
 #[doc(hidden)]
 pub use names::NamedStep;
 #[doc(hidden)]

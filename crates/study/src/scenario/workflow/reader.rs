@@ -10,19 +10,21 @@ use crate::scenario::library::Files;
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::sections::servers;
 use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::path::TEAM_SIZE;
 use crate::scenario::syntax::read::read_generated;
 use crate::scenario::workflow::changes::{StepChanges, role_key};
+use crate::scenario::workflow::design::{self, Counts, Design, Per, SharedSteps};
 use crate::scenario::workflow::names::{NamedStep, StepNames};
 use crate::scenario::workflow::roles;
 use crate::scenario::workflow::runs::RecordedRuns;
+use crate::scenario::workflow::slots;
 use crate::scenario::workflow::source::{Load, Runs, WorkflowGraphs, WorkflowSource};
-use crate::scenario::workflow::steps::{self, ListedStep, Per};
 use crate::scenario::workflow::totals::StepTotals;
 use crate::simulation::{GraphSource, Scenario};
-use crate::spec::RequestPool;
+use crate::spec::{RequestPool, Spec};
 use crate::team::{Batching, Latency, Prices};
 use crate::trace::workflow::{OrderReading, StepClass, Workflow, WorkflowStep};
-use crate::workload::{MAX_TASKS, TaskGraph};
+use crate::workload::{MAX_TASKS, ScriptSlots, TaskGraph};
 
 const PATH: &str = "workload.workflow";
 /// What a workflow assumes unless the scenario says otherwise: slots that take the next step as soon as it is ready.
@@ -32,11 +34,12 @@ const DEFAULTS: [(&str, &str); 3] = [
     ("baseline", "self"),
 ];
 /// Keys that only a workflow has a use for.
-const OWN_KEYS: [&str; 8] = [
+const OWN_KEYS: [&str; 9] = [
     "roles",
     "tools",
     "workload.items",
     "workload.speakers",
+    "workload.history",
     "workload.requests",
     "workload.reading",
     "workload.prices",
@@ -63,7 +66,7 @@ pub struct ResolvedWorkflow {
     pub(crate) widest: usize,
     /// True if a recorded call has tokens but no price, so that the cost is unknown.
     pub(crate) has_partial_cost: bool,
-    /// True if times or arrivals are drawn.
+    /// True if times, paths or arrivals are drawn.
     is_drawn: bool,
     prices: Option<Prices>,
 }
@@ -117,13 +120,28 @@ impl ResolvedWorkflow {
         (graphs.graph(seed, 0), varies.then(|| Arc::new(graphs) as _))
     }
 
+    /// Returns true for a handwritten workflow whose requests take different paths.
+    #[doc(hidden)]
+    pub fn has_drawn_paths(&self) -> bool {
+        self.source.design().is_some_and(Design::has_drawn_paths)
+    }
+
+    /// Gives the steps of a handwritten workflow the random numbers that they have in other designs. `scenario` is its own.
+    pub(crate) fn share_draws(&self, scenario: &mut Scenario, shared: &mut SharedSteps) {
+        let mut source = WorkflowSource::clone(&self.source);
+        let Runs::Listed(design) = &mut source.runs else { return };
+        design.share_draws(shared);
+        let aligned = ResolvedWorkflow { source: Arc::new(source), ..self.clone() };
+        (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed);
+    }
+
     /// Looks at the runs as they are before any change.
     fn with_names<T>(&self, look: impl FnOnce(StepNames<'_>) -> T) -> T {
         match &self.source.runs {
             Runs::Recorded(runs, reading) => {
                 look(StepNames(&(0..self.source.choices()).map(|index| runs.get(index, *reading)).collect::<Vec<_>>()))
             }
-            Runs::Listed(listed) => look(StepNames(&[&steps::unrolled(listed, 1, 1, 0)])),
+            Runs::Listed(design) => look(StepNames(&[&design.catalogue()])),
         }
     }
 
@@ -168,11 +186,32 @@ impl ResolvedWorkflow {
         (self.recording().is_some() && !self.is_drawn).then(|| StepTotals::of(&self.source))
     }
 
-    /// Returns notes on the settings of roles, in the scenario and on its axes.
-    pub(in crate::scenario) fn notes(&self, root: &Node, axes: &[Axis]) -> Vec<Note> {
-        let mut notes = self.about_roles(root, axes, roles::note);
+    /// Returns notes on the settings of the workflow, in the scenario and on its axes.
+    pub(in crate::scenario) fn notes(&self, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Vec<Note> {
+        let mut notes = match self.source.design() {
+            Some(design) => design::notes(design, root, axes),
+            None => self.about_roles(root, axes, roles::note),
+        };
         notes.extend(roles::price_notes(root, axes, &self.roles(), self.recording().is_some()));
+        notes.extend(self.serial_branches(root, axes, points));
+        if !axes.iter().any(|axis| axis.path.starts_with("workload") || axis.path.starts_with("tools")) {
+            notes.extend(slots::notes(&self.source, self.widest));
+        }
         notes
+    }
+
+    /// Returns a note if branches run one after another only because the scenario states no concurrency.
+    fn serial_branches(&self, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+        let is_serial =
+            |spec: &Spec<'_>| spec.rules.requests.as_ref().map_or(spec.team.len(), |it| it.slots as usize) == 1;
+        let is_stated = root.get(TEAM_SIZE).is_some() || axes.iter().any(|axis| axis.path == TEAM_SIZE);
+        (self.widest > 1 && !is_stated && !points.is_empty() && points.iter().all(is_serial)).then(|| {
+            let widest = self.widest;
+            let text = format!(
+                "{TEAM_SIZE}: not set, so a request runs one step at a time; set it to {widest} to run its branches side by side"
+            );
+            Note::new("meaning", text).with_key(TEAM_SIZE)
+        })
     }
 
     /// Returns the models that those settings move a role to or from, and whose speed was not recorded.
@@ -209,6 +248,9 @@ impl ResolvedWorkflow {
             && root.get("team.members").is_none()
             && root.entries().iter().all(|(key, _)| CERTAIN.split(' ').any(|own| own == key.name))
             && root.key("sweep").map_or(&[][..], Node::entries).iter().all(|(axis, _)| is_certain_axis(&axis.name));
+        // The first replication may have taken a short path.
+        let counts = Counts::new(self.source.items, self.source.speakers);
+        let steps = steps.max(self.source.design().map_or(0, |design| design.size(counts).mean as usize));
         let wanted = if is_certain { 1 } else { (STEP_RUNS / steps).clamp(10, 200) };
         wanted.next_multiple_of(if self.source.load.is_some() { 1 } else { self.source.choices() }) as u64
     }
@@ -271,9 +313,17 @@ impl Resolver<'_> {
         let (items, speakers) = (count("workload.items"), count("workload.speakers"));
         let (runs, has_drawn_times) = match node.text() {
             Some(name) => {
+                if let Some(given) = root.get("workload.history") {
+                    let message = "the calls of a recording have their recorded inputs".to_owned();
+                    self.report("combination", given.line, "workload.history", message, "");
+                }
                 (Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()), items.is_some())
             }
-            None => self.listed_steps(node)?,
+            None => {
+                let design = self.design(node)?;
+                let is_drawn = design.has_drawn_times() || design.has_drawn_paths();
+                (Runs::Listed(design), is_drawn)
+            }
         };
         let load = root.get("workload.requests").map(|node| {
             let given = node.key("interarrival");
@@ -287,11 +337,22 @@ impl Resolver<'_> {
         identity.extend(root.key("tools").map(Node::to_string));
         let prices = root.key("prices").map(|node| self.prices(node, "prices"));
         let (roles, changes, model_prices) = (self.role_prices(), StepChanges::default(), SortedMap::new());
-        let mut source =
-            WorkflowSource { runs, items: None, speakers: None, load, roles, changes, prices, model_prices, identity };
+        let mut source = WorkflowSource {
+            runs,
+            items: None,
+            speakers: None,
+            load,
+            slots: ScriptSlots::default(),
+            roles,
+            changes,
+            prices,
+            model_prices,
+            identity,
+        };
         let plain: Vec<_> = (0..source.choices()).map(|index| source.run(index, 0)).collect();
         let plain: Vec<&Workflow> = plain.iter().map(|run| &**run).collect();
         let changes = self.step_changes(StepNames(&plain), source.recording().is_some());
+        let slots = self.slots(StepNames(&plain));
         let embedders = plain.iter().flat_map(|run| &run.embeddings).map(|(model, _)| model);
         let models: SortedSet<&String> = plain
             .iter()
@@ -304,9 +365,10 @@ impl Resolver<'_> {
         let model_prices = models.into_iter().filter_map(listed).collect();
         self.check_workflow_size(&source, plain.iter().copied(), items, speakers)?;
         (source.changes, source.model_prices, source.items, source.speakers) = (changes, model_prices, items, speakers);
+        source.slots = slots;
         let widest = match &source.runs {
             Runs::Recorded(..) => (0..source.choices()).map(|index| source.run(index, 0).widest()).max(),
-            Runs::Listed(_) => items,
+            Runs::Listed(design) => Some(design.size(Counts::new(items, speakers)).widest as usize),
         };
         let widest = widest.unwrap_or(1).max(1);
         let has_partial_cost = source.lacks_prices();
@@ -348,33 +410,6 @@ impl Resolver<'_> {
         runs.map(Arc::new)
     }
 
-    /// Returns the steps of a list, and whether any of their times is random.
-    fn listed_steps(&mut self, list: &Node) -> Option<(Runs, bool)> {
-        for path in ["workload.reading", "workload.prices", "workload.columns"] {
-            if let Some(given) = self.root.get(path) {
-                self.report("combination", given.line, path, "the workflow is no recording".to_owned(), "");
-            }
-        }
-        if list.items().is_empty() {
-            self.report("missing-key", list.line, PATH, "the workflow has no steps".to_owned(), "at least one");
-            return None;
-        }
-        let (mut steps, mut is_random) = (Vec::new(), false);
-        for (index, node) in list.items().iter().enumerate() {
-            let seconds = self.dist(node.key("time")?, Unit::Seconds, &format!("{PATH}[{index}].time"));
-            let tokens = |key: &str| node.key(key).and_then(Node::whole).unwrap_or(0) as u32;
-            let per = match node.key("per").and_then(Node::text) {
-                Some("item") => Per::Item,
-                Some("speaker") => Per::Speaker,
-                _ => Per::Request,
-            };
-            is_random |= !seconds.is_constant();
-            let (role, seconds) = (node.key("role")?.text()?.to_owned(), Sampler::new(&seconds));
-            steps.push(ListedStep { role, seconds, input: tokens("input"), output: tokens("output"), per });
-        }
-        Some((Runs::Listed(steps), is_random))
-    }
-
     /// Checks that some run has the items and speakers that are to change, and that the result is not too large.
     fn check_workflow_size<'r>(
         &mut self,
@@ -385,15 +420,16 @@ impl Resolver<'_> {
     ) -> Option<()> {
         let counts = |run: &Workflow| match &source.runs {
             Runs::Recorded(..) => [run.items(), run.speakers()],
-            Runs::Listed(steps) => {
-                [Per::Item, Per::Speaker].map(|per| steps.iter().any(|it| it.per == per).then_some(1))
-            }
+            Runs::Listed(design) => [Per::Item, Per::Speaker].map(|per| design.has(per).then_some(1)),
         };
         let asked = [("workload.items", items, "fan-out"), ("workload.speakers", speakers, "group chat")];
         for (place, (path, count, what)) in asked.into_iter().enumerate() {
             if count.is_some() && runs.clone().all(|run| counts(run)[place].is_none()) {
                 let line = self.root.get(path).map_or(0, |node| node.line);
-                self.report("combination", line, path, format!("the workflow has no {what}"), "");
+                let is_nested = place == 0 && source.design().is_some();
+                let expected =
+                    if is_nested { "a step with per: item; ROLE.items sets the items of an entry" } else { "" };
+                self.report("combination", line, path, format!("the workflow has no {what}"), expected);
             }
         }
         // Items and speakers add at most a share of the whole run each.
@@ -402,13 +438,19 @@ impl Resolver<'_> {
             let factor = |(wanted, has): (Option<usize>, Option<usize>)| Some(wanted? as f64 / has? as f64);
             steps as f64 * [items, speakers].into_iter().zip(counts(run)).filter_map(factor).fold(1.0, f64::max)
         };
-        let longest = runs.clone().map(most_steps).fold(0.0, f64::max);
-        let mean = runs.clone().map(most_steps).sum::<f64>() / runs.count() as f64;
+        let (longest, mean) = if let Some(design) = source.design() {
+            // The end of a request is a step too.
+            let size = design.size(Counts::new(items, speakers));
+            (1.0 + size.most, 1.0 + size.mean)
+        } else {
+            let longest = runs.clone().map(most_steps).fold(0.0, f64::max);
+            (longest, runs.clone().map(most_steps).sum::<f64>() / runs.count() as f64)
+        };
         let all = mean * source.load.as_ref().map_or(1, |load| load.count) as f64;
         let sizes = [(longest, MAX_TASKS), (all, MAX_LOAD_STEPS)];
         if let Some((steps, most)) = sizes.into_iter().find(|&(steps, most)| steps > most as f64) {
             let (line, message) = (self.root.get(PATH)?.line, format!("the workflow has up to {steps:.0} steps"));
-            let expected = format!("at most {most}; use fewer requests or items");
+            let expected = format!("at most {most}; use fewer requests, items or rounds");
             self.report("workload-limit", line, "workload", message, &expected);
             return None;
         }

@@ -59,11 +59,11 @@ impl Resolver<'_> {
                 let is_known = unrecorded_length(known.0, &name, &model).is_none();
                 changes.models.insert(name.clone(), (model, is_known));
             }
-            let Some(rounds) = node.key("max_rounds") else { continue };
+            // A handwritten workflow caps its own loops.
             if !is_recorded {
-                let (path, message) = (format!("roles.{}.max_rounds", key.name), "the workflow is no recording");
-                self.report("combination", rounds.line, &path, message.to_owned(), "fewer steps in workload.workflow");
+                continue;
             }
+            let Some(rounds) = node.key("max_rounds") else { continue };
             let unit = known.rounds(&name).0;
             changes.rounds.extend(rounds.whole().map(|most| (name, (unit, most as usize))));
         }

@@ -5,22 +5,24 @@ use std::sync::Arc;
 
 use crate::engine::{Keys, Purpose, Sampler, SortedMap, SortedSet, Time, key_of};
 use crate::scenario::workflow::changes::{StepChanges, role_key};
+use crate::scenario::workflow::design::{Counts, Design};
 use crate::scenario::workflow::runs::RecordedRuns;
-use crate::scenario::workflow::steps::{self, ListedStep};
 use crate::simulation::GraphSource;
 use crate::team::Prices;
 use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
 use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep, role_stem};
-use crate::workload::{RecordedCost, ScriptBuilder, ScriptStep, TaskGraph, TaskId};
+use crate::workload::{RecordedCost, ScriptBuilder, ScriptSlots, ScriptStep, TaskGraph, TaskId};
 
 /// Where the runs come from.
+#[derive(Clone)]
 pub(super) enum Runs {
     Recorded(Arc<RecordedRuns>, OrderReading),
-    Listed(Vec<ListedStep>),
+    Listed(Design),
 }
 
 /// The number of requests, and the seconds between two of them.
+#[derive(Clone)]
 pub(super) struct Load {
     pub(super) count: usize,
     pub(super) interarrival: Sampler,
@@ -34,11 +36,13 @@ pub(super) struct RoleChange {
 }
 
 /// A workflow with the changes that a scenario makes to it.
+#[derive(Clone)]
 pub(super) struct WorkflowSource {
     pub(super) runs: Runs,
     pub(super) items: Option<usize>,
     pub(super) speakers: Option<usize>,
     pub(super) load: Option<Load>,
+    pub(super) slots: ScriptSlots,
     /// By [`role_key`].
     pub(super) roles: SortedMap<String, RoleChange>,
     pub(super) changes: StepChanges,
@@ -54,20 +58,22 @@ impl WorkflowSource {
         if let Runs::Recorded(runs, _) = &self.runs { Some(runs) } else { None }
     }
 
+    pub(super) fn design(&self) -> Option<&Design> {
+        if let Runs::Listed(design) = &self.runs { Some(design) } else { None }
+    }
+
     /// Returns the number of runs to draw from. Requests that failed use up rate limits too, so a load includes them.
     pub(super) fn choices(&self) -> usize {
         self.recording().map_or(1, |runs| if self.load.is_some() { runs.all().count() } else { runs.likely().len() })
     }
 
     /// Returns the run with this index, with the items and speakers of the scenario. `seed` draws the times that were
-    /// not recorded. A run without a fan-out or a chat stays as it is.
+    /// not recorded. A run without a fan-out or a chat stays as it is. Of a handwritten workflow, it returns every
+    /// step once; [`request`](Self::request) draws a path through them.
     pub(super) fn run(&self, index: usize, seed: u64) -> Cow<'_, Workflow> {
         let (runs, reading) = match &self.runs {
             Runs::Recorded(runs, reading) => (runs, *reading),
-            Runs::Listed(listed) => {
-                let run = steps::unrolled(listed, self.items.unwrap_or(1), self.speakers.unwrap_or(1), seed);
-                return self.changes.retime(Cow::Owned(run));
-            }
+            Runs::Listed(design) => return self.changes.retime(Cow::Owned(design.catalogue())),
         };
         let mut run = self.changes.shorten(Cow::Borrowed(runs.alone(index, reading)));
         if let Some(Ok(changed)) = self.items.map(|count| run.with_items(count, seed)) {
@@ -77,6 +83,22 @@ impl WorkflowSource {
             run = Cow::Owned(changed);
         }
         self.changes.retime(run)
+    }
+
+    /// Returns the steps of one request, and whether a loop in it is cut off by its cap.
+    fn request(&self, index: usize, seed: u64) -> (Cow<'_, Workflow>, bool) {
+        let Some(design) = self.design() else { return (self.run(index, seed), false) };
+        let unrolled = design.unrolled(Counts::new(self.items, self.speakers), seed);
+        (self.changes.retime(Cow::Owned(unrolled.run)), unrolled.is_cut_off)
+    }
+
+    /// Returns the index of a step's tool among those with slots. Of tools that ran side by side, the first one counts.
+    fn limited_tool(&self, run: &Workflow, step: &WorkflowStep) -> Option<u32> {
+        if self.slots.tools.is_empty() {
+            return None;
+        }
+        let index_of = |tool: String| self.slots.tools.iter().position(|(name, _)| *name == tool);
+        run.tool_names(step).into_iter().map(role_key).find_map(index_of).map(|index| index as u32)
     }
 
     /// Returns the changes to a role. Those for its own name come before those for its stem.
@@ -133,7 +155,7 @@ impl WorkflowSource {
     }
 
     /// Appends a run as a request. Each step is a task, and a last task takes the time after the last step.
-    fn add_request(&self, run: &Workflow, arrival: Time, graph: &mut ScriptBuilder) {
+    fn add_request(&self, run: &Workflow, is_cut_off: bool, arrival: Time, graph: &mut ScriptBuilder) {
         graph.begin_request(arrival);
         let changes: Vec<RoleChange> = run.roles.iter().map(|role| self.change_of(role)).collect();
         // The last step of each task, and whether any other task waits for it.
@@ -175,6 +197,8 @@ impl WorkflowSource {
                         prices.cached_input + added,
                         prices.output,
                     ],
+                    limited_tool: self.limited_tool(run, step),
+                    is_cut_off: false,
                 };
                 let kind = match step.tools {
                     _ if step.is_call => "",
@@ -192,7 +216,7 @@ impl WorkflowSource {
             ["end", ""],
             &last,
             RecordedCost { time: run.tail, ..RecordedCost::default() },
-            ScriptStep::of_program(),
+            ScriptStep { is_cut_off, ..ScriptStep::of_program() },
         );
         graph.end_request();
     }
@@ -212,6 +236,7 @@ impl WorkflowSource {
         // Unless times are drawn, the changes to a run are the same for all its requests.
         let is_fixed = self.recording().is_some() && self.items.is_none();
         let mut known = SortedMap::new();
+        graph.set_slots(self.slots.clone());
         for request in 0..self.load.as_ref().map_or(1, |load| load.count) {
             let mut draws = keys.stream_nth(Purpose::Workload, const { key_of("request") }, request as u64);
             let (drawn, times) = (draws.below(choices as u32) as usize, draws.bits());
@@ -219,7 +244,8 @@ impl WorkflowSource {
             if !is_fixed {
                 known.clear();
             }
-            self.add_request(known.entry(index).or_insert_with(|| self.run(index, times)), arrival, &mut graph);
+            let (run, is_cut_off) = known.entry(index).or_insert_with(|| self.request(index, times));
+            self.add_request(run, *is_cut_off, arrival, &mut graph);
             arrival += Time::from_secs(self.load.as_ref().map_or(0.0, |load| load.interarrival.draw(&mut draws)));
         }
         Arc::new(graph.finish())

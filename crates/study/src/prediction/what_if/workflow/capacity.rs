@@ -7,6 +7,7 @@ use crate::prediction::what_if::workflow::question::requests_in;
 use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
 use crate::prediction::what_if::workflow::sampling::{CapacityInterval, Demand, FEWEST_FOR_INTERVAL};
 use crate::prediction::what_if::workflow::servers;
+use crate::prediction::what_if::workflow::slots::{self, SlotOwner};
 use crate::problem::{Problem, Problems};
 use crate::record::{Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
 use crate::scaling::tails::betainc;
@@ -53,8 +54,10 @@ pub struct Capacity {
     pub replaces_arrivals: bool,
     /// True if calls share a server or a resource, so that load slows them down.
     pub has_queues: bool,
-    /// True if a model server sustains fewer requests than any rate limit.
+    /// True if a model server, a tool or the pool sustains fewer requests than any rate limit.
     pub is_server_tightest: bool,
+    /// The tool or the pool, if it sustains the fewest.
+    pub tightest_slots: Option<SlotOwner>,
     /// Where the capacity may lie, given that the recorded requests are a sample.
     pub interval: Option<CapacityInterval>,
     /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
@@ -126,13 +129,16 @@ impl Capacity {
         let limits = LimitUse::all(&first, 1);
         let by_limits = LimitUse::tightest(&limits).map(LimitUse::sustained);
         let is_used = |node: &Node| !node.items().is_empty() || !node.entries().is_empty();
-        let has_queues = ["servers", "resources", "quotas"].iter().any(|key| file.root().key(key).is_some_and(is_used));
+        let (owners, of_slots): (Vec<_>, Vec<_>) = slots::demands(&first).into_iter().unzip();
+        let has_queues = ["servers", "resources", "quotas"].iter().any(|key| file.root().key(key).is_some_and(is_used))
+            || !owners.is_empty();
         if by_limits.is_none() && !(has_queues && deadline.is_some()) {
             let expected = "your account's limits, such as --set 'rate_limits=[{requests_per_minute: 500}]', or a \
-                            --deadline and servers";
+                            --deadline and servers or slots";
             return Err(refuse("rate_limits", "no rate limit that all requests share bounds the load", expected));
         }
-        let demands: Vec<Demand> = limits.iter().map(|it| it.demand(&first)).chain(servers::demands(&first)).collect();
+        let of_limits = limits.iter().map(|it| it.demand(&first));
+        let demands: Vec<Demand> = of_slots.into_iter().chain(of_limits).chain(servers::demands(&first)).collect();
         let most = demands.iter().map(|it| it.sustained).reduce(f64::min);
         let recorded = workflow.recording().map(|runs| RecordedWorkflow::new(file.name(), runs, runs.likely().len()));
         let mut capacity = Capacity {
@@ -149,6 +155,7 @@ impl Capacity {
             replaces_arrivals: file.root().get("workload.requests.interarrival").is_some(),
             has_queues,
             is_server_tightest: most.is_some_and(|most| by_limits.is_none_or(|limits| most < limits)),
+            tightest_slots: owners.into_iter().zip(&demands).find(|(_, it)| Some(it.sustained) == most).map(|it| it.0),
             interval: None,
             if_shared: None,
             unknown_speeds: workflow.unknown_speeds(file.root(), &[]),

@@ -10,6 +10,7 @@ mod recorded;
 mod row;
 mod sampling;
 mod servers;
+mod slots;
 mod slow_requests;
 mod suggestions;
 
@@ -27,6 +28,8 @@ pub use recorded::RecordedWorkflow;
 pub use row::WorkflowRow;
 #[doc(hidden)]
 pub use sampling::{FEWEST_FOR_INTERVAL, NARROW};
+#[doc(hidden)]
+pub use slots::{SlotAdvice, SlotFindings, SlotLoad, SlotOwner};
 #[doc(hidden)]
 pub use slow_requests::{SlowRequests, SlowStep};
 #[doc(hidden)]
@@ -84,6 +87,7 @@ pub struct WorkflowAnswer {
     pub steps: Option<StepTotals>,
     pub reading: GraphReading,
     pub servers: ServerFindings,
+    pub slots: SlotFindings,
     /// True for each row whose cost is unknown, because some of its calls have no price.
     pub is_unpriced: Vec<bool>,
     pub bill: BillCheck,
@@ -118,9 +122,9 @@ impl WorkflowAnswer {
             let best = best_row(&indices, &rows, |row| result.rows[row].agents >= width);
             ((indices, best.filter(|&row| !rows[row].is_overloaded())), best)
         });
-        let (curves, best) = curves.unzip();
-        let items = sweep.axes().iter().filter(|axis| axis.path == "workload.items").flat_map(|axis| &axis.values);
-        let widest = items.filter_map(Node::whole).map(|count| count as usize).fold(workflow.widest, usize::max);
+        let (curves, best): (_, Vec<_>) = curves.unzip();
+        let slots = SlotFindings::new(question, result, &rows, &best);
+        let widest = rows.iter().map(|row| row.widest).fold(workflow.widest, usize::max);
         let is_set =
             |key: &str| file.root().key(key).is_some() || sweep.axes().iter().any(|it| it.path.starts_with(key));
         let varies_prices =
@@ -150,6 +154,7 @@ impl WorkflowAnswer {
             steps: result.axes.iter().all(|path| is_agents(path)).then(|| workflow.totals()).flatten(),
             reading: runs.map(|runs| GraphReading::new(question, runs)).unwrap_or_default(),
             servers,
+            slots,
             slow_requests: runs.and_then(|runs| SlowRequests::of(runs)),
         };
         if file.baseline() == Baseline::Own {
@@ -181,6 +186,7 @@ impl WorkflowAnswer {
     /// Removes the advice from every output.
     pub(crate) fn withhold(&mut self) {
         self.curves.iter_mut().for_each(|(_, advised)| *advised = None);
+        self.slots.advice.clear();
     }
 
     /// Advises this concurrency instead, unless the advice is withheld. Returns false under load, where a row's time is
@@ -209,7 +215,8 @@ impl WorkflowAnswer {
     /// Returns the row whose causes are studied: the best one under the median conditions.
     #[doc(hidden)]
     pub fn focus_row(&self) -> Option<usize> {
-        self.best_rows().nth(self.best_rows().count() / 2)
+        let by_slots: Vec<usize> = self.slots.advice.iter().filter_map(|advice| advice.advised).collect();
+        by_slots.get(by_slots.len() / 2).copied().or_else(|| self.best_rows().nth(self.best_rows().count() / 2))
     }
 
     /// Returns the row of a single curve that stands for the workflow as it runs today: that of the recorded

@@ -3,7 +3,7 @@
 use crate::engine::Samplers;
 use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
 use crate::record::METRICS;
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, ResolvedWorkflow, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
@@ -83,6 +83,19 @@ impl<'a> Question<'a> {
     /// Returns a value of a point, from its axis or else from the scenario.
     pub(super) fn value(self, point: &AxisValues<'a>, path: &str) -> Option<&'a Node> {
         point.iter().find(|(axis, _)| *axis == path).map(|(_, value)| *value).or_else(|| self.file.root().get(path))
+    }
+
+    /// Returns true if the requests of a handwritten workflow take different paths, or may do so at some point.
+    pub(super) fn has_drawn_paths(self) -> bool {
+        let is_of_path = |path: &str| path.starts_with("workload.workflow") && path.ends_with(".probability");
+        self.file.workflow().is_some_and(ResolvedWorkflow::has_drawn_paths)
+            || self.sweep.axes().iter().any(|axis| is_of_path(&axis.path))
+    }
+
+    /// Returns the most steps of a request that can run at once at a point that sets a number of items, or else 1.
+    pub(super) fn widest(self, point: &AxisValues<'_>) -> usize {
+        let items = point.iter().filter(|(path, _)| path.starts_with("workload") && path.ends_with(".items"));
+        items.filter_map(|(_, count)| count.whole()).max().map_or(1, |count| count as usize)
     }
 
     pub(super) fn has_load(self) -> bool {

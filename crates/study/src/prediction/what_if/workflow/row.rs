@@ -7,11 +7,15 @@ use crate::prediction::what_if::workflow::ranges::{self, Doubt, TimeRanges};
 use crate::problem::Problems;
 use crate::scenario::RecordedRuns;
 use crate::spec::Spec;
+use crate::team::Fallibility;
+
+/// The requests over which the use of a rate limit is averaged, if each takes a path of its own.
+const SAMPLED_PATHS: usize = 400;
 
 #[doc(hidden)]
 pub struct WorkflowRow {
     pub figures: RequestFigures,
-    /// True if the row is judged by its 95th percentile: under load, or with several recorded requests.
+    /// True if the row is judged by its 95th percentile: under load, or if requests are recorded or take different paths.
     pub has_percentiles: bool,
     /// The time that it is judged by: that percentile, or else the mean. `None` if no run completed.
     pub seconds: Option<f64>,
@@ -28,6 +32,11 @@ pub struct WorkflowRow {
     pub limits: Vec<LimitUse>,
     /// The attempts of a call.
     pub attempts: u32,
+    /// The most steps of a request that can run at once, if the point changes that.
+    pub(super) widest: usize,
+    /// The share of the requests in which a loop is cut off by its cap. `None` if errors are simulated too, or if no path is
+    /// drawn.
+    pub cut_off_share: Option<f64>,
 }
 
 impl WorkflowRow {
@@ -41,15 +50,31 @@ impl WorkflowRow {
         let scenario = question.file.at(&point)?;
         let rate = Spec::of(&scenario).rules.requests.as_ref().map(|load| 60.0 / load.interarrival);
         let (requests, recorded) = (requests_in(&scenario), runs.map_or(1, |runs| runs.likely().len()));
-        let has_percentiles = rate.is_some() || recorded.min(row.runs) > 1;
+        let has_drawn_paths = question.has_drawn_paths();
+        let has_percentiles = rate.is_some() || recorded.min(row.runs) > 1 || has_drawn_paths && row.runs > 1;
+        // Requests that take different paths use a rate limit very differently.
+        let sampled = if has_drawn_paths { SAMPLED_PATHS.min(row.runs) } else { recorded };
+        let is_faultless = scenario.team[0].profile.fallibility == Fallibility::default();
+        let quality = row.metric("quality").filter(|_| has_drawn_paths && is_faultless);
         let (figures, main) = (RequestFigures::of(row, requests), main_time(has_percentiles));
         let over_readings = |runs| ranges::over_readings(question, (&point, row), runs, (requests, main));
         let (ranges, doubt) = runs.map(over_readings).unwrap_or_default();
-        let (seconds, bounds, limits) =
-            (figures.times[main], TimeRanges::default(), LimitUse::all(&scenario, recorded));
+        let (seconds, bounds, limits) = (figures.times[main], TimeRanges::default(), LimitUse::all(&scenario, sampled));
         let attempts = Spec::of(&scenario).rules.provider.retry.attempts;
-        let mut row =
-            WorkflowRow { figures, has_percentiles, seconds, requests, ranges, doubt, bounds, rate, limits, attempts };
+        let mut row = WorkflowRow {
+            figures,
+            has_percentiles,
+            seconds,
+            requests,
+            ranges,
+            doubt,
+            bounds,
+            rate,
+            limits,
+            attempts,
+            widest: question.widest(&point),
+            cut_off_share: quality.map(|quality| 1.0 - quality.mean),
+        };
         if doubt.is_some() {
             row.widen(ranges);
         }

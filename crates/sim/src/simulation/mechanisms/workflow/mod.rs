@@ -2,14 +2,19 @@
 //!
 //! A call that runs out of retries fails its request, as an uncaught exception would. Among many requests its remaining
 //! steps are then skipped. A single request just stops, so that its run does not complete.
+//!
+//! Under `workload.requests.slots`, the tasks of a request are hidden until a slot is free for it.
+
+mod tool_queues;
 
 use std::ops::ControlFlow::{Break, Continue};
 
+use self::tool_queues::ToolQueues;
 use crate::engine::{Samplers, Time};
 use crate::record::{StepKind, WorkflowTotals};
 use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model, Outcome, Size, WorkedBy};
 use crate::team::{BilledTokens, Status};
-use crate::workload::{ScriptRequest, ScriptStep, TaskId};
+use crate::workload::{Script, ScriptRequest, ScriptStep, TaskId};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WorkflowSteps {
@@ -19,12 +24,21 @@ pub(crate) struct WorkflowSteps {
     /// The times of the requests that have ended.
     latencies: Vec<Time>,
     cost: f64,
+    tools: ToolQueues,
+    /// The first request that has no slot yet. Requests get their slots in order of arrival.
+    next_request: usize,
+    /// For each request that has left its slot, the microseconds for which it held it.
+    held: Vec<u64>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Request {
     running: u32,
     has_failed: bool,
+    /// True once its last step is done, also if that was skipped after a failure.
+    has_ended: bool,
+    /// When a slot became free for it, which may be before it arrives.
+    admitted: Time,
 }
 
 /// Returns the step that an attempt works on, and its request.
@@ -72,6 +86,30 @@ impl WorkflowSteps {
         self.requests.resize(cx.graph().script().map_or(0, |script| script.requests.len()), Request::default());
         self.latencies.clear();
         self.cost = 0.0;
+        self.held.clear();
+
+        let Some(script) = cx.graph().script() else { return };
+        self.tools.reset(&script.slots.tools);
+        self.next_request = script.slots.requests.map_or(script.requests.len(), |slots| slots as usize);
+        for request in script.requests.iter().skip(self.next_request) {
+            set_hidden(cx, request, true);
+        }
+    }
+
+    /// Ends a request, and gives its slot to the next one.
+    fn end_request(&mut self, cx: &mut Context<'_>, index: usize) {
+        let Some(script) = cx.graph().script() else { return };
+        let state = &mut self.requests[index];
+        if std::mem::replace(&mut state.has_ended, true) {
+            return;
+        }
+        self.held.push((cx.now() - state.admitted.max(script.requests[index].arrival)).as_us());
+
+        if let Some(next) = script.requests.get(self.next_request) {
+            self.requests[self.next_request].admitted = cx.now();
+            self.next_request += 1;
+            set_hidden(cx, next, false);
+        }
     }
 
     /// Takes the gap out of the time of a step, and bills its use of the cache.
@@ -105,15 +143,21 @@ impl WorkflowSteps {
         }
     }
 
-    /// Holds a step during its gap. Continues with true if it goes to the provider.
-    pub(crate) fn send(&self, cx: &Context<'_>, id: AttemptId) -> Gate<bool> {
+    /// Holds a step during its gap, and until its tool has a free slot. Continues with true if it goes to the provider.
+    pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<bool> {
         let Some((step, _)) = step_of(cx, id) else { return Continue(true) };
         let attempt = &cx.world.attempts[id];
         if self.requests[step.request as usize].has_failed {
             return if attempt.start < cx.now() { Break(Hold::Finish(Outcome::Cancelled)) } else { Continue(false) };
         }
         let begins = attempt.start + step.gap;
-        if cx.now() < begins { Break(Hold::Until(begins)) } else { Continue(step.is_call) }
+        if cx.now() < begins {
+            return Break(Hold::Until(begins));
+        }
+        if let Some(tool) = step.limited_tool {
+            self.tools.enter(cx, id, tool as usize)?;
+        }
+        Continue(step.is_call)
     }
 
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
@@ -121,6 +165,9 @@ impl WorkflowSteps {
         let [input, cached_input, cache_write, output] = { attempt.bill }.tokens_mut().map(|it| u64::from(*it));
         self.cost += cx.model.prices_in(attempt).cost(BilledTokens { input, cache_write, cached_input, output });
         let (task, Some((step, request))) = (attempt.task, step_of(cx, id)) else { return };
+        if step.limited_tool.is_some() {
+            self.tools.leave(cx, id);
+        }
         let state = &mut self.requests[step.request as usize];
         if !step.is_call || state.has_failed && input + output == 0 {
             // Only its record changes: it does not count as a call.
@@ -138,6 +185,26 @@ impl WorkflowSteps {
                 set_hidden(cx, request, true);
             }
         }
+        if is_answered {
+            self.end_request(cx, step.request as usize);
+        }
+    }
+
+    /// Counts the answered requests that a loop's cap cut off, and those that are right.
+    fn count_answers(&self, cx: &Context<'_>, script: &Script) -> (u32, u32) {
+        let mut cut_off = 0;
+        let mut successful = 0;
+        for (request, state) in script.requests.iter().zip(&self.requests) {
+            if state.has_failed || !state.has_ended {
+                continue;
+            }
+            if script.steps[request.tasks.end as usize - 1].is_cut_off {
+                cut_off += 1;
+            } else if request.tasks.clone().all(|task| cx.world.tasks[TaskId::new(task)].is_right) {
+                successful += 1;
+            }
+        }
+        (cut_off, successful)
     }
 
     pub(crate) fn on_end(&mut self, cx: &mut Context<'_>) {
@@ -147,6 +214,16 @@ impl WorkflowSteps {
         let failed = self.requests.iter().filter(|request| request.has_failed).count() as u32;
         let (cost_bits, requests) = (self.cost.to_bits(), self.requests.len() as u32);
         let unjudged = unjudged_steps(cx);
-        cx.observer.as_dyn().workflow(&WorkflowTotals { cost_bits, requests, failed, unjudged, p50, p95 });
+        let (cut_off, successful) = cx.graph().script().map_or((0, 0), |script| self.count_answers(cx, script));
+        let mean = mean_time(self.latencies.iter().map(|time| time.as_us()));
+        let under_way = mean_time(self.held.iter().copied());
+        let totals =
+            WorkflowTotals { cost_bits, requests, failed, unjudged, cut_off, successful, mean, under_way, p50, p95 };
+        cx.observer.as_dyn().workflow(&totals);
     }
+}
+
+fn mean_time(microseconds: impl ExactSizeIterator<Item = u64>) -> Time {
+    let count = microseconds.len().max(1) as u128;
+    Time::from_us((microseconds.map(u128::from).sum::<u128>() / count) as u64)
 }

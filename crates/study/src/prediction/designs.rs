@@ -1,0 +1,350 @@
+//! Several scenarios or recordings side by side: the time, cost and success of each.
+
+use crate::engine::Samplers;
+use crate::experiment::optimal::is_stream;
+use crate::experiment::replication::runner;
+use crate::prediction::what_if::RecordedSession;
+use crate::problem::Problems;
+use crate::record::{AddedFigure, Ending, Metrics, Observer, Stats, WorkflowTotals};
+use crate::scaling::Interval;
+use crate::scaling::stats::{Welford, paired_difference, quantile, t95};
+use crate::scenario::{RecordedRuns, ScenarioFile, SharedSteps};
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::Spec;
+use crate::trace::replay::replay;
+
+/// Even a scenario without randomness gets two runs, which show that its figures have no error.
+const FEWEST_RUNS: u64 = 2;
+
+/// One side of a comparison.
+#[doc(hidden)]
+pub struct Contender<'a> {
+    pub label: String,
+    pub file: &'a ScenarioFile,
+    /// True for a recording that nothing changes, so that its recorded figures stand.
+    pub is_as_recorded: bool,
+    pub session: Option<&'a RecordedSession>,
+}
+
+/// What the time of a design is the time of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Timed {
+    /// A whole job, or one request alone.
+    Run,
+    /// A request among others, with its waits. The other figures are those of a request too.
+    RequestUnderLoad,
+    /// A task of a stream, with its waits. The other figures are those of the whole stream.
+    TaskOfStream,
+}
+
+/// The figures of a run that completed.
+#[derive(Clone, Copy)]
+struct RunFigures {
+    seconds: f64,
+    /// The 95th percentile within the run, if it has many requests or tasks.
+    p95: Option<f64>,
+    cost: f64,
+    calls: f64,
+    tokens: f64,
+    success: f64,
+}
+
+/// A figure on which designs are ranked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Measure {
+    Time,
+    Cost,
+}
+
+impl Measure {
+    fn of(self, run: &RunFigures) -> f64 {
+        match self {
+            Measure::Time => run.seconds,
+            Measure::Cost => run.cost,
+        }
+    }
+}
+
+/// The figures of one design. Those that are unknown are `None`.
+#[doc(hidden)]
+pub struct DesignRow {
+    pub label: String,
+    /// The team size, or the concurrency of a workflow.
+    pub agents: u32,
+    pub is_workflow: bool,
+    pub is_recorded: bool,
+    pub timed: Timed,
+    /// The share of the runs or requests that finish with a right result.
+    pub success: Option<f64>,
+    has_prices: bool,
+    /// By replication; `None` if it did not complete.
+    runs: Vec<Option<RunFigures>>,
+}
+
+impl DesignRow {
+    fn completed(&self) -> impl Iterator<Item = &RunFigures> {
+        self.runs.iter().flatten()
+    }
+
+    fn mean_of(&self, figure: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
+        let moments: Welford = self.completed().map(figure).collect();
+        (moments.n() > 0)
+            .then(|| Interval { estimate: moments.mean(), half_width: moments.half_width(t95(moments.n())) })
+    }
+
+    #[doc(hidden)]
+    pub fn runs(&self) -> usize {
+        self.runs.len()
+    }
+
+    /// Returns the mean over the completed runs, with its 95 % interval.
+    #[doc(hidden)]
+    pub fn mean(&self, measure: Measure) -> Option<Interval> {
+        if measure == Measure::Cost && !self.has_prices {
+            return None;
+        }
+        self.mean_of(|run| measure.of(run))
+    }
+
+    /// Returns the 95th percentile of the time. One run alone has none.
+    #[doc(hidden)]
+    pub fn p95(&self) -> Option<f64> {
+        if self.timed != Timed::Run {
+            return Some(self.mean_of(|run| run.p95.unwrap_or(run.seconds))?.estimate);
+        }
+        let mut times: Vec<f64> = self.completed().map(|run| run.seconds).collect();
+        times.sort_unstable_by(f64::total_cmp);
+        (times.len() > 1).then(|| quantile(&times, 0.95))
+    }
+
+    #[doc(hidden)]
+    pub fn calls(&self) -> Option<f64> {
+        Some(self.mean_of(|run| run.calls)?.estimate)
+    }
+
+    #[doc(hidden)]
+    pub fn tokens(&self) -> Option<f64> {
+        Some(self.mean_of(|run| run.tokens)?.estimate)
+    }
+
+    /// Returns by how much this design exceeds another. Simulated runs are compared in pairs.
+    #[doc(hidden)]
+    pub fn excess_over(&self, other: &DesignRow, measure: Measure) -> Option<Interval> {
+        let own = self.mean(measure)?;
+        let base = other.mean(measure)?;
+        let is_whole = |row: &DesignRow| !row.is_recorded && row.runs.iter().all(Option::is_some);
+        if is_whole(self) && is_whole(other) {
+            return paired_difference(
+                self.completed().zip(other.completed()).map(|(a, b)| (measure.of(a), measure.of(b))),
+            );
+        }
+        let half_width = (own.half_width.powi(2) + base.half_width.powi(2)).sqrt();
+        Some(Interval { estimate: own.estimate - base.estimate, half_width })
+    }
+}
+
+/// What the runs show about the two designs with the lowest values of a measure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Lead {
+    /// The interval of their difference excludes zero.
+    Clear,
+    /// They are equal in every run.
+    Tied,
+    Open,
+}
+
+/// The two designs with the lowest values of a measure, by their index.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct Ranking {
+    pub first: usize,
+    pub second: usize,
+    pub lead: Lead,
+}
+
+/// The answer to `brooks compare A B`.
+#[doc(hidden)]
+pub struct DesignComparison {
+    pub rows: Vec<DesignRow>,
+    /// That of the first design, which all use.
+    pub seed: u64,
+}
+
+impl DesignComparison {
+    /// Simulates every design on one seed. Steps that handwritten workflows share get the same random numbers.
+    ///
+    /// # Errors
+    ///
+    /// If a scenario is invalid.
+    #[doc(hidden)]
+    pub fn new(contenders: &[Contender<'_>], replications: Option<u64>) -> Result<DesignComparison, Problems> {
+        let simulated = contenders.iter().filter(|contender| !contender.is_as_recorded);
+        let wanted = simulated.map(|contender| contender.file.replications()).fold(FEWEST_RUNS, u64::max);
+        let replications = replications.unwrap_or(wanted);
+
+        let scenarios = DesignComparison::scenarios(contenders)?;
+        let rows =
+            contenders.iter().zip(&scenarios).map(|(contender, scenario)| row(contender, scenario, replications));
+        Ok(DesignComparison { rows: rows.collect(), seed: scenarios.first().map_or(1, |first| first.seed) })
+    }
+
+    /// Returns the scenarios as they are compared.
+    ///
+    /// # Errors
+    ///
+    /// If a scenario is invalid.
+    #[doc(hidden)]
+    pub fn scenarios(contenders: &[Contender<'_>]) -> Result<Vec<Scenario>, Problems> {
+        let seed = contenders.first().map_or(1, |first| first.file.seed());
+        let mut shared = SharedSteps::default();
+        let mut scenarios = Vec::new();
+        for Contender { file, .. } in contenders {
+            let reseeded =
+                (file.seed() != seed).then(|| file.with(&[("seed".to_owned(), seed.to_string())])).transpose()?;
+            let file = reseeded.as_ref().unwrap_or(file);
+            let mut scenario = file.scenario()?;
+            if let Some(workflow) = file.workflow() {
+                workflow.share_draws(&mut scenario, &mut shared);
+            }
+            scenarios.push(scenario);
+        }
+        Ok(scenarios)
+    }
+
+    /// Ranks the designs. Returns `None` unless all of them have the measure.
+    #[doc(hidden)]
+    pub fn ranking(&self, measure: Measure) -> Option<Ranking> {
+        let means: Vec<f64> = self.rows.iter().map(|row| Some(row.mean(measure)?.estimate)).collect::<Option<_>>()?;
+        let by_mean = |a: &usize, b: &usize| means[*a].total_cmp(&means[*b]);
+        let first = (0..means.len()).min_by(by_mean)?;
+        let others = || (0..means.len()).filter(|&row| row != first);
+        let excess = |row: usize| self.rows[row].excess_over(&self.rows[first], measure);
+
+        // The lead is clear only if it is clear over every other design.
+        let rounding = 1e-9 * means[first];
+        let close = others().filter(|&row| !excess(row).is_some_and(|gap| gap.low() > rounding)).min_by(by_mean);
+        let Some(second) = close else {
+            return Some(Ranking { first, second: others().min_by(by_mean)?, lead: Lead::Clear });
+        };
+        let is_tied = excess(second).is_some_and(|gap| gap.high() <= rounding);
+        Some(Ranking { first, second, lead: if is_tied { Lead::Tied } else { Lead::Open } })
+    }
+}
+
+#[derive(Default)]
+struct SeenTotals(Option<WorkflowTotals>);
+
+impl Observer for SeenTotals {
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.0 = Some(*totals);
+    }
+}
+
+fn figures_of(metrics: &Metrics) -> RunFigures {
+    RunFigures {
+        seconds: metrics.makespan.as_secs(),
+        p95: None,
+        cost: metrics.cost,
+        calls: f64::from(metrics.llm_calls),
+        tokens: (metrics.input_tokens + metrics.output_tokens) as f64,
+        success: f64::from(metrics.quality >= 1.0),
+    }
+}
+
+fn simulate(scenario: &Scenario, timed: Timed, replication: u64, samplers: &Samplers) -> Option<RunFigures> {
+    let scenario = scenario.of_replication(replication);
+    let spec = Spec::of(&scenario);
+    let mut stats = Stats::new(spec.team_prices());
+    let mut seen = SeenTotals::default();
+    let ending =
+        Simulator::compile(spec.clone(), samplers).run(spec.architecture, replication, &mut (&mut stats, &mut seen));
+    if ending != Ending::Completed {
+        return None;
+    }
+
+    let metrics = stats.metrics();
+    let whole = figures_of(&metrics);
+    Some(match (timed, seen.0) {
+        (Timed::RequestUnderLoad, Some(totals)) => {
+            let requests = f64::from(totals.requests);
+            RunFigures {
+                seconds: totals.mean.as_secs(),
+                p95: Some(totals.p95.as_secs()),
+                cost: whole.cost / requests,
+                calls: whole.calls / requests,
+                tokens: whole.tokens / requests,
+                success: f64::from(totals.successful) / requests,
+            }
+        }
+        (Timed::TaskOfStream, _) => {
+            let p95 = f64::from(metrics.incidents.added(AddedFigure::ResponseP95Ms)) / 1e3;
+            RunFigures { seconds: metrics.response_s, p95: Some(p95), success: metrics.quality, ..whole }
+        }
+        _ => whole,
+    })
+}
+
+fn simulate_all(scenario: &Scenario, timed: Timed, replications: u64) -> Vec<Option<RunFigures>> {
+    let samplers = Samplers::default();
+    let numbers: Vec<u64> = (0..replications).collect();
+    runner::map(&numbers, |&replication| simulate(scenario, timed, replication, &samplers))
+}
+
+/// Returns the share of the recorded requests that did not end in an error.
+fn answered_share(runs: &RecordedRuns) -> f64 {
+    runs.all().filter(|run| !run.failed).count() as f64 / runs.all().count() as f64
+}
+
+fn row(contender: &Contender<'_>, scenario: &Scenario, replications: u64) -> DesignRow {
+    let workflow = contender.file.workflow();
+    let timed = if Spec::of(scenario).rules.requests.is_some() {
+        Timed::RequestUnderLoad
+    } else if is_stream(contender.file) {
+        Timed::TaskOfStream
+    } else {
+        Timed::Run
+    };
+    let mut row = DesignRow {
+        label: contender.label.clone(),
+        agents: scenario.team.len() as u32,
+        is_workflow: workflow.is_some(),
+        is_recorded: false,
+        timed,
+        success: None,
+        has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
+        runs: Vec::new(),
+    };
+
+    let recording = workflow.and_then(|workflow| workflow.recording());
+    let session = contender.session.and_then(|session| Some((session, session.reproduction?)));
+    match (recording, session) {
+        (Some(recording), _) if contender.is_as_recorded => {
+            // Each replication repeats one recorded request, and prices its calls.
+            row.runs = simulate_all(scenario, timed, recording.likely().len() as u64);
+            for (figures, run) in row.runs.iter_mut().zip(recording.likely()) {
+                *figures = figures.map(|figures| RunFigures { seconds: run.recorded.as_secs(), ..figures });
+            }
+            row.success = Some(answered_share(recording));
+            row.is_recorded = true;
+        }
+        (_, Some((session, own))) if contender.is_as_recorded => {
+            let replayed = figures_of(&replay(&session.trace, &mut ()).metrics);
+            let cost = own.cost.map(|(recorded, _)| recorded);
+            row.runs = vec![Some(RunFigures { seconds: own.seconds.0, cost: cost.unwrap_or(0.0), ..replayed })];
+            row.success = session.trace.header.outcome.as_ref().and_then(|outcome| outcome.success).map(f64::from);
+            row.has_prices = cost.is_some();
+            row.is_recorded = true;
+        }
+        _ => {
+            row.runs = simulate_all(scenario, timed, replications);
+            // A simulation does not repeat the errors of a recording.
+            let answered = recording.map_or(1.0, |runs| answered_share(runs));
+            let successes: f64 = row.completed().map(|run| run.success).sum();
+            row.success = Some(answered * successes / replications.max(1) as f64);
+        }
+    }
+    row
+}

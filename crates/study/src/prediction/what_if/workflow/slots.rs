@@ -1,0 +1,280 @@
+//! The slots that all requests share, those of a tool and those of a pool of workers: how busy they are, and how many to use.
+
+use std::sync::Arc;
+
+use crate::engine::{Samplers, Time};
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{AdviceGoal, group_rows};
+use crate::experiment::replication::runner;
+use crate::experiment::result::is_agents;
+use crate::prediction::what_if::workflow::question::Question;
+use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
+use crate::prediction::what_if::workflow::sampling::Demand;
+use crate::record::{Observer, WorkflowTotals};
+use crate::scenario::Node;
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::Spec;
+use crate::workload::{Script, ScriptSlots, TaskGraph};
+
+const POOL_KEY: &str = "workload.requests.slots";
+/// The steps over which the demand on the slots is averaged.
+const SAMPLED_STEPS: usize = 20_000;
+/// The relative error that rounding times to microseconds can cause.
+const ROUNDING: f64 = 1e-5;
+
+/// What has slots.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum SlotOwner {
+    Pool,
+    Tool(String),
+}
+
+impl SlotOwner {
+    fn of_key(path: &str) -> Option<SlotOwner> {
+        if path == POOL_KEY {
+            return Some(SlotOwner::Pool);
+        }
+        Some(SlotOwner::Tool(path.strip_prefix("tools.")?.strip_suffix(".slots")?.to_owned()))
+    }
+
+    /// Returns its scenario key.
+    #[doc(hidden)]
+    pub fn key(&self) -> String {
+        match self {
+            SlotOwner::Pool => POOL_KEY.to_owned(),
+            SlotOwner::Tool(name) => format!("tools.{name}.slots"),
+        }
+    }
+}
+
+/// The demand on some slots, at a point whose requests arrive over time.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct SlotLoad {
+    pub owner: SlotOwner,
+    pub slots: u32,
+    /// The requests per minute that keep all slots busy.
+    pub sustained: f64,
+    /// The requests that arrive, divided by those. Below 1, it is the share of the time that a slot is busy.
+    pub utilisation: f64,
+    /// True if the queue grows for as long as requests arrive.
+    pub is_overloaded: bool,
+}
+
+/// The advice among rows that differ only in their slots and their concurrency.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct SlotAdvice {
+    pub rows: Vec<usize>,
+    /// The row with the fewest slots that is enough, or else the fastest. `None` if all are overloaded or fail.
+    pub advised: Option<usize>,
+    /// True if that row is nearly as fast as it would be without limits.
+    pub is_enough: bool,
+    /// The time that the advised row is judged by, without the limits that are swept.
+    pub unlimited: Option<f64>,
+    /// The row with the next fewer slots, unless that is overloaded.
+    pub fewer: Option<usize>,
+}
+
+/// What a sweep shows about the shared slots.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct SlotFindings {
+    /// The axes that are numbers of slots, by their index.
+    pub axes: Vec<(usize, SlotOwner)>,
+    /// By row.
+    pub loads: Vec<Vec<SlotLoad>>,
+    /// One for each combination of the other axes. Empty unless slots are swept.
+    pub advice: Vec<SlotAdvice>,
+}
+
+impl SlotFindings {
+    /// `best` has the best row of each curve over the concurrency.
+    pub(super) fn new(
+        question: Question<'_>,
+        result: &SweepResult,
+        rows: &[WorkflowRow],
+        best: &[Option<usize>],
+    ) -> SlotFindings {
+        let numbers: Vec<usize> = (0..rows.len()).collect();
+        let loads = runner::map(&numbers, |&row| loads_at(question, row, &rows[row], result.rows[row].runs));
+        let varies = |axis: usize| result.rows.iter().any(|row| row.axes[axis] != result.rows[0].axes[axis]);
+        let owners = result.axes.iter().enumerate().filter_map(|(axis, path)| Some((axis, SlotOwner::of_key(path)?)));
+        let axes = owners.filter(|(axis, _)| varies(*axis)).collect();
+
+        let mut findings = SlotFindings { axes, loads, advice: Vec::new() };
+        if findings.axes.is_empty() {
+            return findings;
+        }
+
+        let mut is_best = vec![false; rows.len()];
+        for &row in best.iter().flatten() {
+            is_best[row] = true;
+        }
+        let groups = group_rows(result, &findings.conditions(result));
+        let adviser = Adviser { question, result, rows, is_best, findings: &findings };
+        findings.advice = runner::map(&groups, |group| adviser.advise(group));
+        findings
+    }
+
+    /// Returns the axes that are neither slots nor the concurrency.
+    #[doc(hidden)]
+    pub fn conditions(&self, result: &SweepResult) -> Vec<usize> {
+        let is_choice = |axis: usize| is_agents(&result.axes[axis]) || self.axes.iter().any(|(own, _)| *own == axis);
+        (0..result.axes.len()).filter(|&axis| !is_choice(axis)).collect()
+    }
+
+    /// Returns the slots that a row overloads. A tool comes first, since waiting for it also fills the pool.
+    #[doc(hidden)]
+    pub fn overload(&self, row: usize) -> Option<&SlotLoad> {
+        self.loads.get(row)?.iter().find(|load| load.is_overloaded)
+    }
+}
+
+struct Adviser<'a> {
+    question: Question<'a>,
+    result: &'a SweepResult,
+    rows: &'a [WorkflowRow],
+    is_best: Vec<bool>,
+    findings: &'a SlotFindings,
+}
+
+impl Adviser<'_> {
+    /// Returns the sum of the swept slots of a row. `none` is more than any number.
+    fn slots(&self, row: usize) -> u64 {
+        let values = self.findings.axes.iter().map(|(axis, _)| &self.result.rows[row].axes[*axis]);
+        values.map(|value| u64::from(value.parse().unwrap_or(u32::MAX))).sum()
+    }
+
+    /// Returns the time of a row that can be advised.
+    fn seconds(&self, row: usize) -> Option<f64> {
+        let is_sound = self.is_best[row] && !self.rows[row].is_overloaded() && self.findings.overload(row).is_none();
+        if is_sound { self.rows[row].seconds } else { None }
+    }
+
+    fn without_limits(&self, row: usize) -> Option<f64> {
+        let keys: Vec<String> = self.findings.axes.iter().map(|(_, owner)| owner.key()).collect();
+        let lifted: Vec<(&str, Node)> = keys.iter().map(|key| (key.as_str(), Node::from("none"))).collect();
+        let figures = self.question.simulate(&self.question.sweep.point(row), &lifted)?;
+        if figures.fails_too_often() { None } else { figures.times[main_time(self.rows[row].has_percentiles)] }
+    }
+
+    fn advise(&self, group: &[usize]) -> SlotAdvice {
+        let mut advice =
+            SlotAdvice { rows: group.to_vec(), advised: None, is_enough: false, unlimited: None, fewer: None };
+        let timed: Vec<(usize, f64)> = group.iter().filter_map(|&row| Some((row, self.seconds(row)?))).collect();
+        let Some(&(fastest, least)) = timed.iter().min_by(|a, b| a.1.total_cmp(&b.1)) else { return advice };
+
+        // The fastest row that was tried may still wait long, so the yardstick is a run without limits.
+        advice.unlimited = self.without_limits(fastest);
+        let enough = advice.unlimited.map_or(least, |it| it.min(least)) * (1.0 + AdviceGoal::default().time_tolerance);
+        let sufficient = timed.iter().filter(|(_, seconds)| *seconds <= enough).map(|(row, _)| *row);
+        let fewest = sufficient.min_by_key(|&row| self.slots(row));
+        let advised = fewest.unwrap_or(fastest);
+
+        let smaller = timed.iter().map(|(row, _)| *row).filter(|&row| self.slots(row) < self.slots(advised));
+        advice.fewer = smaller.max_by_key(|&row| self.slots(row));
+        advice.advised = Some(advised);
+        advice.is_enough = fewest.is_some();
+        advice
+    }
+}
+
+/// Returns the seconds for which each request of a graph uses the limited tool with this index.
+fn tool_seconds(graph: &TaskGraph, script: &Script, tool: usize) -> Vec<f64> {
+    let mut seconds = vec![0.0; script.requests.len()];
+    for (task, step) in graph.tasks().iter().zip(&script.steps) {
+        if step.limited_tool == Some(tool as u32) {
+            seconds[step.request as usize] += (task.recorded.unwrap_or_default().time - step.gap).as_secs();
+        }
+    }
+    seconds
+}
+
+fn mean(values: &[f64]) -> f64 {
+    values.iter().sum::<f64>() / values.len() as f64
+}
+
+#[derive(Default)]
+struct TimeUnderWay(Time);
+
+impl Observer for TimeUnderWay {
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.0 = totals.under_way;
+    }
+}
+
+/// Simulates a graph, and returns the mean seconds for which a request holds a slot of the pool.
+fn seconds_under_way(scenario: &Scenario, graph: &Arc<TaskGraph>, replication: u64) -> f64 {
+    let spec = Spec { graph, ..Spec::of(scenario) };
+    let mut seen = TimeUnderWay::default();
+    Simulator::compile(spec.clone(), &Samplers::default()).run(spec.architecture, replication, &mut seen);
+    seen.0.as_secs()
+}
+
+fn has_even_arrivals(script: &Script) -> bool {
+    script.requests.windows(3).all(|three| three[1].arrival - three[0].arrival == three[2].arrival - three[1].arrival)
+}
+
+/// Returns the demand on the slots of each tool, and then on those of the pool. `runs` are those of the row.
+fn loads_at(question: Question<'_>, number: usize, row: &WorkflowRow, runs: usize) -> Vec<SlotLoad> {
+    let Some(rate) = row.rate.filter(|rate| rate.is_finite()) else { return Vec::new() };
+    let Some(scenario) = question.scenario(&question.sweep.point(number), &[]) else { return Vec::new() };
+    let Some(script) = scenario.graph.script().filter(|it| it.slots != ScriptSlots::default()) else {
+        return Vec::new();
+    };
+
+    // The mean seconds that a request holds a slot: of each tool, and of the pool.
+    let draws = SAMPLED_STEPS.div_ceil(scenario.graph.len()).min(runs.max(1));
+    let mut in_tools = vec![0.0; script.slots.tools.len()];
+    let mut in_pool = 0.0;
+    for replication in 0..draws as u64 {
+        let graph = Arc::clone(&scenario.of_replication(replication).graph);
+        for (tool, seconds) in in_tools.iter_mut().enumerate() {
+            *seconds += mean(&tool_seconds(&graph, graph.script().unwrap_or(script), tool)) / draws as f64;
+        }
+        if script.slots.requests.is_some() {
+            in_pool += seconds_under_way(&scenario, &graph, replication) / draws as f64;
+        }
+    }
+
+    // At exactly full use, only requests that arrive like clockwork form no queue.
+    let most = if has_even_arrivals(script) { 1.0 + ROUNDING } else { 1.0 - ROUNDING };
+    let tools = script.slots.tools.iter().zip(in_tools);
+    let tools = tools.map(|((name, slots), seconds)| (SlotOwner::Tool(name.clone()), *slots, seconds));
+    let pool = script.slots.requests.map(|slots| (SlotOwner::Pool, slots, in_pool));
+    let mut loads = Vec::new();
+    for (owner, slots, seconds) in tools.chain(pool).filter(|(.., seconds)| *seconds > 0.0) {
+        let sustained = 60.0 * f64::from(slots) / seconds;
+        let utilisation = rate / sustained;
+        loads.push(SlotLoad { owner, slots, sustained, utilisation, is_overloaded: utilisation > most });
+    }
+    loads
+}
+
+/// Returns the most requests per minute that the slots of each tool and of the pool can carry.
+pub(super) fn demands(scenario: &Scenario) -> Vec<(SlotOwner, Demand)> {
+    let graph = &scenario.graph;
+    let Some(script) = graph.script() else { return Vec::new() };
+
+    let mut demands = Vec::new();
+    for (tool, (name, slots)) in script.slots.tools.iter().enumerate() {
+        let by_request = tool_seconds(graph, script, tool);
+        let sustained = 60.0 * f64::from(*slots) / mean(&by_request);
+        demands.push((SlotOwner::Tool(name.clone()), Demand { sustained, by_request }));
+    }
+
+    if let Some(slots) = script.slots.requests {
+        // In a pool of one, no request is slowed down by another.
+        let alone = Arc::new(graph.with_slots(ScriptSlots { requests: Some(1), ..script.slots.clone() }));
+        let sustained = 60.0 * f64::from(slots) / seconds_under_way(scenario, &alone, 0);
+        let mut by_request = vec![0.0; script.requests.len()];
+        for (task, step) in graph.tasks().iter().zip(&script.steps) {
+            by_request[step.request as usize] += task.recorded.unwrap_or_default().time.as_secs();
+        }
+        demands.push((SlotOwner::Pool, Demand { sustained, by_request }));
+    }
+    demands.retain(|(_, demand)| demand.sustained.is_finite());
+    demands
+}

@@ -1,0 +1,132 @@
+//! Paths that name a step of a handwritten workflow by its role, such as `writer.time`.
+//!
+//! The full form is `workload.workflow.writer.time`. It stands for that key of every step with the role. `probability`,
+//! `items` and `repeats` belong to the nearest entry that has them: the step, or a group around it.
+
+use crate::problem::suggest::suggestion;
+use crate::scenario::keys::{GROUPS, expected_at};
+use crate::scenario::syntax::node::{Node, quoted};
+
+const LIST: &str = "workload.workflow";
+/// What may stand before the role.
+const PREFIXES: [&str; 6] = ["workload.workflow.", "workflow.", "steps.", "roles.", "tools.", ""];
+/// The keys that a step may get from a group around it.
+const INHERITED: [&str; 3] = ["probability", "items", "repeats"];
+
+/// Returns the name of a role or tool as it can be written in a path such as `roles.NAME.time_factor`.
+pub(crate) fn role_key(role: &str) -> String {
+    let key = role.replace(|c: char| !c.is_alphanumeric() && c != '-', "_");
+    if key.is_empty() { "_".to_owned() } else { key }
+}
+
+/// A step or a group, and its path by positions.
+#[derive(Clone)]
+struct Located<'a> {
+    path: String,
+    node: &'a Node,
+    /// True directly in a `one_of`, where an entry has a probability even if it states none.
+    is_route: bool,
+}
+
+/// Calls `visit` for every step in a list, with the groups around it. The step comes last.
+fn walk<'a>(list: &Located<'a>, around: &mut Vec<Located<'a>>, visit: &mut dyn FnMut(&str, &[Located<'a>])) {
+    for (index, node) in list.node.items().iter().enumerate() {
+        let path = format!("{}[{index}]", list.path);
+        around.push(Located { path: path.clone(), node, is_route: list.is_route });
+        if let Some(role) = node.key("role").and_then(Node::text) {
+            visit(role, around);
+        }
+        for kind in GROUPS {
+            if let Some(node) = node.key(kind) {
+                walk(&Located { path: format!("{path}.{kind}"), node, is_route: kind == "one_of" }, around, visit);
+            }
+        }
+        around.pop();
+    }
+}
+
+fn each_step<'a>(root: &'a Node, visit: &mut dyn FnMut(&str, &[Located<'a>])) {
+    if let Some(node) = root.get(LIST) {
+        walk(&Located { path: LIST.to_owned(), node, is_route: false }, &mut Vec::new(), visit);
+    }
+}
+
+fn is_tool(step: &Node) -> bool {
+    ["input", "output"].iter().all(|key| step.key(key).is_none_or(|tokens| tokens.whole() == Some(0)))
+}
+
+/// Returns the full form of a path that names a step of `root` by its role, unless it is already the path of a key.
+pub(super) fn completed(root: &Node, path: &str) -> Option<String> {
+    // In `workload.workflow[writer].time`, the role stands in place of the position.
+    let dotted = path.replacen("workflow[", "workflow.", 1).replacen("].", ".", 1);
+    let (prefix, name, rest) = PREFIXES.iter().find_map(|prefix| {
+        let (name, rest) = dotted.strip_prefix(prefix)?.split_once('.')?;
+        Some((*prefix, role_key(name), rest))
+    })?;
+    let is_position = name.parse::<usize>().is_ok();
+    if is_position || !prefix.starts_with("workload") && expected_at(path).is_some() {
+        return None;
+    }
+
+    let mut found = None;
+    each_step(root, &mut |role, entries| {
+        if found.is_none() && role_key(role) == name {
+            found = entries.last().map(|step| step.node);
+        }
+    });
+    let section = if is_tool(found?) { "tools" } else { "roles" };
+    let change = format!("{section}.{name}.{rest}");
+    Some(if expected_at(&change).is_some() { change } else { format!("{LIST}.{name}.{rest}") })
+}
+
+/// Returns the full form of a path that has a key of a step after an unknown name, so that the error is about the role.
+pub(super) fn with_unknown_role(root: &Node, path: &str) -> Option<String> {
+    let full = format!("{LIST}.{}", path.strip_prefix("workflow.").unwrap_or(path));
+    let is_list = !root.get(LIST)?.items().is_empty();
+    (is_list && by_position(root, &full).is_some() && expected_at(&full).is_some()).then_some(full)
+}
+
+/// Returns the entry that a key of the last of these entries belongs to.
+fn owner<'e, 'a>(entries: &'e [Located<'a>], key: &str) -> Option<&'e Located<'a>> {
+    let has_key = |entry: &&Located<'_>| entry.node.key(key).is_some() || key == "probability" && entry.is_route;
+    let nearest = if INHERITED.contains(&key) { entries.iter().rev().find(has_key) } else { None };
+    nearest.or(entries.last())
+}
+
+/// Returns the paths by position that a full path by role stands for. Returns `None` for any other path.
+///
+/// # Errors
+///
+/// If no step has the role: the path of the list, and the reason.
+pub(in crate::scenario) fn by_position(root: &Node, path: &str) -> Option<Result<Vec<String>, (String, String)>> {
+    let (name, rest) = path.strip_prefix(LIST)?.strip_prefix('.')?.split_once('.')?;
+    let key = rest.split('.').next().unwrap_or(rest);
+
+    let mut paths = Vec::new();
+    let mut roles = Vec::new();
+    each_step(root, &mut |role, entries| {
+        roles.push(role_key(role));
+        let Some(owner) = owner(entries, key).filter(|_| roles.last().is_some_and(|role| role == name)) else { return };
+        let is_per_item = entries[0].node.key("per").and_then(Node::text) == Some("item");
+        if rest == "items" && is_per_item && owner.node.key("items").is_none() {
+            paths.push("workload.items".to_owned());
+        } else {
+            paths.push(format!("{}.{rest}", owner.path));
+        }
+    });
+    paths.dedup();
+
+    if paths.is_empty() {
+        let near = suggestion(name, roles.iter().map(String::as_str));
+        return Some(Err((LIST.to_owned(), format!("lists no step with the role {}{near}", quoted(name)))));
+    }
+    Some(Ok(paths))
+}
+
+/// Returns the value at a path, which may name a step by its role. Of several steps, it takes the first.
+pub(in crate::scenario) fn value_at<'a>(root: &'a Node, path: &str) -> Option<&'a Node> {
+    match by_position(root, path) {
+        Some(paths) => root.get(paths.ok()?.first()?),
+        None => root.get(path),
+    }
+}

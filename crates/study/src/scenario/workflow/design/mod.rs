@@ -1,0 +1,20 @@
+//! A workflow that a scenario describes by hand: a tree of steps and groups. See docs/book/patterns.md.
+//!
+//! | file | job |
+//! |---|---|
+//! | `tree` | the types, and what can be read off them |
+//! | `read` | from the document to the tree, with its checks |
+//! | `size` | how many steps a request has, and how many run at once |
+//! | `unroll` | from the tree to the tasks of one request |
+//! | `notes` | settings that do less than they seem to |
+
+mod notes;
+mod read;
+mod size;
+mod tree;
+mod unroll;
+
+pub(super) use notes::notes;
+pub(super) use size::Counts;
+pub(crate) use tree::SharedSteps;
+pub(super) use tree::{Design, Per};

@@ -1,0 +1,243 @@
+//! Reads the list of `workload.workflow`, whose keys and types have been checked, and checks their combinations.
+
+use crate::engine::{Sampler, SortedMap};
+use crate::problem::quantity::Unit;
+use crate::scenario::keys::{GROUPS, MOST_NESTED_GROUPS};
+use crate::scenario::resolver::Resolver;
+use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::workflow::changes::{names_role, role_key};
+use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Repeats, Step};
+
+const PATH: &str = "workload.workflow";
+/// Keys that a group cannot have.
+const STEP_KEYS: [&str; 5] = ["time", "input", "output", "returns", "compacts"];
+/// The default of `repeats.most`.
+const DEFAULT_ROUNDS: usize = 10;
+/// Probabilities such as 0.333333 count as thirds.
+const SUM_TOLERANCE: f64 = 1e-5;
+
+/// The kinds of decisions. Each has its own places in the random stream of a step.
+#[derive(Clone, Copy)]
+enum Decision {
+    Run,
+    Repeat,
+    Route,
+}
+
+const DECISIONS: usize = 3;
+
+/// Where an entry stands.
+#[derive(Clone, Copy)]
+struct Position<'a> {
+    path: &'a str,
+    /// The number of groups around it.
+    depth: usize,
+    /// True directly in a `one_of`, where `probability` is its share.
+    is_route: bool,
+}
+
+struct Reader<'r, 'a> {
+    resolver: &'r mut Resolver<'a>,
+    steps: Vec<Step>,
+    /// The decisions of each kind that already draw from the stream of the latest step.
+    decisions: [u64; DECISIONS],
+}
+
+impl Resolver<'_> {
+    /// Resolves a list of steps and groups, with the caps of `roles.NAME.max_rounds`.
+    pub(in crate::scenario::workflow) fn design(&mut self, list: &Node) -> Option<Design> {
+        let root = self.root;
+        for path in ["workload.reading", "workload.prices", "workload.columns"] {
+            if let Some(given) = root.get(path) {
+                self.report("combination", given.line, path, "the workflow is no recording".to_owned(), "");
+            }
+        }
+        if list.items().is_empty() {
+            self.report("missing-key", list.line, PATH, "the workflow has no steps".to_owned(), "at least one");
+            return None;
+        }
+
+        let history = match root.get("workload.history").and_then(Node::text) {
+            Some("all") => History::All,
+            Some("none") => History::Nothing,
+            _ => History::Previous,
+        };
+        let mut reader = Reader { resolver: self, steps: Vec::new(), decisions: [0; DECISIONS] };
+        let entries = reader.list(list, Position { path: PATH, depth: 0, is_route: false })?;
+        let mut design = Design { steps: reader.steps, entries, history, uncapped_rounds: SortedMap::new() };
+
+        design.note_rounds();
+        self.cap_loops(&mut design);
+        Some(design)
+    }
+
+    fn cap_loops(&mut self, design: &mut Design) {
+        for (key, role) in self.root.key("roles").map_or(&[][..], Node::entries) {
+            let Some(given) = role.key("max_rounds") else { continue };
+            let name = role_key(&key.name);
+            let cap = given.whole().unwrap_or(1) as usize;
+
+            // An unknown role is reported with the other settings of roles.
+            let is_known = design.steps.iter().any(|step| names_role(&name, &step.role));
+            if is_known && !design.cap_loops(&name, cap) {
+                let path = format!("roles.{}.max_rounds", key.name);
+                let message = format!("{} is in no loop", quoted(&key.name));
+                self.report("combination", given.line, &path, message, "repeats on its step, or on a group around it");
+            }
+        }
+    }
+}
+
+impl Reader<'_, '_> {
+    fn refuse(&mut self, node: &Node, path: &str, message: &str, expected: &str) {
+        self.resolver.report("combination", node.line, path, message.to_owned(), expected);
+    }
+
+    /// Reads every entry of a list, so that all of their errors are reported.
+    fn list(&mut self, list: &Node, position: Position<'_>) -> Option<Vec<Entry>> {
+        let mut entries = Vec::new();
+        for (index, node) in list.items().iter().enumerate() {
+            let path = format!("{}[{index}]", position.path);
+            entries.push(self.entry(node, Position { path: &path, ..position }));
+        }
+        entries.into_iter().collect()
+    }
+
+    fn entry(&mut self, node: &Node, position: Position<'_>) -> Option<Entry> {
+        let per = self.per(node, position);
+        let body = match GROUPS.into_iter().find_map(|kind| Some((kind, node.key(kind)?))) {
+            Some((kind, list)) => self.group(node, kind, list, position)?,
+            None => self.step(node, position.path)?,
+        };
+
+        let repeats = node.key("repeats").map(|repeats| self.repeats(repeats));
+        let items = node.key("items").and_then(Node::whole).map(|count| count as usize);
+        let chance = match node.key("probability").and_then(Node::number) {
+            Some(probability) if !position.is_route => Some(Chance { probability, dice: self.dice(Decision::Run) }),
+            _ => None,
+        };
+        Some(Entry { per, chance, items, repeats, body })
+    }
+
+    fn per(&mut self, node: &Node, position: Position<'_>) -> Per {
+        let Some(given) = node.key("per") else { return Per::Request };
+        let (per, expected) = match given.text() {
+            Some("item") => (Per::Item, "items: N, with the number of copies"),
+            Some("speaker") => (Per::Speaker, "repeats: N, with history: all"),
+            _ => return Per::Request,
+        };
+        if position.depth > 0 {
+            self.refuse(given, &format!("{}.per", position.path), "this applies only in the outer list", expected);
+        }
+        per
+    }
+
+    /// Returns unused random numbers for a decision on the entry that has just been read.
+    fn dice(&mut self, decision: Decision) -> Dice {
+        let earlier = self.decisions[decision as usize];
+        self.decisions[decision as usize] += 1;
+        Dice { step: self.steps.len() - 1, place: 1 + earlier * DECISIONS as u64 + decision as u64 }
+    }
+
+    fn repeats(&mut self, node: &Node) -> Repeats {
+        // A plain number is a fixed count.
+        let most = node.key("most").unwrap_or(node).whole().map_or(DEFAULT_ROUNDS, |most| most as usize);
+        let probability = node.key("probability").and_then(Node::number).unwrap_or(1.0);
+        Repeats { again: Chance { probability, dice: self.dice(Decision::Repeat) }, most }
+    }
+
+    fn step(&mut self, node: &Node, path: &str) -> Option<Body> {
+        let time_path = format!("{path}.time");
+        let Some(time) = node.key("time") else {
+            self.resolver.report(
+                "missing-key",
+                node.line,
+                &time_path,
+                "missing".to_owned(),
+                "a duration such as \"4s\"",
+            );
+            return None;
+        };
+        let seconds = self.resolver.dist(time, Unit::Seconds, &time_path);
+        let tokens = |key: &str| node.key(key).and_then(Node::whole).map(|tokens| tokens as u32);
+        let step = Step {
+            role: node.key("role")?.text()?.to_owned(),
+            key: self.steps.len() as u64,
+            seconds: Sampler::new(&seconds),
+            is_random: !seconds.is_constant(),
+            input: tokens("input").unwrap_or(0),
+            output: tokens("output").unwrap_or(0),
+            returns: tokens("returns"),
+            compacts: node.key("compacts").is_some_and(|value| value.kind == NodeKind::Bool(true)),
+        };
+
+        if step.is_call() && step.returns.is_some_and(|tokens| tokens > 0) {
+            let expected = "output, or a step of its own for the tool, without input and output";
+            self.refuse(
+                node,
+                &format!("{path}.returns"),
+                "a step with input or output is a call, not a tool",
+                expected,
+            );
+        }
+        if step.compacts && !step.is_call() {
+            let expected = "output, with the size of the summary";
+            self.refuse(node, &format!("{path}.compacts"), "only a call can summarise the history", expected);
+        }
+
+        self.steps.push(step);
+        self.decisions = [0; DECISIONS];
+        Some(Body::Step(self.steps.len() - 1))
+    }
+
+    fn group(&mut self, node: &Node, kind: &str, list: &Node, position: Position<'_>) -> Option<Body> {
+        for key in STEP_KEYS {
+            if let Some(given) = node.key(key) {
+                let path = format!("{}.{key}", position.path);
+                self.refuse(given, &path, "a group cannot have this key", "this key on a step inside the group");
+            }
+        }
+
+        let path = format!("{}.{kind}", position.path);
+        if list.items().is_empty() {
+            self.resolver.report("missing-key", list.line, &path, "the group is empty".to_owned(), "at least one step");
+            return None;
+        }
+        if position.depth == MOST_NESTED_GROUPS {
+            let message = format!("groups are nested more than {MOST_NESTED_GROUPS} deep");
+            self.resolver.report("workload-limit", list.line, &path, message, "");
+            return None;
+        }
+
+        let entries =
+            self.list(list, Position { path: &path, depth: position.depth + 1, is_route: kind == "one_of" })?;
+        Some(match kind {
+            "steps" => Body::Sequence(entries),
+            "parallel" => Body::Parallel(entries),
+            _ => Body::OneOf { routes: entries, bounds: self.bounds(list, &path)?, dice: self.dice(Decision::Route) },
+        })
+    }
+
+    /// Returns the running sums of the probabilities of some routes. Those without one share the rest equally.
+    fn bounds(&mut self, list: &Node, path: &str) -> Option<Vec<f64>> {
+        let given: Vec<Option<f64>> =
+            list.items().iter().map(|route| route.key("probability").and_then(Node::number)).collect();
+        let stated: f64 = given.iter().flatten().sum();
+        let open = given.iter().filter(|probability| probability.is_none()).count();
+        if stated > 1.0 + SUM_TOLERANCE || open == 0 && stated < 1.0 - SUM_TOLERANCE {
+            let message = format!("the probabilities add up to {}", (stated * 1e6).round() / 1e6);
+            let expected = "1; entries without a probability share the rest";
+            self.resolver.report("out-of-range", list.line, path, message, expected);
+            return None;
+        }
+
+        let share = (1.0 - stated).max(0.0) / open.max(1) as f64;
+        let mut bounds = Vec::with_capacity(given.len());
+        let mut sum = 0.0;
+        for probability in given {
+            sum += probability.unwrap_or(share);
+            bounds.push(sum);
+        }
+        Some(bounds.into_iter().map(|bound| bound / sum).collect())
+    }
+}

@@ -1,0 +1,211 @@
+//! The tree of a handwritten workflow.
+
+use crate::engine::{Sampler, SortedMap};
+use crate::scenario::workflow::changes::{names_role, role_key};
+
+/// How often an entry of the outer list runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::scenario::workflow) enum Per {
+    Request,
+    Item,
+    Speaker,
+}
+
+/// What a call reads besides its own prompt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum History {
+    Previous,
+    All,
+    Nothing,
+}
+
+/// A model call or a tool.
+#[derive(Clone)]
+pub(super) struct Step {
+    pub(super) role: String,
+    /// Selects its random numbers. It is the position in the file, unless designs are compared.
+    pub(super) key: u64,
+    pub(super) seconds: Sampler,
+    pub(super) is_random: bool,
+    pub(super) input: u32,
+    pub(super) output: u32,
+    pub(super) returns: Option<u32>,
+    pub(super) compacts: bool,
+}
+
+impl Step {
+    pub(super) fn is_call(&self) -> bool {
+        self.input > 0 || self.output > 0
+    }
+}
+
+/// The random numbers of a decision. They come from the stream of the last step that it concerns, so that a decision keeps
+/// its numbers when other parts of the workflow change.
+#[derive(Clone, Copy)]
+pub(super) struct Dice {
+    /// An index into [`Design::steps`].
+    pub(super) step: usize,
+    /// The place in that step's stream. Place 0 is the step's time.
+    pub(super) place: u64,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Chance {
+    pub(super) probability: f64,
+    pub(super) dice: Dice,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Repeats {
+    /// The chance of another round.
+    pub(super) again: Chance,
+    pub(super) most: usize,
+}
+
+impl Repeats {
+    /// Returns true if the number of rounds is not fixed, so that the cap can cut the loop off.
+    pub(super) fn is_open(self) -> bool {
+        self.again.probability < 1.0
+    }
+}
+
+#[derive(Clone)]
+pub(super) enum Body {
+    /// An index into [`Design::steps`].
+    Step(usize),
+    Sequence(Vec<Entry>),
+    Parallel(Vec<Entry>),
+    OneOf {
+        routes: Vec<Entry>,
+        /// For each route, the sum of its probability and of those before it.
+        bounds: Vec<f64>,
+        dice: Dice,
+    },
+}
+
+/// A step or a group. Its fields apply from the outside in.
+#[derive(Clone)]
+pub(super) struct Entry {
+    pub(super) per: Per,
+    pub(super) chance: Option<Chance>,
+    pub(super) items: Option<usize>,
+    pub(super) repeats: Option<Repeats>,
+    pub(super) body: Body,
+}
+
+impl Entry {
+    pub(super) fn children(&self) -> &[Entry] {
+        match &self.body {
+            Body::Step(_) => &[],
+            Body::Sequence(entries) | Body::Parallel(entries) | Body::OneOf { routes: entries, .. } => entries,
+        }
+    }
+
+    /// Returns true if this entry, or one inside it, passes the test.
+    fn any(&self, test: fn(&Entry) -> bool) -> bool {
+        test(self) || self.children().iter().any(|child| child.any(test))
+    }
+
+    fn has_open_loop(&self) -> bool {
+        self.repeats.is_some_and(Repeats::is_open)
+    }
+
+    fn is_drawn(&self) -> bool {
+        let is_optional = self.chance.is_some_and(|chance| chance.probability < 1.0);
+        is_optional || self.has_open_loop() || matches!(self.body, Body::OneOf { .. })
+    }
+
+    /// Lowers the rounds of the innermost loop around each member step to `cap`. Returns true if a member is in no loop of
+    /// this entry.
+    fn cap_loops(&mut self, is_member: &dyn Fn(usize) -> bool, cap: usize, is_capped: &mut bool) -> bool {
+        let mut is_uncovered = false;
+        match &mut self.body {
+            Body::Step(step) => is_uncovered = is_member(*step),
+            Body::Sequence(entries) | Body::Parallel(entries) | Body::OneOf { routes: entries, .. } => {
+                for entry in entries {
+                    is_uncovered |= entry.cap_loops(is_member, cap, is_capped);
+                }
+            }
+        }
+
+        match &mut self.repeats {
+            Some(repeats) if is_uncovered => {
+                *is_capped = true;
+                repeats.most = repeats.most.min(cap);
+                false
+            }
+            _ => is_uncovered,
+        }
+    }
+}
+
+/// A handwritten workflow.
+#[derive(Clone)]
+pub(in crate::scenario::workflow) struct Design {
+    /// In the order of the file.
+    pub(super) steps: Vec<Step>,
+    /// The outer list.
+    pub(super) entries: Vec<Entry>,
+    pub(super) history: History,
+    /// For each role in a loop, the most rounds of its innermost loops without `roles.NAME.max_rounds`.
+    pub(super) uncapped_rounds: SortedMap<String, usize>,
+}
+
+impl Design {
+    /// Returns true if requests differ in the steps that they take.
+    pub(in crate::scenario::workflow) fn has_drawn_paths(&self) -> bool {
+        self.entries.iter().any(|entry| entry.any(Entry::is_drawn))
+    }
+
+    pub(in crate::scenario::workflow) fn has_drawn_times(&self) -> bool {
+        self.steps.iter().any(|step| step.is_random)
+    }
+
+    /// Returns true if an entry of the outer list runs that often.
+    pub(in crate::scenario::workflow) fn has(&self, per: Per) -> bool {
+        self.entries.iter().any(|entry| entry.per == per)
+    }
+
+    /// Lowers the rounds of the innermost loops around a role to `cap`. Returns false if the role is in no loop.
+    pub(super) fn cap_loops(&mut self, key: &str, cap: usize) -> bool {
+        let steps = &self.steps;
+        let mut is_capped = false;
+        for entry in &mut self.entries {
+            entry.cap_loops(&|step| names_role(key, &steps[step].role), cap, &mut is_capped);
+        }
+
+        is_capped
+    }
+
+    /// Fills [`Design::uncapped_rounds`].
+    pub(super) fn note_rounds(&mut self) {
+        let mut open: Vec<(&Entry, Option<usize>)> = self.entries.iter().map(|entry| (entry, None)).collect();
+        while let Some((entry, around)) = open.pop() {
+            let rounds = entry.repeats.map(|repeats| repeats.most).or(around);
+            if let (Body::Step(step), Some(rounds)) = (&entry.body, rounds) {
+                let most = self.uncapped_rounds.entry(role_key(&self.steps[*step].role)).or_default();
+                *most = rounds.max(*most);
+            }
+            open.extend(entry.children().iter().map(|child| (child, rounds)));
+        }
+    }
+
+    /// Gives each step the random numbers that it has in the designs that `shared` has seen, or else new ones.
+    pub(in crate::scenario::workflow) fn share_draws(&mut self, shared: &mut SharedSteps) {
+        let mut occurrences: SortedMap<String, usize> = SortedMap::new();
+        for step in &mut self.steps {
+            let role = role_key(&step.role);
+            let occurrence = occurrences.entry(role.clone()).or_default();
+            let unused = shared.keys.len() as u64;
+            step.key = *shared.keys.entry((role, *occurrence)).or_insert(unused);
+            *occurrence += 1;
+        }
+    }
+}
+
+/// The steps of several designs. Two steps are the same if they have one role, and equally many steps with that role come
+/// before them. The steps of the first design keep the keys that they have alone.
+#[derive(Default)]
+pub(crate) struct SharedSteps {
+    keys: SortedMap<(String, usize), u64>,
+}

@@ -1,0 +1,271 @@
+//! Unrolls a handwritten workflow into the tasks of one request, like those of a recording.
+
+use crate::engine::rng::unit;
+use crate::engine::{Keys, Purpose, SortedMap, Time, key_of};
+use crate::scenario::workflow::design::size::Counts;
+use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per};
+use crate::trace::Usage;
+use crate::trace::workflow::{Workflow, WorkflowStep, WorkflowTask};
+
+/// An odd number with well-mixed bits (2^64 over the golden ratio), which keeps the copies of nested levels apart.
+const LEVEL_FACTOR: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// Which item, turn or round is meant, over all levels of nesting. At the outermost level it is simply the index.
+#[derive(Clone, Copy)]
+struct Instance {
+    number: u64,
+    stride: u64,
+}
+
+impl Instance {
+    const ONLY: Instance = Instance { number: 0, stride: 1 };
+
+    fn nth(self, index: usize) -> Instance {
+        Instance {
+            number: self.number.wrapping_add(self.stride.wrapping_mul(index as u64)),
+            stride: self.stride.wrapping_mul(LEVEL_FACTOR),
+        }
+    }
+}
+
+/// The end of a sequence of steps, to which the next step is added.
+#[derive(Default)]
+struct Branch {
+    /// The tasks that the next step waits for.
+    after: Vec<usize>,
+    /// True if `after` is one task of this branch, which the next step may extend.
+    is_open: bool,
+    /// The tokens from before the fan-out that this branch is part of, unless a call has replaced them.
+    inherited: u32,
+    /// The tokens that this branch has added for later calls to read.
+    own: u32,
+}
+
+impl Branch {
+    fn context(&self) -> u32 {
+        self.inherited.saturating_add(self.own)
+    }
+}
+
+/// The tasks of one request.
+pub(in crate::scenario::workflow) struct Unrolled {
+    pub(in crate::scenario::workflow) run: Workflow,
+    /// True if the last round of a loop asked for another.
+    pub(in crate::scenario::workflow) is_cut_off: bool,
+}
+
+struct Unroller<'a> {
+    design: &'a Design,
+    keys: Keys,
+    run: Workflow,
+    /// The index in `run.roles` of each step that has run. A request may use few of a design's steps.
+    roles: SortedMap<usize, usize>,
+    /// True among the speakers of a chat, who read all earlier turns.
+    is_chat: bool,
+    is_cut_off: bool,
+}
+
+impl Design {
+    /// Returns one request, with its path and its times drawn from `seed`.
+    pub(in crate::scenario::workflow) fn unrolled(&self, counts: Counts, seed: u64) -> Unrolled {
+        let mut unroller = Unroller::new(self, seed);
+        let mut branch = Branch::default();
+        for stage in self.entries.chunk_by(|one, next| one.per == next.per) {
+            match stage[0].per {
+                Per::Request => unroller.sequence(stage, Instance::ONLY, &mut branch),
+                Per::Item => unroller.items(stage, counts.items, &mut branch),
+                Per::Speaker => unroller.chat(stage, counts.speakers, &mut branch),
+            }
+        }
+        unroller.finish()
+    }
+
+    /// Returns a run with every step once. Names and prices come from here, because a drawn request can miss a branch.
+    pub(in crate::scenario::workflow) fn catalogue(&self) -> Workflow {
+        let mut unroller = Unroller::new(self, 0);
+        let mut branch = Branch::default();
+        for step in 0..self.steps.len() {
+            unroller.step(step, Instance::ONLY, &mut branch);
+        }
+        unroller.finish().run
+    }
+}
+
+impl<'a> Unroller<'a> {
+    fn new(design: &'a Design, seed: u64) -> Unroller<'a> {
+        Unroller {
+            design,
+            keys: Keys::new(seed, 0),
+            run: Workflow::default(),
+            roles: SortedMap::new(),
+            is_chat: false,
+            is_cut_off: false,
+        }
+    }
+
+    fn finish(mut self) -> Unrolled {
+        self.run.tools = self.run.roles.clone();
+        Unrolled { run: self.run, is_cut_off: self.is_cut_off }
+    }
+
+    fn roll(&self, dice: Dice, instance: Instance) -> u64 {
+        let key = const { key_of("step") } ^ self.design.steps[dice.step].key;
+        self.keys.stream_nth(Purpose::Workload, key, instance.number).nth(dice.place)
+    }
+
+    fn happens(&self, chance: Chance, instance: Instance) -> bool {
+        unit(self.roll(chance.dice, instance)) < chance.probability
+    }
+
+    /// Adds a stage of `per: item`.
+    fn items(&mut self, stage: &[Entry], count: usize, branch: &mut Branch) {
+        let before = branch.context();
+        self.fan_out(count, branch, &mut |unroller, item, own| unroller.sequence(stage, Instance::ONLY.nth(item), own));
+
+        // Tools that do not say what they return are taken to return what they were given, once for each item.
+        let steps = &self.design.steps;
+        let is_bare_tool = |entry: &Entry| match entry.body {
+            Body::Step(step) => !steps[step].is_call() && steps[step].returns.is_none(),
+            _ => false,
+        };
+        if self.design.history == History::Previous && stage.iter().all(is_bare_tool) {
+            branch.own = before.saturating_mul(count as u32);
+        }
+    }
+
+    /// Adds a stage of `per: speaker`, in which each entry is a round.
+    fn chat(&mut self, stage: &[Entry], speakers: usize, branch: &mut Branch) {
+        self.is_chat = true;
+        for entry in stage {
+            for turn in 0..speakers {
+                self.entry(entry, Instance::ONLY.nth(turn), branch);
+            }
+        }
+        self.is_chat = false;
+    }
+
+    fn sequence(&mut self, entries: &[Entry], instance: Instance, branch: &mut Branch) {
+        for entry in entries {
+            self.entry(entry, instance, branch);
+        }
+    }
+
+    fn entry(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
+        if entry.chance.is_some_and(|chance| !self.happens(chance, instance)) {
+            return;
+        }
+        match entry.items {
+            Some(count) => {
+                self.fan_out(count, branch, &mut |unroller, item, own| unroller.rounds(entry, instance.nth(item), own));
+            }
+            None => self.rounds(entry, instance, branch),
+        }
+    }
+
+    fn rounds(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
+        let Some(repeats) = entry.repeats else { return self.body(&entry.body, instance, branch) };
+        for round in 0..repeats.most {
+            self.body(&entry.body, instance.nth(round), branch);
+            if !self.happens(repeats.again, instance.nth(round)) {
+                return;
+            }
+        }
+        self.is_cut_off |= repeats.is_open();
+    }
+
+    fn body(&mut self, body: &Body, instance: Instance, branch: &mut Branch) {
+        match body {
+            Body::Step(step) => self.step(*step, instance, branch),
+            Body::Sequence(entries) => self.sequence(entries, instance, branch),
+            Body::Parallel(entries) => {
+                self.fan_out(entries.len(), branch, &mut |unroller, index, own| {
+                    unroller.entry(&entries[index], instance, own);
+                });
+            }
+            Body::OneOf { routes, bounds, dice } => {
+                let drawn = unit(self.roll(*dice, instance));
+                // The last bound is 1, which no draw reaches.
+                let route = bounds.partition_point(|&bound| bound <= drawn);
+                self.entry(&routes[route], instance, branch);
+            }
+        }
+    }
+
+    /// Adds `count` branches side by side, each filled by `fill`. What follows waits for all of them.
+    fn fan_out(&mut self, count: usize, parent: &mut Branch, fill: &mut dyn FnMut(&mut Self, usize, &mut Branch)) {
+        // Two fan-outs in a row meet in one task, or every branch would depend on every earlier one.
+        if count > 1 && parent.after.len() > 1 {
+            self.open_task(parent);
+        }
+
+        let mut ends = Vec::new();
+        let mut added = 0_u32;
+        let mut keeps_context = false;
+        for index in 0..count {
+            let tasks = self.run.tasks.len();
+            let mut branch = Branch { after: parent.after.clone(), inherited: parent.context(), ..Branch::default() };
+            fill(self, index, &mut branch);
+            if self.run.tasks.len() > tasks {
+                ends.extend(branch.after);
+                added = added.saturating_add(branch.own);
+                keeps_context |= branch.inherited > 0;
+            }
+        }
+        if ends.is_empty() {
+            return;
+        }
+
+        // What came before counts once, however many branches pass it on.
+        if !keeps_context {
+            parent.inherited = 0;
+            parent.own = 0;
+        }
+        parent.own = parent.own.saturating_add(added);
+        parent.after = ends;
+        parent.is_open = false;
+    }
+
+    fn open_task(&mut self, branch: &mut Branch) {
+        let after = std::mem::replace(&mut branch.after, vec![self.run.tasks.len()]);
+        self.run.tasks.push(WorkflowTask { steps: Vec::new(), after });
+        branch.is_open = true;
+    }
+
+    fn step(&mut self, index: usize, instance: Instance, branch: &mut Branch) {
+        let design = self.design;
+        let step = &design.steps[index];
+        let is_call = step.is_call();
+
+        let mut usage = Usage::default();
+        if is_call {
+            let context = if design.history == History::Nothing { 0 } else { branch.context() };
+            usage.input = Some(step.input.saturating_add(context));
+            usage.output = Some(step.output);
+            if step.compacts || design.history == History::Previous && !self.is_chat {
+                branch.inherited = 0;
+                branch.own = 0;
+            }
+        }
+        branch.own = branch.own.saturating_add(step.output).saturating_add(step.returns.unwrap_or(0));
+
+        let unused = self.run.roles.len();
+        let role = *self.roles.entry(index).or_insert(unused);
+        if role == unused {
+            self.run.roles.push(step.role.clone());
+        }
+
+        if !branch.is_open {
+            self.open_task(branch);
+        }
+        let time = Time::from_secs(step.seconds.at(self.roll(Dice { step: index, place: 0 }, instance)));
+        self.run.tasks[branch.after[0]].steps.push(WorkflowStep {
+            role,
+            is_call,
+            tools: usize::from(!is_call),
+            tool: (!is_call).then_some(role),
+            time,
+            usage,
+            ..WorkflowStep::default()
+        });
+    }
+}

@@ -1,0 +1,123 @@
+//! `brooks compare A B`: several scenario files or recordings.
+
+use std::sync::Arc;
+
+use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
+use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::threads;
+use crate::prediction::designs::{Contender, DesignComparison};
+use crate::prediction::what_if::RecordedSession;
+use crate::problem::Note;
+use crate::report::selection::designs;
+use crate::scenario::{ScenarioFile, TEAM_SIZE};
+use crate::spec::Spec;
+
+/// An argument, and its scenario with the changes of the command line.
+struct Opened<'a> {
+    argument: &'a str,
+    input: Input,
+    file: ScenarioFile,
+    /// Set for a session that is shown as recorded.
+    session: Option<Arc<RecordedSession>>,
+}
+
+/// Compares the scenario of `args` with the `others`.
+pub(super) fn compare(
+    console: &Console,
+    args: &CompareArgs,
+    others: &[String],
+    plan: &InputFlags,
+    prices: &PriceArgs,
+) -> CommandResult {
+    refuse_flags_for_one(args)?;
+    let arguments: Vec<&str> = std::iter::once(&args.scenario.scenario).chain(others).map(String::as_str).collect();
+    let has_recording = arguments.iter().any(|argument| input::is_recording(argument));
+
+    let is_changed = !args.scenario.set.is_empty() || args.scenario.agents.is_some();
+    let mut opened = Vec::new();
+    for argument in arguments {
+        // Prices are for the recordings. If there is none, opening a scenario with them explains that.
+        let is_priced = !has_recording || input::is_recording(argument);
+        let own_prices = if is_priced { prices.clone() } else { PriceArgs::default() };
+        let mut input = Input::open_priced(argument, &plan.options(), &own_prices)?;
+        // A session that is not simulated needs no note on how well a simulation reproduces it.
+        let session = match &mut input.recording {
+            Some(recording) if !is_changed => recording.scenario.session.take(),
+            _ => None,
+        };
+        let file =
+            input.point(console, &ScenarioArgs { scenario: argument.to_owned(), ..args.scenario.clone() }, None)?;
+        input.job(file.clone()).refuse_pilot("compare")?;
+        opened.push(Opened { argument, input, file, session });
+    }
+
+    let contenders: Vec<Contender<'_>> = opened.iter().map(|own| contender(own, &opened, is_changed)).collect();
+    for (contender, own) in contenders.iter().zip(&opened) {
+        for note in notes(own, opened[0].file.seed())? {
+            console.tell(about(&contender.label, &note));
+        }
+    }
+
+    let comparison = threads::on_threads(args.threads, || DesignComparison::new(&contenders, args.reps))??;
+    console.emit_with_footer(&designs::report(&comparison), Some(comparison.seed), args.page.html.as_deref())
+}
+
+fn refuse_flags_for_one(args: &CompareArgs) -> CommandResult {
+    let given = [
+        ("--architectures", !args.architectures.is_empty()),
+        ("--between", args.between.is_some()),
+        ("--precision", args.precision.is_some()),
+    ];
+    if let Some((flag, _)) = given.into_iter().find(|(_, is_given)| *is_given) {
+        return Err(Failure::Usage(format!("{flag} applies to one scenario; with several, use --set, -n and --reps")));
+    }
+    if args.reps == Some(0) {
+        return Err(Failure::Usage("--reps 0: expected at least one run".to_owned()));
+    }
+    Ok(())
+}
+
+fn contender<'a>(own: &'a Opened<'_>, all: &[Opened<'_>], is_changed: bool) -> Contender<'a> {
+    // Copies of a file often keep its name.
+    let is_unique = all.iter().filter(|other| other.file.name() == own.file.name()).count() == 1;
+    let recording = own.input.recording.as_ref();
+    Contender {
+        label: if is_unique && recording.is_none() { own.file.name() } else { own.argument }.to_owned(),
+        file: &own.file,
+        is_as_recorded: recording.is_some() && !is_changed,
+        session: own.session.as_deref(),
+    }
+}
+
+/// Returns what the comparison leaves out of a scenario, and the notes on its keys.
+fn notes(own: &Opened<'_>, seed: u64) -> Result<Vec<Note>, Failure> {
+    let file = &own.file;
+    let scenario = file.scenario()?;
+    let mut notes = file.key_notes(&[Spec::of(&scenario)]);
+    if own.input.recording.is_some() {
+        return Ok(notes);
+    }
+
+    let axes = file.axes().iter().map(|axis| match file.value_at(&axis.path) {
+        _ if axis.path == TEAM_SIZE => format!("agents = {}", scenario.team.len()),
+        Some(value) => format!("{} = {value}", axis.label),
+        None => format!("{} at its default", axis.label),
+    });
+    let axes: Vec<String> = axes.collect();
+    if !axes.is_empty() {
+        let text = format!("its sweep is not run; it is compared with {}", axes.join(", "));
+        notes.push(Note::new("fixed-axes", text).with_key("sweep"));
+    }
+    if file.seed() != seed {
+        notes.push(Note::new("no-effect", format!("it uses seed {seed}, like the first design")).with_key("seed"));
+    }
+    Ok(notes)
+}
+
+/// Returns a note that says which design it is about.
+fn about(label: &str, note: &Note) -> Note {
+    let mut values = note.to_json();
+    values["text"] = format!("{label}: {}", note.text()).into();
+    Note::from_json(&values).unwrap_or_else(|| note.clone())
+}

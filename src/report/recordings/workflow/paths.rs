@@ -1,0 +1,46 @@
+//! Sentences on a handwritten workflow whose requests take different paths, through routes and loops.
+
+use crate::prediction::what_if::{WorkflowAnswer, is_same};
+use crate::report::recordings::workflow::load;
+use crate::report::recordings::workflow::remark::Remark;
+use crate::report::render::number;
+
+pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
+    summary(answer).map(Remark::Advice).into_iter().chain(cut_off(answer).map(Remark::Caveat)).collect()
+}
+
+/// Returns the mean time and cost, if no concurrency is in question. A p95 alone would describe only the slowest path.
+fn summary(answer: &WorkflowAnswer) -> Option<String> {
+    let has_one_concurrency = answer.curves.iter().all(|(curve, _)| curve.len() == 1);
+    let are_single = answer.rows.iter().all(|row| row.has_percentiles && row.rate.is_none() && !row.is_overloaded());
+    if answer.recorded.is_some() || !has_one_concurrency || !are_single {
+        return None;
+    }
+
+    let means: Vec<f64> = answer.rows.iter().map(|row| row.figures.mean()).collect::<Option<_>>()?;
+    let cost = |row: usize| answer.rows[row].figures.cost;
+    let figures = |row: usize| {
+        let cost = cost(row).map_or(String::new(), |cost| format!(" and costs {}", number::money(cost)));
+        format!("{}{cost}", number::seconds(means[row]))
+    };
+    if means.len() == 1 {
+        let p95 = number::seconds(answer.rows[0].figures.p95()?);
+        return Some(format!("On average, a request takes {}. The p95 is {p95}.", figures(0)));
+    }
+
+    let has_one_time = means.iter().all(|mean| is_same(*mean, means[0]));
+    let rank = |row: usize| if has_one_time { cost(row).unwrap_or(0.0) } else { means[row] };
+    let lowest = (0..means.len()).min_by(|&a, &b| rank(a).total_cmp(&rank(b)))?;
+    let highest = (0..means.len()).max_by(|&a, &b| rank(a).total_cmp(&rank(b)))?;
+    let [low, high] =
+        [lowest, highest].map(|row| format!("With {}, a request takes {}", load::condition(answer, row), figures(row)));
+    Some(format!("{low} on average. {high}."))
+}
+
+fn cut_off(answer: &WorkflowAnswer) -> Option<String> {
+    let shares = || answer.rows.iter().filter_map(|row| row.cut_off_share);
+    let most = shares().reduce(f64::max).filter(|share| *share > 0.0)?;
+    let [least, most] = [shares().fold(most, f64::min), most].map(number::percent);
+    let share = if least == most { most } else { format!("{least} to {most}") };
+    Some(format!("In {share} of the requests, a loop needs another round when it reaches its cap."))
+}

@@ -1,0 +1,169 @@
+//! Words the advice on shared slots, and their overloads.
+
+use serde_json::{Value, json};
+
+use crate::prediction::what_if::{SlotAdvice, SlotLoad, SlotOwner, WorkflowAnswer, is_same};
+use crate::problem::{one_line, plural};
+use crate::report::listed;
+use crate::report::recordings::workflow::load::{per_minute, rate_number};
+use crate::report::recordings::workflow::remark::Remark;
+use crate::report::render::number;
+
+/// The most conditions whose advice is spelled out.
+const MOST_CONDITIONS: usize = 4;
+
+pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
+    let overload = overload(answer).map(|text| {
+        let is_general = (0..answer.rows.len()).all(|row| answer.slots.overload(row).is_some());
+        if is_general { Remark::Alarm(text) } else { Remark::Caveat(text) }
+    });
+    advice(answer).map(Remark::Advice).into_iter().chain(overload).chain(busy(answer).map(Remark::Caveat)).collect()
+}
+
+/// Names what has slots, without an article.
+pub(super) fn owner_name(owner: &SlotOwner) -> String {
+    match owner {
+        SlotOwner::Pool => "pool of workers".to_owned(),
+        SlotOwner::Tool(name) => format!("tool {}", one_line(name)),
+    }
+}
+
+/// Returns `8 workers` or `2 slots for approve`. `count` is a value of an axis.
+fn slots_of(owner: &SlotOwner, count: &str) -> String {
+    match (owner, count.parse::<u32>()) {
+        (SlotOwner::Pool, Ok(count)) => plural(count, "worker"),
+        (SlotOwner::Tool(name), Ok(count)) => format!("{} for {}", plural(count, "slot"), one_line(name)),
+        (_, Err(_)) => format!("no limit on the {}", owner_name(owner)),
+    }
+}
+
+/// Names the swept slots of a row, and its concurrency if that is swept too.
+fn choice(answer: &WorkflowAnswer, row: usize) -> String {
+    let point = &answer.result.rows[row];
+    let mut parts: Vec<String> =
+        answer.slots.axes.iter().map(|(axis, owner)| slots_of(owner, &point.axes[*axis])).collect();
+    if answer.result.rows.iter().any(|other| other.agents != point.agents) {
+        parts.push(format!("a concurrency of {}", point.agents));
+    }
+    listed(&parts)
+}
+
+/// Returns ` with KEY = VALUE` for the conditions that vary, or nothing.
+fn condition(answer: &WorkflowAnswer, row: usize) -> String {
+    let result = &answer.result;
+    let mut parts = Vec::new();
+    for axis in answer.slots.conditions(result) {
+        let value = &result.rows[row].axes[axis];
+        if result.rows.iter().any(|other| other.axes[axis] != *value) {
+            parts.push(format!("{} = {value}", result.axes[axis].trim_start_matches("workload.")));
+        }
+    }
+    if parts.is_empty() { String::new() } else { format!(" with {}", one_line(&parts.join(", "))) }
+}
+
+fn advice(answer: &WorkflowAnswer) -> Option<String> {
+    let all = &answer.slots.advice;
+    if all.iter().all(|advice| advice.advised.is_none()) {
+        let is_overloaded = !all.is_empty() && (0..answer.rows.len()).all(|row| answer.slots.overload(row).is_some());
+        return is_overloaded.then(|| "None of these is enough; try more slots.".to_owned());
+    }
+    if let [only] = &all[..] {
+        return advice_in_full(answer, only);
+    }
+    if all.len() > MOST_CONDITIONS {
+        return Some("The table marks the number of slots to use under each condition.".to_owned());
+    }
+
+    let mut parts = Vec::new();
+    for advice in all {
+        let slots = match advice.advised {
+            Some(row) if advice.is_enough => choice(answer, row),
+            Some(row) => format!("at least {}", choice(answer, row)),
+            None => "more than were tried".to_owned(),
+        };
+        parts.push(slots + &condition(answer, advice.rows[0]));
+    }
+    Some(format!("Use {}.", parts.join("; ")))
+}
+
+fn advice_in_full(answer: &WorkflowAnswer, advice: &SlotAdvice) -> Option<String> {
+    let row = advice.advised?;
+    let seconds = answer.rows[row].seconds?;
+    let figure = if answer.rows[row].has_percentiles { "the p95 of a request is" } else { "a request takes" };
+    let unlimited = match advice.unlimited {
+        Some(unlimited) if is_same(unlimited, seconds) => ", as without a limit".to_owned(),
+        Some(unlimited) => format!(", versus {} without a limit", number::seconds(unlimited)),
+        None => String::new(),
+    };
+    let (slots, time) = (choice(answer, row), number::seconds(seconds));
+    if !advice.is_enough {
+        return Some(format!("Use at least {slots}: {figure} {time}{unlimited}. Try more slots."));
+    }
+
+    let fewer = advice.fewer.and_then(|fewer| {
+        Some(format!(" With {} it is {}.", choice(answer, fewer), number::seconds(answer.rows[fewer].seconds?)))
+    });
+    Some(format!("Use {slots}: {figure} {time}{unlimited}.{}", fewer.unwrap_or_default()))
+}
+
+/// Describes the mildest overload, which tells how many slots are still too few.
+pub(super) fn overload(answer: &WorkflowAnswer) -> Option<String> {
+    let all: Vec<(usize, &SlotLoad)> =
+        (0..answer.rows.len()).filter_map(|row| Some((row, answer.slots.overload(row)?))).collect();
+    let &(row, load) = all.iter().min_by(|a, b| a.1.utilisation.total_cmp(&b.1.utilisation))?;
+
+    let slots = slots_of(&load.owner, &load.slots.to_string());
+    let most = per_minute(load.sustained);
+    let rate = rate_number(answer.rows[row].rate?);
+    let others = match all.len() - 1 {
+        0 => String::new(),
+        1 => " One more row is overloaded.".to_owned(),
+        count => format!(" {count} more rows are overloaded."),
+    };
+    Some(format!(
+        "Overload{}: {slots} can serve at most {most}, but the load is {rate}. The queue keeps growing, so the times depend on \
+         the number of requests.{others}",
+        condition(answer, row)
+    ))
+}
+
+/// Says how busy the slots are, if one row is the answer.
+fn busy(answer: &WorkflowAnswer) -> Option<String> {
+    let row = match &answer.slots.advice[..] {
+        [only] => only.advised?,
+        [] => answer.current_row()?,
+        _ => return None,
+    };
+    let loads = answer.slots.loads.get(row).filter(|loads| !loads.is_empty())?;
+    if answer.slots.overload(row).is_some() {
+        return None;
+    }
+    let shares =
+        loads.iter().map(|load| format!("{} of the {}", number::percent(load.utilisation), owner_name(&load.owner)));
+    Some(format!("This load uses {}.", listed(&shares.collect::<Vec<_>>())))
+}
+
+/// Adds the advice on slots, and the demand on them in each row.
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+    for (row, values) in document["rows"].as_array_mut().into_iter().flatten().enumerate() {
+        values["cut_off_share"] = answer.rows.get(row).and_then(|row| row.cut_off_share).into();
+    }
+
+    let mut loads = Vec::new();
+    for (row, of_row) in answer.slots.loads.iter().enumerate() {
+        loads.extend(of_row.iter().map(|load| {
+            json!({
+                "row": row, "key": load.owner.key(), "slots": load.slots, "utilisation": load.utilisation,
+                "sustained_requests_per_minute": load.sustained, "overloaded": load.is_overloaded,
+            })
+        }));
+    }
+    let advice = answer.slots.advice.iter().map(|advice| {
+        json!({
+            "rows": advice.rows, "advised_row": advice.advised, "is_enough": advice.is_enough,
+            "without_limit_s": advice.unlimited,
+        })
+    });
+    let keys: Vec<String> = answer.slots.axes.iter().map(|(_, owner)| owner.key()).collect();
+    document["slots"] = json!({ "swept": keys, "advice": advice.collect::<Value>(), "loads": loads });
+}

@@ -1,0 +1,205 @@
+//! The answer to `brooks compare A B`: several scenarios or recordings in one table.
+
+use serde_json::json;
+
+use crate::prediction::designs::{DesignComparison, DesignRow, Lead, Measure, Ranking, Timed};
+use crate::problem::{one_line, plural};
+use crate::report::document::TableReport;
+use crate::report::listed;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+
+/// A smaller difference in the share of successes is left to the table.
+const NOTABLE_SUCCESS: f64 = 0.02;
+
+pub(crate) fn report(comparison: &DesignComparison) -> TableReport {
+    let labels: Vec<_> = comparison.rows.iter().map(|row| one_line(&row.label)).collect();
+    let full = full_table(comparison);
+    let winner = |measure: Measure| {
+        let ranking = comparison.ranking(measure).filter(|ranking| ranking.lead == Lead::Clear)?;
+        Some(&comparison.rows[ranking.first].label)
+    };
+    TableReport {
+        title: format!("Comparison of {}", listed(&labels)),
+        subject: labels.join(", "),
+        verdict: verdict(comparison),
+        picture: None,
+        table: Some(table(comparison)),
+        method: method(comparison),
+        json: json!({ "fastest": winner(Measure::Time), "cheapest": winner(Measure::Cost), "rows": full.to_json() }),
+        full,
+    }
+}
+
+fn verdict(comparison: &DesignComparison) -> Vec<String> {
+    let mut lines = Vec::new();
+    for row in comparison.rows.iter().filter(|row| row.mean(Measure::Time).is_none()) {
+        lines.push(format!("No run of {} completed.", one_line(&row.label)));
+    }
+
+    let mut winners = Vec::new();
+    for measure in [Measure::Time, Measure::Cost] {
+        let Some(ranking) = comparison.ranking(measure) else { continue };
+        lines.push(ranking_sentence(&comparison.rows, ranking, measure));
+        if ranking.lead == Lead::Clear && !winners.contains(&ranking.first) {
+            winners.push(ranking.first);
+        }
+    }
+
+    lines.extend(winners.into_iter().filter_map(|winner| lower_success(&comparison.rows, winner)));
+    lines.extend(unlike_times(&comparison.rows));
+    lines
+}
+
+fn ranking_sentence(rows: &[DesignRow], ranking: Ranking, measure: Measure) -> String {
+    let (show, better, best, same): (fn(f64) -> String, _, _, _) = match measure {
+        Measure::Time => (number::seconds, "faster", "the fastest", "take equally long"),
+        Measure::Cost => (number::money, "cheaper", "the cheapest", "cost the same"),
+    };
+    let [first, second] = [ranking.first, ranking.second].map(|row| one_line(&rows[row].label));
+    let [own, other] =
+        [ranking.first, ranking.second].map(|row| show(rows[row].mean(measure).map_or(f64::NAN, |mean| mean.estimate)));
+
+    match ranking.lead {
+        Lead::Clear if rows.len() == 2 => format!("{first} is {better}: {own} on average, versus {other}."),
+        Lead::Clear => format!("{first} is {best}: {own} on average, versus {other} for {second}."),
+        Lead::Tied => format!("{first} and {second} {same}: {own}."),
+        Lead::Open if rows[ranking.first].runs() == 1 || rows[ranking.second].runs() == 1 => {
+            format!("{first} has {own} and {second} has {other}, but one run cannot show which is {better} in general.")
+        }
+        Lead::Open => format!("The runs do not show whether {first} ({own}) or {second} ({other}) is {better}."),
+    }
+}
+
+/// Says if a design that wins on time or cost succeeds less often than another.
+fn lower_success(rows: &[DesignRow], winner: usize) -> Option<String> {
+    let own = rows[winner].success?;
+    let (best, share) = rows.iter().filter_map(|row| Some((row, row.success?))).max_by(|a, b| a.1.total_cmp(&b.1))?;
+    (share - own >= NOTABLE_SUCCESS).then(|| {
+        let [own, share] = [own, share].map(number::percent);
+        format!(
+            "{} succeeded in {own} of the cases, and {} in {share}.",
+            one_line(&rows[winner].label),
+            one_line(&best.label)
+        )
+    })
+}
+
+/// Warns if the designs are not timed alike.
+fn unlike_times(rows: &[DesignRow]) -> Option<String> {
+    let first = rows.first()?;
+    let other = rows.iter().find(|row| row.timed != first.timed)?;
+    let [first, other] = [first, other].map(|row| format!("{} for {}", timed_name(row.timed), one_line(&row.label)));
+    Some(format!("The times measure different things: {first}, and {other}."))
+}
+
+fn timed_name(timed: Timed) -> &'static str {
+    match timed {
+        Timed::Run => "one run alone",
+        Timed::RequestUnderLoad => "a request under load",
+        Timed::TaskOfStream => "a task of a stream",
+    }
+}
+
+fn signed_seconds(mean: f64, half_width: f64) -> String {
+    let sign = if mean > 0.0 { "+" } else { "" };
+    // Without any spread, or with a single run, an interval would say nothing.
+    let has_interval = half_width > 1e-6 && half_width.is_finite();
+    format!("{sign}{}", number::difference_seconds(mean, if has_interval { half_width } else { f64::INFINITY }))
+}
+
+fn basis(row: &DesignRow) -> &'static str {
+    if row.is_recorded { "recorded" } else { "simulated" }
+}
+
+fn table(comparison: &DesignComparison) -> Table {
+    let rows = &comparison.rows;
+    let size = if rows.iter().all(|row| row.is_workflow) { "concurrency" } else { "agents" };
+    let mut columns = vec![Column::text("design", "design"), Column::text("basis", ""), Column::number("agents", size)];
+    columns.extend(["time", "p95", "cost", "success", "calls", "tokens"].map(|name| Column::number(name, name)));
+    columns.push(Column::number("difference", "time versus the first"));
+
+    let mut table = Table::new(columns);
+    for (index, row) in rows.iter().enumerate() {
+        let difference = if index > 0 { row.excess_over(&rows[0], Measure::Time) } else { None };
+        table.push(vec![
+            Cell::text(one_line(&row.label)),
+            Cell::text(basis(row)),
+            Cell::count(row.agents.into()),
+            Cell::shown(row.mean(Measure::Time).map(|mean| mean.estimate), number::seconds),
+            Cell::shown(row.p95(), number::seconds),
+            Cell::shown(row.mean(Measure::Cost).map(|mean| mean.estimate), number::money),
+            Cell::shown(row.success, number::percent),
+            Cell::shown(row.calls(), number::mean_count),
+            Cell::shown(row.tokens(), number::tokens),
+            Cell::optional(difference, |gap| Cell::number(gap.estimate, signed_seconds(gap.estimate, gap.half_width))),
+        ]);
+    }
+
+    let has_recording = rows.iter().any(|row| row.is_recorded);
+    let has_sizes = rows.iter().any(|row| row.agents != rows[0].agents);
+    table.retain(|column, _| match column.key.as_str() {
+        "basis" => has_recording,
+        "agents" => has_sizes,
+        _ => true,
+    });
+    table
+}
+
+/// Returns the table for CSV and JSON. Intervals are given by their half-width.
+fn full_table(comparison: &DesignComparison) -> Table {
+    let mut columns = ["design", "basis", "time_of"].map(|name| Column::text(name, name)).to_vec();
+    columns
+        .extend(["agents", "runs", "p95_s", "success", "llm_calls", "tokens"].map(|name| Column::number(name, name)));
+    for name in ["time_s", "cost", "time_difference_s", "cost_difference"] {
+        columns.extend(["mean", "half_width"].map(|part| Column::number(&format!("{name}.{part}"), name)));
+    }
+
+    let mut table = Table::new(columns);
+    for row in &comparison.rows {
+        let mut cells = vec![
+            Cell::text(row.label.clone()),
+            Cell::text(basis(row)),
+            Cell::text(timed_name(row.timed)),
+            Cell::count(row.agents.into()),
+            Cell::count(row.runs() as u64),
+        ];
+        cells
+            .extend([row.p95(), row.success, row.calls(), row.tokens()].map(|value| Cell::shown(value, number::plain)));
+
+        let measures = [Measure::Time, Measure::Cost];
+        let differences = measures.map(|measure| row.excess_over(&comparison.rows[0], measure));
+        for interval in measures.map(|measure| row.mean(measure)).into_iter().chain(differences) {
+            let half_width = interval.map(|it| it.half_width).filter(|width| width.is_finite());
+            cells.extend([interval.map(|it| it.estimate), half_width].map(|value| Cell::shown(value, number::plain)));
+        }
+        table.push(cells);
+    }
+    table
+}
+
+fn method(comparison: &DesignComparison) -> Vec<String> {
+    let rows = &comparison.rows;
+    let mut lines = Vec::new();
+    if let Some(simulated) = rows.iter().find(|row| !row.is_recorded) {
+        let runs = plural(number::count(simulated.runs() as u64), "run");
+        lines
+            .push(format!("Simulated: {runs} of each design, with the same random numbers for steps that they share."));
+    }
+    for row in rows.iter().filter(|row| row.is_recorded) {
+        lines.push(format!(
+            "Recorded: {} of {}.",
+            plural(number::count(row.runs() as u64), "run"),
+            one_line(&row.label)
+        ));
+    }
+    if rows.iter().any(|row| row.timed == Timed::RequestUnderLoad) {
+        lines.push("Under load, the figures are those of one request, with its waits.".to_owned());
+    }
+    lines.push(
+        "A success is an answer with no failed call, no simulated error and no loop cut off by its cap. Brackets are 95 % \
+         intervals."
+            .to_owned(),
+    );
+    lines
+}

@@ -1,0 +1,117 @@
+//! What the commands say about handwritten designs: advice on slots, and `compare` with several files.
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::binary::{Ran, brooks};
+
+const POOL: &str = r#"
+workload:
+  workflow: [{ role: answer, time: "exponential(mean=10s)", output: 5 }, { role: approve, time: 1s }]
+  requests: { count: 400, interarrival: exponential(mean=2s) }
+replications: 3
+diagnosis: { runs: 0 }
+"#;
+
+const SHORT: &str = r#"
+workload:
+  workflow: [{ role: write, time: "exponential(mean=20s)", input: 1000 }]
+prices: { input: 1, output: 1 }
+"#;
+
+const CHECKED: &str = r#"
+workload:
+  workflow:
+    - { role: check, time: 2s, input: 500, repeats: { probability: 0.5, most: 1 } }
+    - { role: write, time: "exponential(mean=20s)", input: 1000 }
+prices: { input: 1, output: 1 }
+"#;
+
+fn run(line: &str) -> Ran {
+    let folder = TempDir::new().unwrap();
+    for (name, text) in [("pool.yaml", POOL), ("short.yaml", SHORT), ("checked.yaml", CHECKED)] {
+        std::fs::write(folder.path().join(name), text).unwrap();
+    }
+    brooks(line).within(&folder).run()
+}
+
+fn number(value: &Value) -> f64 {
+    value.as_f64().unwrap()
+}
+
+#[test]
+fn sweep_of_workers_advises_enough_and_marks_overloads() {
+    let answer = run("sweep pool.yaml --axis requests.slots=4,6,12,24 --format json").json();
+    let slots = &answer["slots"];
+    assert_eq!(slots["advice"][0]["advised_row"], 2);
+    assert_eq!(slots["advice"][0]["is_enough"], true);
+
+    let loads = slots["loads"].as_array().unwrap();
+    assert_eq!(loads.iter().map(|load| load["overloaded"] == true).collect::<Vec<_>>(), [true, false, false, false]);
+    assert!((number(&loads[2]["utilisation"]) - 5.5 / 12.0).abs() < 0.03, "{slots}");
+}
+
+#[test]
+fn too_few_slots_are_not_called_enough() {
+    let answer = run("sweep pool.yaml --set approve.time=3.8s --axis approve.slots=1,2 --format json").json();
+    assert_eq!(answer["slots"]["advice"][0]["advised_row"], 1);
+    assert_eq!(answer["slots"]["advice"][0]["is_enough"], false);
+}
+
+#[test]
+fn overload_of_a_single_point_comes_first() {
+    let screen = run("sweep pool.yaml --set approve.time=3s --set approve.slots=1").done();
+    assert!(screen.starts_with("Overload: 1 slot for approve can serve at most 20 requests"), "{screen}");
+    assert!(!run("sweep pool.yaml --set approve.slots=1").done().contains("Overload"));
+}
+
+#[test]
+fn capacity_is_bounded_by_a_tool() {
+    let answer = run("optimal pool.yaml --objective load --deadline 1h --set approve.slots=1 --format json").json();
+    assert_eq!(answer["capacity"]["limit"], "tool approve");
+    assert!((number(&answer["capacity"]["requests_per_minute"]) - 60.0).abs() < 1.0);
+}
+
+#[test]
+fn compare_shares_the_draws_of_a_step_at_another_position() {
+    let answer = run("compare short.yaml checked.yaml --format json").json();
+    let checked = &answer["rows"][1];
+    assert!((number(&checked["time_difference_s.mean"]) - 2.0).abs() < 1e-6, "{checked}");
+    assert!(number(&checked["time_difference_s.half_width"]) < 1e-6, "{checked}");
+    assert!((number(&checked["success"]) - 0.5).abs() < 0.1, "{checked}");
+    assert_eq!([&answer["fastest"], &answer["cheapest"]], ["short", "short"]);
+
+    let alone = run("sweep short.yaml --format json").json();
+    assert!((number(&alone["rows"][0]["makespan_s.mean"]) - number(&answer["rows"][0]["time_s.mean"])).abs() < 1e-6);
+}
+
+#[test]
+fn compare_names_no_winner_among_equal_designs() {
+    let answer = run("compare short.yaml ./short.yaml checked.yaml --format json").json();
+    assert!(answer["fastest"].is_null(), "{answer}");
+    run("compare short.yaml checked.yaml -a solo").fails(2, "--architectures applies to one scenario");
+}
+
+#[test]
+fn compare_shows_a_recording_as_recorded() {
+    let answer = brooks("compare traces/support.steps.jsonl.zst pipeline -r 4 --format json").run().json();
+    let recorded = &answer["rows"][0];
+    assert_eq!([&recorded["basis"], &answer["rows"][1]["basis"]], ["recorded", "simulated"]);
+    assert!((number(&recorded["success"]) - 38.0 / 40.0).abs() < 1e-9, "{recorded}");
+    assert!((number(&recorded["time_s.mean"]) - 13.1).abs() < 0.1, "{recorded}");
+}
+
+#[test]
+fn settings_without_effect_get_a_note() {
+    let notes = |settings: &str| run(&format!("sweep short.yaml -r 2 {settings}")).exits(0).stderr;
+    assert!(notes("--set write.items=3").contains("team.agents: not set"));
+    assert!(!notes("--set write.items=3 -n 1").contains("team.agents"));
+    assert!(notes("--set write.repeats=3 --axis write.max_rounds=2,5").contains("already ends after 3 rounds"));
+}
+
+#[test]
+fn explain_knows_the_patterns() {
+    for term in ["supervisor", "swarm", "handoff", "router", "batch", "compaction", "human approval"] {
+        assert!(brooks(&["explain", term]).run().done().contains("workflow"), "{term}");
+    }
+}
