@@ -5,12 +5,13 @@ use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
-use crate::experiment::replication::runner::PIECE;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::Spec;
 
+/// Replications in a piece.
+pub(crate) const PIECE: u64 = 512;
 /// Stands in for the columns that [`Replications::run_piece`] leaves empty.
 static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
 

@@ -8,11 +8,10 @@ use std::ops::Range;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
+pub(crate) use crate::experiment::replication::replications::PIECE;
 use crate::record::Metrics;
 use crate::simulation::{Scenario, simulate};
 
-/// Replications in a piece.
-pub(crate) const PIECE: u64 = 512;
 /// Replications in a piece, where a few more replications are run.
 const SMALL_PIECE: u64 = 64;
 
