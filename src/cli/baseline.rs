@@ -237,15 +237,37 @@ pub(super) fn parse(path: &Path, bytes: &[u8]) -> Result<StoredBaseline, Failure
     if let Ok(stored) = file::read_stored(&name, bytes, "") {
         return Ok(stored);
     }
-    let document: serde_json::Value = serde_json::from_slice(bytes).unwrap_or_default();
+    let document: serde_json::Value = serde_json::from_slice(bytes).unwrap_or_else(|_| intact_lines(bytes));
     let record = match file::source(&document) {
         Some(source) => {
             let usual = Path::new("baselines").join(file_name(document["scenario"].as_str().unwrap_or_default()));
-            record_command(&source, (path != usual).then_some(path), None, document["prices"].as_str())
+            // Only the baseline of a recording has `settings`, and its runs follow its number of requests.
+            let runs = document["replications"].as_u64().filter(|_| document["settings"].is_null());
+            let import: BTreeMap<String, String> =
+                serde_json::from_value(document["import"].clone()).unwrap_or_default();
+            record_command(&source, (path != usual).then_some(path), runs, document["prices"].as_str())
+                + &import_options(&import)
         }
         None => default_record_command(path),
     };
     Ok(file::read_stored(&name, bytes, &record)?)
+}
+
+/// Returns what the lines of a damaged baseline still say about how it was recorded. In a merge conflict the first side counts.
+fn intact_lines(bytes: &[u8]) -> serde_json::Value {
+    const FIRST_KEYS: [&str; 5] = ["scenario", "seed", "prices", "import", "settings"];
+    let text = String::from_utf8_lossy(bytes);
+
+    let mut document = serde_json::Map::new();
+    for key in FIRST_KEYS {
+        let start = format!("\"{key}\": ");
+        let Some(line) = text.lines().find(|line| line.starts_with(&start)) else { continue };
+        let object = format!("{{{}}}", line.trim_end_matches(','));
+        if let Ok(serde_json::Value::Object(entries)) = serde_json::from_str(&object) {
+            document.extend(entries);
+        }
+    }
+    document.into()
 }
 
 /// Returns the command that records a baseline, from its file name alone.

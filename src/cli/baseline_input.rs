@@ -45,6 +45,8 @@ pub(super) struct Prepared {
     /// The scenario without `-a`, `-n` and `--set`; `None` if there are none, and for a recording.
     pub(super) written: Option<ScenarioFile>,
     pub(super) details: BaselineDetails,
+    /// The seed that a new baseline gets without `--seed`.
+    pub(super) own_seed: u64,
     recording: Option<Recording>,
     table: Option<PriceFile>,
 }
@@ -117,7 +119,8 @@ impl BaselineInput {
     /// Applies the changes of a source. `seed` replaces that of the scenario.
     pub(super) fn prepare(self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
-        let seed = seed.filter(|seed| *seed != self.file.seed() || !set.is_empty());
+        let own_seed = self.file.seed();
+        let seed = seed.filter(|seed| *seed != own_seed || !set.is_empty());
         let mut written = None;
         if source.has_overrides() && self.recording.is_none() {
             written = Some(input::with_settings(self.file.clone(), &[], &[], seed)?);
@@ -146,7 +149,7 @@ impl BaselineInput {
                 details.built_in.add_model(file.built_ins(), model);
             }
         }
-        Ok(Prepared { file, written, details, recording: self.recording, table })
+        Ok(Prepared { file, written, details, own_seed, recording: self.recording, table })
     }
 }
 

@@ -15,7 +15,7 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, infer_cut_offs};
 use crate::experiment::baseline::{
     self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, OverriddenEdits, ScenarioSource, Settings,
-    SweepEdits, TermChange, WAITING_TIMES, stated_assertions,
+    SweepEdits, TermChange, WAITING_TIMES, stated_assertions, usual_replications,
 };
 use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems, one_line};
@@ -23,7 +23,10 @@ use crate::report::VERSION;
 use crate::report::check::first_few;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
-use crate::scenario::{ScenarioFile, library};
+use crate::scenario::{ScenarioFile, TEAM_SIZE, library};
+
+/// The team sizes of a plan follow from its tasks.
+const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct CheckCommand {
@@ -77,11 +80,27 @@ pub(super) struct CheckJob {
 }
 
 impl CheckJob {
-    /// Returns the command that records the baseline again.
+    /// Returns the command that records the baseline again, with its seed and by default with as many runs.
     pub(super) fn record_command(&self, replications: Option<u64>) -> String {
         let path = self.baseline.as_ref().and_then(|(path, _)| explicit_path(path, &self.now.file));
-        record_command(&self.source, path, replications, self.now.details.prices.as_deref())
-            + &import_options(&self.now.details.import)
+        let recorded = self.baseline.as_ref().map(|(_, stored)| &stored.recorded);
+
+        // The runs of a recording follow its number of requests.
+        let is_chosen =
+            |runs: &u64| self.now.details.requests.is_empty() && *runs != usual_replications(&self.now.file);
+        let runs = replications.or(recorded.map(|it| it.replications).filter(is_chosen));
+        let command = record_command(&self.source, path, runs, self.now.details.prices.as_deref())
+            + &import_options(&self.now.details.import);
+
+        match recorded.map(|it| it.seed).filter(|seed| *seed != self.now.own_seed) {
+            Some(seed) => format!("{command} --seed {seed}"),
+            None => command,
+        }
+    }
+
+    /// Returns the changes to tolerances and assertions that let more pass.
+    pub(super) fn looser_terms(&self) -> impl Iterator<Item = &TermChange> {
+        self.term_changes.iter().filter(|change| change.is_looser(&self.now.file))
     }
 
     /// Returns true if the scenario has been edited along with its recording.
@@ -234,8 +253,10 @@ fn job(
     let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed))?;
     let grid = Grid::new(&now.file)?;
 
+    let is_plan = now.file.plan().is_some() && InputKind::of(&source.scenario) != InputKind::Scenario;
+    let derived: &[&str] = if is_plan { &DERIVED_FROM_PLAN } else { &[] };
     let overridden = match stored {
-        Some(stored) if !now.is_recording() => OverriddenEdits::find(stored, &now.details, &grid),
+        Some(stored) if !now.is_recording() => OverriddenEdits::find(stored, &now.details, &grid, derived),
         _ => OverriddenEdits::default(),
     };
     let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
@@ -285,7 +306,7 @@ fn job(
 fn refuse_looser_terms(job: &CheckJob) -> Result<(), Failure> {
     let Some((path, _)) = &job.baseline else { return Ok(()) };
     let mut edits = terms::overridden_edits(&job.overridden);
-    edits.extend(job.term_changes.iter().filter(|change| change.is_looser()).map(terms::change));
+    edits.extend(job.looser_terms().map(terms::change));
     if edits.is_empty() {
         return Ok(());
     }

@@ -5,9 +5,7 @@ use super::job::CheckJob;
 use crate::cli::baseline_input::compare_under;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
-use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, ClaimStatus, Held, MetricOutcome, Overall, Settings, TermChange,
-};
+use crate::experiment::baseline::{AssertOutcome, CheckVerdict, ClaimStatus, Held, MetricOutcome, Overall, Settings};
 use crate::report::check::{claim_found, first_few};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
@@ -27,7 +25,7 @@ pub(super) fn add_changes(
     let described: Vec<String> = job.term_changes.iter().map(words::change).collect();
     if !described.is_empty() {
         let note = format!("{name}: the contract changed since the baseline was recorded: {}", described.join("; "));
-        if job.term_changes.iter().any(TermChange::is_looser) {
+        if job.looser_terms().next().is_some() {
             result.annotate(note);
         } else {
             result.notes.push(note);
@@ -95,7 +93,11 @@ fn add_wider_tolerances(job: &CheckJob, stored: &StoredBaseline, settings: &Sett
     if !needed.is_empty() {
         let reference = if terms.is_some() { "the recorded one" } else { "the default" };
         let text = format!("this needed a wider tolerance than {reference}: {}", needed.join(", "));
-        result.skip(&format!("the narrower tolerance of {}", needed.join(", ")), "the results are not within it");
+        result.skip(&format!("the former tolerance ({})", needed.join(", ")), "the results are not within it");
+        // A looser contract has its own annotation, but `--tolerance` has none.
+        if job.looser_terms().next().is_none() {
+            result.annotate(format!("{}: {text}", result.scenario));
+        }
         result.omissions.push((Overall::Pass, text));
     }
 }

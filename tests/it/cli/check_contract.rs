@@ -117,7 +117,72 @@ fn overridden_edit_of_a_profile_file_is_reported() {
 
     write_profile("latency: 60s");
     let output = check(&folder, &scenario, 0);
-    assert!(headline(&output).contains("a file that the scenario names"), "{output}");
+    assert!(headline(&output).contains("team.profile.latency 30s -> 60s (overridden"), "{output}");
+}
+
+#[test]
+fn simulated_edit_does_not_hide_an_overridden_one_in_a_profile_file() {
+    let scenario = JOB.replace("{ latency: 30s }", "agent.yaml");
+    for options in ["--set team.profile.error_rate=0", "--set team.profile=quick"] {
+        let folder = TempDir::new().unwrap();
+        let write_file = |name: &str, text: &str| fs::write(folder.path().join(name), text).unwrap();
+        write(&folder, &scenario);
+        write_file("agent.yaml", "base: common.yaml\nlatency: 30s");
+        write_file("common.yaml", "error_rate: 0.05");
+        run(&folder, &format!("baseline record job.yaml -t 1 {options}")).done();
+
+        write_file("agent.yaml", "base: common.yaml\nlatency: 30.1s");
+        write_file("common.yaml", "error_rate: 0.4");
+        let output = check(&folder, &format!("{scenario}resources: {{ slots: {{ capacity: 99 }} }}"), 0);
+        assert!(headline(&output).contains("not compared: team.profile.error_rate 0.05 -> 0.4"), "{output}");
+        assert!(output.contains("team.profile.latency 30s -> 30.1s"), "{output}");
+    }
+}
+
+#[test]
+fn team_size_that_follows_from_a_plan_is_no_overridden_edit() {
+    let folder = TempDir::new().unwrap();
+    let plan = "- [ ] a: One\n- [ ] b: Two (after: a)\n- [ ] c: Three (after: a)\n- [ ] d: Four (after: a)\n";
+    fs::write(folder.path().join("plan.md"), plan).unwrap();
+    run(&folder, "baseline record plan.md -n 1,2 -a worktrees -r 10 -t 1").done();
+
+    fs::write(folder.path().join("plan.md"), plan.replace("Four (after: a)", "Four (after: b, c)")).unwrap();
+    let output = run(&folder, "check -t 1 --max-reps 10").stdout;
+    assert!(output.contains("depends_on") && !output.contains("overridden"), "{output}");
+}
+
+#[test]
+fn advice_to_record_again_repeats_the_options() {
+    let folder = recorded_with(JOB, "-n 1,4 -r 12 --seed 7");
+    write(&folder, &JOB.replace("30s", "40s"));
+    run(&folder, "check --refuse-changes").fails(2, "baseline record job.yaml -n 1,4 --reps 12 --seed 7");
+
+    let path = folder.path().join("baselines/job.json");
+    let conflict = fs::read_to_string(&path).unwrap().replace("\"hash\": {", "<<<<<<< HEAD\n\"hash\": {");
+    fs::write(&path, conflict).unwrap();
+    run(&folder, "check").fails(2, "baseline record job.yaml -n 1,4 --reps 12");
+}
+
+#[test]
+fn needed_tolerance_of_the_command_line_is_annotated() {
+    let folder = recorded(JOB);
+    write(&folder, &JOB.replace("30s", "36s"));
+    let output = run(&folder, "check -t 1 --github --tolerance 50%").done();
+    assert!(output.lines().any(|line| line.starts_with("::warning") && line.contains("wider tolerance")), "{output}");
+}
+
+#[test]
+fn optional_tolerance_loosens_the_contract_only_when_it_is_removed() {
+    let plain = format!("{JOB}prices: {{ input: 3, output: 15 }}\n");
+    let watched = format!("{plain}check: {{ tolerance: {{ input_tokens: 0.1 }} }}");
+
+    let folder = recorded(&watched);
+    write(&folder, &plain);
+    run(&folder, "check --refuse-changes").fails(2, "check.tolerance.input_tokens");
+
+    let folder = recorded(&plain);
+    write(&folder, &watched);
+    assert!(!run(&folder, "check --refuse-changes").stderr.contains("changed since this baseline"));
 }
 
 #[test]

@@ -2,12 +2,23 @@
 
 use crate::engine::SortedSet;
 use crate::scenario::file::ScenarioFile;
+use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::MODEL_AXIS;
 use crate::scenario::syntax::read::read;
 
 /// The keys whose value is a profile.
 const PROFILE_KEYS: [&str; 3] = ["profile", "base", "pace"];
+
+impl ScenarioFile {
+    /// Returns the documents of the files that the name of a profile leads to. Earlier ones override later ones.
+    pub(crate) fn profile_files(&self, name: &Node) -> Vec<Node> {
+        if name.text().is_none() {
+            return Vec::new();
+        }
+        ProfileChain::new(name, self.files()).into_own_layers()
+    }
+}
 
 /// What a scenario names.
 #[derive(Default)]

@@ -32,6 +32,11 @@ impl ProfileChain {
         ProfileChain(layers)
     }
 
+    /// Returns the layers that are not built in.
+    pub(in crate::scenario) fn into_own_layers(self) -> Vec<Node> {
+        self.0.into_iter().filter(|layer| !layer.is_built_in).map(|layer| layer.keys).collect()
+    }
+
     /// Returns the value that applies at a path within the profile.
     pub(in crate::scenario) fn get(&self, path: &str) -> Option<&Node> {
         self.0.iter().find_map(|layer| layer.keys.get(path))

@@ -36,6 +36,9 @@ const NOT_SET: &str = "(not set)";
 /// A longer list or map counts as one value.
 const MOST_ITEMS: usize = 50;
 
+/// Values as text, by their paths.
+pub(super) type Values = BTreeMap<String, String>;
+
 /// Empty for baselines of brooks 0.4.0 and earlier.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
@@ -74,13 +77,25 @@ impl BaselineDetails {
         self.values.get(path).map(String::as_str).filter(|value| !value.starts_with(HASHED))
     }
 
+    /// Returns the values of the scenario and, if the baseline holds them, those of its profile files.
+    pub(super) fn all_values(&self) -> Values {
+        let mut values = self.values.clone();
+        if let Some(terms) = &self.contract {
+            values.extend(terms.profile_files.clone());
+        }
+        values
+    }
+
     /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
     #[doc(hidden)]
     pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
-        let paths: BTreeSet<&String> = self.values.keys().chain(now.values.keys()).collect();
-        let paths =
-            paths.into_iter().filter(|path| !self.values.is_empty() && self.values.get(*path) != now.values.get(*path));
-        paths.map(|path| describe_change(path, self.values.get(path), now.values.get(path))).collect()
+        if self.values.is_empty() {
+            return Vec::new();
+        }
+
+        let knows_files = self.contract.is_some() && now.contract.is_some();
+        let [old, new] = [self, now].map(|it| if knows_files { it.all_values() } else { it.values.clone() });
+        changed_paths(&old, &new).into_iter().map(|path| describe_change(path, old.get(path), new.get(path))).collect()
     }
 
     /// Returns the changes to tolerances and assertions; none if the baseline is too old to hold them.
@@ -102,12 +117,38 @@ impl BaselineDetails {
 }
 
 /// Returns the values that affect the runs of a scenario, by their paths.
-pub(super) fn values_of(file: &ScenarioFile) -> BTreeMap<String, String> {
-    let mut values = BTreeMap::new();
+pub(super) fn values_of(file: &ScenarioFile) -> Values {
+    leaves_of(file).into_iter().map(|(path, node)| (path, stored_text(node))).collect()
+}
+
+/// Returns the nodes of those values, with their paths.
+pub(super) fn leaves_of(file: &ScenarioFile) -> Vec<(String, &Node)> {
+    let mut leaves = Vec::new();
     for (key, node) in file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str())) {
-        add_values(key.name.clone(), node, &mut values);
+        add_leaves(key.name.clone(), node, &mut leaves);
     }
-    values
+    leaves
+}
+
+/// Returns a value as text, or its fingerprint if it is long.
+pub(super) fn stored_text(node: &Node) -> String {
+    let text = node.to_string();
+    if text.len() <= LONGEST_VALUE {
+        return text;
+    }
+
+    let mut digest = Digest::default();
+    digest.add_text(&text);
+    format!("{HASHED}{digest}")
+}
+
+pub(super) fn is_within(path: &str, outer: &str) -> bool {
+    path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+pub(super) fn changed_paths<'a>(old: &'a Values, new: &'a Values) -> Vec<&'a String> {
+    let paths: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
+    paths.into_iter().filter(|path| old.get(*path) != new.get(*path)).collect()
 }
 
 /// Formats `team.agents 4 -> 8`, or only the path if a value is too long to have been kept.
@@ -120,23 +161,21 @@ pub(super) fn describe_change(path: &str, old: Option<&String>, new: Option<&Str
 }
 
 /// Adds the values in a node. The items of a list go by their names if they have any, so that an insertion shifts no others.
-fn add_values(path: String, node: &Node, values: &mut BTreeMap<String, String>) {
+pub(super) fn add_leaves<'a>(path: String, node: &'a Node, leaves: &mut Vec<(String, &'a Node)>) {
     let (entries, items) = (node.entries(), node.items());
     if (1..=MOST_ITEMS).contains(&entries.len()) {
         for (key, inner) in entries {
-            add_values(format!("{path}.{}", key.name), inner, values);
+            add_leaves(format!("{path}.{}", key.name), inner, leaves);
         }
     } else if items.len() <= MOST_ITEMS && items.iter().any(|item| !item.entries().is_empty()) {
         let mut names = BTreeSet::new();
         for (index, item) in items.iter().enumerate() {
             let name = ["id", "name", "role"].iter().find_map(|key| item.key(key)).map(Node::to_string);
             let name = name.filter(|name| names.insert(name.clone())).unwrap_or_else(|| index.to_string());
-            add_values(format!("{path}[{name}]"), item, values);
+            add_leaves(format!("{path}[{name}]"), item, leaves);
         }
     } else {
-        let (text, mut digest) = (node.to_string(), Digest::default());
-        digest.add_text(&text);
-        values.insert(path, if text.len() > LONGEST_VALUE { format!("{HASHED}{digest}") } else { text });
+        leaves.push((path, node));
     }
 }
 

@@ -17,6 +17,7 @@ pub mod grid;
 pub mod identity;
 mod outcome;
 mod overrides;
+mod profile_files;
 mod recorded;
 mod recording;
 #[doc(hidden)]

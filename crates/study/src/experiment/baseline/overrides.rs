@@ -1,10 +1,11 @@
 //! Edits of a scenario that its check does not simulate, because the recorded `-a`, `-n` or `--set` replaces them.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::experiment::baseline::details::{BaselineDetails, describe_change, values_of};
+use crate::experiment::baseline::details::{
+    BaselineDetails, Values, changed_paths, describe_change, is_within, values_of,
+};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
+use crate::experiment::baseline::profile_files::values_in_profile_files;
 use crate::experiment::baseline::recorded::ScenarioSource;
 use crate::experiment::baseline::terms::ContractTerms;
 use crate::experiment::result::is_agents;
@@ -12,8 +13,6 @@ use crate::scenario::{ScenarioFile, TEAM_SIZE};
 
 /// A sweep with more points takes too long to resolve only for its fingerprint.
 const MOST_POINTS: usize = 10_000;
-
-type Values = BTreeMap<String, String>;
 
 impl ScenarioSource {
     /// Returns true if the command line changes the scenario.
@@ -35,10 +34,15 @@ impl BaselineDetails {
     #[doc(hidden)]
     pub fn add_terms(&mut self, file: &ScenarioFile, written: Option<&ScenarioFile>) {
         let mut terms = ContractTerms::new(file, written.unwrap_or(file));
+        terms.profile_files = values_in_profile_files(file);
 
         if let Some(written) = written {
-            let values = values_of(written);
-            for path in changed_paths(&values, &self.values) {
+            let mut values = values_of(written);
+            values.extend(values_in_profile_files(written));
+            let mut simulated = self.values.clone();
+            simulated.extend(terms.profile_files.clone());
+
+            for path in changed_paths(&values, &simulated) {
                 terms.overridden.insert(path.clone(), values.get(path).cloned());
             }
             if written.axes().iter().map(|axis| axis.values.len()).product::<usize>() <= MOST_POINTS {
@@ -50,7 +54,7 @@ impl BaselineDetails {
 
     /// Returns the values of the file, as far as they are known.
     fn written_values(&self) -> Values {
-        let mut values = self.values.clone();
+        let mut values = self.all_values();
         for (path, written) in self.contract.iter().flat_map(|terms| &terms.overridden) {
             match written {
                 Some(value) => values.insert(path.clone(), value.clone()),
@@ -74,9 +78,10 @@ pub struct OverriddenEdits {
 }
 
 impl OverriddenEdits {
-    /// Compares a baseline with the scenario that has the details `now` and the points `grid`.
+    /// Compares a baseline with the scenario that has the details `now` and the points `grid`. The values at the paths
+    /// `derived` were chosen by brooks, so a change to them is no edit.
     #[doc(hidden)]
-    pub fn find(stored: &StoredBaseline, now: &BaselineDetails, grid: &Grid) -> OverriddenEdits {
+    pub fn find(stored: &StoredBaseline, now: &BaselineDetails, grid: &Grid, derived: &[&str]) -> OverriddenEdits {
         let before = &stored.details;
         let source = &stored.recorded.source;
         if !source.has_overrides() || before.values.is_empty() {
@@ -95,12 +100,14 @@ impl OverriddenEdits {
 
         let [old, new] = [before, now].map(BaselineDetails::written_values);
         let mut edited = changed_paths(&old, &new);
+        edited.retain(|path| !derived.contains(&path.as_str()));
         if let (None, Some(terms)) = (&before.contract, &now.contract) {
             // An older baseline only has the values that replaced these.
             edited.retain(|path| !terms.overridden.contains_key(*path));
         }
 
-        let simulated = changed_paths(&before.values, &now.values);
+        let [old_simulated, new_simulated] = [before, now].map(BaselineDetails::all_values);
+        let simulated = changed_paths(&old_simulated, &new_simulated);
         edited.retain(|path| is_all_hidden || is_hidden(path, &simulated, source));
 
         let mut options = source.options();
@@ -143,13 +150,4 @@ fn overriding_option(path: &str, source: &ScenarioSource) -> Option<&'static str
     } else {
         (!source.set.is_empty()).then_some("--set")
     }
-}
-
-fn is_within(path: &str, outer: &str) -> bool {
-    path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-}
-
-fn changed_paths<'a>(old: &'a Values, new: &'a Values) -> Vec<&'a String> {
-    let paths: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-    paths.into_iter().filter(|path| old.get(*path) != new.get(*path)).collect()
 }

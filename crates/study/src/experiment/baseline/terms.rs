@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::baseline::contract::Assertion;
+use crate::experiment::baseline::outcome::Held;
 use crate::scenario::{Node, NodeKind, ScenarioFile, to_yaml};
 
 /// The tolerance of a figure for which a scenario states none.
@@ -21,6 +22,9 @@ pub struct ContractTerms {
     max_replications: Option<u64>,
     /// The entries of `assert`, as YAML.
     assertions: Vec<String>,
+    /// The values that the scenario takes from profile files, by their paths.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) profile_files: BTreeMap<String, String>,
     /// The values of the file by their paths, where `-a`, `-n` or `--set` made them differ; null for a path that it lacks.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) overridden: BTreeMap<String, Option<String>>,
@@ -52,12 +56,11 @@ pub enum TermChange {
 }
 
 impl TermChange {
-    /// Returns true if a result can pass that would have failed before.
+    /// Returns true if a result of the scenario can pass that would have failed before.
     #[doc(hidden)]
-    pub fn is_looser(&self) -> bool {
+    pub fn is_looser(&self, file: &ScenarioFile) -> bool {
         match self {
-            // Calls are only compared if they have a tolerance.
-            TermChange::Tolerance { metric, before, now } if metric == "llm_calls" => {
+            TermChange::Tolerance { metric, before, now } if is_optional(metric, file) => {
                 now.unwrap_or(f64::INFINITY) > before.unwrap_or(f64::INFINITY)
             }
             TermChange::Tolerance { before, now, .. } => {
@@ -131,6 +134,17 @@ impl ContractTerms {
     fn parsed_assertions(&self) -> Vec<(String, Assertion)> {
         self.assertions.iter().filter_map(|text| Some((text.clone(), parse(text)?))).collect()
     }
+}
+
+/// Returns true if a figure is only compared where it has a tolerance.
+fn is_optional(metric: &str, file: &ScenarioFile) -> bool {
+    // The steps of two recordings are compared by more figures than their curves.
+    if file.has_recorded_steps() {
+        return metric == "llm_calls";
+    }
+
+    let is_compared = |stated: &[(&str, f64)]| Held::with_tolerances(file, stated).iter().any(|it| it.metric == metric);
+    is_compared(&[(metric, USUAL_TOLERANCE)]) && !is_compared(&[])
 }
 
 /// Returns the assertions of a scenario with their YAML, followed by those that `--set` has taken out of the `written` one.
