@@ -193,7 +193,7 @@ impl ReplayReport {
         let cost = match self.total_bill() {
             Some(bill) => checked_bill(&bill, &self.bill_check),
             None if self.runs.iter().any(|run| run.has_tokens) => cost::WITHOUT_MODEL.to_owned(),
-            None => return cost::WITHOUT_TOKENS.to_owned(),
+            None => cost::WITHOUT_TOKENS.to_owned(),
         };
         match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
             0 => cost,
