@@ -24,7 +24,12 @@ pub(crate) struct MeasuredHeadline {
 impl MeasuredHeadline {
     pub(crate) fn new(sweep: &SweepResult, findings: &Findings) -> MeasuredHeadline {
         let Some(measured) = &findings.measured else { return MeasuredHeadline::default() };
-        let words = Words { sweep, is_workflow: findings.focus.subject.is_workflow() };
+        let words = Words {
+            sweep,
+            measured,
+            time: findings.focus.time().name(),
+            is_workflow: findings.focus.subject.is_workflow(),
+        };
         let advice = findings.measured_advice(sweep);
 
         let only = advice.iter().find(|advised| Some(advised.row) == findings.decision.only && sweep.rows.len() > 1);
@@ -54,6 +59,9 @@ impl MeasuredHeadline {
 
 struct Words<'a> {
     sweep: &'a SweepResult,
+    measured: &'a MeasuredComparison,
+    /// The figure by which teams are judged.
+    time: &'static str,
     is_workflow: bool,
 }
 
@@ -81,10 +89,15 @@ impl Words<'_> {
                 let MeasuredRivals { row, time, rival, rival_time } = rivals;
                 let [own, other] = [self.team(row, rival), self.team(rival, row)];
                 let [time, rival_time] = [time, rival_time].map(number::seconds);
+                // The table has the means over all work, which differ if the two teams did not do the same.
+                let is_in_table =
+                    |row, shown| self.measured.value(row, self.time).map(number::seconds).as_ref() == Some(shown);
+                let scope =
+                    if is_in_table(row, &time) && is_in_table(rival, &rival_time) { "" } else { "on the same work, " };
                 let text = if matches!(contradiction, Contradiction::Slower(_)) {
-                    format!("{own} took {time}, but {other} only {rival_time}")
+                    format!("{scope}{own} took {time}, but {other} only {rival_time}")
                 } else {
-                    format!("{own} took {time}, which is hardly faster than {other} with {rival_time}")
+                    format!("{scope}{own} took {time}, which is hardly faster than {other} with {rival_time}")
                 };
                 (text, [row, rival])
             }
@@ -143,8 +156,9 @@ fn scaled(advised: &MeasuredAdvice, measured: &MeasuredComparison, findings: &Fi
     let points = advised.time.or(advised.cost)?.points;
 
     // The factor is a mean over the curve, so the team's own runs may say otherwise.
-    let own = measured.value(advised.row, time).filter(|_| points > 1);
-    let own = own.map_or_else(String::new, |time| format!(" Its own measurement is {}.", number::seconds(time)));
+    let own = measured.value(advised.row, time).map(number::seconds);
+    let own = own.filter(|own| advised.time.is_some_and(|scaled| number::seconds(scaled.value) != *own));
+    let own = own.map_or_else(String::new, |own| format!(" Its own measurement is {own}."));
     Some(format!("Scaled to {}, {subject} {}.{own}", plural(points, "measured point"), figures.join(" and ")))
 }
 

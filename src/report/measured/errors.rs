@@ -35,7 +35,10 @@ fn percent(error: f64) -> String {
 /// Adds what the finding and the columns leave out to the report of a sweep.
 pub(crate) fn add(document: &mut Document, sweep: &SweepResult, measured: &MeasuredComparison, detail: Detail) {
     document.extend_opening(why_not_compared(measured).as_slice());
-    document.paragraphs(remarks(sweep, measured));
+    let remarks = remarks(sweep, measured);
+    if !remarks.is_empty() {
+        document.end_section().paragraphs(remarks).gap();
+    }
     if !detail.is_screen() && !measured.figures.is_empty() {
         document.gap().captioned_table(CAPTION, table(measured), TableFit::Whole);
     }

@@ -90,11 +90,15 @@ impl MeasuredComparison {
 
     /// Returns true if the measured speedups on the curve of a row are far from the simulated ones.
     pub(super) fn refutes_curve(&self, sweep: &SweepResult, row: usize) -> bool {
-        let ratios = self.ratios(sweep, row, TIME);
-        let least = ratios.iter().copied().fold(f64::INFINITY, f64::min);
-        let is_uneven = ratios.iter().any(|ratio| *ratio > OTHER_CURVE * least);
+        let speedups = self.ratios(sweep, row, SPEEDUP);
+        if !speedups.is_empty() {
+            return speedups.iter().any(|ratio| ratio.max(1.0 / ratio) > OTHER_CURVE);
+        }
 
-        is_uneven || self.ratios(sweep, row, SPEEDUP).iter().any(|ratio| ratio.max(1.0 / ratio) > OTHER_CURVE)
+        // Without a measured single agent, the shape shows in how the error of the time changes with the size.
+        let times = self.ratios(sweep, row, TIME);
+        let least = times.iter().copied().fold(f64::INFINITY, f64::min);
+        times.iter().any(|ratio| *ratio > OTHER_CURVE * least)
     }
 
     fn scaled(&self, sweep: &SweepResult, row: usize, figure: &str) -> Option<ScaledFigure> {
