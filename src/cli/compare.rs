@@ -2,6 +2,7 @@
 
 use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
 use crate::cli::compare_designs;
+use crate::cli::compare_timeline::{TimelineOption, entrants};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
@@ -24,14 +25,16 @@ pub(super) struct CompareCommand {
     plan: InputFlags,
     #[command(flatten)]
     prices: PriceArgs,
+    #[command(flatten)]
+    timeline: TimelineOption,
 }
 
 pub(super) fn compare(
     console: &Console,
-    CompareCommand { args, others, plan, prices }: &CompareCommand,
+    CompareCommand { args, others, plan, prices, timeline }: &CompareCommand,
 ) -> CommandResult {
     if !others.is_empty() {
-        return compare_designs::compare(console, args, others, plan, prices);
+        return compare_designs::compare(console, args, others, plan, prices, timeline);
     }
 
     let input = Input::open_priced(&args.scenario.scenario, &plan.options(), prices)?;
@@ -57,6 +60,7 @@ pub(super) fn compare(
     })??;
     let took = progress.finish();
     console.verbose(&format!("{} runs in {:.2} s", 2 * points * replications, took.as_secs_f64()));
+    timeline.write(console, file.name(), || entrants(file, &variants, &sizes), replications)?;
     let ask = |given: &ScenarioArgs| {
         let job = input.job(input.scenario_among(console, given, &args.architectures, args.between.as_deref())?);
         let variants = input::variants(job.scenario(), &args.architectures, args.between.as_deref())?;

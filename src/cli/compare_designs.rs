@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
+use crate::cli::compare_timeline::{self, TimelineOption};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::threads;
@@ -29,6 +30,7 @@ pub(super) fn compare(
     others: &[String],
     plan: &InputFlags,
     prices: &PriceArgs,
+    timeline: &TimelineOption,
 ) -> CommandResult {
     refuse_flags_for_one(args)?;
     let arguments: Vec<&str> = std::iter::once(&args.scenario.scenario).chain(others).map(String::as_str).collect();
@@ -60,6 +62,8 @@ pub(super) fn compare(
     }
 
     let comparison = threads::on_threads(args.threads, || DesignComparison::new(&contenders, args.reps))??;
+    let replications = args.reps.unwrap_or_else(|| opened[0].file.replications());
+    timeline.write(console, "Designs", || compare_timeline::designs(&contenders, comparison.seed), replications)?;
     console.emit_with_footer(&designs::report(&comparison), Some(comparison.seed), args.page.html.as_deref())
 }
 

@@ -14,6 +14,7 @@ mod check;
 mod command_line;
 mod compare;
 mod compare_designs;
+mod compare_timeline;
 mod console;
 mod diagram;
 mod diff;

@@ -9,6 +9,7 @@ mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;
 mod job;
+mod race;
 mod recording;
 mod run;
 mod selection;
@@ -23,6 +24,8 @@ pub(crate) use inspect_pilot::InspectAnswers;
 #[cfg(feature = "recordings")]
 pub use inspect_pilot::open_inspect_pilot;
 pub use job::Job;
+#[doc(hidden)]
+pub use race::{Entrant, RaceRuns};
 pub(crate) use recording::{Question, Questions};
 pub use recording::{RecordingAnswer, open_recording};
 pub use run::RunAnswer;

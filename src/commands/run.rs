@@ -7,10 +7,10 @@ use crate::experiment::advice::Focus;
 use crate::experiment::causes::Subject;
 use crate::experiment::{LoggedRun, doubts, solo_baseline};
 use crate::problem::{Note, Problems};
-use crate::record::{Ending, Log, Stats};
+use crate::record::{Ending, Log, RunLanes, Stats};
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Audience, RunAdvice};
-use crate::report::diagrams::timeline;
+use crate::report::diagrams::timeline::Timeline;
 use crate::report::runs::run::RunReport;
 use crate::report::runs::witness;
 use crate::report::wording::terms::Terms;
@@ -62,6 +62,12 @@ impl<'a> RunAnswer<'a> {
         &self.report
     }
 
+    /// Returns the first line of `brooks run`, which for a stream gives the response time.
+    #[doc(hidden)]
+    pub fn headline(&self) -> String {
+        self.report.headline(Focus::new(self.file, None).time())
+    }
+
     /// Returns the report together with what holds the team back, which takes further runs.
     pub fn diagnosed(&self) -> DiagnosedRun<'_> {
         DiagnosedRun::new(&self.report, self.file)
@@ -107,8 +113,9 @@ impl Job {
         let diagnosis = (is_own || audiences.contains(&Audience::Json)).then(|| Subject::of(file, &[]).diagnose());
         let (name, architecture) = (&run.scenario.name, &run.scenario.architecture_name);
         let title = if terms.is_workflow { name.clone() } else { format!("{name}: {architecture}") };
-        let timeline = has_timeline.then(|| timeline::draw(&title, &run.logged.facts, &run.logged.log, terms));
+        let timeline = has_timeline.then(|| Timeline::new(&title, &run.logged.facts, &run.logged.log, terms));
         let diagnosed = DiagnosedRun::of(report, diagnosis.flatten(), terms.time);
+        let diagnosed = diagnosed.with_classes(RunLanes::new(&run.logged.log).totals());
         let mut doubts = doubts::of_teams(file, (1, &|_| Some(Vec::new())), None, false);
         doubts.extend(doubts::of_reproduction(self.subject));
         doubts.extend(doubts::of_task_order(self.subject, run.scenario.team.len() as u32));

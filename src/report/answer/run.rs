@@ -6,6 +6,7 @@ use crate::experiment::doubts::{FigureDoubt, sentences};
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::answer_page::AnswerPage;
+use crate::report::diagrams::timeline::Timeline;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::runs::run::RunReport;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -16,7 +17,7 @@ pub(crate) struct RunAdvice<'a> {
     pub(crate) workflow: WorkflowView,
     /// The doubts about a team of agents.
     pub(crate) doubts: Vec<FigureDoubt>,
-    pub(crate) timeline: Option<String>,
+    pub(crate) timeline: Option<Timeline>,
 }
 
 impl Report for RunAdvice<'_> {
@@ -65,11 +66,11 @@ impl Advice for RunAdvice<'_> {
     }
 
     fn chart(&self) -> Option<String> {
-        self.timeline.clone()
+        self.timeline.as_ref().map(Timeline::to_svg)
     }
 
     fn html(&self, _: &Provenance, _: bool) -> String {
-        let timeline = self.chart().unwrap_or_default();
+        let timeline = self.timeline.as_ref().map(Timeline::to_html).unwrap_or_default();
         let mut page = match self.workflow.shown() {
             Some(workflow) => {
                 AnswerPage { pictures: vec![("Timeline".to_owned(), timeline)], ..workflow.outline(false) }

@@ -1,6 +1,10 @@
 //! Pictures of one run or one workload.
 
+mod lane_paint;
+mod lanes;
+pub(crate) mod race;
 pub(super) mod space_time;
 pub mod task_graph;
 pub mod timeline;
+mod timeline_legend;
 pub(super) mod timeline_marks;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value};
 
 use crate::engine::Time;
-use crate::record::{Metrics, NAMED_QUEUES, WaitingByCause};
+use crate::record::{ClassTimes, Metrics, NAMED_QUEUES, SpanClass, WaitingByCause};
 use crate::report::json_seconds;
 use crate::report::render::number;
 use crate::report::wording::time_uses::limits_of_run;
@@ -52,6 +52,28 @@ pub(in crate::report) fn budget_lines(run: &Metrics, queues: &[String]) -> Strin
         let _ = writeln!(text, "  waiting {}    {}", budget.waiting, waits.join("   "));
     }
     text
+}
+
+/// Returns the line that divides the lost time and the rework of a run into their classes; none without waste.
+pub(in crate::report) fn waste_line(classes: ClassTimes) -> Option<String> {
+    if classes.waste() == Time::ZERO {
+        return None;
+    }
+
+    let whole = classes.total().as_secs();
+    let wasted = classes.present().filter(|(class, _)| class.is_waste());
+    let shares: Vec<String> =
+        wasted.map(|(class, time)| format!("{} {}", class.name(), number::percent(time.as_secs() / whole))).collect();
+    Some(format!("  wasted {}    {}\n", classes.waste(), shares.join("   ")))
+}
+
+/// Returns the seconds in each class.
+pub(in crate::report) fn classes_json(classes: ClassTimes) -> Value {
+    let mut document = Map::new();
+    for class in SpanClass::ALL {
+        document.insert(format!("{}_s", class.name()), json_seconds(classes.get(class)));
+    }
+    document.into()
 }
 
 #[cfg(test)]

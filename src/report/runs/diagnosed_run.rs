@@ -4,9 +4,11 @@ use serde_json::Value;
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::causes::Diagnosis;
+use crate::record::ClassTimes;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::render::table::TERMINAL_WIDTH;
+use crate::report::runs::budget::{classes_json, waste_line};
 use crate::report::runs::run::RunReport;
 use crate::report::runs::run_page;
 use crate::report::wording::{causes, findings};
@@ -17,11 +19,17 @@ pub struct DiagnosedRun<'a> {
     diagnosis: Option<Diagnosis>,
     /// The time by which the team is judged.
     time: TimeMetric,
+    /// Known only with the log of the run.
+    classes: Option<ClassTimes>,
 }
 
 impl<'a> DiagnosedRun<'a> {
     pub(crate) fn of(report: &'a RunReport, diagnosis: Option<Diagnosis>, time: TimeMetric) -> DiagnosedRun<'a> {
-        DiagnosedRun { report, diagnosis, time }
+        DiagnosedRun { report, diagnosis, time, classes: None }
+    }
+
+    pub(crate) fn with_classes(self, classes: ClassTimes) -> DiagnosedRun<'a> {
+        DiagnosedRun { classes: Some(classes), ..self }
     }
 
     /// Returns the bottleneck and the remedies that helped, a line each.
@@ -39,6 +47,9 @@ impl<'a> DiagnosedRun<'a> {
         let mut json = self.report.to_json();
         json["causes"] = causes::to_json(self.diagnosis.as_ref());
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
+        if let Some(classes) = self.classes {
+            json["time_classes"] = classes_json(classes);
+        }
         json
     }
 
@@ -48,6 +59,7 @@ impl<'a> DiagnosedRun<'a> {
             verdict: self.report.answer(self.causes(), self.time),
             ..run_page::page(self.report, timeline)
         };
+        page.method.extend(self.classes.and_then(waste_line));
         page.pictures
             .extend(self.diagnosis.as_ref().and_then(causes::picture).map(|bars| (causes::HEADING.to_owned(), bars)));
         page
@@ -60,7 +72,7 @@ impl Report for DiagnosedRun<'_> {
         if detail.is_verbose {
             lines.extend(self.diagnosis.as_ref().and_then(causes::without_bottleneck));
         }
-        self.report.document_with(lines, self.time, detail)
+        self.report.document_with(lines, self.time, self.classes, detail)
     }
 
     fn json(&self) -> Value {

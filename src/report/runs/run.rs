@@ -6,12 +6,12 @@ use crate::engine::Time;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::work_bounds::SerialShare;
 use crate::experiment::{Laws, PointResult, WorkBounds, sweep};
-use crate::record::{Ending, INCIDENTS, INNER_METRICS, METRICS, Metrics, TimeBudget};
+use crate::record::{ClassTimes, Ending, INCIDENTS, INNER_METRICS, METRICS, Metrics, TimeBudget};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 use crate::report::render::wrap::wrapped;
-use crate::report::runs::budget::{budget_lines, waiting_json};
+use crate::report::runs::budget::{budget_lines, waiting_json, waste_line};
 use crate::report::runs::reached_limit::{ReachedLimit, certain_failure};
 use crate::report::wording::incidents;
 use crate::report::wording::time_uses::{limits_of_run, where_time_went};
@@ -130,7 +130,18 @@ impl RunReport {
         lines.into_iter().flatten().chain(causes).chain(self.advice()).collect()
     }
 
-    pub(in crate::report) fn document_with(&self, causes: Vec<String>, time: TimeMetric, detail: Detail) -> Document {
+    /// Returns the first line of the answer.
+    pub(crate) fn headline(&self, time: TimeMetric) -> String {
+        self.answer(Vec::new(), time).swap_remove(0)
+    }
+
+    pub(in crate::report) fn document_with(
+        &self,
+        causes: Vec<String>,
+        time: TimeMetric,
+        classes: Option<ClassTimes>,
+        detail: Detail,
+    ) -> Document {
         let mut document = Document::titled(format!("{}: one run", self.scenario));
         document.headline(self.answer(causes, time)).gap();
         if !detail.is_terminal() {
@@ -138,7 +149,10 @@ impl RunReport {
             table.retain(|column, _| MAIN.contains(&column.key.as_str()));
             document.table(table, TableFit::Whole);
         }
-        let figures = [budget_lines(&self.run, &self.queues), wrapped(&self.figures())];
+        let figures = [
+            budget_lines(&self.run, &self.queues) + &classes.and_then(waste_line).unwrap_or_default(),
+            wrapped(&self.figures()),
+        ];
         document.line(self.limits()).details(figures.into_iter().chain(self.remarks()));
         document.gap().footer(&footer(self.seed, &self.command));
         document
@@ -313,7 +327,7 @@ impl RunReport {
 
 impl Report for RunReport {
     fn document(&self, detail: Detail) -> Document {
-        self.document_with(Vec::new(), TimeMetric::Makespan, detail)
+        self.document_with(Vec::new(), TimeMetric::Makespan, None, detail)
     }
 
     fn json(&self) -> Value {

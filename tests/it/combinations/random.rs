@@ -8,6 +8,7 @@ use brooks::scenario::library::no_files;
 use brooks::simulation::Simulator;
 use serde_json::{Value, json};
 
+mod classes;
 mod coding;
 
 const LED: &str = "preassigned_lead lead_assigned lead_dynamic hybrid hierarchical contract_net planner_worker_judge";

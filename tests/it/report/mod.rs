@@ -9,3 +9,4 @@ mod screen;
 mod search_verdicts;
 mod seeds;
 mod studies;
+mod waste;

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 use crate::engine::{Digest, Time};
-use crate::record::{Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit};
+use crate::record::{Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes};
 use crate::simulation::{Pacing, Scenario};
 use crate::trace::leads;
 use crate::trace::model::{
@@ -11,6 +11,7 @@ use crate::trace::model::{
     TraceSource, TraceTask, Usage,
 };
 use crate::trace::native::VERSION;
+use crate::trace::run_classes::{self, CLASSES_US};
 use crate::trace::run_events::RunEvents;
 use crate::trace::run_files;
 use crate::trace::run_steps::{self, RunStep};
@@ -105,8 +106,9 @@ impl Trace {
         if let Some(periods) = leads::of_run(&run.facts, log) {
             trace.header.extra.set(leads::LEADS, periods);
         }
-        for line in lines {
-            let step = line.to_step(run, &mut trace);
+        for (line, outcome) in lines.iter().zip(step_outcomes(log)) {
+            let mut step = line.to_step(run, &mut trace);
+            step.more_mut().extra.set(CLASSES_US, run_classes::to_json(outcome.times));
             trace.steps.push(step);
         }
         record_landing_order(&mut trace.steps);
@@ -369,7 +371,7 @@ mod tests {
         assert_eq!(lines[0], header);
         assert_eq!(
             lines[4],
-            r#"{"record":"step","id":"r2.ann","after":["r1.ann"],"gen_ai.operation.name":"chat","gen_ai.agent.name":"ann","start_us":12400000,"end_us":16000000,"round":2,"task":"lint","task.events":[{"event":"claim","task":"lint"},{"event":"fail","task":"lint"}],"gen_ai.usage.input_tokens":2000,"gen_ai.usage.output_tokens":100,"gen_ai.usage.cache_read.input_tokens":500,"files.write":[{"path":"lint.rs","ok":true}],"tests":[{"returncode":1,"start_us":16000000,"end_us":16000000}],"class":"rework","x.wait_us":600000,"x.waits":[{"cause":"barrier","start_us":9000000,"end_us":12400000},{"cause":"queue","resource":0,"start_us":15400000,"end_us":16000000}],"x.spent_us":{"rework":3000000}}"#
+            r#"{"record":"step","id":"r2.ann","after":["r1.ann"],"gen_ai.operation.name":"chat","gen_ai.agent.name":"ann","start_us":12400000,"end_us":16000000,"round":2,"task":"lint","task.events":[{"event":"claim","task":"lint"},{"event":"fail","task":"lint"}],"gen_ai.usage.input_tokens":2000,"gen_ai.usage.output_tokens":100,"gen_ai.usage.cache_read.input_tokens":500,"files.write":[{"path":"lint.rs","ok":true}],"tests":[{"returncode":1,"start_us":16000000,"end_us":16000000}],"class":"rework","x.wait_us":600000,"x.waits":[{"cause":"barrier","start_us":9000000,"end_us":12400000},{"cause":"queue","resource":0,"start_us":15400000,"end_us":16000000}],"x.spent_us":{"rework":3000000},"x.classes_us":{"wrong":3000000}}"#
         );
         let ids: Vec<String> = lines[1..].iter().map(|line| id_of(line)).collect();
         assert_eq!(ids, ["r1.ann", "r1.bo & <co>", "r2.bo & <co>", "r2.ann", "r3.bo & <co>", "r3.ann"]);

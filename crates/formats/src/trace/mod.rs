@@ -28,6 +28,7 @@ mod quota_reading;
 #[doc(hidden)]
 pub mod read;
 pub mod replay;
+mod run_classes;
 mod run_events;
 mod run_files;
 mod run_steps;

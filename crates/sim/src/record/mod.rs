@@ -17,6 +17,7 @@ mod quota_stalls;
 mod response_times;
 mod sink;
 pub mod snapshot;
+mod spans;
 pub mod stats;
 mod status;
 mod transmission;
@@ -47,6 +48,8 @@ pub use outage::NetworkOutage;
 pub use quota_stalls::QuotaStalls;
 pub(crate) use sink::Sink;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
+#[doc(hidden)]
+pub use spans::{ClassTimes, RunLanes, RunSpan, SpanClass, StepOutcome, step_outcomes};
 pub use stats::Stats;
 pub use status::{AgentStatus, StatusChange};
 pub use transmission::{MessageStage, Transmission};

@@ -69,6 +69,11 @@ fn every_run_completes_and_accounts_for_all_time() {
 }
 
 #[test]
+fn classes_add_up_to_the_time_budget() {
+    check_cases_of(any_case, count(50), |_, (metrics, log), _| super::classes::against_budget(metrics, log));
+}
+
+#[test]
 fn unbilled_failures_change_no_output_tokens() {
     // Without these, the calls of a team do not depend on which tasks meet, or on who does them.
     let fixed = "{teamwork: {join: 0, talk: 0, integrate: 0, resolve: 0, plan: 0, report: 3}, \

@@ -44,7 +44,8 @@ fn timeline_names_tasks_and_outlines_the_critical_path() {
                     team: {agents: 2, profile: {latency: {ttft: 0s, tokens_per_second: 10}}}";
     let page = page("run -", scenario);
     assert!(["docs", "schema", "api"].iter().all(|name| page.contains(&format!(">{name}</text>"))));
-    let path = page.rsplit("class=\"critical\" d=\"").next().and_then(|rest| rest.split('"').next()).expect("a path");
+    let (wide, _) = page.split_once("<div class=\"narrow\">").expect("two widths");
+    let path = wide.rsplit("class=\"critical\" d=\"").next().and_then(|rest| rest.split('"').next()).expect("a path");
     // schema and api take three quarters and one quarter of the 820 pixels.
     let widths: Vec<&str> = path.split("h-").skip(1).filter_map(|rest| rest.split('z').next()).collect();
     assert_eq!(widths, ["615.0", "205.0"]);

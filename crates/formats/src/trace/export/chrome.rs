@@ -5,10 +5,12 @@ use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
 use crate::record::{
-    Entry, Log, QuotaStalls, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause,
+    ClassTimes, Entry, Log, QuotaStalls, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause,
+    step_outcomes,
 };
 use crate::trace::RunFacts;
 use crate::trace::export::chrome_events::ChromeEvents;
+use crate::trace::run_classes;
 use crate::trace::run_times::cause_name;
 
 /// Process of all threads.
@@ -23,6 +25,7 @@ pub fn write(trace: &RunFacts, log: &Log) -> String {
     events.extend(happened.thread());
     let stalls = QuotaStalls::of(&log.entries);
     let mut outcomes: Vec<&'static str> = Vec::new();
+    let mut classes = step_outcomes(log).into_iter().map(|outcome| outcome.times);
     for entry in &log.entries {
         match entry {
             Entry::Task(event) => {
@@ -34,7 +37,7 @@ pub fn write(trace: &RunFacts, log: &Log) -> String {
                 }
             }
             Entry::Step(step) => {
-                events.push(bar(trace, step, &outcomes));
+                events.push(bar(trace, step, &outcomes, classes.next().unwrap_or_default()));
                 outcomes.clear();
             }
             Entry::Round(round) => events.push(round_bar(round)),
@@ -84,7 +87,7 @@ fn threads(trace: &RunFacts) -> Vec<Value> {
     events
 }
 
-fn bar(trace: &RunFacts, step: &Step, outcomes: &[&str]) -> Value {
+fn bar(trace: &RunFacts, step: &Step, outcomes: &[&str], classes: ClassTimes) -> Value {
     let what = match step.kind {
         StepKind::Work => "work",
         StepKind::Assign => "hand out tasks",
@@ -112,6 +115,7 @@ fn bar(trace: &RunFacts, step: &Step, outcomes: &[&str]) -> Value {
     if step.waited > Time::ZERO {
         put("wait_us", step.waited.as_us().into());
     }
+    put("classes_us", run_classes::to_json(classes));
     let name = step.task.map_or(what, |task| trace.facts.task(task));
     json!({
         "name": name, "cat": what, "ph": "X", "ts": step.start.as_us(), "dur": (step.end - step.start).as_us(),
@@ -211,7 +215,7 @@ mod tests {
             r#"{"name":"lost claim","cat":"trouble","ph":"i","s":"t","ts":12400000,"pid":1,"tid":2,"args":{"task":"parse"}}"#
         ));
         assert!(text.contains(
-            r#"{"name":"parse","cat":"work","ph":"X","ts":0,"dur":12400000,"pid":1,"tid":2,"args":{"task":"parse","tasks":1,"outcome":"lost claim","round":1,"input_tokens":2000,"output_tokens":100}}"#
+            r#"{"name":"parse","cat":"work","ph":"X","ts":0,"dur":12400000,"pid":1,"tid":2,"args":{"task":"parse","tasks":1,"outcome":"lost claim","round":1,"input_tokens":2000,"output_tokens":100,"classes_us":{"duplicated":12400000}}}"#
         ));
     }
 

@@ -8,6 +8,7 @@ use crate::record::Incident;
 use crate::table::timestamp;
 use crate::team::AgentId;
 use crate::trace::model::{Name, Operation, Trace, TraceStep};
+use crate::trace::run_classes::CLASSES_US;
 
 /// Key of the span kind in `OpenInference`.
 const OPENINFERENCE_KIND: &str = "openinference.span.kind";
@@ -173,6 +174,11 @@ impl<'a> OtlpWriter<'a> {
         let task = step.task.and_then(|task| trace.header.tasks.get(task.index()));
         attributes.some_text("brooks.task", task.map(|task| task.id.as_str()));
         attributes.some_text("brooks.class", step.class.map(crate::trace::Class::name));
+        for (class, micros) in more.extra.get(CLASSES_US).and_then(Value::as_object).into_iter().flatten() {
+            if let Some(micros) = micros.as_u64() {
+                attributes.put(&format!("brooks.classes_us.{class}"), &json!({"intValue": micros.to_string()}));
+            }
+        }
         attributes.texts("brooks.est", more.est.iter().map(|&name| text(name)));
         let about = match step.operation {
             Operation::Chat | Operation::Plan => step.model.map(text),

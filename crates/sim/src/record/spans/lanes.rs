@@ -1,0 +1,160 @@
+//! Lays the classified time of each agent out on the clock.
+
+use crate::engine::{OrderBy, Time};
+use crate::record::entry::{Entry, Step, WaitCause};
+use crate::record::log::Log;
+use crate::record::spans::class::{ClassTimes, SpanClass};
+use crate::record::spans::outcomes::{StepOutcome, step_outcomes};
+use crate::team::AgentId;
+
+/// The log has only the sum of each class in a step, so its parts are laid out in this order.
+const ORDER_IN_STEP: [SpanClass; 6] = [
+    SpanClass::Coordination,
+    SpanClass::Useful,
+    SpanClass::Overwritten,
+    SpanClass::Wrong,
+    SpanClass::Duplicated,
+    SpanClass::Interrupted,
+];
+
+/// An interval of an agent's time that has one class.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+pub struct RunSpan {
+    pub start: Time,
+    pub end: Time,
+    pub class: SpanClass,
+    /// The index in [`RunLanes::steps`]. Waits and services have none.
+    pub step: Option<usize>,
+    /// The cause of a wait, unless a recording leaves it out.
+    pub cause: Option<WaitCause>,
+    /// The shared resource of a service or a queue.
+    pub resource: Option<u32>,
+}
+
+impl RunSpan {
+    fn new(start: Time, end: Time, class: SpanClass) -> RunSpan {
+        RunSpan { start, end, class, step: None, cause: None, resource: None }
+    }
+}
+
+/// The time of every agent from the start of a run to its end.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct RunLanes {
+    /// The spans of each agent, by start. They overlap only where a recorded agent did several things at once.
+    pub lanes: Vec<Vec<RunSpan>>,
+    pub steps: Vec<(Step, StepOutcome)>,
+    pub end: Time,
+}
+
+impl RunLanes {
+    pub fn new(log: &Log) -> RunLanes {
+        let steps: Vec<(Step, StepOutcome)> = log.steps().copied().zip(step_outcomes(log)).collect();
+        let end = match log.entries.last() {
+            Some(Entry::End(_, at)) => *at,
+            _ => log.steps().map(|step| step.end).max().unwrap_or_default(),
+        };
+
+        let held = held_spans(log);
+        let mut lanes = held.clone();
+        for (index, (step, outcome)) in steps.iter().enumerate() {
+            if let Some(lane) = lanes.get_mut(step.agent.index()) {
+                lay_out(lane, index, step, &outcome.times, &held[step.agent.index()]);
+            }
+        }
+
+        for lane in &mut lanes {
+            fill_gaps(lane, end);
+        }
+        RunLanes { lanes, steps, end }
+    }
+
+    /// Returns the spans of an agent.
+    pub fn lane(&self, agent: AgentId) -> &[RunSpan] {
+        self.lanes.get(agent.index()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns true for useful time whose result was overwritten without anybody noticing.
+    pub fn is_lost_unnoticed(&self, span: &RunSpan) -> bool {
+        span.class == SpanClass::Useful && span.step.is_some_and(|step| self.steps[step].1.is_lost_unnoticed)
+    }
+
+    pub fn totals(&self) -> ClassTimes {
+        let mut totals = ClassTimes::default();
+        for span in self.lanes.iter().flatten() {
+            totals.add(span.class, span.end - span.start);
+        }
+        totals
+    }
+}
+
+/// Returns the waits of each agent and the services that hold it up, by start.
+fn held_spans(log: &Log) -> Vec<Vec<RunSpan>> {
+    let mut lanes: Vec<Vec<RunSpan>> = vec![Vec::new(); log.agents()];
+    for entry in &log.entries {
+        let (agent, span) = match entry {
+            Entry::Wait(wait) => {
+                let resource = if let WaitCause::Queue(resource) = wait.cause { Some(resource) } else { None };
+                let span = RunSpan::new(wait.start, wait.end, SpanClass::Waiting);
+                (wait.agent, RunSpan { cause: Some(wait.cause), resource, ..span })
+            }
+            Entry::Service(service) if service.is_held => {
+                let span = RunSpan::new(service.start, service.end, SpanClass::Service);
+                (service.agent, RunSpan { resource: Some(service.resource), ..span })
+            }
+            _ => continue,
+        };
+        if let Some(lane) = lanes.get_mut(agent.index())
+            && span.end > span.start
+        {
+            lane.push(span);
+        }
+    }
+
+    for lane in &mut lanes {
+        lane.order_by_key(|span| span.start);
+    }
+    lanes
+}
+
+/// Places the busy time of a step between the intervals in which its agent is `held` up.
+fn lay_out(lane: &mut Vec<RunSpan>, index: usize, step: &Step, times: &ClassTimes, held: &[RunSpan]) {
+    let first = held.partition_point(|span| span.start < step.start);
+    let mut inside = held[first..].iter().take_while(|span| span.end <= step.end).peekable();
+    let mut from = step.start;
+
+    for class in ORDER_IN_STEP {
+        let mut left = times.get(class);
+        while left > Time::ZERO {
+            while let Some(passed) = inside.next_if(|span| span.start <= from) {
+                from = from.max(passed.end);
+            }
+
+            let to = inside.peek().map_or(from + left, |next| next.start.min(from + left));
+            lane.push(RunSpan { step: Some(index), ..RunSpan::new(from, to, class) });
+            left = left - (to - from);
+            from = to;
+        }
+    }
+}
+
+/// Sorts a lane, and counts the time that no entry accounts for as waiting.
+fn fill_gaps(lane: &mut Vec<RunSpan>, end: Time) {
+    lane.order_by_key(|span| span.start);
+
+    let mut filled = Vec::with_capacity(lane.len());
+    let mut reached = Time::ZERO;
+    for &span in &*lane {
+        if span.start > reached {
+            filled.push(RunSpan::new(reached, span.start, SpanClass::Waiting));
+        }
+        filled.push(span);
+        reached = reached.max(span.end);
+    }
+    if reached < end {
+        filled.push(RunSpan::new(reached, end, SpanClass::Waiting));
+    }
+
+    *lane = filled;
+}

@@ -1,0 +1,15 @@
+//! The class of each span of a run: useful, one of four kinds of waste, service, coordination or waiting.
+//!
+//! Timelines, the playground and exported traces all take their classes from here. The parts of the
+//! [`TimeBudget`](crate::record::TimeBudget), which sweeps add up without a log, are sums of these classes.
+
+mod class;
+mod lanes;
+mod outcomes;
+
+#[doc(hidden)]
+pub use class::{ClassTimes, SpanClass};
+#[doc(hidden)]
+pub use lanes::{RunLanes, RunSpan};
+#[doc(hidden)]
+pub use outcomes::{StepOutcome, step_outcomes};

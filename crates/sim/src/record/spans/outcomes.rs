@@ -1,0 +1,216 @@
+//! Decides the class of each step's busy time.
+//!
+//! A step books its time when it ends, but its fate may be settled much later: another agent overwrites the result, or an
+//! audit finds it wrong. So this needs the whole log.
+
+use crate::engine::Time;
+use crate::record::entry::{Entry, Step, StepKind, TaskEvent, TaskEventKind};
+use crate::record::log::Log;
+use crate::record::spans::class::{ClassTimes, SpanClass};
+use crate::workload::TaskId;
+
+/// What became of one step.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[doc(hidden)]
+pub struct StepOutcome {
+    /// The step's time by class, without its waits.
+    pub times: ClassTimes,
+    /// True if a result of the step was overwritten and never restored or repeated. The team took the task for done,
+    /// so the time still counts as useful.
+    pub is_lost_unnoticed: bool,
+}
+
+/// Returns the outcome of each of [`Log::steps`].
+#[doc(hidden)]
+pub fn step_outcomes(log: &Log) -> Vec<StepOutcome> {
+    let mut judge = Judge::default();
+    for entry in &log.entries {
+        match entry {
+            Entry::Task(event) => judge.note(event),
+            Entry::Start(start) => judge.verdicts.retain(|event| event.agent != start.agent),
+            Entry::Step(step) => judge.book(step),
+            _ => {}
+        }
+    }
+
+    judge.finish()
+}
+
+#[derive(Default)]
+struct Judge {
+    /// The verdicts on attempts whose step has not ended yet. They precede the step in the log.
+    verdicts: Vec<TaskEvent>,
+    tasks: Vec<TaskHistory>,
+    steps: Vec<BookedStep>,
+    reopenings: Vec<Reopening>,
+}
+
+#[derive(Clone, Default)]
+struct TaskHistory {
+    /// The steps whose useful time went into the task, oldest first.
+    contributors: Vec<usize>,
+    is_done: bool,
+    is_overwritten: bool,
+}
+
+struct BookedStep {
+    /// The time that counts as useful, unless its task is reopened.
+    work: Time,
+    outcome: StepOutcome,
+}
+
+/// Work that turned out to be useless.
+struct Reopening {
+    contributors: Vec<usize>,
+    time: Time,
+    class: SpanClass,
+}
+
+impl Judge {
+    fn history(&mut self, task: TaskId) -> &mut TaskHistory {
+        // A recording marks an event without a task with the largest id. Such events share the first place.
+        let place = if task == TaskId::MAX { 0 } else { task.index() + 1 };
+        if place >= self.tasks.len() {
+            self.tasks.resize(place + 1, TaskHistory::default());
+        }
+        &mut self.tasks[place]
+    }
+
+    fn note(&mut self, event: &TaskEvent) {
+        match event.kind {
+            TaskEventKind::Completed { .. } => {
+                let history = self.history(event.task);
+                history.is_done = true;
+                history.is_overwritten = false;
+                self.verdicts.push(*event);
+            }
+            TaskEventKind::LostClaim
+            | TaskEventKind::BlockedClaim
+            | TaskEventKind::Orphaned
+            | TaskEventKind::Rejected
+            | TaskEventKind::Conflicted => self.verdicts.push(*event),
+            TaskEventKind::Overwritten { .. } => self.history(event.task).is_overwritten = true,
+            TaskEventKind::Restored { .. } => self.history(event.task).is_overwritten = false,
+            TaskEventKind::Reopened { spent, .. } => self.reopen(event.task, spent),
+            TaskEventKind::Released { .. }
+            | TaskEventKind::Assigned
+            | TaskEventKind::Claimed
+            | TaskEventKind::ConflictMissed
+            | TaskEventKind::Reclaimed => {}
+        }
+    }
+
+    fn reopen(&mut self, task: TaskId, time: Time) {
+        let TaskHistory { mut contributors, is_overwritten, .. } = std::mem::take(self.history(task));
+
+        // One reply may complete a task and reopen it before its own step is booked.
+        if self.verdicts.iter().any(|event| event.task == task && is_completion(event.kind)) {
+            contributors.push(self.steps.len());
+        }
+
+        let class = if is_overwritten { SpanClass::Overwritten } else { SpanClass::Wrong };
+        self.reopenings.push(Reopening { contributors, time, class });
+    }
+
+    fn book(&mut self, step: &Step) {
+        // A claim that was refused at an earlier decision is not a verdict on this step.
+        let own = self.verdicts.iter().filter(|event| event.agent == step.agent && event.at >= step.end);
+        let verdicts: Vec<TaskEvent> = own.copied().collect();
+        self.verdicts.retain(|event| event.agent != step.agent);
+
+        let mut times = ClassTimes::default();
+        times.add(SpanClass::Service, step.service);
+        times.add(SpanClass::Coordination, step.spent.coordination);
+        if step.kind != StepKind::Wait {
+            times.add(self.class_of_lost(step, &verdicts), step.spent.lost);
+        }
+
+        // As in the time budget, only steps on tasks have work and rework.
+        let mut work = Time::ZERO;
+        if matches!(step.kind, StepKind::Work | StepKind::Tool) {
+            work = step.spent.work;
+            add_rework(&mut times, step.spent.rework, &verdicts);
+        }
+
+        if work > Time::ZERO {
+            self.note_contribution(step, &verdicts);
+        }
+        self.steps.push(BookedStep { work, outcome: StepOutcome { times, is_lost_unnoticed: false } });
+    }
+
+    fn note_contribution(&mut self, step: &Step, verdicts: &[TaskEvent]) {
+        let completions = verdicts.iter().filter(|event| is_completion(event.kind));
+        let mut tasks: Vec<TaskId> = completions.map(|event| event.task).collect();
+
+        // A checkpoint keeps work without completing its task.
+        if tasks.is_empty() {
+            tasks.extend(step.task);
+        }
+
+        let index = self.steps.len();
+        for task in tasks {
+            self.history(task).contributors.push(index);
+        }
+    }
+
+    fn class_of_lost(&mut self, step: &Step, verdicts: &[TaskEvent]) -> SpanClass {
+        let has_lost_claim = verdicts.iter().any(|event| event.kind == TaskEventKind::LostClaim);
+
+        // A second attempt is cancelled, or cut off by the end of the run, once the first has finished the task.
+        let was_overtaken = step.kind == StepKind::Work
+            && verdicts.is_empty()
+            && step.task.is_some_and(|task| self.history(task).is_done);
+
+        if has_lost_claim || was_overtaken { SpanClass::Duplicated } else { SpanClass::Interrupted }
+    }
+
+    fn finish(mut self) -> Vec<StepOutcome> {
+        for Reopening { contributors, mut time, class } in self.reopenings {
+            // A recording may not say which step did the task. The other steps then keep the totals right.
+            let others = (0..self.steps.len()).rev();
+            for index in contributors.into_iter().rev().chain(others) {
+                if time == Time::ZERO {
+                    break;
+                }
+                if let Some(step) = self.steps.get_mut(index) {
+                    let moved = time.min(step.work);
+                    step.work = step.work - moved;
+                    step.outcome.times.add(class, moved);
+                    time = time - moved;
+                }
+            }
+        }
+
+        for task in self.tasks.iter().filter(|task| task.is_overwritten) {
+            if let Some(&last) = task.contributors.last() {
+                self.steps[last].outcome.is_lost_unnoticed = true;
+            }
+        }
+
+        for step in &mut self.steps {
+            step.outcome.times.add(SpanClass::Useful, step.work);
+        }
+        self.steps.into_iter().map(|step| step.outcome).collect()
+    }
+}
+
+fn is_completion(kind: TaskEventKind) -> bool {
+    matches!(kind, TaskEventKind::Completed { .. })
+}
+
+/// Divides the rework of a step between errors and conflicts, in proportion to its verdicts.
+fn add_rework(times: &mut ClassTimes, rework: Time, verdicts: &[TaskEvent]) {
+    let errors = verdicts.iter().filter(|event| event.kind == TaskEventKind::Rejected).count() as u64;
+    let conflicts = verdicts.iter().filter(|event| event.kind == TaskEventKind::Conflicted).count() as u64;
+
+    let wrong = if verdicts.is_empty() {
+        // A recorded call that edits a file again without finishing a task is a fix.
+        rework
+    } else {
+        // Without a rejection, the agent adapted its work to the changes of others.
+        Time::from_us(rework.as_us().saturating_mul(errors) / (errors + conflicts).max(1))
+    };
+
+    times.add(SpanClass::Wrong, wrong);
+    times.add(SpanClass::Overwritten, rework - wrong);
+}

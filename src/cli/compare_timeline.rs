@@ -1,0 +1,74 @@
+//! `--timeline` of `compare`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use crate::cli::args::file_of;
+use crate::cli::console::{CommandResult, Console};
+use crate::commands::{Entrant, RaceRuns};
+use crate::experiment::Variant;
+use crate::prediction::designs::Contender;
+use crate::problem::Note;
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
+
+/// Most teams in one picture.
+const MOST_TEAMS: usize = 16;
+
+#[derive(Debug, Args)]
+pub(super) struct TimelineOption {
+    /// Write a typical run of each team as lanes on one clock
+    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
+    timeline: Option<PathBuf>,
+}
+
+impl TimelineOption {
+    /// Writes the picture if it was asked for.
+    pub(super) fn write(
+        &self,
+        console: &Console,
+        title: &str,
+        teams: impl FnOnce() -> Vec<Entrant>,
+        replications: u64,
+    ) -> CommandResult {
+        let Some(path) = &self.timeline else { return Ok(()) };
+
+        let mut teams = teams();
+        if teams.len() > MOST_TEAMS {
+            let all = teams.len();
+            console.tell(Note::new("timeline-teams", format!(
+                "the timeline shows the first {MOST_TEAMS} of {all} teams; choose others with --agents and --architectures"
+            )));
+            teams.truncate(MOST_TEAMS);
+        }
+
+        console.write(path, RaceRuns::new(teams, replications).to_svg(title).as_bytes())
+    }
+}
+
+/// Returns every variant at every size, the largest size first. The comparison itself reports the teams that the scenario
+/// refuses.
+pub(super) fn entrants(file: &ScenarioFile, variants: &[Variant], sizes: &[Node]) -> Vec<Entrant> {
+    let mut entrants = Vec::new();
+    for (index, size) in sizes.iter().rev().enumerate() {
+        for variant in variants.iter().filter(|variant| index == 0 || variant.agents().is_none()) {
+            if let Ok(scenario) = file.at(&variant.at(&[(TEAM_SIZE, size)])) {
+                entrants.push(Entrant::new(&variant.label, scenario));
+            }
+        }
+    }
+    entrants
+}
+
+/// Returns a team for each design, all with one seed. A recording is drawn as its simulation, and says so.
+pub(super) fn designs(contenders: &[Contender<'_>], seed: u64) -> Vec<Entrant> {
+    let mut entrants = Vec::new();
+    for contender in contenders {
+        let seeded = contender.file.with(&[("seed".to_owned(), seed.to_string())]);
+        if let Ok(scenario) = seeded.and_then(|file| file.scenario()) {
+            let basis = if contender.is_as_recorded { ", simulated" } else { "" };
+            entrants.push(Entrant::new(format!("{}{basis}", contender.label), scenario));
+        }
+    }
+    entrants
+}

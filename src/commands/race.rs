@@ -1,0 +1,146 @@
+//! A race: several teams on the same random draws, and the choice of the run that is shown.
+
+use crate::experiment::LoggedRun;
+use crate::record::{Ending, Metrics};
+use crate::report::diagrams::race::{RacePicture, RacedTeam};
+use crate::simulation::{Scenario, simulate};
+
+/// Most runs of each team. More would hardly move a median.
+const MOST_RUNS: u64 = 60;
+/// Model calls of all teams after which no further run is started, so that a large job still answers at once.
+const CALL_BUDGET: u64 = 60_000;
+
+/// A team with its name.
+#[doc(hidden)]
+pub struct Entrant {
+    label: String,
+    scenario: Scenario,
+}
+
+impl Entrant {
+    pub fn new(label: impl Into<String>, scenario: Scenario) -> Entrant {
+        Entrant { label: label.into(), scenario }
+    }
+
+    pub fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+}
+
+/// The first replications of some teams.
+#[doc(hidden)]
+pub struct RaceRuns {
+    entrants: Vec<Entrant>,
+    /// By team, then by replication.
+    runs: Vec<Vec<Metrics>>,
+}
+
+impl RaceRuns {
+    /// Simulates at least one run of each team, and at most `replications`.
+    pub fn new(entrants: Vec<Entrant>, replications: u64) -> RaceRuns {
+        let mut runs: Vec<Vec<Metrics>> = vec![Vec::new(); entrants.len()];
+        let mut calls = 0;
+        for replication in 0..replications.clamp(1, MOST_RUNS) {
+            for (entrant, runs) in entrants.iter().zip(&mut runs) {
+                let run = simulate(&entrant.scenario, replication);
+                calls += u64::from(run.llm_calls);
+                runs.push(run);
+            }
+            if calls >= CALL_BUDGET {
+                break;
+            }
+        }
+        RaceRuns { entrants, runs }
+    }
+
+    pub fn teams(&self) -> impl Iterator<Item = (&Entrant, &[Metrics])> {
+        self.entrants.iter().zip(self.runs.iter().map(Vec::as_slice))
+    }
+
+    /// Returns true if most tasks arrive after the start. Such teams are judged by their response time, since the last
+    /// arrival decides when they finish.
+    pub fn is_stream(&self) -> bool {
+        self.entrants.iter().any(|entrant| {
+            let tasks = entrant.scenario.graph.tasks();
+            2 * tasks.iter().filter(|task| task.release.as_us() > 0).count() > tasks.len()
+        })
+    }
+
+    /// Returns the replication that is closest to each team's median time and median waste, by rank.
+    pub fn typical(&self) -> u64 {
+        let is_stream = self.is_stream();
+        let mut figures = Vec::new();
+        for runs in &self.runs {
+            figures.push(runs.iter().map(|run| judged_time(run, is_stream)).collect());
+            figures.push(runs.iter().map(wasted_share).collect());
+        }
+        most_central(&figures) as u64
+    }
+
+    /// Draws the typical run as SVG.
+    pub(crate) fn to_svg(&self, scenario: &str) -> String {
+        let replication = self.typical();
+        let teams = self.teams().map(|(entrant, runs)| RacedTeam {
+            label: entrant.label.clone(),
+            run: LoggedRun::simulate(&entrant.scenario, replication),
+            metrics: runs[replication as usize],
+        });
+
+        let picture = RacePicture {
+            scenario: scenario.to_owned(),
+            teams: teams.collect(),
+            replication,
+            runs: self.runs.first().map_or(0, Vec::len) as u64,
+            is_stream: self.is_stream(),
+        };
+        picture.to_svg()
+    }
+}
+
+/// Returns the seconds by which a run is ranked. A run that does not finish is the slowest.
+fn judged_time(run: &Metrics, is_stream: bool) -> f64 {
+    match run.ending {
+        Ending::Completed if is_stream => run.response_s,
+        Ending::Completed => run.makespan.as_secs(),
+        Ending::Stalled | Ending::OutOfTime => f64::INFINITY,
+    }
+}
+
+/// Returns the share of a team's working time that was wasted.
+fn wasted_share(run: &Metrics) -> f64 {
+    let budget = &run.budget;
+    let busy = budget.total() - budget.waiting;
+    (budget.lost + budget.rework).as_us() as f64 / busy.as_us().max(1) as f64
+}
+
+/// Returns the first replication whose least central figure is the most central. Each figure has a value per replication.
+fn most_central(figures: &[Vec<f64>]) -> usize {
+    let replications = 0..figures.first().map_or(0, Vec::len);
+    let distance = |&replication: &usize| figures.iter().map(|values| off_centre(values, values[replication])).max();
+    replications.min_by_key(distance).unwrap_or_default()
+}
+
+/// Returns how many more of the `values` are on one side of `value` than on the other. The median has 0.
+fn off_centre(values: &[f64], value: f64) -> usize {
+    let below = values.iter().filter(|&&other| other < value).count();
+    let above = values.iter().filter(|&&other| other > value).count();
+    below.abs_diff(above)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typical_run_is_near_the_median_of_every_team() {
+        // Replication 2 is the first team's median, but the second team's worst.
+        let times = [vec![1.0, 2.0, 3.0, 4.0, 5.0], vec![10.0, 30.0, 90.0, 50.0, 20.0]];
+        assert_eq!(most_central(&times), 1);
+    }
+
+    #[test]
+    fn typical_run_fails_if_most_runs_do() {
+        let never = f64::INFINITY;
+        assert_eq!(most_central(&[vec![1.0, never, never, never]]), 1);
+    }
+}

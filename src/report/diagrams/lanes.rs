@@ -1,0 +1,214 @@
+//! The lanes of one team, as the timeline of a run and the picture of a race draw them.
+
+use crate::engine::Time;
+use crate::record::{Entry, Facts, Log, QuotaStalls, RunLanes, RunSpan, SpanClass, Step, StepKind, Wait};
+use crate::report::diagrams::lane_paint::{Paint, Palette, bar};
+use crate::report::render::chart::axis::{AxisScale, ChartAxis};
+use crate::report::render::chart::svg::{Svg, cut};
+use crate::report::render::xml::escaped;
+use crate::report::wording::time_uses::{SERVICE, UNKNOWN};
+use crate::team::AgentId;
+
+/// Most steps that have a description each, which keeps the file small.
+pub(super) const MAX_TITLES: usize = 3_000;
+pub(super) const QUOTA: &str = "waiting: quota";
+/// Average width of a character of a task name.
+const TASK_CHARACTER: f64 = 5.4;
+/// Least width of a bar; thinner ones are invisible.
+const MIN_BAR: f64 = 0.1;
+/// Least distance between two labels of the time axis.
+const TICK_DISTANCE: f64 = 54.0;
+const MOST_TICKS: f64 = 10.0;
+
+/// A run, ready to be drawn.
+pub(super) struct DrawnRun<'a> {
+    pub(super) facts: &'a Facts,
+    pub(super) log: &'a Log,
+    pub(super) lanes: RunLanes,
+    stalls: QuotaStalls,
+}
+
+impl<'a> DrawnRun<'a> {
+    pub(super) fn new(facts: &'a Facts, log: &'a Log) -> DrawnRun<'a> {
+        DrawnRun { facts, log, lanes: RunLanes::new(log), stalls: QuotaStalls::of(&log.entries) }
+    }
+
+    /// Draws all waiting in one colour, whatever its cause.
+    pub(super) fn without_causes(mut self) -> DrawnRun<'a> {
+        for span in self.lanes.lanes.iter_mut().flatten() {
+            span.cause = None;
+        }
+        self
+    }
+
+    pub(super) fn is_for_quota(&self, span: &RunSpan) -> bool {
+        let wait = span.cause.map(|cause| Wait { agent: AgentId::default(), cause, start: span.start, end: span.end });
+        wait.is_some_and(|wait| self.stalls.hold_up(&wait))
+    }
+
+    /// Returns the services that run beside the other work of an agent.
+    pub(super) fn side_services(&self) -> impl Iterator<Item = (AgentId, RunSpan)> {
+        self.log.entries.iter().filter_map(|entry| match entry {
+            Entry::Service(service) if !service.is_held && service.end > service.start => {
+                let span = RunSpan {
+                    start: service.start,
+                    end: service.end,
+                    class: SpanClass::Service,
+                    step: None,
+                    cause: None,
+                    resource: Some(service.resource),
+                };
+                Some((service.agent, span))
+            }
+            _ => None,
+        })
+    }
+
+    /// Describes a span, for pointers.
+    fn about(&self, span: &RunSpan, paint: Paint) -> String {
+        let times = format!("{} to {}", span.start, span.end);
+        if let Some(step) = span.step {
+            let activity = activity(self.facts, &self.lanes.steps[step].0);
+            return match paint {
+                Paint::Use(_) => format!("{activity}: {times}"),
+                hatched => format!("{activity}: {times} ({})", hatched.label()),
+            };
+        }
+
+        let label = if self.is_for_quota(span) { QUOTA.to_owned() } else { paint.label() };
+        match span.resource.and_then(|resource| self.facts.resource(resource)) {
+            Some(resource) => format!("{label} {resource}: {times}"),
+            None => format!("{label}: {times}"),
+        }
+    }
+}
+
+/// Where the lanes of a team are in a picture.
+pub(super) struct LaneArea {
+    pub(super) x: AxisScale,
+    pub(super) top: f64,
+    /// Distance of two lanes.
+    pub(super) pitch: f64,
+    pub(super) palette: Palette,
+}
+
+impl LaneArea {
+    pub(super) fn x(&self, at: Time) -> f64 {
+        self.x.at(at.as_secs())
+    }
+
+    /// Returns the top and the height of an agent's bars.
+    pub(super) fn lane(&self, agent: AgentId) -> (f64, f64) {
+        let gap = if self.pitch > 20.0 { 6.0 } else { 2.0 };
+        (self.top + f64::from(agent.get()) * self.pitch, self.pitch - gap)
+    }
+
+    /// Draws the time axis, with its rules from the top of the lanes to `bottom`.
+    pub(super) fn axis(&self, svg: &mut Svg, bottom: f64) {
+        let axis = ChartAxis::time("since the start");
+        let most = ((self.x.to - self.x.from) / TICK_DISTANCE).floor().min(MOST_TICKS);
+        for tick in axis.steps(0.0, self.x.range.high, most) {
+            let x = self.x.at(tick);
+            svg.path("rule", &format!("M{x:.1} {:.0}V{:.0}", self.top, bottom + 4.0));
+            svg.text("mid faint", x, bottom + 18.0, &axis.label(tick));
+        }
+
+        svg.text("mid faint", f64::midpoint(self.x.from, self.x.to), bottom + 36.0, &axis.title);
+        svg.push("\n");
+    }
+
+    /// Draws a lane for each of the first agents of a run, which have these names.
+    pub(super) fn draw(&self, svg: &mut Svg, run: &DrawnRun<'_>, names: &[String]) {
+        for (agent, name) in AgentId::all(names.len()).zip(names) {
+            let (y, height) = self.lane(agent);
+            svg.text("end", self.x.from - 8.0, y + height / 2.0 + 4.0, name);
+            svg.path(&format!("p{UNKNOWN}"), &bar(self.x.from, self.x(run.lanes.end), y, height));
+            svg.push("\n");
+
+            for span in run.lanes.lane(agent) {
+                let paint = Paint::new(&run.lanes, span);
+                if paint != Paint::Use(UNKNOWN) {
+                    self.draw_span(svg, run, span, paint, (y, height));
+                }
+            }
+            self.name_tasks(svg, run, agent);
+        }
+
+        for (agent, service) in run.side_services().filter(|(agent, _)| agent.index() < names.len()) {
+            let (y, height) = self.lane(agent);
+            let thin = (height / 4.0).max(2.0);
+            self.draw_span(svg, run, &service, Paint::Use(SERVICE), (y + height - thin, thin));
+        }
+    }
+
+    fn draw_span(&self, svg: &mut Svg, run: &DrawnRun<'_>, span: &RunSpan, paint: Paint, (y, height): (f64, f64)) {
+        let from = self.x(span.start);
+        let to = self.x(span.end);
+        if to - from < MIN_BAR {
+            return;
+        }
+
+        svg.push(&self.palette.open_bar(paint, &bar(from, to, y, height)));
+        if run.lanes.steps.len() <= MAX_TITLES {
+            svg.push(&format!("><title>{}</title></path>\n", escaped(&run.about(span, paint))));
+        } else {
+            svg.push("/>\n");
+        }
+    }
+
+    /// Writes the name of each step's task on the longest of its bars, if there is room.
+    fn name_tasks(&self, svg: &mut Svg, run: &DrawnRun<'_>, agent: AgentId) {
+        let (y, height) = self.lane(agent);
+        let busy: Vec<&RunSpan> = run.lanes.lane(agent).iter().filter(|span| span.step.is_some()).collect();
+
+        for spans in busy.chunk_by(|one, other| one.step == other.step) {
+            let Some(longest) = spans.iter().max_by_key(|span| span.end - span.start) else { continue };
+            let Some((step, _)) = longest.step.map(|step| &run.lanes.steps[step]) else { continue };
+
+            let from = self.x(longest.start);
+            let room = ((self.x(longest.end) - from - 3.0) / TASK_CHARACTER) as usize;
+            if let Some(label) = task_label(run.facts, step, room) {
+                let class = Paint::new(&run.lanes, longest).text_class();
+                svg.text(class, from + 3.0, y + height / 2.0 + 3.5, &label);
+            }
+        }
+    }
+}
+
+/// Returns the name of a step's task in at most `room` characters.
+fn task_label(facts: &Facts, step: &Step, room: usize) -> Option<String> {
+    let name = facts.task(step.task?);
+    let batch = format!("{name} +{}", step.tasks.saturating_sub(1));
+    if step.tasks > 1 && cut(&batch, room) == batch {
+        return Some(batch);
+    }
+
+    // Numbered tasks differ only at the end of their names.
+    let number = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
+    match cut(name, room) {
+        whole if whole == name => Some(whole),
+        _ if (1..=room).contains(&number.len()) => Some(number.to_owned()),
+        start if room >= 4 => Some(start),
+        _ => None,
+    }
+}
+
+fn activity(facts: &Facts, step: &Step) -> String {
+    let words = match (step.kind, step.task) {
+        (StepKind::Work, Some(task)) if step.tasks > 1 => {
+            return format!("{} and {} more", facts.task(task), step.tasks - 1);
+        }
+        (StepKind::Work, Some(task)) => facts.task(task),
+        (StepKind::Work, None) => "work",
+        (StepKind::Tool, _) => "a tool",
+        (StepKind::Wait, _) => "waits",
+        (StepKind::Assign, _) => "hands out tasks",
+        (StepKind::Monitor, _) => "looks at the board",
+        (StepKind::Discuss, _) => "reads its messages",
+        (StepKind::Review, _) => "reviews",
+        (StepKind::Answer, _) => "answers a task of another agent",
+        (StepKind::Merge, _) => "merges",
+        (StepKind::Idle, _) => "nothing to do",
+    };
+    words.to_owned()
+}

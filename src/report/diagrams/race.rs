@@ -1,0 +1,131 @@
+//! Several teams on one clock, for slides: the lanes of each, with its time, tokens and waste.
+
+use crate::engine::Time;
+use crate::experiment::LoggedRun;
+use crate::problem::plural;
+use crate::record::{Metrics, SpanClass};
+use crate::report::diagrams::lane_paint::Palette;
+use crate::report::diagrams::lanes::{DrawnRun, LaneArea};
+use crate::report::diagrams::timeline::ending;
+use crate::report::diagrams::timeline_legend::{Legend, Meaning};
+use crate::report::render::chart::axis::{AxisRange, AxisScale};
+use crate::report::render::chart::style::STYLE;
+use crate::report::render::chart::svg::{self, Svg, cut};
+use crate::report::render::number;
+use crate::report::wording::team_names;
+
+const WIDTH: f64 = 960.0;
+const MARGIN: f64 = 16.0;
+const LEGEND_TOP: f64 = 62.0;
+/// Height of the two lines above the lanes of a team.
+const CAPTION: f64 = 54.0;
+const PITCH: f64 = 28.0;
+/// Distance of the lanes in a picture that has more than [`MOST_TALL_LANES`].
+const DENSE_PITCH: f64 = 14.0;
+const MOST_TALL_LANES: usize = 24;
+/// Most lanes of one team.
+const MOST_LANES: usize = 32;
+/// Columns of the longest name of an agent, and of the longest line.
+const NAME_COLUMNS: usize = 16;
+const LINE_COLUMNS: usize = 130;
+const PALETTE: Palette = Palette { name: "r" };
+
+/// One run of a team.
+pub(crate) struct RacedTeam {
+    pub(crate) label: String,
+    pub(crate) run: LoggedRun,
+    pub(crate) metrics: Metrics,
+}
+
+/// The same replication of several teams.
+pub(crate) struct RacePicture {
+    pub(crate) scenario: String,
+    pub(crate) teams: Vec<RacedTeam>,
+    pub(crate) replication: u64,
+    /// The number of runs from which the replication was chosen.
+    pub(crate) runs: u64,
+    pub(crate) is_stream: bool,
+}
+
+impl RacePicture {
+    pub(crate) fn to_svg(&self) -> String {
+        let runs: Vec<DrawnRun<'_>> =
+            self.teams.iter().map(|team| DrawnRun::new(&team.run.facts, &team.run.log).without_causes()).collect();
+        let names: Vec<Vec<String>> = runs.iter().map(lane_names).collect();
+        let lanes: usize = names.iter().map(Vec::len).sum();
+        let pitch = if lanes <= MOST_TALL_LANES { PITCH } else { DENSE_PITCH };
+
+        let left = MARGIN + 10.0 + names.iter().flatten().map(|name| svg::width(name)).fold(0.0, f64::max);
+        let end = runs.iter().map(|run| run.lanes.end).max().unwrap_or_default();
+        let range = AxisRange { low: 0.0, high: end.as_secs().max(1e-6), is_log: false };
+        let area = |top| LaneArea {
+            x: AxisScale { range, from: left, to: WIDTH - 2.0 * MARGIN },
+            top,
+            pitch,
+            palette: PALETTE,
+        };
+
+        let fills = Meaning::fills(&runs.iter().collect::<Vec<_>>());
+        let legend = Legend::new(fills.into_iter().map(Meaning::without_cause).collect(), MARGIN, WIDTH - MARGIN);
+        let mut top = LEGEND_TOP + legend.height();
+        let bottom = top + CAPTION * runs.len() as f64 + pitch * lanes as f64;
+
+        let title = cut(&format!("{}: {} on one clock", self.scenario, plural(runs.len(), "team")), LINE_COLUMNS / 2);
+        let mut svg = Svg::new(WIDTH, bottom + 46.0, &title, "The lanes of each team, one for each agent", Some(STYLE));
+        svg.text("title", MARGIN, 28.0, &title);
+        svg.text("faint", MARGIN, 47.0, &self.choice());
+        legend.draw(&mut svg, PALETTE, LEGEND_TOP);
+        area(top + CAPTION).axis(&mut svg, bottom);
+
+        for ((team, run), names) in self.teams.iter().zip(&runs).zip(&names) {
+            // The rules of the axis would cross the caption.
+            svg.path("paper", &format!("M0 {top:.0}h{WIDTH}v{CAPTION}H0z"));
+            let heading = team_names::in_words(team.metrics.agents, &team.label);
+            svg.text("small", MARGIN, top + 26.0, &cut(&heading, LINE_COLUMNS));
+            svg.text("", MARGIN, top + 44.0, &self.figures(team, run));
+
+            area(top + CAPTION).draw(&mut svg, run, names);
+            top += CAPTION + pitch * names.len() as f64;
+        }
+        svg.finish()
+    }
+
+    /// Says which run this is.
+    fn choice(&self) -> String {
+        if self.runs <= 1 {
+            return "One run of each team, with the same random draws.".to_owned();
+        }
+        format!(
+            "Same random draws. Of {} runs, replication {} is closest to each team's median time and median waste.",
+            self.runs, self.replication
+        )
+    }
+
+    fn figures(&self, team: &RacedTeam, run: &DrawnRun<'_>) -> String {
+        let metrics = &team.metrics;
+        let mut figures = vec![ending(run)];
+        if self.is_stream && metrics.response_s > 0.0 {
+            figures.push(format!("mean response time {}", number::seconds(metrics.response_s)));
+        }
+        figures.push(format!("{} tokens", number::tokens((metrics.input_tokens + metrics.output_tokens) as f64)));
+
+        let totals = run.lanes.totals();
+        let busy = totals.total() - totals.get(SpanClass::Waiting);
+        if busy > Time::ZERO {
+            let wasted = totals.waste().as_secs() / busy.as_secs();
+            figures.push(format!("{} of its working time wasted", number::percent(wasted)));
+        }
+        if metrics.quality < 1.0 {
+            figures.push(format!("{} of the tasks right", number::percent(metrics.quality)));
+        }
+        if run.lanes.lanes.len() > MOST_LANES {
+            figures.push(format!("the first {MOST_LANES} agents are drawn"));
+        }
+        figures.join(" · ")
+    }
+}
+
+fn lane_names(run: &DrawnRun<'_>) -> Vec<String> {
+    let agents = run.facts.agents.iter().take(run.lanes.lanes.len().min(MOST_LANES));
+    agents.map(|agent| cut(&agent.name, NAME_COLUMNS)).collect()
+}

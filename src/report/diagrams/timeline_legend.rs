@@ -1,0 +1,167 @@
+//! The legend of a timeline or a race: the fills and marks that occur, on as many lines as they need.
+
+use crate::record::{SpanClass, WaitCause};
+use crate::report::diagrams::lane_paint::{Paint, Palette, bar};
+use crate::report::diagrams::lanes::{DrawnRun, QUOTA};
+use crate::report::diagrams::timeline_marks;
+use crate::report::render::chart::svg::{self, Svg};
+use crate::report::render::number;
+use crate::report::wording::time_uses::{SERVICE, UNKNOWN, of_cause};
+
+/// Distance of two lines.
+const PITCH: f64 = 20.0;
+/// Width of a sample with the gap after it.
+const SAMPLE: f64 = 17.0;
+/// Gap between two entries.
+const GAP: f64 = 20.0;
+
+/// Meaning of an entry of the legend.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Meaning {
+    Fill(Paint),
+    /// Waits for a quota, which have the colour of back-offs; true if there are such waits, too.
+    Quota(bool),
+    /// All waiting, in a picture that does not tell its causes apart.
+    AnyWait,
+    Barrier,
+    CriticalPath,
+    Incident,
+    Message,
+    Outage,
+    WaitsFor,
+    /// Number of messages, none of which is drawn.
+    TooManyMessages(usize),
+}
+
+impl Meaning {
+    /// Returns the meanings of the fills in some runs.
+    pub(super) fn fills(runs: &[&DrawnRun<'_>]) -> Vec<Meaning> {
+        let mut paints = Paint::occurring(&runs.iter().map(|run| &run.lanes).collect::<Vec<_>>());
+        if !paints.contains(&Paint::Use(SERVICE)) && runs.iter().any(|run| run.side_services().next().is_some()) {
+            paints.push(Paint::Use(SERVICE));
+        }
+
+        let mut meanings: Vec<Meaning> = paints.into_iter().map(Meaning::Fill).collect();
+        if has_backoff(runs, true) {
+            for meaning in meanings.iter_mut().filter(|meaning| **meaning == Meaning::Fill(backoff())) {
+                *meaning = Meaning::Quota(has_backoff(runs, false));
+            }
+        }
+        meanings
+    }
+
+    /// Returns the meaning in a picture without the causes of waiting.
+    pub(super) fn without_cause(self) -> Meaning {
+        if self == Meaning::Fill(Paint::Use(UNKNOWN)) { Meaning::AnyWait } else { self }
+    }
+
+    fn name(self) -> String {
+        match self {
+            Meaning::Fill(paint) => paint.label(),
+            Meaning::Quota(has_others) => format!("{QUOTA}{}", if has_others { " or back-off" } else { "" }),
+            Meaning::AnyWait => SpanClass::Waiting.name().to_owned(),
+            Meaning::Barrier => "barrier".to_owned(),
+            Meaning::CriticalPath => "critical path".to_owned(),
+            Meaning::Incident => "incident".to_owned(),
+            Meaning::Message => "message".to_owned(),
+            Meaning::Outage => "partition".to_owned(),
+            Meaning::WaitsFor => "waits for the lock of".to_owned(),
+            Meaning::TooManyMessages(count) => format!("{} messages are not drawn", number::count(count as u64)),
+        }
+    }
+
+    /// Draws the sample, whose top left corner is at `x` and `y`.
+    fn sample(self, svg: &mut Svg, palette: Palette, x: f64, y: f64) {
+        match self {
+            Meaning::Fill(paint) => palette.sample(svg, paint, x, y),
+            Meaning::Quota(_) => palette.sample(svg, backoff(), x, y),
+            Meaning::AnyWait => palette.sample(svg, Paint::Use(UNKNOWN), x, y),
+            Meaning::Barrier => svg.path("barrier", &format!("M{:.0} {:.0}v14", x + 4.0, y - 1.0)),
+            Meaning::CriticalPath => svg.path("critical", &bar(x, x + 12.0, y, 12.0)),
+            Meaning::Incident => svg.path("event", &timeline_marks::mark(x + 6.0, y + 2.0, 4.5, 8)),
+            Meaning::Message => {
+                svg.path("message", &format!("M{:.1} {y:.0}v11", x + 6.0));
+                svg.path("message heard", &format!("M{:.1} {:.0}h0", x + 6.0, y + 11.0));
+            }
+            Meaning::Outage => svg.path("outage", &format!("M{x:.0} {:.0}h13", y + 6.0)),
+            Meaning::WaitsFor => svg.path("waits", &format!("M{x:.0} {:.0}h12m-5 -3l5 3l-5 3", y + 6.0)),
+            Meaning::TooManyMessages(_) => {}
+        }
+    }
+}
+
+fn backoff() -> Paint {
+    Paint::Use(of_cause(WaitCause::Backoff))
+}
+
+fn has_backoff(runs: &[&DrawnRun<'_>], for_quota: bool) -> bool {
+    runs.iter().any(|run| {
+        let mut spans = run.lanes.lanes.iter().flatten();
+        spans.any(|span| span.cause == Some(WaitCause::Backoff) && run.is_for_quota(span) == for_quota)
+    })
+}
+
+/// Entries with their left edge and their distance from the first line.
+pub(super) struct Legend(Vec<(Meaning, f64, f64)>);
+
+impl Legend {
+    /// Arranges the entries in lines between `left` and `right`.
+    pub(super) fn new(meanings: Vec<Meaning>, left: f64, right: f64) -> Legend {
+        let mut entries = Vec::new();
+        let mut x = left;
+        let mut y = 0.0;
+        for meaning in meanings {
+            let width = SAMPLE + svg::width(&meaning.name());
+            if x > left && x + width > right {
+                x = left;
+                y += PITCH;
+            }
+            entries.push((meaning, x, y));
+            x += width + GAP;
+        }
+        Legend(entries)
+    }
+
+    pub(super) fn has(&self, meaning: Meaning) -> bool {
+        self.0.iter().any(|entry| entry.0 == meaning)
+    }
+
+    pub(super) fn height(&self) -> f64 {
+        PITCH + self.0.last().map_or(0.0, |entry| entry.2)
+    }
+
+    /// Draws the legend, and defines the patterns of its fills for the whole picture.
+    pub(super) fn draw(&self, svg: &mut Svg, palette: Palette, top: f64) {
+        let fills =
+            self.0.iter().filter_map(|entry| if let Meaning::Fill(paint) = entry.0 { Some(paint) } else { None });
+        palette.define(svg, &fills.collect::<Vec<_>>());
+
+        for &(meaning, x, y) in &self.0 {
+            meaning.sample(svg, palette, x, top + y);
+            svg.text("", x + SAMPLE, top + y + 10.0, &meaning.name());
+        }
+        svg.push("\n");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::fixture;
+
+    #[test]
+    fn wraps_entries_inside_the_picture() {
+        let right = 420.0;
+        let facts = fixture::facts();
+        let log = fixture::log();
+
+        let Legend(entries) = Legend::new(Meaning::fills(&[&DrawnRun::new(&facts, &log)]), 16.0, right);
+
+        assert!(entries.last().is_some_and(|entry| entry.2 > 0.0), "this legend takes more than one line");
+        for pair in entries.windows(2) {
+            let (meaning, x, y) = pair[0];
+            let end = x + SAMPLE + svg::width(&meaning.name());
+            assert!(end <= right && (pair[1].2 > y || pair[1].1 > end), "{}", meaning.name());
+        }
+    }
+}

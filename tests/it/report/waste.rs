@@ -1,0 +1,113 @@
+//! Wasted work in the output of `run` and `compare`.
+
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+/// Two agents edit one file at once. The edit of 10 s lands first, and that of 15 s replaces it.
+const NOTES: &str = "
+name: notes
+workload:
+  tasks:
+    - { id: opening, size: 100 tokens, writes: [notes.md] }
+    - { id: closing, size: 150 tokens, writes: [notes.md] }
+team: { agents: 2, profile: { latency: { ttft: 0s, tokens_per_second: 10 } } }
+";
+
+fn written(line: &str, file: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("notes.yaml"), NOTES).expect("the scenario");
+    brooks(&format!("{line} {file}")).within(&folder).run().done();
+    std::fs::read_to_string(folder.path().join(file)).expect("the output")
+}
+
+#[test]
+fn each_kind_of_waste_has_its_class() {
+    for (settings, expected) in [
+        ("", [("useful_s", 25.0), ("overwritten_s", 10.0)]),
+        ("--set consistency=optimistic", [("useful_s", 25.0), ("overwritten_s", 15.0)]),
+        ("--set consistency=lock", [("useful_s", 25.0), ("overwritten_s", 0.0)]),
+        ("--set architecture.self_claim.claims=at_commit", [("useful_s", 25.0), ("duplicated_s", 25.0)]),
+        ("-n 1 --set limits.time=14s", [("useful_s", 10.0), ("interrupted_s", 4.0)]),
+    ] {
+        let run = brooks(&format!("run - --format json {settings}")).stdin(NOTES.as_bytes()).run().json();
+        for (class, seconds) in expected {
+            assert_eq!(run["time_classes"][class].as_f64(), Some(seconds), "{settings}: {}", run["time_classes"]);
+        }
+    }
+}
+
+#[test]
+fn rejected_and_premature_work_is_wrong() {
+    for fault in ["error_rate", "premature_completion"] {
+        let line = format!("run amdahl -n 1 --set team.profile.{fault}=0.4 --format json");
+        let run = brooks(&line).run().json();
+
+        let wrong = run["time_classes"]["wrong_s"].as_f64();
+        assert!(wrong > Some(0.0), "{fault}");
+        assert_eq!(wrong, run["time_budget"]["rework_s"].as_f64(), "{fault}");
+    }
+}
+
+#[test]
+fn timeline_hatches_the_attempt_that_was_overwritten() {
+    let svg = written("run notes.yaml --timeline", "t.svg");
+
+    let bar = svg.lines().find(|line| line.contains("opening: 0 s to 10.0 s (wasted: overwritten)")).expect("a bar");
+    assert!(bar.contains("fill=\"url(#"), "{bar}");
+    assert!(svg.contains("<title>opening: 15.0 s to 25.0 s</title>"), "the second attempt is useful");
+}
+
+#[test]
+fn timeline_marks_a_lost_update_that_nobody_repeats() {
+    let svg = written("run notes.yaml --set team.profile.detection=0 --timeline", "t.svg");
+
+    assert!(svg.contains("<title>opening: 0 s to 10.0 s (overwritten and not repeated)</title>"), "{svg}");
+}
+
+#[test]
+fn timeline_without_waste_has_no_hatching() {
+    let svg = written("run notes.yaml --set consistency=lock --timeline", "t.svg");
+
+    assert!(!svg.contains("<pattern") && !svg.contains("wasted"), "{svg}");
+}
+
+#[test]
+fn run_page_has_a_timeline_that_fits_a_phone() {
+    let page = written("run notes.yaml --html", "page.html");
+
+    let (_, narrow) = page.split_once("<div class=\"narrow\"><svg").expect("a narrow picture");
+    let width = narrow.split("width=\"").nth(1).and_then(|rest| rest.split('"').next()?.parse::<u32>().ok());
+    assert!(width.is_some_and(|width| width <= 360), "{width:?}");
+    // A browser does not draw a pattern that is defined in the hidden picture.
+    assert!(narrow.contains("<pattern id=\"n1\"") && narrow.contains("url(#n1)") && !narrow.contains("url(#w"));
+}
+
+#[test]
+fn compare_draws_its_teams_on_one_clock() {
+    let svg = written("compare notes.yaml --between consistency=optimistic,consistency=crdt --timeline", "t.svg");
+
+    assert!(svg.contains("consistency=optimistic") && svg.contains("consistency=crdt"), "{svg}");
+    assert!(svg.contains("done in 30.0 s") && svg.contains("done in 15.0 s"), "{svg}");
+    // The first attempt at each task takes equally long in both teams, so its bar is equally wide.
+    let widths: Vec<&str> = svg
+        .lines()
+        .filter(|line| line.contains("<title>closing: 0 s to 15.0 s"))
+        .filter_map(|line| line.rsplit("h-").next()?.split('z').next())
+        .collect();
+    assert!(widths.len() == 2 && widths[0] == widths[1], "{widths:?}");
+}
+
+#[test]
+fn compare_draws_a_team_for_each_file() {
+    let svg = written("compare notes.yaml lost-update -r 5 --timeline", "t.svg");
+
+    assert!(svg.contains(">2 agents with notes<") && svg.contains(">2 agents with lost-update<"), "{svg}");
+}
+
+#[test]
+fn readme_race_picture_is_current() {
+    let drawn = written("compare paper -a preassigned,self_claim -r 60 --timeline", "race.svg");
+
+    crate::golden::check("../../docs/pictures/race.svg", &drawn);
+}
