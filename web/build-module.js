@@ -9,7 +9,7 @@ const target = 'wasm32-unknown-unknown';
 const built = (folder) => `target/${target}/${folder}/brooks_web.wasm`;
 const module = 'page/brooks.wasm';
 /** Most bytes after gzip. */
-const most = 2_400_000;
+const most = 2_700_000;
 
 const run = (command, options, env = {}) => execFileSync(command, options, { stdio: 'inherit', env: { ...process.env, ...env } });
 

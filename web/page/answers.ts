@@ -19,9 +19,20 @@ export interface Setup {
 
 export type Question =
   | { ask: 'catalogue' }
+  | ({ ask: 'race' } & RaceQuestion)
+  | { ask: 'remedies'; race: RaceQuestion; side: number }
+  | { ask: 'stated'; setup: Setup; paths: string[] }
   | { ask: 'forecast'; files: [string, number][]; options: Record<string, string> }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
   | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean } & RunChoice & Setup);
+
+export interface RaceQuestion {
+  setup: Setup;
+  agents: number | undefined;
+  sides: { settings: Pair[]; files: [string, number][] }[];
+  /** Undefined for the typical run. */
+  replication: number | undefined;
+}
 
 export interface RunChoice {
   agents?: number;
@@ -196,6 +207,21 @@ export interface Span extends Interval {
   task: number | null;
 }
 
+export type SpanClass = 'useful' | 'duplicated' | 'overwritten' | 'wrong' | 'interrupted' | 'service' | 'coordination' | 'waiting';
+
+/** A part of an agent's time that has one class. */
+export interface ClassifiedSpan {
+  start: number;
+  end: number;
+  class: SpanClass;
+  /** The index of its step; null for waits and services. */
+  step: number | null;
+  /** A variant of `WaitCause`. */
+  cause: string | null;
+  /** True for useful time whose result was overwritten and never repeated. */
+  lost: boolean;
+}
+
 export interface Flight extends Interval {
   /** The harness has the number after the last agent. */
   from: number;
@@ -212,6 +238,8 @@ export interface Scene {
   agents: { name: string; lead: boolean }[];
   tasks: { name: string; after: number[]; states: { at: number; stage: string; owner: number | null; overwritten: boolean }[] }[];
   spans: Span[];
+  /** By agent; empty without a clock. */
+  lanes: ClassifiedSpan[][];
   leaders: { at: number; agent: number }[];
   flights: Flight[];
   outages: (Interval & { groups: number[][]; cut: boolean })[];

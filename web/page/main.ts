@@ -1,12 +1,15 @@
 import type { Catalogue } from './answers';
 import { byId } from './dom';
 import { ForecastView } from './forecast/view';
+import * as header from './header';
 import * as lesson from './lesson/page';
+import { Overrides } from './overrides';
+import { RaceView } from './race/view';
 import * as results from './results';
 import * as scenario from './scenario';
 import { Session, type View } from './session';
 import { Simulator } from './simulator';
-import { VIEWS, type ViewName, fromLink, toLink } from './state';
+import { VIEWS, type ViewName, fromLink } from './state';
 import { SweepView } from './sweep/view';
 import * as tour from './tour';
 import { WatchView } from './watch/view';
@@ -19,8 +22,7 @@ function showView(view: ViewName): void {
 
 /** Copies a text, or says what to do where the browser does not let the page copy. */
 async function copy(text: string, otherwise: string): Promise<void> {
-  const done = navigator.clipboard?.writeText(text) ?? Promise.reject();
-  byId('copied').textContent = await done.then(() => 'Copied.', () => otherwise);
+  byId('copied').textContent = (await header.copy(text)) ? 'Copied.' : otherwise;
 }
 
 async function start(): Promise<void> {
@@ -28,31 +30,34 @@ async function start(): Promise<void> {
   const catalogue = (await simulator.ask<Catalogue>({ ask: 'catalogue' })) as Catalogue;
   const session = new Session(simulator, catalogue);
   const views: Record<ViewName, View> = {
+    race: new RaceView(session),
     forecast: new ForecastView(session),
     watch: new WatchView(session),
     sweep: new SweepView(session),
   };
   const view = () => views[session.state.view];
+  const overrides = new Overrides(session);
   const open = () => {
     view().close?.();
     session.state = fromLink(location.hash, catalogue.lessons);
     showView(session.state.view);
     results.clear('How many agents should work on this?');
     scenario.show(session);
+    overrides.reset();
     view().open?.();
     if (!lesson.show(session, () => view().refresh())) return void session.run(async () => {});
     if (session.state.lesson === undefined || session.lesson) return view().refresh();
-    const text = `There is no lesson "${session.state.lesson}". Choose one under "Scenario or lesson".`;
+    const text = `There is no lesson "${session.state.lesson}". Choose one from the list at the top.`;
     void session.run(async () => results.showErrors([{ line: null, text }]));
   };
   results.connect(catalogue);
-  scenario.connect(session, () => view().refresh());
+  header.connect(session);
+  scenario.connect(session, overrides, () => view().refresh());
   tour.connect((link) => session.go(link));
   byId('version').textContent = `brooks ${catalogue.version}`;
   byId('controls').onsubmit = (event) => event.preventDefault();
   byId('copy-command').onclick = () => copy(byId('command').textContent ?? '', 'Please select the command and copy it.');
-  const link = () => new URL(toLink(session.state), location.href).href;
-  byId('copy-link').onclick = () => copy(link(), 'Please copy the address of this page.');
+  byId('copy-link').onclick = () => copy(header.linkOf(session), 'Please copy the address of this page.');
   addEventListener('hashchange', open);
   open();
 }

@@ -72,13 +72,14 @@ function drawTable({ columns, rows }: Table): HTMLElement {
 }
 
 /** Shows errors beside their cause, and fades the last answer. Errors with a line lead to it in `editor`. */
-export function showErrors(mistakes: Mistake[], editor?: HTMLTextAreaElement): void {
+export function showErrors(mistakes: Mistake[], editor?: HTMLTextAreaElement, place?: Element): void {
   const items = mistakes.map(({ line, text }) => {
     if (line === null || !editor) return make('li', {}, text);
     return make('li', {}, make('button', { type: 'button', onclick: () => select(editor, line) }, text));
   });
   const field = document.getElementsByName(mistakes[0]?.field ?? '')[0]?.closest('.control');
-  (field ?? changed ?? byId('error-slot')).append(byId('errors'));
+  const visible = changed?.checkVisibility() ? changed : null;
+  (place ?? field ?? visible ?? byId('error-slot')).append(byId('errors'));
   byId('errors').replaceChildren(make('ul', { className: 'note' }, ...items));
   if (byId('main').dataset.result === 'current') byId('main').dataset.result = 'stale';
 }

@@ -1,6 +1,7 @@
-// The controls that Watch and Sweep share: the choice of a scenario or lesson, and its file.
+// The controls that the simulated views share: the choice of a scenario or lesson, and its file.
 import type { Mistake, Pair } from './answers';
 import { byId, chip, download, make } from './dom';
+import type { Overrides } from './overrides';
 import { showErrors } from './results';
 import type { Session } from './session';
 import { type State, fresh } from './state';
@@ -11,7 +12,7 @@ const seed = byId<HTMLInputElement>('seed');
 
 const builtIn = ({ catalogue, state }: Session) => catalogue.presets.find(({ name }) => name === state.preset)?.text;
 
-export function connect(session: Session, refresh: () => void): void {
+export function connect(session: Session, overrides: Overrides, refresh: () => void): void {
   const { presets, lessons } = session.catalogue;
   const groups = [...new Set(presets.map(({ group }) => group))].map((label) => {
     const own = presets.filter(({ group }) => group === label);
@@ -30,7 +31,12 @@ export function connect(session: Session, refresh: () => void): void {
   };
   editor.oninput = () => {
     session.state.text = editor.value === builtIn(session) ? undefined : editor.value;
-    refresh();
+    void session.run(async (isCurrent) => {
+      await overrides.release();
+      if (!isCurrent()) return;
+      showSettings(session);
+      refresh();
+    });
   };
   seed.onchange = () => {
     session.state.seed = seed.value.trim() || undefined;
@@ -44,6 +50,11 @@ export function show(session: Session): void {
   preset.value = lesson ? `#lesson=${lesson.name}` : state.preset;
   editor.value = state.text ?? builtIn(session) ?? '';
   seed.value = state.seed ?? '';
+  showSettings(session);
+}
+
+function showSettings(session: Session): void {
+  const { state } = session;
   const remove = (pair: Pair) => {
     const isKept = (other: Pair) => other !== pair;
     session.go({ ...state, settings: state.settings.filter(isKept), axes: state.axes.filter(isKept) });
@@ -54,5 +65,9 @@ export function show(session: Session): void {
 }
 
 export function showMistakes(state: State, mistakes: Mistake[]): void {
-  showErrors(mistakes, state.text === undefined ? undefined : editor);
+  if (state.text === undefined) return showErrors(mistakes);
+
+  const isInFile = document.activeElement === editor || mistakes.some(({ line }) => line !== null);
+  if (isInFile) byId<HTMLDetailsElement>('text-part').open = true;
+  showErrors(mistakes, editor, isInFile ? byId('text-errors') : undefined);
 }

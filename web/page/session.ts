@@ -19,6 +19,8 @@ const LINK_DELAY = 250;
 
 export class Session {
   state = fresh('forecast');
+  /** True while a race shows a dropped recording, which its link cannot hold. */
+  hasRecording = false;
   private jobs = 0;
   private linkTimer = 0;
 

@@ -21,11 +21,17 @@ const WORKERS = Math.min(navigator.hardwareConcurrency || 1, 8);
 
 /** Simulator in workers, which answers one question at a time and can be stopped. */
 export class Simulator {
-  private readonly module = load();
   private workers: Worker[] = [];
   /** Ends the current question; none if the simulator is free. */
   private settle: ((answer: Uint8Array | undefined) => void) | undefined;
   private current: Promise<Uint8Array | undefined> = Promise.resolve(undefined);
+
+  constructor(private readonly module = load()) {}
+
+  /** Returns a simulator with workers of its own, which shares the compiled module. */
+  sibling(): Simulator {
+    return new Simulator(this.module);
+  }
 
   /** Asks a question. All workers share the points of a long curve. Undefined if it was stopped. */
   async ask<Result>(question: Question, isLong = false, files: Uint8Array[] = []): Promise<Answer<Result> | undefined> {

@@ -1,7 +1,8 @@
 import type { Interval, Lesson, Pair, RunChoice, Setup } from './answers';
 import { commandOf, firstVersion } from './lesson/text';
+import { type Pairing, pairingOf, sizeOf } from './race/lessons';
 
-export const VIEWS = ['forecast', 'watch', 'sweep'] as const;
+export const VIEWS = ['race', 'forecast', 'watch', 'sweep'] as const;
 export type ViewName = (typeof VIEWS)[number];
 
 /** A crash of one agent, or a cut between two. Agents count from 0. */
@@ -23,13 +24,15 @@ export interface State extends Setup {
   /** Runs of each team, if not the scenario's. */
   runs?: number;
   run: RunChoice;
+  /** The settings of teams A and B, and the run that plays unless it is the typical one. */
+  race: { sides: [Pair[], Pair[]]; run?: number | undefined };
   faults: Fault[];
   /** The second at which the run is paused. */
   time?: number;
 }
 
 /** Keys of a link that are no controls. */
-const KEYS = 'view lesson version guess events try scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t'.split(' ');
+const KEYS = 'view lesson version guess events try scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t a b'.split(' ');
 
 /** What Watch opens with: messages that are slow enough to see, and a team that survives a crash. */
 const DEMO: Pair[] = [
@@ -38,11 +41,11 @@ const DEMO: Pair[] = [
   ['failure', '{detector: {heartbeat: 10s, timeout: 30s}, reassign: true, failover: true}'],
 ];
 
-/** What the page opens with: one condition, whose speedup stack follows the sliders. */
-const OPENING = 'scenario=lessons/stack';
+/** What the page opens with: the paper's centralized team against its decentralized one, which is the scenario's own. */
+const OPENING: Pairing = { preset: 'paper', sides: [[['architecture', 'preassigned']], []] };
 
 export function fresh(view: ViewName, preset = 'hello'): State {
-  return { view, preset, settings: [], axes: [], controls: {}, architectures: [], run: { replication: 0 }, faults: [] };
+  return { view, preset, settings: [], axes: [], controls: {}, architectures: [], run: { replication: 0 }, race: { sides: [[], []] }, faults: [] };
 }
 
 function pair(text: string): Pair {
@@ -56,9 +59,33 @@ function fault(text: string): Fault {
   return { agents: agents.split('-').map(Number), start: Number(start), end: end === undefined ? null : Number(end) };
 }
 
+/** A link that names only a lesson opens its race, if it has one. Any other key belongs to the lesson's other views. */
+function isRace(link: URLSearchParams, lesson: Lesson | undefined): boolean {
+  if (link.has('view')) return link.get('view') === 'race';
+  return pairingOf(lesson) !== undefined && [...link.keys()].every((key) => key === 'lesson' || key === 'guess');
+}
+
+/** Completes the state of a link that opens a race. */
+function raceState(state: State, link: URLSearchParams, lesson: Lesson | undefined, run: number | undefined): State {
+  const hasScenario = link.has('scenario') || link.has('yaml');
+  const pairing = pairingOf(lesson) ?? OPENING;
+  const given = (key: string) => link.getAll(key).filter(Boolean).map(pair);
+  const sides: [Pair[], Pair[]] = link.has('a') || link.has('b') ? [given('a'), given('b')] : structuredClone(pairing.sides);
+  return {
+    ...state,
+    version: undefined,
+    events: undefined,
+    preset: hasScenario ? state.preset : pairing.preset,
+    settings: link.getAll('set').map(pair),
+    axes: [],
+    run: { ...state.run, agents: state.run.agents ?? (hasScenario ? undefined : sizeOf(lesson)) },
+    race: { sides, run },
+  };
+}
+
 /** Reads the part of a link after `#`. A link without a scenario gets the setup of its lesson. */
 export function fromLink(hash: string, lessons: Lesson[]): State {
-  const link = new URLSearchParams(hash.replace(/^#/, '') || OPENING);
+  const link = new URLSearchParams(hash.replace(/^#/, '') || 'view=race');
   const number = (key: string, isValid = Number.isSafeInteger) => {
     const value = Number(link.get(key) ?? NaN);
     return isValid(value) && value >= 0 ? value : undefined;
@@ -71,7 +98,7 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
   const events = link.get('events') ?? link.get('try') ?? (commandOf(lesson) === 'explore' ? '' : undefined);
   const view = VIEWS.find((name) => name === link.get('view')) ?? lessonView ?? 'sweep';
   const isDemo = view === 'watch' && !hasScenario && !lesson;
-  return {
+  const state: State = {
     view,
     lesson: link.get('lesson') ?? undefined,
     version,
@@ -91,9 +118,18 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
       architecture: link.get('run-architecture') ?? (isDemo ? 'lead_dynamic' : undefined),
       replication: number('run') ?? 0,
     },
+    race: { sides: [[], []] },
     faults: [...link.getAll('crash'), ...link.getAll('cut')].map(fault),
     time: number('t', Number.isFinite),
   };
+  return isRace(link, named) ? raceState({ ...state, view: 'race' }, link, named, number('run')) : state;
+}
+
+function raceEntries({ race: { sides, run } }: State): [string, string | number | undefined][] {
+  const [first, second] = sides.map((settings) => settings.map((setting) => setting.join('=')));
+  // Without either key, a link would get the teams of the opening race.
+  const a = first!.length + second!.length === 0 ? [''] : first!;
+  return [...a.map((text): [string, string] => ['a', text]), ...second!.map((text): [string, string] => ['b', text]), ['run', run]];
 }
 
 /** Returns the part of the link after `#`. */
@@ -113,7 +149,7 @@ export function toLink(state: State): string {
     ['runs', state.runs],
     ['run-agents', state.run.agents],
     ['run-architecture', state.run.architecture],
-    ['run', state.run.replication || undefined],
+    ...(state.view === 'race' ? raceEntries(state) : [['run', state.run.replication || undefined]]),
     ...state.faults.map(({ agents, start, end }) => [
       agents.length === 1 ? 'crash' : 'cut',
       `${agents.join('-')}_${start}${end === null ? '' : `_${end}`}`,

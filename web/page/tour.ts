@@ -3,6 +3,11 @@ import { byId } from './dom';
 /** Steps of the tour: a text, and the link of the page that it is about. */
 const STEPS: [string, string][] = [
   [
+    'Race puts two teams on one clock. Solid bars are work that is kept, and hatched bars are work that is thrown away. ' +
+      'Change either team, or click a dot to play another run.',
+    '#view=race',
+  ],
+  [
     'Forecast reads your plan and simulates teams of coding agents on it. Each point is a team: further left is faster, ' +
       'further down is cheaper. Set a deadline and watch the ring move.',
     '#view=forecast',

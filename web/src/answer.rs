@@ -5,9 +5,9 @@ use brooks::report::render::table::{Align, Table};
 use serde_json::{Value, json};
 
 use crate::question::Question;
-use crate::{catalogue, curve, forecast, points, run};
+use crate::{catalogue, curve, forecast, points, race, run, stated};
 
-/// Answers a question, which is a line of JSON; after it come the files of a forecast, or the parts of a curve that other
+/// Answers a question, which is a line of JSON; after it come the files of a forecast or a race, or the parts of a curve that other
 /// workers have run. The answer is an object with the result, or with `errors` as the command line reports them.
 pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
     let end = message.iter().position(|&byte| byte == b'\n').unwrap_or(message.len());
@@ -21,6 +21,9 @@ pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
             None => curve::answer(&question, attached),
         },
         Ok(Question::Run(question)) => run::answer(&question),
+        Ok(Question::Race(question)) => race::answer(&question, attached),
+        Ok(Question::Remedies { race, side }) => race::remedies(&race, side, attached),
+        Ok(Question::Stated { setup, paths }) => stated::answer(&setup, &paths),
     };
     answer.unwrap_or_else(|Failure(errors)| json!({ "errors": errors })).to_string().into_bytes()
 }

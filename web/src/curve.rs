@@ -153,6 +153,6 @@ fn compared(file: &ScenarioFile) -> Vec<Node> {
 }
 
 /// Returns the name of an architecture without its parameters.
-fn name_of(node: &Node) -> &str {
+pub(crate) fn name_of(node: &Node) -> &str {
     node.entries().first().map_or_else(|| node.text().unwrap_or_default(), |(key, _)| &key.name)
 }

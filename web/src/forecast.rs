@@ -12,28 +12,19 @@ use brooks::report::render::shell::shell_word;
 use brooks::report::task_graph;
 use brooks::scenario::{PlanSettings, PriceFile};
 use brooks::table::SourceFile;
-use brooks::table::encoding::unmarked_file;
-use brooks::trace::import::decompress::decompress;
 use brooks::{Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
 
 use crate::answer::{Failure, table};
-use crate::logs::Logs;
+use crate::logs::{Logs, attached_files};
 use crate::question::ForecastQuestion;
 
 /// The heading of the curves of a session, which the page draws itself from `teams`.
 const SESSION_PICTURES: &str = "Pictures";
-/// The largest file after decompression.
-const MAX_BYTES: usize = 256 << 20;
 
 /// Answers for the files in `bytes`, which follow each other in the order of the question.
 pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Value, Failure> {
-    let mut files = Vec::new();
-    for (path, length) in &question.files {
-        let own = bytes.split_off(..*length).ok_or_else(|| format!("{path}: the file is incomplete"))?;
-        let own = decompress(path, own.to_vec(), MAX_BYTES).map_err(|error| format!("{path}: {error}"))?;
-        files.push(SourceFile { path: path.clone(), bytes: unmarked_file(own) });
-    }
+    let files = attached_files(&question.files, &mut bytes)?;
     if let Some(answer) = of_table(&files)? {
         return Ok(answer);
     }

@@ -16,6 +16,8 @@ mod latency;
 mod logs;
 mod points;
 mod question;
+mod race;
 mod run;
 mod scene;
 mod setup;
+mod stated;

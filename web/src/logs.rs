@@ -3,7 +3,23 @@
 use brooks::commands::SortedFiles;
 use brooks::problem::Problems;
 use brooks::table::SourceFile;
+use brooks::table::encoding::unmarked_file;
 use brooks::trace::Trace;
+use brooks::trace::import::decompress::decompress;
+
+/// The largest file after decompression.
+const MAX_BYTES: usize = 256 << 20;
+
+/// Takes files of these paths and lengths from the front of `bytes`.
+pub(crate) fn attached_files(listed: &[(String, usize)], bytes: &mut &[u8]) -> Result<Vec<SourceFile>, String> {
+    let mut files = Vec::new();
+    for (path, length) in listed {
+        let own = bytes.split_off(..*length).ok_or_else(|| format!("{path}: the file is incomplete"))?;
+        let own = decompress(path, own.to_vec(), MAX_BYTES).map_err(|error| format!("{path}: {error}"))?;
+        files.push(SourceFile { path: path.clone(), bytes: unmarked_file(own) });
+    }
+    Ok(files)
+}
 
 /// The dropped files, split into logs and the rest.
 pub(crate) struct Logs {

@@ -18,6 +18,34 @@ pub(crate) enum Question {
     Curve(CurveQuestion),
     /// One run.
     Run(RunQuestion),
+    /// Two teams on one clock.
+    Race(RaceQuestion),
+    /// The changes that would help one side of a race.
+    Remedies { race: RaceQuestion, side: usize },
+    /// The values in a scenario file, before the page's changes.
+    Stated { setup: Setup, paths: Vec<String> },
+}
+
+/// Question about two teams.
+#[derive(Debug, Deserialize)]
+pub(crate) struct RaceQuestion {
+    /// Scenario with the changes that both teams share.
+    pub(crate) setup: Setup,
+    /// Team size; none for that of the scenario.
+    pub(crate) agents: Option<u32>,
+    pub(crate) sides: Vec<RaceSide>,
+    /// Number of the replication, from 0; none for the typical one.
+    pub(crate) replication: Option<u64>,
+}
+
+/// One team of a race.
+#[derive(Debug, Deserialize)]
+pub(crate) struct RaceSide {
+    /// Values as in `--set`.
+    pub(crate) settings: Vec<(String, String)>,
+    /// Path and length of each file of a recording that follows the question; empty for a simulated team.
+    #[serde(default)]
+    pub(crate) files: Vec<(String, usize)>,
 }
 
 /// Question about dropped files.

@@ -27,10 +27,7 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let own = settings(question, &file);
     let file = if own.is_empty() { file } else { file.with(&own)? };
     let scenario = file.scenario()?;
-    let work = scenario.team.len().saturating_mul(scenario.graph.len()).max(1);
-    if work > MOST_WORK {
-        return Err("one run of this scenario is too large for a picture".to_owned().into());
-    }
+    let work = check_size(&scenario)?;
     let changes = Changes { settings: [changes.settings, own].concat(), axes: Vec::new() };
     if let Some(events) = &question.events {
         let mut answer = adversary::answer(question, &changes, &scenario, events)?;
@@ -46,7 +43,7 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let run = RunAnswer::new(&file, replication, command.clone())?;
     let ((scenario, LoggedRun { facts, log, .. }), report) = (run.logged(), run.report());
     let is_complete = report.run.ending == Ending::Completed;
-    let advice = [vec![report.verdict()], run.diagnosed().causes(), vec![report.limits()]].concat();
+    let advice = [vec![run.headline()], run.diagnosed().causes(), vec![report.limits()]].concat();
     let title = format!("{}: {}", scenario.name, scenario.architecture_name);
     let count = |is_counted: &dyn Fn(TaskEventKind) -> bool| {
         log.entries.iter().filter(|entry| matches!(entry, Entry::Task(event) if is_counted(event.kind))).count()
@@ -70,6 +67,15 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
         "digest": report.run.digest().to_string(),
         "command": command,
     }))
+}
+
+/// Returns agents times tasks, unless a run of that size is too large to draw.
+pub(crate) fn check_size(scenario: &Scenario) -> Result<usize, String> {
+    let work = scenario.team.len().saturating_mul(scenario.graph.len()).max(1);
+    if work > MOST_WORK {
+        return Err("one run of this scenario is too large for a picture".to_owned());
+    }
+    Ok(work)
 }
 
 /// Returns the view's own settings. Faults are appended to those that the scenario already scripts.

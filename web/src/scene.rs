@@ -2,10 +2,13 @@
 //! a run without a clock.
 
 use std::collections::BTreeSet;
+use std::fmt::Debug;
 
 use brooks::engine::Time;
 use brooks::experiment::LoggedRun;
-use brooks::record::{Entry, Facts, Flight, IncidentKind, Log, Snapshot, StatusChange, TaskEventKind, TaskSnapshot};
+use brooks::record::{
+    Entry, Facts, Flight, IncidentKind, Log, RunLanes, RunSpan, Snapshot, StatusChange, TaskEventKind, TaskSnapshot,
+};
 use brooks::report::narrate;
 use brooks::simulation::Scenario;
 use brooks::team::AgentId;
@@ -36,6 +39,7 @@ pub(crate) fn scene(scenario: &Scenario, run: &LoggedRun, events: Option<usize>)
         "agents": agents.collect::<Value>(),
         "tasks": tasks.collect::<Value>(),
         "spans": log.entries.iter().filter_map(|entry| span(entry, unit)).collect::<Value>(),
+        "lanes": if events.is_some() { json!([]) } else { classified_lanes(&RunLanes::new(log)) },
         "leaders": log.entries.iter().filter_map(|entry| new_leader(entry, unit)).collect::<Value>(),
         "flights": flights(run, unit),
         "outages": outages.collect::<Value>(),
@@ -44,16 +48,33 @@ pub(crate) fn scene(scenario: &Scenario, run: &LoggedRun, events: Option<usize>)
     })
 }
 
+/// Returns the spans of each agent with their classes.
+pub(crate) fn classified_lanes(lanes: &RunLanes) -> Value {
+    let describe = |span: &RunSpan| {
+        json!({
+            "start": span.start.as_secs(), "end": span.end.as_secs(), "class": span.class.name(),
+            "step": span.step, "cause": span.cause.map(|cause| variant_name(&cause)),
+            "lost": lanes.is_lost_unnoticed(span),
+        })
+    };
+    lanes.lanes.iter().map(|lane| lane.iter().map(describe).collect::<Value>()).collect()
+}
+
+/// Returns the name of an enum's variant without its fields.
+pub(crate) fn variant_name(variant: &dyn Debug) -> String {
+    format!("{variant:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+}
+
 /// Returns what an agent does or waits for during a step or a wait.
 fn span(entry: &Entry, unit: Unit) -> Option<Value> {
     let (agent, start, end, kind, task) = match entry {
-        Entry::Step(step) => (step.agent, step.start, step.end, format!("{:?}", step.kind), step.task),
-        Entry::Wait(wait) => (wait.agent, wait.start, wait.end, format!("{:?}", wait.cause), None),
+        Entry::Step(step) => (step.agent, step.start, step.end, variant_name(&step.kind), step.task),
+        Entry::Wait(wait) => (wait.agent, wait.start, wait.end, variant_name(&wait.cause), None),
         _ => return None,
     };
     Some(json!({
         "agent": agent.index(), "start": unit(start), "end": unit(end),
-        "kind": kind.split('(').next(), "task": task.map(TaskId::index),
+        "kind": kind, "task": task.map(TaskId::index),
     }))
 }
 

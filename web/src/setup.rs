@@ -56,13 +56,18 @@ impl Setup {
         if self.text.is_some() { EDITED } else { &self.preset }
     }
 
+    /// Reads the scenario as its file has it.
+    pub(crate) fn original(&self) -> Result<ScenarioFile, Problems> {
+        let files = library::no_files();
+        match &self.text {
+            Some(text) => ScenarioFile::parse(EDITED, text.as_bytes(), &files),
+            None => ScenarioFile::open(&self.preset, &files),
+        }
+    }
+
     /// Reads the scenario and applies the changes.
     pub(crate) fn scenario(&self) -> Result<Changed, Problems> {
-        let files = library::no_files();
-        let original = match &self.text {
-            Some(text) => ScenarioFile::parse(EDITED, text.as_bytes(), &files)?,
-            None => ScenarioFile::open(&self.preset, &files)?,
-        };
+        let original = self.original()?;
         let mut changes = controls::changes(&original, &self.controls);
         if !self.architectures.is_empty() {
             changes.axes.push(("architecture".to_owned(), self.architectures.join(", ")));

@@ -45,8 +45,11 @@ test('a slider moves the curve, and the link holds the state', async () => {
   assert.deepEqual([...faults, ...again.faults], []);
 });
 
-test('the page opens on a speedup stack that three sliders reshape', async () => {
+test('Sweep opens on a speedup stack that three sliders reshape', async () => {
   const { page, faults } = await open(browser, server.address);
+  await page.click('#tab-sweep');
+  await page.locator('#chart svg').waitFor();
+  await finished(page);
   assert.match(await text(page, 'laws'), /caps 16 agents at 4\.0x.* Without conflicts/);
   const bands = () => page.locator('#chart path.bar').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
@@ -112,7 +115,7 @@ test('the link of a lesson opens its view and settings', async () => {
 });
 
 test('a mistake in the file has its line, and the last curve stays', async () => {
-  const { page, faults } = await open(browser, server.address + sweep);
+  const { page, faults } = await open(browser, `${server.address}${sweep}&tasks=12`);
   await page.click('#text-part summary');
   const file = page.locator('#text');
   const original = await file.inputValue();

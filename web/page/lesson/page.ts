@@ -2,6 +2,7 @@
 import type { Lesson } from '../answers';
 import { byId, make } from '../dom';
 import { capitalised } from '../format';
+import { raceButton } from '../race/lessons';
 import type { Session } from '../session';
 import { inline, render } from './markdown';
 import { type LessonText, commandOf, read } from './text';
@@ -14,7 +15,7 @@ export function show(session: Session, reveal: () => void): boolean {
   const isAsking = lesson !== undefined && state.guess === undefined;
   byId('lesson').hidden = byId('explanation-part').hidden = !lesson;
   byId('main').classList.toggle('asking', isAsking);
-  byId('versions').replaceChildren(...(lesson ? versions(session, lesson) : []));
+  byId('versions').replaceChildren(...(lesson ? [...raceButton(session, lesson), ...versions(session, lesson)] : []));
   byId('versions').hidden = byId('versions').childElementCount < 2;
   document.title = lesson ? `${lesson.title} · brooks` : 'brooks: how many agents?';
   if (!lesson) return true;

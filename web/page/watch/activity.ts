@@ -1,4 +1,6 @@
 // Words and colours for what an agent is doing.
+import type { ClassifiedSpan } from '../answers';
+import { isWaste } from '../classes';
 
 const COORDINATING: Record<string, string> = {
   Assign: 'assigns tasks',
@@ -24,4 +26,11 @@ export function activity(kind = ''): { tone: 'work' | 'talk' | 'idle' | 'down'; 
   if (working) return { tone: 'work', words: working };
   if (coordinating) return { tone: 'talk', words: coordinating };
   return kind === 'Down' ? { tone: 'down', words: 'crashed' } : { tone: 'idle', words: WAITING[kind] ?? 'idle' };
+}
+
+/** Returns the class of the style sheet for a classified span. */
+export function toneOf(span: ClassifiedSpan): 'work' | 'waste' | 'talk' | 'idle' | 'down' {
+  if (isWaste(span.class)) return 'waste';
+  if (span.class === 'waiting') return span.cause === 'Down' ? 'down' : 'idle';
+  return span.class === 'useful' ? 'work' : 'talk';
 }

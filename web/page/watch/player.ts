@@ -2,7 +2,7 @@
 import type { Scene } from '../answers';
 import { byId, make, onWidthChange, svg } from '../dom';
 import { duration } from '../format';
-import { activity } from './activity';
+import { activity, toneOf } from './activity';
 import { Clock, shownTime } from './clock';
 import type { Draw, Stage } from './messages';
 import { buildStage } from './stage';
@@ -12,15 +12,23 @@ const RECENT_EVENTS = 30;
 
 const scrubber = byId<HTMLInputElement>('scrub');
 
-/** Draws a lane for each agent, as the track of the scrubber. */
-function lanes(scene: Scene, clock: Clock): SVGElement {
+/** Returns the bars of the lanes. A run without a clock has no classes, only activities. */
+function bars({ untimed, spans, lanes: classified }: Scene): { agent: number; start: number; end: number; tone: string }[] {
+  if (untimed) return spans.map((span) => ({ ...span, tone: activity(span.kind).tone }));
+  return classified.flatMap((lane, agent) => lane.map((span) => ({ ...span, agent, tone: toneOf(span) })));
+}
+
+/** Draws a lane for each agent, as the track of the scrubber. Waste has a layer of its own, which the style sheet hatches. */
+function lanes(scene: Scene, clock: Clock): SVGElement[] {
   const paths = new Map<string, string>();
-  for (const { agent, start, end, kind } of scene.spans) {
-    const { tone } = activity(kind);
+  for (const { agent, start, end, tone } of bars(scene)) {
     paths.set(tone, `${paths.get(tone) ?? ''}M${clock.position(start)} ${agent + 0.5}H${clock.position(end)}`);
   }
+
   const frame = { viewBox: `0 0 ${clock.length} ${scene.agents.length}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' };
-  return svg('svg', frame, ...[...paths].map(([tone, d]) => svg('path', { class: tone, d })));
+  const drawn = [...paths].map(([tone, d]) => svg('path', { class: tone, d }));
+  const waste = drawn.filter((path) => path.classList.contains('waste'));
+  return [svg('svg', frame, ...drawn), svg('svg', { ...frame, class: 'hatched' }, ...waste)];
 }
 
 export class Player {
@@ -56,7 +64,7 @@ export class Player {
     const clock = new Clock(scene);
     this.run = { scene, clock, draw: buildStage(byId('stage'), scene, clock, this.pick), drawStates: buildStates(byId('states'), scene) };
     this.eventsShown = -1;
-    byId('lanes').replaceChildren(lanes(scene, clock));
+    byId('lanes').replaceChildren(...lanes(scene, clock));
     this.seek(time);
   }
 

@@ -2,7 +2,7 @@
 import type { Scene } from '../answers';
 import { setAttributes, svg } from '../dom';
 import { shorten } from '../format';
-import { activity } from './activity';
+import { activity, toneOf } from './activity';
 import { type Clock, covers, shownTime } from './clock';
 import { Labels } from './labels';
 import { Layout, between, translate } from './layout';
@@ -102,7 +102,9 @@ function agent(stage: Stage, index: number): Draw {
     const own = scene.tasks[span?.task ?? -1];
     // The card of a task lies with only one of the agents that work on it.
     const task = layout.cell.hasName && own?.states.findLast(({ at }) => at <= time)?.owner === index ? undefined : own?.name;
-    setAttributes(group, { class: `agent ${tone} ${isLead && hasBeliefs ? 'leads' : ''}` });
+    const classified = scene.lanes[index]?.findLast((it) => covers(it, time));
+    const waste = classified && toneOf(classified) === 'waste' ? 'waste' : '';
+    setAttributes(group, { class: `agent ${tone} ${waste} ${isLead && hasBeliefs ? 'leads' : ''}` });
     setAttributes(progress, { 'stroke-dasharray': `${share} 1` });
     setAttributes(number, { dy: isLead ? 1 : '0.35em' });
     setText(role, isLead ? 'lead' : '');

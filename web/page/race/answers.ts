@@ -1,0 +1,89 @@
+// The answers of a race; the other side is src/race/. Times are in seconds.
+import type { Architecture, ClassifiedSpan, Pair } from '../answers';
+
+export interface Race {
+  teams: [Team, Team];
+  replication: number;
+  typical: number;
+  /** True if tasks keep arriving. The teams are then judged by their response time. */
+  stream: boolean;
+  agents: number;
+  controls: Record<string, string | null>;
+  architectures: Architecture[];
+  notes: string[];
+  /** Null beside a recording. */
+  command: string | null;
+}
+
+export interface Team {
+  /** The name of a recorded run. It has no `setup`, no `digest` and no other `runs`. */
+  recording?: string;
+  setup?: TeamSetup;
+  digest?: string;
+  runs: RunResult[];
+  agents: string[];
+  end: number;
+  ending: 'completed' | 'stalled' | 'out_of_time';
+  lanes: ClassifiedSpan[][];
+  steps: Step[];
+  tasks: Task[];
+  events: TaskEvent[];
+}
+
+export interface Task {
+  name: string;
+  /** Set by the page for a generated task, which it calls by its number. */
+  number?: number;
+  writes: string[];
+  release: number;
+}
+
+export interface TeamSetup {
+  architecture: string;
+  /** The architecture with its parameters, as in a scenario file. */
+  written: string | null;
+  claims: string | null;
+  dispatch: string | null;
+  rounds: boolean;
+  consistency: string;
+}
+
+export interface RunResult {
+  completed: boolean;
+  end: number;
+  response: number;
+  quality: number;
+}
+
+export interface Step {
+  agent: number;
+  start: number;
+  end: number;
+  /** A variant of `StepKind`. */
+  kind: string;
+  /** The first of its tasks, and their number. */
+  task: number | null;
+  tasks: number;
+  tokens: number;
+}
+
+export interface TaskEvent {
+  at: number;
+  task: number;
+  agent: number;
+  /** A variant of `TaskEventKind`. */
+  kind: string;
+  /** True for a completion whose error nobody noticed. */
+  wrong: boolean;
+}
+
+/** A change that was simulated and helped. A gain is null if it may be chance. */
+export interface Remedy {
+  cause: string;
+  against: string;
+  settings: Pair[];
+  time: number | null;
+  cost: number | null;
+  quality: number | null;
+  completion: number | null;
+}

@@ -1,0 +1,252 @@
+// The picture of one team: a lane for each agent, the clock, and its tasks or, in a stream, its queues and response times.
+import type { ClassifiedSpan } from '../answers';
+import { duration, roundDuration, shorten, timeTicks } from '../format';
+import type { Task } from './answers';
+import { Brush, type Fill, isHatched } from './brush';
+import type { History, Snapshot, TaskState } from './history';
+
+/** What both teams must have in common to be compared. */
+export interface Scales {
+  /** The seconds that the lanes span. */
+  window: number;
+  /** The longest response time, in a stream. */
+  response: number | undefined;
+}
+
+/** Narrower fields number their agents instead of naming them. */
+const NARROW = 520;
+const AXIS = 20;
+const RESPONSES = 58;
+/** The fewest pixels between two labels of the clock. */
+const TICK_DISTANCE = 80;
+const QUEUED_TASK = 11;
+
+export const fillOf = (span: ClassifiedSpan): Fill => (span.lost ? 'lost' : span.class);
+
+export class Field {
+  private readonly brush: Brush;
+  private readonly isNarrow: boolean;
+  private readonly left: number;
+  private readonly right: number;
+  private readonly pitch: number;
+  private readonly taskHeight: number;
+  private readonly hasSharedQueue: boolean;
+  /** The height of all lanes. */
+  readonly lanesHeight: number;
+  private window = 1;
+
+  constructor(
+    canvas: HTMLCanvasElement,
+    private readonly history: History,
+    private readonly isStream: boolean,
+  ) {
+    const { agents, tasks, events } = history.team;
+    const width = canvas.clientWidth;
+    this.isNarrow = width < NARROW;
+    this.left = this.isNarrow ? (isStream ? 44 : 36) : 76;
+    this.right = width - (isStream ? (this.isNarrow ? 40 : 90) : 2);
+    this.hasSharedQueue = isStream && events.every(({ kind }) => kind !== 'Assigned');
+
+    const rows = agents.length + Number(this.hasSharedQueue);
+    const [wanted, least, most] = this.isNarrow ? [84, 12, 28] : [132, 17, 60];
+    const crowded = 320 / rows;
+    this.pitch = Math.max(1, Math.min(crowded, Math.max(least, Math.min(most, wanted / rows))));
+    this.lanesHeight = Math.round(this.pitch * rows);
+    this.taskHeight = tasks.length === 0 ? 0 : this.isNarrow ? 20 : 26;
+    this.brush = new Brush(canvas, width, this.lanesHeight + AXIS + (isStream ? RESPONSES : this.taskHeight));
+  }
+
+  /** Returns the pixel of a time in the last drawing. */
+  x(time: number): number {
+    return this.left + (time / this.window) * (this.right - this.left);
+  }
+
+  draw(time: number, state: Snapshot, { window, response }: Scales): void {
+    this.window = window;
+    this.brush.clear();
+    this.drawClock();
+    for (const agent of this.history.team.lanes.keys()) this.drawLane(agent, time);
+    this.drawCursor(time, state);
+
+    if (response === undefined) return this.drawTasks(state.tasks);
+    this.drawQueues(Math.min(time, this.history.team.end), state);
+    this.drawResponses(time, response);
+  }
+
+  /** Describes what is at a pixel, as far as the race has come. */
+  describe(x: number, y: number, time: number): string {
+    const { lanes, tasks, agents } = this.history.team;
+    const share = (x - this.left) / (this.right - this.left);
+    if (y > this.lanesHeight + AXIS) return this.isStream ? '' : (tasks[Math.floor(share * tasks.length)]?.name ?? '');
+
+    const at = share * this.window;
+    const agent = Math.floor(y / this.pitch);
+    const span = lanes[agent]?.findLast(({ start, end }) => start <= at && at < Math.min(end, time));
+    if (!span) return '';
+    const what = [this.taskLabels(span)[0], span.lost ? 'overwritten and not repeated' : span.class];
+    return `${agents[agent]}: ${what.filter(Boolean).join(', ')}, ${duration(span.start)} to ${duration(span.end)}`;
+  }
+
+  private drawClock(): void {
+    const { brush } = this;
+    brush.font(11);
+    for (const tick of timeTicks(this.window, (this.right - this.left) / TICK_DISTANCE)) {
+      const x = Math.round(this.x(tick));
+      brush.box('soft', x, 0, 1, this.lanesHeight + 2);
+      const label = roundDuration(tick);
+      if (x + brush.measure(label) / 2 <= brush.width) brush.text('faint', label, x, this.lanesHeight + 9, 'center');
+    }
+  }
+
+  private drawLane(agent: number, time: number): void {
+    const { brush, pitch } = this;
+    const { lanes, agents } = this.history.team;
+    const gap = pitch >= 24 ? 5 : pitch >= 8 ? 2 : 0;
+    const [y, height] = [agent * pitch, pitch - gap];
+
+    if (pitch >= 11) {
+      brush.font(Math.min(13, pitch - 2));
+      const name = this.isNarrow ? String(agent + 1) : shorten(agents[agent] ?? '', 11);
+      brush.text('faint', name, this.left - 8, y + height / 2, 'right');
+    }
+
+    brush.font(this.isNarrow ? 10 : 12, 600);
+    for (const span of lanes[agent]!) {
+      if (span.start >= time) break;
+      const from = this.x(span.start);
+      const whole = this.x(Math.min(span.end, time)) - from;
+      // A gap tells one call from the next, unless it would swallow the bar.
+      const width = whole > 4 && span.class !== 'waiting' ? whole - 1 : whole;
+      const fill = fillOf(span);
+
+      brush.box(fill, from, y, width, height, span.class === 'waiting' ? 0 : Math.min(4, height / 4));
+      if (isHatched(fill) && width > 8 && height > 8) brush.outline(fill, from, y, width, height, Math.min(4, height / 4));
+      if (height >= 14 && span.step !== null) this.label(span, from, y + height / 2, width);
+    }
+  }
+
+  /** Returns what a bar may say, the longest first. */
+  private taskLabels(span: ClassifiedSpan): string[] {
+    const [first, ...others] = this.history.tasksOf(span);
+    if (!first) return [];
+    if (others.length === 0) return first.number ? [first.name, `#${first.number}`] : [first.name];
+
+    const count = `${others.length + 1} tasks`;
+    return span.class === 'useful' ? [`${count} in one call`, count] : [count];
+  }
+
+  private label(span: ClassifiedSpan, from: number, middle: number, width: number): void {
+    const { brush } = this;
+    const fill = fillOf(span);
+    if (width < 12) return;
+    const names = this.taskLabels(span);
+    if (!isHatched(fill)) {
+      const text = brush.fitting(fill === 'useful' ? names : [], width - 9);
+      return text ? brush.text('on-useful', text, from + 6, middle) : undefined;
+    }
+
+    // Stripes need a plate under the text, and must still show beside it.
+    const word = fill === 'lost' ? 'overwritten' : fill;
+    const text = brush.fitting([...names.slice(0, 1).map((name) => `${name}: ${word}`), ...names], width - (this.isNarrow ? 16 : 22));
+    if (!text) return;
+    const height = this.isNarrow ? 13 : 17;
+    brush.box('paper', from + 4, middle - height / 2, brush.measure(text) + 8, height, 3);
+    brush.text('ink', text, from + 8, middle);
+  }
+
+  private drawCursor(time: number, { tasks }: Snapshot): void {
+    const { brush } = this;
+    const { end, ending } = this.history.team;
+    if (time < end) return brush.box('ink', this.x(time) - 1, 0, 2, this.lanesHeight);
+
+    const isWhole = tasks.every(({ stage }) => stage !== 'lost');
+    const tone = ending === 'completed' && isWhole ? 'good' : 'bad';
+    const x = this.x(end);
+    brush.box(tone, x - 1, 0, 3, this.lanesHeight);
+    brush.font(this.isNarrow ? 14 : 17, 700);
+    const words = `${ending !== 'completed' ? 'Stopped at' : isWhole ? 'Finished in' : 'Incomplete at'} ${duration(end)}`;
+    if (brush.fitting([words], this.right - x - 14)) brush.text(tone, words, x + 12, this.lanesHeight / 2 - 2);
+  }
+
+  private drawTasks(tasks: TaskState[]): void {
+    const { brush, taskHeight: height } = this;
+    if (tasks.length === 0) return;
+    const y = this.lanesHeight + AXIS;
+    brush.font(this.isNarrow ? 11 : 13);
+    brush.text('faint', 'tasks', this.left - 8, y + height / 2, 'right');
+
+    const pitch = (this.right - this.left) / tasks.length;
+    const width = pitch - (pitch > 24 ? 3 : pitch > 4 ? 1 : 0);
+    for (const [index, task] of tasks.entries()) {
+      const x = this.left + index * pitch;
+      if (width < 6) brush.box(COMPACT_TILES[task.stage], x, y, width, height);
+      else this.drawTask(task, this.history.team.tasks[index]!, x, y, width);
+    }
+  }
+
+  private drawTask({ stage, attempts }: TaskState, task: Task, x: number, y: number, width: number): void {
+    const { brush, taskHeight: height } = this;
+    if (stage === 'absent') return;
+    const isRepeated = attempts > 1;
+    const [ground, edge] = TILES[stage];
+    brush.box(isRepeated && stage !== 'lost' ? 'duplicated-ground' : ground, x, y, width, height, 4);
+    brush.outline(isRepeated && stage !== 'lost' ? 'waste-ink' : edge, x, y, width, height, 4, isRepeated && width > 20 ? 2 : 1);
+
+    const mark = stage === 'done' ? '✓' : '';
+    const name = String(task.number ?? task.name);
+    const plain = mark ? [...(task.number ? [] : [`${mark} ${name}`]), mark] : [name];
+    const texts = stage === 'lost' ? [`${name}: lost`, 'lost', '✕'] : isRepeated ? [`${mark} ×${attempts}`.trim(), `×${attempts}`] : plain;
+    brush.font(this.isNarrow ? 8.5 : 12, !this.isNarrow && (isRepeated || stage === 'lost') ? 700 : 400);
+    const text = brush.fitting(texts, width - (this.isNarrow ? 1 : 6));
+    if (text) brush.text(stage === 'open' ? 'faint' : 'ink', text, x + width / 2, y + height / 2, 'center');
+  }
+
+  /** Draws the waiting tasks in front of each agent. */
+  private drawQueues(time: number, { queues, sharedQueue }: Snapshot): void {
+    const { brush, pitch } = this;
+    const size = Math.max(1, Math.min(QUEUED_TASK, pitch - 5));
+    const from = this.x(time) + 6;
+    const room = Math.max(1, Math.floor((brush.width - from - 20) / (size + 2)));
+
+    brush.font(11, 600);
+    for (const [row, length] of (this.hasSharedQueue ? [...queues, sharedQueue] : queues).entries()) {
+      const middle = row * pitch + (pitch - 2) / 2;
+      for (let place = 0; place < Math.min(length, room); place++) {
+        brush.box('queued', from + place * (size + 2), middle - size / 2, size, size, 2);
+      }
+      if (length > room) brush.text('ink', `+${length - room}`, from + room * (size + 2), middle);
+    }
+
+    brush.font(Math.min(13, pitch - 2));
+    if (this.hasSharedQueue) brush.text('faint', 'shared', this.left - 8, (queues.length + 0.5) * pitch - 1, 'right');
+  }
+
+  /** Draws a stem for each finished task, as tall as its response time. */
+  private drawResponses(time: number, longest: number): void {
+    const { brush } = this;
+    const bottom = brush.height - 1;
+    const height = RESPONSES - 8;
+    brush.box('line', this.left, bottom, this.right - this.left, 1);
+    brush.font(this.isNarrow ? 9 : 11);
+    brush.text('faint', 'response', this.left - 4, bottom - 22, 'right');
+    brush.text('faint', 'time', this.left - 4, bottom - 10, 'right');
+    brush.box('soft', this.left, bottom - height, this.right - this.left, 1);
+    brush.text('faint', roundDuration(Math.round(longest)), this.right + 4, bottom - height);
+
+    for (const { at, seconds } of this.history.responses) {
+      if (at > time) break;
+      const stem = Math.max(1, (height * seconds) / longest);
+      brush.box('queued', this.x(at) - 0.75, bottom - stem, 1.5, stem);
+    }
+  }
+}
+
+/** The ground and the edge of a task's tile. */
+const TILES: Record<Exclude<TaskState['stage'], 'absent'>, [string, string]> = {
+  open: ['paper', 'line'],
+  active: ['active-ground', 'useful'],
+  done: ['done-ground', 'good'],
+  lost: ['wrong-ground', 'wrong'],
+};
+/** The fill of a tile that is too small for an edge. */
+const COMPACT_TILES: Record<TaskState['stage'], string> = { absent: 'paper', open: 'waiting', active: 'useful', done: 'good', lost: 'bad' };

@@ -1,0 +1,95 @@
+//! The Race view: two teams on the same job, the same random draws and one clock.
+
+mod remedy;
+mod sides;
+mod team;
+
+use brooks::commands::{Entrant, RaceRuns};
+use brooks::experiment::LoggedRun;
+use brooks::record::{Ending, Metrics};
+use brooks::scenario::{Node, ScenarioFile};
+use serde_json::{Value, json};
+
+use crate::answer::Failure;
+use crate::command::command;
+use crate::controls;
+use crate::curve::architectures;
+use crate::question::RaceQuestion;
+use crate::race::sides::{Side, Sides};
+use crate::run::check_size;
+use crate::setup::Changes;
+
+pub(crate) use remedy::answer as remedies;
+
+/// Runs of each team, unless the job is large.
+const RUNS: u64 = 60;
+
+/// Simulates many runs of both teams, and returns their times and the lanes of one. Recordings are in `attached`.
+pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, Failure> {
+    let Sides { common, changes, sides, notes } = Sides::new(question, attached)?;
+
+    let mut entrants = Vec::new();
+    for side in &sides {
+        if let Side::Simulated(file) = side {
+            let scenario = file.scenario()?;
+            check_size(&scenario)?;
+            entrants.push(Entrant::new("", scenario));
+        }
+    }
+    let runs = RaceRuns::new(entrants, RUNS);
+    let typical = runs.typical();
+    let replication = question.replication.unwrap_or(typical);
+
+    let mut simulated = runs.teams();
+    let mut teams = Vec::new();
+    for side in &sides {
+        let team = match side {
+            Side::Recorded(trace) => team::recorded(trace)?,
+            Side::Simulated(file) => {
+                let Some((entrant, all)) = simulated.next() else { continue };
+                let run = LoggedRun::simulate(entrant.scenario(), replication);
+                let mut team = team::simulated(file, entrant.scenario(), &run)?;
+                team["runs"] = all.iter().map(dot).collect();
+                team
+            }
+        };
+        teams.push(team);
+    }
+
+    let scenario = common.scenario()?;
+    let has_recording = sides.iter().any(|side| matches!(side, Side::Recorded(_)));
+    Ok(json!({
+        "teams": teams,
+        "replication": replication,
+        "typical": typical,
+        "stream": runs.is_stream(),
+        "agents": scenario.team.len(),
+        "controls": controls::values(&common, &scenario),
+        "architectures": architectures(&common, &common),
+        "notes": notes,
+        "command": (!has_recording).then(|| compare_command(question, &changes, &common)),
+    }))
+}
+
+/// Returns the result of one of many runs.
+fn dot(run: &Metrics) -> Value {
+    json!({
+        "completed": run.ending == Ending::Completed,
+        "end": run.makespan.as_secs(),
+        "response": run.response_s,
+        "quality": run.quality,
+    })
+}
+
+/// Returns the command that compares the same teams and draws their typical run.
+fn compare_command(question: &RaceQuestion, changes: &Changes, common: &ScenarioFile) -> String {
+    let own = common.root().key("architecture").map_or_else(|| "self_claim".to_owned(), Node::to_string);
+    let mut variants = Vec::new();
+    for side in &question.sides {
+        let settings: Vec<String> = side.settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
+        variants.push(if settings.is_empty() { format!("architecture={own}") } else { settings.join("+") });
+    }
+
+    let more = [("--between", variants.join(",")), ("-r", RUNS.to_string()), ("--timeline", "race.svg".to_owned())];
+    command("compare", &question.setup, changes, &more)
+}

@@ -1,0 +1,88 @@
+//! One run of a team as JSON: its lanes, its steps and what happened to its tasks. Times are in seconds.
+
+use brooks::experiment::LoggedRun;
+use brooks::record::{Entry, Facts, Log, Metrics, RunLanes, Stats, TaskEventKind};
+use brooks::scenario::{Node, ScenarioFile};
+use brooks::simulation::{Pacing, Scenario};
+use brooks::trace::{Trace, replay};
+use brooks::workload::TaskId;
+use serde_json::{Value, json};
+
+use crate::answer::Failure;
+use crate::curve::name_of;
+use crate::scene::{classified_lanes, variant_name};
+
+/// Most log entries of a run that is animated.
+const MOST_ENTRIES: usize = 100_000;
+
+pub(super) fn simulated(file: &ScenarioFile, scenario: &Scenario, run: &LoggedRun) -> Result<Value, Failure> {
+    let mut stats = Stats::new(scenario.team_prices());
+    run.log.replay(&mut stats);
+    let metrics = stats.metrics();
+
+    let root = file.root();
+    let mut team = describe(&run.facts, &run.log, &metrics)?;
+    team["digest"] = metrics.digest().to_string().into();
+    team["setup"] = json!({
+        "architecture": scenario.architecture_name,
+        "written": root.key("architecture").map(Node::to_string),
+        "claims": root.get("architecture.self_claim.claims").and_then(Node::text),
+        "dispatch": root.get("architecture.dispatcher.to").and_then(Node::text),
+        "rounds": matches!(scenario.pacing, Pacing::Rounds { .. }),
+        "consistency": root.key("consistency").map_or("last_writer_wins", name_of),
+    });
+    Ok(team)
+}
+
+pub(super) fn recorded(trace: &Trace) -> Result<Value, Failure> {
+    let mut log = Log::default();
+    let metrics = replay::replay(trace, &mut log).metrics;
+
+    let mut team = describe(&replay::facts(trace), &log, &metrics)?;
+    team["recording"] = trace.header.trace.as_str().into();
+    team["runs"] = json!([]);
+    Ok(team)
+}
+
+fn describe(facts: &Facts, log: &Log, metrics: &Metrics) -> Result<Value, Failure> {
+    if log.entries.len() > MOST_ENTRIES {
+        return Err("This run has too many events to animate. Use brooks compare --timeline instead."
+            .to_owned()
+            .into());
+    }
+
+    let lanes = RunLanes::new(log);
+    let steps = lanes.steps.iter().map(|(step, _)| {
+        json!({
+            "agent": step.agent.index(), "start": step.start.as_secs(), "end": step.end.as_secs(),
+            "kind": variant_name(&step.kind), "task": step.task.map(TaskId::index), "tasks": step.tasks,
+            "tokens": u64::from(step.input_tokens) + u64::from(step.output_tokens),
+        })
+    });
+    let tasks = facts.tasks.iter().map(|task| {
+        let writes: Value = task.writes.iter().map(|&file| facts.artifact(file)).collect();
+        json!({ "name": task.name, "writes": writes, "release": task.release.as_secs() })
+    });
+
+    Ok(json!({
+        "agents": facts.agents.iter().take(log.agents()).map(|agent| agent.name.as_str()).collect::<Value>(),
+        "end": lanes.end.as_secs(),
+        "ending": metrics.ending.name(),
+        "lanes": classified_lanes(&lanes),
+        "steps": steps.collect::<Value>(),
+        "tasks": tasks.collect::<Value>(),
+        "events": log.entries.iter().filter_map(|entry| task_event(facts, entry)).collect::<Value>(),
+    }))
+}
+
+fn task_event(facts: &Facts, entry: &Entry) -> Option<Value> {
+    let Entry::Task(event) = entry else { return None };
+    // A recording may have events that name no task.
+    facts.tasks.get(event.task.index())?;
+
+    Some(json!({
+        "at": event.at.as_secs(), "task": event.task.index(), "agent": event.agent.index(),
+        "kind": variant_name(&event.kind),
+        "wrong": event.kind == TaskEventKind::Completed { right: false },
+    }))
+}

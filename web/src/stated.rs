@@ -1,0 +1,25 @@
+//! What a scenario file itself says about the keys that the page overrides. The page compares this before and after an edit.
+
+use brooks::scenario::Node;
+use serde_json::{Value, json};
+
+use crate::answer::Failure;
+use crate::controls;
+use crate::setup::Setup;
+
+/// Returns the value of each control, and the text at each of the `paths`.
+pub(crate) fn answer(setup: &Setup, paths: &[String]) -> Result<Value, Failure> {
+    let file = setup.original()?;
+
+    let mut values = Vec::new();
+    for path in paths {
+        let path = file.full_path(path);
+        let axis = file.axes().iter().find(|axis| axis.path == path);
+        let swept: Option<Vec<String>> = axis.map(|axis| axis.values.iter().map(Node::to_string).collect());
+        values.push(
+            json!({ "value": file.root().get(&path).map(Node::to_string), "axis": swept.map(|it| it.join(", ")) }),
+        );
+    }
+
+    Ok(json!({ "controls": controls::values(&file, &file.scenario()?), "paths": values }))
+}

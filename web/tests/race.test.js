@@ -1,0 +1,197 @@
+// The Race view in Chromium, against the native binary.
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { finished, launch, open, repeat, screenshot, serve, text } from './browser.js';
+
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+let server;
+let browser;
+
+before(async () => {
+  [server, browser] = await Promise.all([serve(), launch()]);
+});
+
+after(async () => {
+  await browser?.close();
+  server?.close();
+});
+
+/** Acts, and waits until the page shows other runs. */
+async function change(page, action) {
+  const digest = await text(page, 'digest');
+  await action();
+  await page.waitForFunction((old) => document.getElementById('digest').textContent !== old, digest);
+  await finished(page);
+}
+
+/** Returns the running counts of a team: done, tokens, waste, and waiting or response time. */
+const counts = (page, team) => page.locator(`#team-${team} dd`).allTextContents();
+
+test('the page opens on the race, which pauses once at the first collision and ends with a winner', async () => {
+  const { page, faults } = await open(browser, server.address, { reducedMotion: 'no-preference' });
+  assert.match(await text(page, 'question'), /^Four LLM agents/);
+  assert.match(await text(page, 'team-a-title'), /Centralized/);
+  assert.match(await text(page, 'team-b-title'), /Decentralized/);
+
+  assert.match(await text(page, 'race-sentence'), /agents picked task \d+, so/);
+  assert.equal(await text(page, 'race-play'), 'Continue');
+  await page.click('#race-continue');
+  await page.locator('#race-note.outcome').waitFor();
+  assert.match(await text(page, 'race-sentence'), /^A wins/);
+  assert.match(await text(page, 'race-reason'), /^B wasted \d+ % .* another agent also did/);
+  assert.equal((await counts(page, 'b'))[0], '20 of 20');
+  assert.match(await text(page, 'luck'), /^No\. A was faster in/);
+
+  await page.fill('#race-scrub', '0');
+  assert.deepEqual((await counts(page, 'b')).slice(0, 3), ['0 of 20', '0', '0 %']);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('the counts at the end are those of the picture that the command draws', async () => {
+  const { page } = await open(browser, server.address);
+  await page.click('#race-end');
+  const cwd = mkdtempSync(join(tmpdir(), 'brooks-'));
+  try {
+    await repeat(page, { cwd });
+    const picture = readFileSync(join(cwd, 'race.svg'), 'utf8');
+    for (const team of ['a', 'b']) {
+      const [, tokens, waste] = await counts(page, team);
+      assert(picture.includes(`${tokens} tokens · ${waste} of its working time wasted`), `${team}: ${tokens}, ${waste}`);
+    }
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+  await page.close();
+});
+
+test('the remedy removes the duplicates, and a shared link reopens the same race', async () => {
+  const { page, faults } = await open(browser, server.address, { permissions: ['clipboard-read', 'clipboard-write'] });
+  assert.equal(await text(page, 'race-play'), 'Continue', 'with reduced motion, nothing plays by itself');
+  assert.equal(await text(page, 'race-fix'), 'Fix B: claim before working');
+  assert.match(await text(page, 'race-effect'), /\d+ % less time/);
+
+  await change(page, () => page.locator('#race-fix').press('Enter'));
+  assert.match(await text(page, 'team-b-title'), /claim, then work/);
+  assert.doesNotMatch(await text(page, 'race-legend'), /another agent did it too/);
+
+  await change(page, () => page.locator('#dots').press('End'));
+  await page.fill('#race-scrub', '100');
+  await page.click('#share');
+  await page.getByText('Link copied.').waitFor();
+  const again = await open(browser, await page.evaluate(() => navigator.clipboard.readText()));
+  for (const id of ['digest', 'race-clock', 'team-a', 'team-b', 'race-run']) assert.equal(await text(again.page, id), await text(page, id), id);
+  assert.deepEqual([...faults, ...again.faults], []);
+  await Promise.all([page.close(), again.page.close()]);
+});
+
+test('a click on a dot plays its run', async () => {
+  const { page } = await open(browser, server.address);
+  assert.equal(await page.locator('#dots circle').count(), 120);
+  assert.match(await text(page, 'race-run'), /closest to each team’s median/);
+
+  const dot = page.locator('#dots circle:not(.shown)').last();
+  const run = await dot.getAttribute('data-run');
+  await change(page, () => dot.click({ force: true }));
+  assert.equal(await page.locator('#dots .shown').first().getAttribute('data-run'), run);
+  await change(page, () => page.click('#race-typical'));
+  assert.match(await text(page, 'race-run'), /closest to each team’s median/);
+  await page.close();
+});
+
+test('either side takes an architecture, a setting or a recording', async () => {
+  const { page, faults } = await open(browser, server.address);
+  await page.click('#change-a summary');
+  await change(page, () => page.selectOption('#architecture-a', 'lead_dynamic'));
+  assert.match(await text(page, 'team-a-title'), /a lead hands out tasks/);
+
+  await page.fill('#setting-a', 'team.agnets=6');
+  await page.press('#setting-a', 'Enter');
+  assert.match(await page.locator('#change-a #errors li').first().textContent(), /agnets/);
+  await page.getByRole('button', { name: 'Remove team.agnets = 6' }).click();
+  await page.fill('#setting-a', 'team.agents=6');
+  await change(page, () => page.press('#setting-a', 'Enter'));
+  assert.match(await text(page, 'team-a-title'), /6 agents/);
+
+  const trace = new URL('../../traces/self-claim.steps.jsonl', import.meta.url).pathname;
+  await change(page, () => page.setInputFiles('#recording-b', trace));
+  assert.match(await text(page, 'team-b-title'), /A recorded team/);
+  await page.click('#race-end');
+  for (const team of ['a', 'b']) assert.match((await counts(page, team))[0], / of 20$/);
+  assert.notEqual((await counts(page, 'b'))[2], '0 %');
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('four lessons open on a race, and their other links keep their views', async () => {
+  const { page, faults } = await open(browser, server.address);
+  await page.click('#lessons-open');
+  await page.getByRole('link', { name: /^Stragglers and/ }).click();
+  await page.locator('#guess-none').waitFor();
+  assert(await page.locator('#race').isHidden(), 'the race would give away the answer');
+
+  const pauses = { claims: /agents picked/, stragglers: /had to wait for/, 'lost-updates': /erased/, scheduling: /tasks wait for/ };
+  for (const [lesson, sentence] of Object.entries(pauses)) {
+    await change(page, () => page.goto(`${server.address}#lesson=${lesson}&guess=a`));
+    assert.match(await text(page, 'race-sentence'), sentence);
+    await screenshot(page, `race-${lesson}`);
+  }
+  await page.click('#race-end');
+  assert.match(await text(page, 'race-sentence'), /^A wins on mean response time/);
+
+  await page.goto(`${server.address}#view=watch&lesson=stragglers&version=1&guess=c`);
+  await page.locator('#stage').waitFor();
+  await page.click('#version-race');
+  await page.locator('#team-a canvas').waitFor();
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('Watch hatches waste, and judges a stream by its response time', async () => {
+  const { page } = await open(browser, `${server.address}#view=watch&scenario=conflicts`);
+  assert.equal(await page.locator('#lanes .hatched path').count(), 1);
+
+  await change(page, () => page.goto(`${server.address}#view=watch&scenario=load-balancing`));
+  assert.match(await text(page, 'advice'), /mean response time of/);
+  assert.equal(await page.locator('#lanes .hatched path').count(), 0);
+  await page.close();
+});
+
+test('an edit of the file replaces a moved slider, and its errors stand beside it', async () => {
+  const { page } = await open(browser, `${server.address}#view=race&parallel=0.5&run-agents=3`);
+  await page.click('#text-part summary');
+  const original = await page.inputValue('#text');
+
+  await page.fill('#text', original.replace('parallel_fraction: 0.9,', 'parallel_fraction: 7,'));
+  assert.match(await page.locator('#text-errors li').first().textContent(), /parallel_fraction/);
+  await change(page, () => page.fill('#text', original.replace('parallel_fraction: 0.9,', 'parallel_fraction: 0.2,')));
+  assert.equal(await text(page, 'race-parallel-value'), '20 %');
+  assert.equal(await text(page, 'race-agents-value'), '3', 'the other slider stays');
+  await page.close();
+});
+
+for (const [name, options] of Object.entries({
+  light: { colorScheme: 'light' },
+  dark: { colorScheme: 'dark' },
+  phone: { colorScheme: 'light', viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true },
+})) {
+  test(`the race is accessible and has both teams on the first screen: ${name}`, async () => {
+    const { page, faults } = await open(browser, server.address, options);
+    await page.locator('#race-fix').waitFor();
+    await screenshot(page, `race-pause-${name}`);
+    const { y, height } = await page.locator('#team-b').boundingBox();
+    assert(y + height <= page.viewportSize().height, `team B ends at ${y + height}`);
+
+    await page.evaluate(axe);
+    const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ['violations'] }));
+    assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 160)}`), []);
+    assert((await page.evaluate(() => document.documentElement.scrollWidth)) <= page.viewportSize().width);
+    assert.deepEqual(faults, []);
+    await page.close();
+  });
+}
