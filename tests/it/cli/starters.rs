@@ -30,7 +30,8 @@ fn listed_starters_are_short_and_rely_on_no_hidden_default() {
         assert!(!ran.stdout.contains("Assumed:"), "{}", ran.stdout);
         let notes = ran.stderr;
         // Any debate and any workflow has one note on its model.
-        assert_eq!(notes.lines().count(), usize::from(matches!(name, "debate" | "token-limit")), "{notes}");
+        let is_workflow = text.contains("workflow:");
+        assert_eq!(notes.lines().count(), usize::from(name == "debate" || is_workflow), "{notes}");
     }
     brooks("new --from debate").run().fails(2, "PATH");
 }
