@@ -142,6 +142,13 @@ fn text_log_has_keys_for_its_labels() {
 }
 
 #[test]
+fn rare_label_in_a_quoted_prompt_is_not_a_field() {
+    let record = |number: u32| format!("{} model=gpt-4.1 took=3s in=1000 out=500\n", at(10 * number));
+    let log = (0..12).map(record).collect::<String>() + "The end: never\nerror: typo\nend=soon\n";
+    assert_eq!(totals("app.log", &log, "input_tokens=in,output_tokens=out"), Totals::standard(12));
+}
+
+#[test]
 fn mapping_overrides_a_detected_format() {
     let line = |kind: &str, time| json!({ "uuid": time, "parentUuid": null, "sessionId": "s", "timestamp": at(time), "type": kind, "u": { "i": 1000 } });
     let mut reply = line("assistant", 3);

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use super::path;
 use super::records::Record;
+use super::{path, text};
 use crate::trace::import::spans::key_words::{counts_tokens, has_any, words};
 
 /// Starts a path that is looked up in the objects around a row.
@@ -36,6 +36,11 @@ pub(in crate::trace::import) struct Row<'a> {
 }
 
 impl Row<'_> {
+    /// Returns true for a record of a log in text.
+    pub(in crate::trace::import) fn is_text(&self) -> bool {
+        self.value.get(text::LINE_KEY).is_some_and(Value::is_string) && self.value.get(text::NUMBERS_KEY).is_some()
+    }
+
     pub(in crate::trace::import) fn find(&self, wanted: &str) -> Option<Value> {
         if let Some(value) = path::find(self.value, wanted) {
             return Some(value);

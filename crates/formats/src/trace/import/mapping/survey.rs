@@ -115,9 +115,7 @@ impl KeySurvey {
         for row in rows.iter().take(MAX_ROWS) {
             survey.rows += 1;
             // The keys of a log in text are words from its lines, which may quote a prompt.
-            let is_text = row.value.get(text::LINE_KEY).is_some_and(Value::is_string)
-                && row.value.get(text::NUMBERS_KEY).is_some();
-            survey.visit(row.value, "", 0, is_text);
+            survey.visit(row.value, "", 0, row.is_text());
 
             if row.key.is_some() {
                 survey.add(OWN_KEY, row.key.map_or(Sample::Hidden, |key| sample("", &key.into())));
@@ -146,6 +144,7 @@ impl KeySurvey {
     fn visit(&mut self, value: &Value, path: &str, depth: usize, is_in_text: bool) {
         match value {
             _ if depth > MAX_DEPTH || !path::is_filled(value) => {}
+            _ if path == text::LINE_KEY && is_in_text => self.add(path, Sample::Hidden),
             Value::Object(map) => {
                 for (key, inner) in map {
                     self.visit_key(inner, path, key, depth, is_in_text);

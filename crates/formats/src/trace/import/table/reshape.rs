@@ -3,6 +3,7 @@
 use serde_json::{Map, Value};
 
 use super::nested;
+use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{plural, suggest};
 use crate::table::{ImportContext, MAX_CELL_TEXT, SourceFile};
 use crate::trace::import::mapping::parts::{self, Condition, Mapping};
@@ -10,6 +11,7 @@ use crate::trace::import::mapping::path;
 use crate::trace::import::mapping::records::Records;
 use crate::trace::import::mapping::rows::{self, Row};
 use crate::trace::import::mapping::survey::KeySurvey;
+use crate::trace::import::spans::key_words::{has_any, words};
 
 /// Column with the id that the rows of a call share.
 pub(super) const PAIR: &str = "(pair)";
@@ -107,7 +109,8 @@ impl<'a> Selection<'a> {
 
     /// Returns the kept rows with a column for each part of the mapping.
     pub(super) fn to_lines(&self, file: &str, mapping: &Mapping) -> SourceFile {
-        let rows = self.kept.iter().map(|row| (row.line, flat_row(row, mapping)));
+        let stray = stray_labels(&self.kept);
+        let rows = self.kept.iter().map(|row| (row.line, flat_row(row, mapping, &stray)));
         nested::as_lines(&SourceFile { path: file.to_owned(), bytes: Vec::new() }, rows)
     }
 }
@@ -121,11 +124,29 @@ fn is_kept(row: &Row<'_>, mapping: &Mapping) -> bool {
     mapping.keep.iter().all(holds) && !mapping.drop.iter().any(holds)
 }
 
-fn flat_row(row: &Row<'_>, mapping: &Mapping) -> Map<String, Value> {
+/// Returns the rare labels of a log in text. They usually come from a quoted prompt, so no field is guessed from them.
+fn stray_labels<'a>(rows: &[Row<'a>]) -> SortedSet<&'a str> {
+    /// A label is rare if fewer than one in so many rows has it.
+    const RARE: usize = 10;
+    const CALL_WORDS: &str = "token tokens model latency duration elapsed cost";
+
+    let mut counts: SortedMap<&str, usize> = SortedMap::new();
+    for labels in rows.iter().filter(|row| row.is_text()).filter_map(|row| row.value.as_object()) {
+        for label in labels.keys() {
+            *counts.entry(label.as_str()).or_default() += 1;
+        }
+    }
+
+    let rare = counts.into_iter().filter(|(_, count)| RARE * count < rows.len()).map(|(label, _)| label);
+    rare.filter(|label| !has_any(&words(label), CALL_WORDS)).collect()
+}
+
+fn flat_row(row: &Row<'_>, mapping: &Mapping, stray: &SortedSet<&str>) -> Map<String, Value> {
     let find = |path: &str| row.find(path);
 
     // The row's own keys stay, for the fields that the mapping leaves to be guessed.
     let mut flat = nested::expanded(row.value.as_object().cloned().unwrap_or_default());
+    flat.retain(|key, _| !stray.contains(key.as_str()));
     drop_bulk(&mut flat);
     if let Some(group) = row.group {
         flat.entry("run_id").or_insert_with(|| format!("run {group}").into());
