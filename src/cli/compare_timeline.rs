@@ -8,7 +8,7 @@ use crate::cli::args::file_of;
 use crate::cli::console::{CommandResult, Console};
 use crate::commands::{Entrant, RaceRuns};
 use crate::experiment::Variant;
-use crate::prediction::designs::Contender;
+use crate::prediction::designs::{Contender, DesignComparison};
 use crate::problem::Note;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
@@ -60,15 +60,15 @@ pub(super) fn entrants(file: &ScenarioFile, variants: &[Variant], sizes: &[Node]
     entrants
 }
 
-/// Returns a team for each design, all with one seed. A recording is drawn as its simulation, and says so.
-pub(super) fn designs(contenders: &[Contender<'_>], seed: u64) -> Vec<Entrant> {
+/// Returns a team for each design. A recording is drawn as its simulation, and says so.
+pub(super) fn designs(contenders: &[Contender<'_>]) -> Vec<Entrant> {
+    // The comparison has already failed if a scenario is invalid.
+    let scenarios = DesignComparison::scenarios(contenders).unwrap_or_default();
+
     let mut entrants = Vec::new();
-    for contender in contenders {
-        let seeded = contender.file.with(&[("seed".to_owned(), seed.to_string())]);
-        if let Ok(scenario) = seeded.and_then(|file| file.scenario()) {
-            let basis = if contender.is_as_recorded { ", simulated" } else { "" };
-            entrants.push(Entrant::new(format!("{}{basis}", contender.label), scenario));
-        }
+    for (contender, scenario) in contenders.iter().zip(scenarios) {
+        let basis = if contender.is_as_recorded { ", simulated" } else { "" };
+        entrants.push(Entrant::new(format!("{}{basis}", contender.label), scenario));
     }
     entrants
 }
