@@ -13,14 +13,15 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
     ("workload.amdahl workload.chain workload.fork_join workload.layered workload.tree workload.random workload.lattice \
       workload.stream workload.tasks workload.file workload.trace workload.discovery workload.draw order scaling \
       verification agreement team.profile.prices", [SAME, REFUSED, SAME]),
-    ("workload.workflow workload.items workload.speakers workload.reading workload.prices roles tools",
+    ("workload.workflow workload.items workload.speakers workload.reading workload.prices workload.history \
+      workload.columns workload.requests.slots roles tools",
         [REFUSED, SAME, REFUSED]),
     ("workload.calls workload.scale workload.uncertainty workload.pace workload.tasks[].calls workload.tasks[].scale \
       teamwork", [REFUSED, REFUSED, SAME]),
     ("team.profile.batching team.profile.behaviour team.profile.habits", [SAME, REFUSED, REFUSED]),
     ("team.profile.variation team.profile.tool servers", [SAME, SAME, REFUSED]),
 
-    ("workload.requests", [REFUSED, "each request has its own slots, and they share only the provider and the servers",
+    ("workload.requests", [REFUSED, "team.agents applies to each request; workload.requests.slots makes a shared pool",
         REFUSED]),
     ("workload.size workload.tasks[].size", ["output tokens, which also weigh a task's time", REFUSED,
         "only weighs tasks against each other"]),
