@@ -185,7 +185,7 @@ test('the paper: recorded times stand beside simulated ones, and only a claim ca
 });
 
 test('claims: the page shows eight agents, and counts the duplicates that the command counts', async () => {
-  const { page } = await open(browser, `${server.address}#lesson=claims&guess=a`);
+  const { page } = await open(browser, `${server.address}#lesson=claims&version=1&guess=a`);
   const [, duplicates] = /(\d+) duplicate attempts/.exec(await repeat(page, { format: 'table' }));
   assert.match(await text(page, 'advice'), new RegExp(`^${duplicates} calls spent`));
   assert.equal(await page.locator('#stage .agent').count(), 8);
