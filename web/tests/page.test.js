@@ -63,7 +63,7 @@ test('Sweep opens on a speedup stack that three sliders reshape', async () => {
 test('the paper has the findings and the points of the CLI', async () => {
   const { page, faults } = await open(browser, `${server.address}#scenario=paper&runs=10`);
   const printed = (await repeat(page, { format: 'table' })).replaceAll(/\s+/g, ' ');
-  assert.match(await text(page, 'advice'), /of 42 results/);
+  assert.match(await text(page, 'advice'), /1,413 recorded runs/);
   assert(printed.includes(await text(page, 'advice')), printed);
   const { rows } = await repeat(page);
   assert.deepEqual(await page.locator('#points tbody td:last-child').allTextContents(), rows.map(({ digest }) => digest));
