@@ -369,10 +369,13 @@ impl Table {
     }
 }
 
-/// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole.
+/// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole, and so does `10 %`.
 pub(crate) fn broken(text: &str, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
-    for word in text.split(' ') {
+    let mut words = text.split(' ').peekable();
+    while let Some(word) = words.next() {
+        let unit = words.next_if(|next| next.starts_with('%'));
+        let word = &*unit.map_or(word.to_owned(), |unit| format!("{word} {unit}"));
         match lines.last_mut() {
             Some(line) if line.is_empty() => line.push_str(word),
             Some(line) if line.width() + 1 + word.width() <= room => line.extend([" ", word]),

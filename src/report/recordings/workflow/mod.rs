@@ -173,7 +173,7 @@ impl WorkflowReport {
         let mut screen = Screen {
             title: answer.result.scenario.clone(),
             answer: headline.answer,
-            job: [headline.job, Vec::from_iter(notes::recording(answer))].concat(),
+            job: [headline.job, Vec::from_iter(notes::recording(answer).or_else(|| notes::job(answer)))].concat(),
             tables: self.tables(most, has_steps || is_whole),
             warnings: headline.caveats,
             findings: sweep.told(if detail.is_verbose { usize::MAX } else { ON_SCREEN }),

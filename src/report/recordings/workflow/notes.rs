@@ -7,11 +7,24 @@ use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::recordings::workflow::remarks;
 use crate::report::render::number;
+use crate::report::wording::outcome::between;
 
 /// The most roles that are named.
 const MOST_ROLES: usize = 8;
 /// With fewer requests, the 95th percentile is little more than the slowest one.
 const ENOUGH_REQUESTS: usize = 20;
+
+/// Returns the job of a workflow that was written by hand. Under load, a run has many requests, and there is no such line.
+pub(super) fn job(answer: &WorkflowAnswer) -> Option<String> {
+    if answer.recorded.is_some() || answer.rows.iter().any(|row| row.rate.is_some()) {
+        return None;
+    }
+
+    let calls = || answer.result.rows.iter().filter_map(|row| Some(row.metric("llm_calls")?.mean));
+    let count =
+        between(calls().reduce(f64::min)?, calls().reduce(f64::max)?, |it| number::plain((it * 10.0).round() / 10.0));
+    Some(format!("Job: a request of {}.", plural(count, "call")))
+}
 
 /// Returns the check of Gustafson's law, and what is assumed of the calls.
 pub(super) fn assumed(answer: &WorkflowAnswer) -> Vec<String> {

@@ -13,7 +13,7 @@ use crate::report::render::chart::figure::{Figure, FigureBand, FigureLine, Figur
 use crate::report::render::number;
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
 use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
-use crate::report::wording::findings::{gain_reason, times};
+use crate::report::wording::findings::{at_most, gain_reason, times};
 use crate::report::wording::job::job_line;
 use crate::report::wording::{causes, conditions};
 
@@ -129,10 +129,10 @@ fn title(curve: &ShownCurve, found: &[Finding]) -> String {
 /// Says what keeps a team below its law.
 fn shortfall(ceiling: &Ceiling, team: &ShownTeam) -> Option<String> {
     let reached = team.speedup.estimate;
-    if let Some((resource, _)) = &ceiling.resource {
-        return Some(format!(", mainly because of {}", causes::name(resource)));
+    if let Some((resource, _)) = ceiling.resource.as_ref().filter(|_| ceiling.cause.is_none()) {
+        return Some(format!(", because of {}", causes::name(resource)));
     }
-    if let Some(path) = ceiling.critical_path {
+    if let Some(path) = ceiling.critical_path.filter(|_| ceiling.resource.is_none()) {
         return Some(format!(": the critical path allows {}", times(path, team.law)));
     }
 
@@ -348,7 +348,7 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, found: &[Finding]) -> 
     let fit = main.fitting_gunther().map(|(fit, _)| fit);
     let title = if fit.is_some() { "Gunther: more agents can be slower" } else { "More agents can be slower" };
     let subtitle = fit.map_or(String::new(), |fit| {
-        let error = number::whole_percent(fit.error.max(0.01));
+        let error = at_most(fit.error);
         format!("Dashed: the fitted law, within {error} (σ {:.2}, κ {:.4})", fit.sigma, fit.kappa)
     });
     let mut panel = empty_panel(main, title, subtitle);

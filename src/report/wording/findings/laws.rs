@@ -58,7 +58,7 @@ pub(crate) fn gain_reason(cause: &Cause) -> String {
 }
 
 /// Rounds an error up, since it is quoted as a bound.
-fn at_most(error: f64) -> String {
+pub(crate) fn at_most(error: f64) -> String {
     whole_percent((100.0 * error - 1e-6).ceil().max(1.0) / 100.0)
 }
 
@@ -181,6 +181,10 @@ fn limit<'a>(words: &FindingWords<'_>, finding: &Finding, ceiling: &'a Ceiling, 
     let law = law_name(ceiling.law);
     let predicted = times(ceiling.predicted, ceiling.predicted);
 
+    // Two numbers in a row would read as one.
+    let allowed =
+        if words.terms.is_workflow { format!("{predicted} at {team}") } else { format!("{team} {predicted}") };
+
     let highest = ceiling.reached.iter().copied().fold(0.0, f64::max);
     let resource = ceiling.resource.as_ref().filter(|(_, allows)| !is_of_many && highest <= SAME_RESOURCE * allows);
     let lower = match (resource, ceiling.critical_path) {
@@ -194,15 +198,15 @@ fn limit<'a>(words: &FindingWords<'_>, finding: &Finding, ceiling: &'a Ceiling, 
         let allows = times(allows, ceiling.predicted);
         let is_reached = ceiling.curves == 1 && allows == times(highest, ceiling.predicted);
         let text = if is_reached {
-            format!("{law}'s law allows {team} {predicted}, but {} {allows}, the limit of {name}", they_reach(words))
+            format!("{law}'s law allows {allowed}, but {} {allows}, the limit of {name}", they_reach(words))
         } else {
-            format!("{law}'s law allows {team} {predicted}, but {name} only {allows}")
+            format!("{law}'s law allows {allowed}, but {name} only {allows}")
         };
         return Limit { text, is_reached, resource: resource.map(|(cause, _)| cause) };
     }
 
     let text = match ceiling.law {
-        SerialLaw::Gustafson => format!("{law}'s law allows {team} {predicted} the work per hour on a growing job"),
+        SerialLaw::Gustafson => format!("{law}'s law allows {allowed} the work per hour on a growing job"),
         SerialLaw::Amdahl if !ceiling.is_cap => format!("{law}'s law predicts {predicted} for {team}"),
         SerialLaw::Amdahl if is_of_many => format!("{law}'s law caps {team} at {predicted}, and no team beats that"),
         SerialLaw::Amdahl => format!("{law}'s law caps {team} at {predicted}"),
@@ -236,7 +240,7 @@ pub(super) fn slower(
 
 pub(super) fn gunther(words: &FindingWords<'_>, finding: &Finding, [sigma, kappa]: [f64; 2], error: f64) -> String {
     format!(
-        "Gunther's law matches each speedup of that curve within {}, and peaks at {} (σ {sigma:.2}, κ {}).",
+        "Gunther's law matches each speedup of that curve within {}; the fit peaks at {} (σ {sigma:.2}, κ {}).",
         at_most(error),
         words.terms.in_words(finding.figure.value as u32, ""),
         significant(kappa)
