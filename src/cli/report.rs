@@ -89,8 +89,9 @@ fn print(
     let Some(answer) = whole.sweep(console.format == Format::Json) else { return console.emit(whole, None) };
     let (report, seed) = (SweepReport { sweep: answer.sweep(), origin }, answer.sweep().seed);
     let more = format!("charts, all points and assumptions: {}", output.display());
-    if answer.overview().is_some() && console.is_prose() {
+    if console.is_prose() {
         let mut screen = answer.parts(console.detail());
+        screen.legend.extend(answer.overview().is_none().then(|| report.endings() + "."));
         screen.closing.extend(whole.assumed_line());
         screen.closing.push(format!("Charts and all points: {}", output.display()));
         let mut document = screen.document(console.detail());

@@ -26,7 +26,7 @@ pub(super) fn verdict(
     if let Some((team, figures)) = advised.and_then(|team| Some((team, answer.outcome(team)?))) {
         let name = TERMS.in_words(team.agents, &variant(answer, team));
         let verb = condition.map_or("Use".to_owned(), |condition| format!("{condition}, the best is"));
-        return vec![format!("{verb} {name}: about {} on average.", outcome::figures(&figures)), reason(answer)];
+        return vec![format!("{verb} {name}: {}.", outcome::figures(&figures)), reason(answer)];
     }
     let most = answer.teams.iter().map(|team| team.runs.completing()).fold(0.0, f64::max);
     let hint = format!(

@@ -103,11 +103,8 @@ fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
     let ties = decision.iter().flat_map(|decision| &decision.ties).filter(|_| team.agents > 1);
     let ties: Vec<String> = ties.take(3).map(|&tie| short_organisation(answer, &answer.teams[tie])).collect();
     let ties = if ties.is_empty() { String::new() } else { format!("; it ties with {}", listed(&ties)) };
-    let mut lines = vec![
-        format!("Use {name}: about {} on average{ties}.", outcome::figures(&figures)),
-        outcome::range(&figures),
-        reason(answer),
-    ];
+    let mut lines =
+        vec![format!("Use {name}: {}{ties}.", outcome::figures(&figures)), outcome::range(&figures), reason(answer)];
     let all: Vec<_> = answer.teams.iter().filter_map(|team| answer.outcome(team)).collect();
     lines.extend(outcome::correction_note(all.iter()));
     let is_open = decision.is_some_and(|decision| !decision.is_settled);

@@ -55,8 +55,8 @@ fn the_readme_shows_the_first_lines_of_real_output() {
 fn slow_readme_sweep_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
-    assert!(answer.lines().count() <= 24 && answer.split_whitespace().count() <= 280, "{answer}");
-    let (screen, _) = answer.split_once("Details: -v").expect("the closing line");
+    assert!(answer.lines().count() <= 30 && answer.split_whitespace().count() <= 380, "{answer}");
+    let (screen, _) = answer.split_once("seed 42 ·").expect("the closing line");
     let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");
     let (_, after) = rest.split_once("```").expect("its end");

@@ -70,17 +70,14 @@ fn what_it_prints_is_the_verdict_in_every_format() {
     let at = folder.path();
     done(at, "sweep paper --set team.profile=sonnet-like -n 1,2 --reps 5 --no-progress -q -o out");
     let said = done(at, "report out");
-    assert!(
-        said.starts_with("The best team depends on the parallel fraction.\nWith parallel fraction 0.2, use "),
-        "{said}"
-    );
-    assert!(said.matches("\n  > ").count() == 3 && said.contains("repeat: brooks report out"), "{said}");
+    assert!(said.starts_with("The best team depends on the parallel fraction: use "), "{said}");
+    assert!(said.matches("s *").count() == 3 && said.contains("repeat: brooks report out"), "{said}");
     let json: Value = serde_json::from_str(&done(at, "report out --format json")).expect("a document");
     assert_eq!((&json["schema_version"], &json["points"], &json["of_points"]), (&1.into(), &12.into(), &12.into()));
     assert_eq!((json["scenario"].as_str(), json["page"].as_str()), (Some("paper"), Some("out/report.html")));
     assert_eq!(json["best"].as_array().map(Vec::len), Some(3));
     assert_eq!(json["runs"].as_u64(), Some(60));
-    assert!(done(at, "report out --format markdown").contains("| mean time |"));
+    assert!(done(at, "report out --format markdown").contains("| agents |"));
     let csv = done(at, "report out --format csv");
     assert_eq!(csv.lines().count(), 4, "{csv}");
 }
@@ -215,7 +212,7 @@ fn one_point_and_runs_that_never_complete() {
         "sweep paper --set team.profile=sonnet-like -n 1..3 --set limits.rounds=1 --reps 3 --no-progress -q -o never -a self_claim",
     );
     let said = done(at, "report never");
-    assert!(said.contains("no run completed") && said.contains("reached a limit"), "{said}");
+    assert!(said.contains("No run completed") && said.contains("reached a limit"), "{said}");
     assert!(read(at.join("never/report.html")).contains("nothing to draw"));
 }
 

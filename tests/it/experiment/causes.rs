@@ -87,7 +87,7 @@ fn slow_every_mechanism_has_a_switch() {
 fn healthy_team_has_no_bottleneck() {
     assert!(causes("run", &[]).is_empty());
     let text = command(&["run"], &[]).run().done();
-    assert!(text.contains("Bottleneck: only the work itself.") && !text.contains("Try "), "{text}");
+    assert!(!text.contains("Bottleneck") && !text.contains("Try "), "{text}");
 }
 
 #[test]

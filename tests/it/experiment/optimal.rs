@@ -43,7 +43,7 @@ fn slow_the_answer_does_not_depend_on_threads() {
 fn the_verdict_says_who_how_sure_and_where_to_stop() {
     let text = ends("optimal paper --agents 1..4 -a preassigned -v", 0);
     let lines: Vec<&str> = text.lines().collect();
-    assert!(lines[0].starts_with("Use ") && lines[0].contains("(preassigned): about "), "{text}");
+    assert!(lines[0].starts_with("Use ") && lines[0].contains("(preassigned): "), "{text}");
     assert!(lines[3].contains("--max-agents 8"), "{text}");
     assert!(lines[4].starts_with("under preassigned each added agent is worthwhile up to 4"), "{text}");
     for part in ["Kim and Nelson", "2 % of it", "Common random numbers cut the variance", "parallel_fraction = 0.9"] {
@@ -353,7 +353,7 @@ fn poor_quality_rules_a_team_out() {
     }
     // No team is better.
     let text = ends("optimal hello -a self_claim --max-agents 2 --set team.profile.detection=0", 0);
-    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 % on average.")), "{text}");
+    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 %.")), "{text}");
     assert!(!ends("optimal hello -a self_claim --max-agents 2", 0).contains("quality"));
 }
 

@@ -113,21 +113,17 @@ fn a_law_that_is_beaten_is_not_called_a_cap() {
 }
 
 #[test]
-fn a_law_that_could_be_beaten_states_its_condition() {
+fn a_law_that_could_be_beaten_is_no_cap_even_if_the_teams_stay_below_it() {
     // One slot holds every team to the speed of one agent.
     let job = TWELVE.replace("fraction: 1", "fraction: 0.5, free: beside") + "servers: [{slots: 1}]";
     let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
-    assert!(screen.contains("would cap 3 agents at 1.50x if nothing ran beside it"), "{screen}");
+    assert!(screen.contains("1.50x") && !screen.contains(" caps "), "{screen}");
 }
 
 #[test]
-fn losses_above_the_gap_come_with_the_gap() {
+fn shares_are_shown_only_with_their_caption() {
     let job = "workload: {tasks: 16, size: 100 tokens}\nteam: {profile: {latency: exponential(mean=30s)}}";
-    for (runs, is_lucky) in [(6, true), (32, false)] {
-        let options = format!("-n 1,8 -a preassigned -r {runs}");
-        let gap = 8.0 - number(&sweep(job, &options)["rows"][1]["speedup.mean"]);
-        let screen = brooks(&format!("sweep - {options}")).stdin(job.as_bytes()).run().done();
-        let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert_eq!(screen.contains(&format!("lost only {gap:.1}")), is_lucky, "{screen}");
-    }
+    let screen =
+        |more: &str| brooks(&format!("sweep - -n 1,4,8 -a preassigned -r 6 {more}")).stdin(job.as_bytes()).run().done();
+    assert!(!screen("").contains("losing") && screen("-v").contains("shares add up, but are not gains"));
 }

@@ -59,11 +59,15 @@ impl SweepReport<'_> {
     }
 
     pub(crate) fn verdict_of(&self, answer: &SweepAnswer<'_>) -> Vec<String> {
-        let layout = Layout::of(self.sweep);
         let mut lines = [answer.headline(), answer.all_notes()].concat();
-        lines.push(words::endings(self.sweep, &layout));
+        lines.push(self.endings());
         lines.extend(Some(words::missing(self.sweep, &self.origin)).filter(|line| !line.is_empty()));
         lines
+    }
+
+    /// Counts the points and how their runs ended.
+    pub(crate) fn endings(&self) -> String {
+        words::endings(self.sweep, &Layout::of(self.sweep))
     }
 
     /// Builds a table with the best team of every facet.

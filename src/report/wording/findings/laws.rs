@@ -175,7 +175,7 @@ fn limit<'a>(words: &FindingWords<'_>, finding: &Finding, ceiling: &'a Ceiling, 
     let agents = words.summary.agents(row);
     let mut team =
         if ceiling.has_lead { format!("a lead and {}", plural(agents - 1, "worker")) } else { words.size(row) };
-    if words.summary.largest_team > Some(agents) {
+    if words.summary.largest_team > Some(agents) && !ceiling.is_dip {
         team.push_str(" (the most that finish)");
     }
     let law = law_name(ceiling.law);

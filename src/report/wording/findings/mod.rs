@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, ComparedTime, Diagnosis, RemedyGoal};
 use crate::experiment::measured::{Agreement, OtherSpeedup};
-use crate::experiment::result::short;
+use crate::experiment::result::{is_agents, short};
 use crate::experiment::summary::findings::{Claim, Finding, MainCause, Sensitivity, SerialLaw, of_diagnosis};
 use crate::problem::one_line;
 use crate::report::measured::errors;
@@ -52,6 +52,9 @@ impl FindingWords<'_> {
         let text = match &finding.claim {
             Claim::NoEffect { path, is_identical: true, .. } => {
                 format!("{} has no effect here: all its values give the same runs.", short(path))
+            }
+            Claim::NoEffect { path, .. } if is_agents(path) => {
+                "All team sizes are within 5 % of each other in time and cost.".to_owned()
             }
             Claim::NoEffect { name, .. } => format!("Time and cost differ by less than 5 % with {name}."),
             Claim::Failure { .. } => failures::failure(self, finding),

@@ -57,11 +57,11 @@ fn smaller_team_wins_a_tie_without_being_called_cheapest() {
 fn common_headline(folder: &TempDir, arguments: &str) -> String {
     let run = |line: String| brooks(&line).within(folder.path()).run().done();
     let sweep = run(format!("sweep {arguments} -o out"));
-    let start: Vec<&str> = sweep.lines().take(2).collect();
+    let start: Vec<&str> = sweep.lines().take(1).collect();
     for command in
         [format!("optimal {arguments} --html"), format!("compare {arguments} --html"), "report out -o".into()]
     {
-        assert_eq!(run(format!("{command} page.html")).lines().take(2).collect::<Vec<_>>(), start, "{command}");
+        assert_eq!(run(format!("{command} page.html")).lines().take(1).collect::<Vec<_>>(), start, "{command}");
         let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
         assert!(page.contains(start[0]), "{command}");
     }
@@ -100,7 +100,7 @@ fn headline_covers_all_groups() {
     for (line, expected) in [
         ("conflicts -r 10", "Use 4 agents with consistency lock: "),
         ("lost-update", "Use 2 agents with consistency lock: "),
-        ("amdahl", "The best team depends on the parallel fraction.\n"),
+        ("amdahl", "The best team depends on the parallel fraction: use 6 to 12 agents.\n"),
         ("published/error-propagation -r 30", "The quality ranges from "),
         ("hello -n 2 -a lead_dynamic,contract_net -r 10", "One agent is faster than the best team tried"),
     ] {
@@ -110,13 +110,14 @@ fn headline_covers_all_groups() {
 }
 
 #[test]
-fn headline_range_contains_eight_in_ten_runs() {
+fn shown_range_contains_eight_in_ten_runs() {
     let folder = TempDir::new().expect("a folder");
     let line = "sweep hello -n 1,4 -a self_claim -o out --per-run jsonl --format json";
     let answer = &brooks(line).within(folder.path()).run().json()["answer"];
     let [low, high] = ["p10", "p90"].map(|end| answer["advised"][0]["time_s"][end].as_f64().expect("seconds"));
     let shown = [low, high].map(brooks::report::render::number::seconds).join(" to ");
-    assert!(answer["headline"][1].as_str().is_some_and(|line| line.contains(&shown)), "{answer}");
+    let screen = brooks("sweep hello -n 1,4 -a self_claim").run().done();
+    assert!(screen.contains(&shown), "{screen}");
     let runs = std::fs::read_to_string(folder.path().join("out/runs.jsonl")).expect("runs");
     let runs = runs.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).expect("a run"));
     let times = runs.filter(|run| run["agents"] == 4).filter_map(|run| run["makespan_s"].as_f64());
@@ -126,11 +127,11 @@ fn headline_range_contains_eight_in_ten_runs() {
 #[test]
 fn sweep_fits_one_screen_and_labels_its_figures() {
     let short = brooks("sweep hello -r 10").run().done();
-    assert!(short.lines().count() <= 24 && short.contains("> 6 agents") && !short.contains('['), "{short}");
+    assert!(short.lines().count() <= 30 && short.contains("s * ") && !short.contains('['), "{short}");
     assert!(short.lines().all(|line| line.chars().count() <= 110), "{short}");
     for (line, expected) in [
         ("hello -n 2 -v", "brackets are 95 % confidence intervals of the mean"),
-        ("hello -n 2", "Only one team size was run"),
+        ("hello -n 2 -v", "Only one team size was run"),
         ("hello -n 2 --set baseline=self", "speedup vs own n=1"),
         ("hello -n 4 --set workload.amdahl.free=beside -v", "the speedup exceeds Amdahl's law"),
     ] {

@@ -302,7 +302,7 @@ fn screen(scenario: &str, options: &str) -> String {
 fn members_are_slow_against_the_baseline_even_if_most_are() {
     let json = sweep(MIXED, "--axis scaling=fixed,scaled");
     assert_eq!([&json["laws"][0]["cause"], &json["laws"][1]["cause"]], ["slow_member", "slow_member"]);
-    assert!(screen(MIXED, "").contains("losing 7.0 to slow team members."));
+    assert!(screen(MIXED, "").contains("Without slow team members, that would be 12.0x."));
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn neither_a_slow_baseline_nor_a_dip_is_called_a_step() {
 fn a_team_as_the_baseline_is_named_with_its_remedy() {
     let scenario = "workload: {amdahl: {tasks: 100, parallel_fraction: 0.96, free: after}}\n\
                     team: {profile: {latency: 30s}}\nbaseline: {agents: 4}\nsweep: {agents: [4, 8, 16, 32]}";
-    let text = screen(scenario, "-r 2");
+    let text = screen(scenario, "-r 2 -v");
     assert!(text.contains("add --set baseline=self") && !text.contains("height"), "{text}");
     assert!(screen(scenario, "-r 2 --set baseline=self").contains("Amdahl's law holds"));
 }
@@ -336,7 +336,7 @@ fn a_queue_is_a_bottleneck_and_gets_no_verdict_on_its_speedup() {
     let text = screen(scenario, "-n 1 -r 2");
     assert!(text.contains("Bottleneck: waiting for a free agent."), "{text}");
     let text = screen(scenario, "-n 2,3,4 -r 2 --set diagnosis.runs=0");
-    assert!(text.contains("not response times") && !text.contains("speedup"), "{text}");
+    assert!(text.contains("response time") && !text.contains("speedup"), "{text}");
 }
 
 #[test]
@@ -361,10 +361,10 @@ fn a_miss_is_explained_at_the_size_where_it_is_largest() {
         "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\nteam: {profile: {latency: {task: 20s, idle: 0s}}}";
     // Eleven agents need two rounds, and twelve follow the law.
     let text = screen(scenario, "-n 1,11,12 -r 2");
-    assert!(text.contains("45 % below it, mainly because of uneven division of tasks."), "{text}");
+    assert!(text.contains("6.0x, mainly because of uneven division of tasks."), "{text}");
     // Five agents are a lead, two group leads and two workers.
     let text = screen(scenario, "-n 1,5,16 -r 2 -a hierarchical");
-    assert!(text.contains("50 % below it, mainly because of group leads that do no tasks."), "{text}");
+    assert!(text.contains("mainly because of group leads that do no tasks."), "{text}");
 }
 
 #[test]

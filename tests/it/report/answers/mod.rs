@@ -187,6 +187,7 @@ fn printed(text: &str) -> Vec<String> {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
         let is_first = index > 0 && lines[index - 1].is_empty();
         let has_figures = cells.iter().all(|cell| cell.contains(|c: char| c.is_ascii_digit()));
+        has_causes &= !line.ends_with('.');
         if line.contains('│') {
             continue;
         }

@@ -79,10 +79,10 @@ fn many_conditions_fit_one_screen_and_survive_a_saved_sweep() {
     let axes = "-n 1,2,4 -a self_claim,preassigned --set workload.amdahl.tasks=20 --axis team.profile.error_rate=0,0.01 \
         --axis team.profile.conflict_probability=0,0.1,0.5 --axis team.profile.latency.task=10s,20s,30s";
     let text = brooks(&format!("sweep - {axes} -o out")).stdin(EXACT.as_bytes()).within(&folder).run().done();
-    for part in ["conflict probability", "(columns), with 20s tasks", "--axis scaling=fixed,scaled"] {
+    for part in ["conflict probability", "(columns), with 20s tasks", "108 points"] {
         assert!(text.replace('\n', " ").contains(part), "{part}: {text}");
     }
-    assert!(text.starts_with("Use ") && text.lines().count() <= 24, "{text}");
+    assert!(text.starts_with("Use ") && text.lines().count() <= 30, "{text}");
     let saved = brooks("report out --format json").within(&folder).run().json();
     assert_eq!(saved["summary"], summary(EXACT, axes));
     let chart = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a chart");

@@ -142,6 +142,8 @@ pub struct Ceiling {
     pub is_cap: bool,
     /// True if all these teams have a lead, whom the law does not count.
     pub has_lead: bool,
+    /// True if a larger team reaches its ceiling.
+    pub is_dip: bool,
     /// What the critical path allows, if that is less than the law.
     pub critical_path: Option<f64>,
     /// A shared resource that allows the first team less than both, and the speedup that it allows.

@@ -18,7 +18,8 @@ const ABOUT_AS_WEAK: f64 = 0.8;
 /// Returns a finding for each axis whose points are equal, whatever the other axes are.
 pub(super) fn idle_axes(points: &Points<'_>) -> Vec<Finding> {
     let store = points.store;
-    if store.is_sampled {
+    // Runs that all stop early have not had the time to differ.
+    if store.is_sampled || store.points.iter().all(|point| point.completed == 0) {
         return Vec::new();
     }
 
@@ -34,6 +35,8 @@ fn idle_axis(points: &Points<'_>, axis: usize, axes: &[usize]) -> Option<Finding
     let all: Vec<usize> = (0..store.points.len()).collect();
     let mut groups = store.groups(&all, &others);
     groups.retain(|group| group.len() > 1);
+
+    all.iter().all(|&point| points.has_known_noise(point) || store.points[point].completed == 0).then_some(())?;
 
     let digest = |point: usize| store.points[point].digest;
     let is_identical = groups.iter().all(|group| group.iter().all(|&point| digest(point) == digest(group[0])));

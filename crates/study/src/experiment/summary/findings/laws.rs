@@ -19,6 +19,8 @@ const MOST_CEILINGS: usize = 12;
 const SAME_CEILING: f64 = 0.03;
 /// The scatter of fewer runs is known so badly that their whole interval must be beyond the margin of the law.
 const TRUSTED_RUNS: usize = 10;
+/// A team that is this far below its law says more than a larger one that follows the law.
+const DEEP_DIP: f64 = 0.25;
 /// Rounding, and no excess over a bound.
 const ROUNDING: f64 = 1.005;
 
@@ -39,6 +41,17 @@ struct JudgedCurve {
 impl JudgedCurve {
     fn largest(&self) -> Team {
         self.teams[self.teams.len() - 1]
+    }
+
+    /// Returns the team that is furthest below its law and critical path, if that is far and the largest reaches them.
+    fn dip(&self, points: &Points<'_>) -> Option<Team> {
+        let bound = |team: &Team| team.predicted.min(points.store.points[team.point].work_span);
+        let share = |team: &Team| team.speedup.high() / bound(team);
+        let lowest = self.teams.iter().min_by(|a, b| share(a).total_cmp(&share(b)))?;
+
+        let largest = self.largest();
+        let is_reached = largest.speedup.estimate >= (1.0 - HOLDS_WITHIN) * bound(&largest);
+        (is_reached && share(lowest) < 1.0 - DEEP_DIP).then_some(*lowest)
     }
 
     fn holds(&self) -> bool {
@@ -182,6 +195,12 @@ fn law_beaten(points: &Points<'_>, team: Team, law: SerialLaw) -> Finding {
 
 /// Returns a finding for each set of curves whose largest teams have the same size, law and critical path.
 fn ceilings(points: &Points<'_>, curves: &[JudgedCurve], law: SerialLaw, is_beaten: bool) -> Vec<Finding> {
+    if let [curve] = curves
+        && let Some(team) = curve.dip(points)
+    {
+        return vec![ceiling(points, vec![team], law, is_beaten, true)];
+    }
+
     let is_near = |one: f64, other: f64| (one / other - 1.0).abs() <= SAME_CEILING;
     let share_ceiling = |one: Team, other: Team| {
         let [one, other] = [one, other].map(|team| &points.store.points[team.point]);
@@ -198,10 +217,10 @@ fn ceilings(points: &Points<'_>, curves: &[JudgedCurve], law: SerialLaw, is_beat
             groups.push(vec![team]);
         }
     }
-    groups.into_iter().map(|teams| ceiling(points, teams, law, is_beaten)).collect()
+    groups.into_iter().map(|teams| ceiling(points, teams, law, is_beaten, false)).collect()
 }
 
-fn ceiling(points: &Points<'_>, mut teams: Vec<Team>, law: SerialLaw, is_beaten: bool) -> Finding {
+fn ceiling(points: &Points<'_>, mut teams: Vec<Team>, law: SerialLaw, is_beaten: bool, is_dip: bool) -> Finding {
     let store = points.store;
     let main = teams[0];
     let curves = teams.len();
@@ -229,6 +248,7 @@ fn ceiling(points: &Points<'_>, mut teams: Vec<Team>, law: SerialLaw, is_beaten:
         predicted,
         is_cap: is_below && !is_beaten && !overlaps,
         has_lead,
+        is_dip,
         critical_path,
         resource: stack.and_then(|stack| binding_resource(stack, bound)),
         reached: teams.iter().map(|team| team.speedup.estimate).collect(),
