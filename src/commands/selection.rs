@@ -183,7 +183,7 @@ impl Job {
             diagnosis: LazyLock::new(Box::new(move || diagnose(&studied?, runs as u64))),
             policy,
             terms: Terms { is_workflow: self.subject.is_workflow(), time: result.time() },
-            workflow: self.view(workflow, is_answer, &Focus::default()),
+            workflow: self.view(workflow, is_answer, &self.focus(&Sweep::new(&self.file, replications))),
             result,
             fixed,
             scenario: self.file.name().to_owned(),

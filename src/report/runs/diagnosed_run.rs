@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::causes::Diagnosis;
+use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::record::ClassTimes;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -69,9 +69,9 @@ impl<'a> DiagnosedRun<'a> {
 impl Report for DiagnosedRun<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut lines = self.causes();
-        if detail.is_verbose {
-            lines.extend(self.diagnosis.as_ref().and_then(causes::without_bottleneck));
-        }
+        // That a healthy team has no bottleneck is only a detail.
+        let is_told = |it: &&Diagnosis| detail.is_verbose || it.runs == 0 || it.goal() != RemedyGoal::Time;
+        lines.extend(self.diagnosis.as_ref().filter(is_told).and_then(causes::without_bottleneck));
         self.report.document_with(lines, self.time, self.classes, detail)
     }
 

@@ -42,7 +42,7 @@ fn paired_runs_show_a_tie_despite_their_noise() {
             assert_eq!(list(&advised["tied_rows"]).len(), 1, "{advised}");
         }
     }
-    assert!(text(TIE, "-v").contains("4 agents, tie") && !text(TIE, "").contains(", tie"));
+    assert!(text(TIE, "").contains("it ties with preassigned"));
     let small = text(TIE, "--axis team.profile.tokens.system=100");
     assert!(small.lines().next().is_some_and(|line| line.contains("; it ties with preassigned")), "{small}");
 }
@@ -55,7 +55,7 @@ fn a_slower_architecture_is_no_tie() {
 
 #[test]
 fn an_unsettled_choice_names_the_option_that_settles_it() {
-    assert!(text(CLOSE, "").contains("--adaptive adds runs"));
+    assert!(text(CLOSE, "").contains("try sweep --adaptive"));
     let found = json(CLOSE, "--adaptive");
     assert!(list(&found["answer"]["advised"]).iter().all(|advised| advised["settled"] == true), "{}", found["answer"]);
 }
@@ -153,7 +153,7 @@ fn the_conclusion_names_all_three_laws() {
 team: {profile: {latency: {task: 10s, idle: 0s}}}
 sweep: {agents: [1, 2, 3, 4, 8], team.profile.latency.task: [10s, 20s, 30s, 40s], team.profile.conflict_probability: [0, 0.5]}
 replications: 2";
-    assert!(text(scenario, "").contains("Amdahl's law holds only without conflicts."));
+    assert!(text(scenario, "").contains("Amdahl's law holds within 1 % up to 8 agents with no conflicts."));
     let screen = text(scenario, "-v").replace('\n', " ");
     assert!(screen.contains("Amdahl's law (serial work limits speedup) holds only without conflicts."), "{screen}");
     assert!(screen.contains("predicts larger teams within 10 % on "), "{screen}");
@@ -161,7 +161,7 @@ replications: 2";
     let both = text(scenario, "--axis scaling=fixed,scaled -n 1,2,4 -v").replace('\n', " ");
     assert!(both.contains("Gustafson's law (larger teams do larger jobs) holds only without conflicts."), "{both}");
     assert!(both.contains("Gunther's law was not tested: "), "{both}");
-    assert!(text(scenario, "--design lhs:60").contains("Sampled points form no curves"));
+    assert!(text(scenario, "--design lhs:60 -v").contains("Sampled points form no curves"));
 }
 
 #[test]

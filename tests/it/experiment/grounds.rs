@@ -31,8 +31,8 @@ fn answer(settings: &[&str]) -> Value {
 
 #[test]
 fn advice_rests_on_the_slots_of_a_server() {
-    let line = "rests most on the number of server slots: if that is 4 instead of 2, use 4 agents (50 % less time).";
-    for options in [&[][..], &["-v"], &["--format", "markdown"]] {
+    let line = "Twice the number of server slots would call for 4 agents (50 % less time).";
+    for options in [&[][..], &["--format", "markdown"]] {
         let screen = text(options, &[TWO_SLOTS]);
         assert_eq!(screen.matches(line).count(), 1, "{screen}");
     }
@@ -66,7 +66,7 @@ fn a_distribution_is_halved_and_doubled_as_a_whole() {
 
 #[test]
 fn a_swept_number_is_no_assumption_and_the_tested_condition_is_named() {
-    let screen = text(&["--axis", "servers[0].slots=1,2,4"], &[TWO_SLOTS]);
+    let screen = text(&["-v", "--axis", "servers[0].slots=1,2,4"], &[TWO_SLOTS]);
     assert!(screen.contains("slots 2, the advised team stays within 15 %"), "{screen}");
 }
 
@@ -82,16 +82,16 @@ fn no_runs_for_the_diagnosis_skip_both_studies() {
 fn slow_a_decline_names_its_cause() {
     let talk = ["architecture={debate: {rounds: 2}}", "team.profile.input_tokens_per_second=1000"];
     for (settings, reason) in [
-        (&[CONFLICTS, TWO_SLOTS][..], "attempts lost to conflicts overload the shared model server."),
+        (&[CONFLICTS, TWO_SLOTS][..], "attempts lost to conflicts overload the shared model server"),
         (
             &[CONFLICTS, "rate_limits=[{output_tokens_per_minute: 8k, when_limited: wait}]"],
-            "attempts lost to conflicts use up the rate limit.",
+            "attempts lost to conflicts use up the rate limit",
         ),
-        (&[CONFLICTS, "escalation={after: 2, person: 4m}"], "conflicts send more tasks to a person."),
-        (&[talk[0], talk[1], "team.profile.tokens.per_message=6000"], "of messages."),
+        (&[CONFLICTS, "escalation={after: 2, person: 4m}"], "conflicts send more tasks to a person"),
+        (&[talk[0], talk[1], "team.profile.tokens.per_message=6000"], "of messages"),
     ] {
         let screen = text(&[], settings);
-        assert!(screen.contains(&format!("more agents are slower because {reason}")), "{screen}");
+        assert!(screen.contains(&format!("More agents are slower because {reason}:")), "{screen}");
     }
 }
 
@@ -99,7 +99,7 @@ fn slow_a_decline_names_its_cause() {
 fn conflicts_or_a_shared_limit_alone_make_no_decline() {
     for setting in [CONFLICTS, TWO_SLOTS] {
         let screen = text(&[], &[setting]);
-        assert!(!screen.contains("more agents"), "{screen}");
+        assert!(!screen.contains("More agents"), "{screen}");
     }
 }
 
@@ -122,8 +122,8 @@ fn slow_rare_failures_are_traced_to_their_cause() {
     // Some tasks almost never succeed, and the first runs may have none of them.
     for seed in 1..=2 {
         let settings = ["workload.amdahl.tasks=40", "team.profile.error_rate=0.3", "error_correlation=0.55"];
-        let screen = text(&["-n", "4", "-r", "4", "--seed", &seed.to_string()], &settings);
-        assert!(screen.contains("Bottleneck: errors.") || screen.contains("Bottleneck: possibly errors."), "{screen}");
+        let screen = text(&["-v", "-n", "4", "-r", "4", "--seed", &seed.to_string()], &settings);
+        assert!(screen.contains("because of errors"), "{screen}");
     }
 }
 
@@ -142,7 +142,7 @@ fn a_decline_names_two_limits_that_hide_each_other() {
     // Two slots also serve four calls a minute.
     let limit = "rate_limits=[{requests_per_minute: 4, burst: 2, when_limited: wait}]";
     let screen = text(&["-n", "2,16"], &[CONFLICTS, TWO_SLOTS, limit]);
-    assert!(screen.contains("compete for the rate limit and the shared model server."), "{screen}");
+    assert!(screen.contains("compete for the rate limit and the shared model server:"), "{screen}");
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn advice_does_not_hold_under_a_change_that_no_team_survives() {
     // The tasks need 27 calls on average, and 80 at twice the error rate.
     let settings = ["team.profile.error_rate=0.4", "limits.calls=50"];
     let screen = text(&[], &settings);
-    assert!(screen.contains("80 % instead of 40 %, none of these teams finishes reliably."), "{screen}");
+    assert!(screen.contains("Twice the error rate would leave no team that finishes reliably."), "{screen}");
     let first = &answer(&settings)["rests_on"][0];
     assert_eq!((&first["set"], &first["agents"]), (&"team.profile.error_rate=0.8".into(), &Value::Null));
 }

@@ -105,10 +105,10 @@ fn the_advice_is_tested_outside_the_middle_condition() {
 
 #[test]
 fn a_law_that_is_beaten_is_not_called_a_cap() {
-    for (free, is_cap) in [("after", true), ("beside", false)] {
+    for (free, verdict) in [("after", "law holds"), ("beside", "above it")] {
         let job = TWELVE.replace("fraction: 1", &format!("fraction: 0.5, free: {free}"));
         let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
-        assert_eq!(screen.contains(" caps "), is_cap, "{screen}");
+        assert!(screen.contains(verdict) && !screen.contains(" caps "), "{screen}");
     }
 }
 

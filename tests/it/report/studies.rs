@@ -146,7 +146,7 @@ fn short_table_of_the_library_equals_the_file_of_a_stream() {
 }
 
 #[test]
-fn two_conditions_are_called_both() {
+fn advice_that_is_the_same_under_all_conditions_is_given_once() {
     let screen = sweep("-r 2 -n 1,2,3,6 --axis latency=10s,20s --axis scaling=fixed,scaled").done();
-    assert!(screen.replace('\n', " ").contains("best in both conditions"), "{screen}");
+    assert!(screen.replace('\n', " ").contains("for every latency tried"), "{screen}");
 }

@@ -54,7 +54,9 @@ impl WorkflowWording<'_> {
 
         let advice = advice.unwrap_or_else(|| self.on_concurrency());
         let summary = application::summary(answer);
-        let advises_change = answer.advised().any(|row| Some(row) != answer.current_row()) && !answer.is_changed;
+        // Advice that rests on a guess follows what is known.
+        let is_change = |row: usize| Some(row) != answer.current_row() && answer.rows[row].doubt.is_none();
+        let advises_change = answer.advised().any(is_change) && !answer.is_changed;
         let (lines, job) = if advises_change { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
 
         // The first line has the cost.

@@ -181,7 +181,9 @@ impl WorkflowReport {
         };
 
         // The first line has all figures of a single point that it summarises.
-        if answer.rows.len() > 1 || is_whole || application::summarised_row(answer).is_none() && !has_steps {
+        let has_rows = answer.rows.len() > 1 || application::summarised_row(answer).is_none() && !has_steps;
+        let has_figures = answer.curves.len() > 1 || answer.rows.iter().any(|row| !row.is_overloaded());
+        if is_whole || has_rows && has_figures {
             let points = table::points(answer, sweep.findings());
             screen.legend = table::legend(answer, &points);
             screen.points =
