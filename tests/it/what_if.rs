@@ -211,7 +211,7 @@ fn long_session_keeps_its_claim_rule_and_needs_few_runs() {
         b"workload: { amdahl: { tasks: 1800, parallel_fraction: 1 } }\nteam: { agents: 4, profile: { latency: 8s } }";
     crate::binary::brooks("run - --trace-out long.steps.jsonl").within(&folder).stdin(scenario).run().done();
     let text = crate::binary::brooks("replay long.steps.jsonl --agents 1,4").within(&folder).run().done();
-    assert!(text.contains("Fastest with 4 agents: 1h 00m") && text.contains("\n88 runs"), "{text}");
+    assert!(text.contains("Fastest with 4 agents: 1h 00m") && text.contains(" 88 runs"), "{text}");
 }
 
 #[test]

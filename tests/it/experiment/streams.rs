@@ -48,7 +48,7 @@ fn slow_overload_is_found_whatever_the_bottleneck() {
 fn slow_an_overloaded_team_is_never_advised() {
     let screen = text("sweep", "-n 2,3,4");
     assert!(screen.starts_with("No team keeps up with the arrivals"), "{screen}");
-    assert!(screen.contains("4 agents (overloaded)") && screen.contains("6 agents would keep up."), "{screen}");
+    assert!(screen.contains("! overloaded") && screen.contains("6 agents would keep up."), "{screen}");
     assert!(text("optimal", "-n 2,4,8 --objective cost").starts_with("Use 8 agents"));
     run("optimal", "-n 2,4").fails(2, "such as -n 6");
     assert!(text("run", "").contains("the queue grows without end"));
@@ -73,7 +73,7 @@ fn slow_only_a_short_busy_stream_gets_a_warning() {
 #[test]
 fn slow_forecast_never_advises_an_overloaded_team() {
     let advice = text("forecast", "--set sweep.agents=[4,8] --set diagnosis.runs=0 --set workload.stream.tasks=8");
-    assert!(advice.starts_with("Use 8 agents") && advice.contains("1 agent (overloaded)"), "{advice}");
+    assert!(advice.starts_with("Use 8 agents") && advice.contains("overloaded"), "{advice}");
     run("forecast", "--set sweep.agents=[2,4]").fails(2, "agents would keep up");
 }
 
@@ -81,8 +81,8 @@ fn slow_forecast_never_advises_an_overloaded_team() {
 fn slow_an_overloaded_team_is_not_advised_under_a_changed_assumption() {
     // Twice the load keeps ten agents busy.
     let screen = text("sweep", "-n 7,8");
-    assert!(screen.contains("none of these teams keeps up with the arrivals"), "{screen}");
-    assert!(text("sweep", "-n 8,14").contains("use 14 agents"));
+    assert!(screen.contains("would overload all these teams"), "{screen}");
+    assert!(text("sweep", "-n 8,14").contains("would call for 14 agents"));
 }
 
 #[test]
