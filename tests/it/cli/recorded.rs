@@ -238,7 +238,7 @@ fn steps_that_were_lost_are_no_work() {
     let work = what_if["recorded"]["work_s"].as_f64().expect("a number");
     assert!((work - budget).abs() < 1e-3, "{work} s of work, {budget} s in the time budget");
     let text = said(&["replay", SELF_CLAIM, "--agents", "1"]);
-    assert!(text.contains("\nSimulated: self_claim in rounds, as recorded.\n"), "{text}");
+    assert!(text.replace('\n', " ").contains("Simulated: self_claim in rounds, as recorded."), "{text}");
 }
 
 #[test]

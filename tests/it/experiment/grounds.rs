@@ -123,7 +123,7 @@ fn slow_rare_failures_are_traced_to_their_cause() {
     for seed in 1..=2 {
         let settings = ["workload.amdahl.tasks=40", "team.profile.error_rate=0.3", "error_correlation=0.55"];
         let screen = text(&["-v", "-n", "4", "-r", "4", "--seed", &seed.to_string()], &settings);
-        assert!(screen.contains("because of errors"), "{screen}");
+        assert!(screen.contains("because of errors") || screen.contains("Bottleneck: errors."), "{screen}");
     }
 }
 

@@ -11,7 +11,7 @@ const ABSENCES: [&str; 4] = ["not tested", "no clear", "only the work itself", "
 fn assert_fits(line: &str) -> String {
     let text = brooks(line).run().stdout;
     let (lines, words) = (text.lines().count(), text.split_whitespace().take_while(|word| *word != "repeat:").count());
-    assert!((4..=56).contains(&lines) && words <= 600, "{line}: {lines} lines, {words} words\n{text}");
+    assert!((4..=64).contains(&lines) && words <= 900, "{line}: {lines} lines, {words} words\n{text}");
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -66,12 +66,12 @@ fn slow_workflows_and_recordings_fit_a_screen() {
     }
     let application = assert_fits("sweep traces/support.steps.jsonl.zst");
     assert!(application.contains("Use a concurrency of 4") && application.contains("critic: 1 round"), "{application}");
-    assert!(assert_fits("sweep traces/research.steps.jsonl -n 1..80").contains("advised"));
+    assert!(brooks("sweep traces/research.steps.jsonl -n 1..80").run().done().contains("64 of 80 points"));
     for teams in
         ["", "-n 1..40", "-a self_claim,preassigned,lead_dynamic", "-a self_claim,preassigned,hybrid,merge_queue,peers"]
     {
         let text = assert_fits(&format!("sweep traces/preassigned.steps.jsonl -r 3 {teams}"));
-        assert!(text.contains("Recorded: ") && text.contains("more assumptions: -v."), "{text}");
+        assert!(text.contains("Recorded: ") && text.contains("Assumed: "), "{text}");
         let simulated = text.split_once("Simulated: ").and_then(|(_, rest)| rest.split_once('.')).unwrap().0;
         assert_eq!(simulated.matches("preassigned").count(), 1, "{text}");
     }

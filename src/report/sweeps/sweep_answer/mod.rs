@@ -290,6 +290,7 @@ impl<'a> SweepAnswer<'a> {
                 screen.warnings.extend(sentences(&self.findings().doubts));
                 screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
             }
+            screen.closing.extend(self.further_laws().filter(|_| !detail.is_verbose).map(str::to_owned));
             return Screen { findings, warnings: [screen.warnings.clone(), warnings].concat(), ..screen };
         };
 
@@ -308,6 +309,21 @@ impl<'a> SweepAnswer<'a> {
             warnings,
             findings,
             ..Screen::default()
+        }
+    }
+
+    /// Says how to get the laws that the findings of a large sweep leave out.
+    fn further_laws(&self) -> Option<&'static str> {
+        let summary = self.summary();
+        summary.law_rows().next()?;
+        let has_gunther = self.findings().found().iter().any(|it| matches!(it.claim, Claim::Gunther { .. }));
+        let has_scaled_work = summary.parts.iter().any(|part| part.is_scaled);
+
+        match (has_gunther, has_scaled_work) {
+            (true, true) => None,
+            (true, false) => Some("--axis scaling=fixed,scaled also tests Gustafson's law."),
+            (false, true) => Some("-v also tests Gunther's law."),
+            (false, false) => Some("-v also tests Gunther's law, and --axis scaling=fixed,scaled Gustafson's."),
         }
     }
 
