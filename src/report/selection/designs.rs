@@ -11,6 +11,8 @@ use crate::report::render::table::{Cell, Column, Table};
 
 /// A smaller difference in the share of successes is left to the table.
 const NOTABLE_SUCCESS: f64 = 0.02;
+/// A p95 that exceeds another by a smaller factor is left to the table.
+const NOTABLE_TAIL: f64 = 1.1;
 
 pub(crate) fn report(comparison: &DesignComparison) -> TableReport {
     let labels: Vec<_> = comparison.rows.iter().map(|row| one_line(&row.label)).collect();
@@ -37,6 +39,8 @@ fn verdict(comparison: &DesignComparison) -> Vec<String> {
         lines.push(format!("No run of {} completed.", one_line(&row.label)));
     }
 
+    lines.extend(comparison.rows.iter().filter_map(overload));
+
     let mut winners = Vec::new();
     for measure in [Measure::Time, Measure::Cost] {
         let Some(ranking) = comparison.ranking(measure) else { continue };
@@ -46,9 +50,39 @@ fn verdict(comparison: &DesignComparison) -> Vec<String> {
         }
     }
 
+    lines.extend(longer_tail(comparison));
     lines.extend(winners.into_iter().filter_map(|winner| lower_success(&comparison.rows, winner)));
     lines.extend(unlike_times(&comparison.rows));
     lines
+}
+
+fn overload(row: &DesignRow) -> Option<String> {
+    let overload = row.overload?;
+    Some(format!(
+        "{} is overloaded: it gets {} requests a minute and can serve about {}, so they pile up or fail.",
+        one_line(&row.label),
+        number::plain(overload.rate),
+        number::plain(overload.sustained)
+    ))
+}
+
+/// Says if the design that is fastest on average is slower than another in its slowest cases.
+fn longer_tail(comparison: &DesignComparison) -> Option<String> {
+    let ranking = comparison.ranking(Measure::Time).filter(|ranking| ranking.lead == Lead::Clear)?;
+    let fastest = &comparison.rows[ranking.first];
+    let own = fastest.p95()?;
+    let tails = comparison.rows.iter().filter_map(|row| Some((row, row.p95()?)));
+    let (other, least) = tails.min_by(|a, b| a.1.total_cmp(&b.1))?;
+    if own < NOTABLE_TAIL * least {
+        return None;
+    }
+
+    let [own, least] = [own, least].map(number::seconds);
+    Some(format!(
+        "{} has a higher p95: {own}, versus {least} for {}.",
+        one_line(&fastest.label),
+        one_line(&other.label)
+    ))
 }
 
 fn ranking_sentence(rows: &[DesignRow], ranking: Ranking, measure: Measure) -> String {
@@ -57,10 +91,16 @@ fn ranking_sentence(rows: &[DesignRow], ranking: Ranking, measure: Measure) -> S
         Measure::Cost => (number::money, "cheaper", "the cheapest", "cost the same"),
     };
     let [first, second] = [ranking.first, ranking.second].map(|row| one_line(&rows[row].label));
-    let [own, other] =
-        [ranking.first, ranking.second].map(|row| show(rows[row].mean(measure).map_or(f64::NAN, |mean| mean.estimate)));
+    let means = [ranking.first, ranking.second].map(|row| rows[row].mean(measure).map_or(f64::NAN, |it| it.estimate));
+    let [own, other] = means.map(show);
 
     match ranking.lead {
+        // Rounding can hide a clear lead.
+        Lead::Clear if own == other => {
+            let lead = number::percent_of(1.0 - means[0] / means[1]);
+            let rank = if rows.len() == 2 { better } else { best };
+            format!("{first} is {rank}: {own} on average, {lead} less than {second}.")
+        }
         Lead::Clear if rows.len() == 2 => format!("{first} is {better}: {own} on average, versus {other}."),
         Lead::Clear => format!("{first} is {best}: {own} on average, versus {other} for {second}."),
         Lead::Tied => format!("{first} and {second} {same}: {own}."),
@@ -103,9 +143,13 @@ fn timed_name(timed: Timed) -> &'static str {
 
 fn signed_seconds(mean: f64, half_width: f64) -> String {
     let sign = if mean > 0.0 { "+" } else { "" };
-    // Without any spread, or with a single run, an interval would say nothing.
-    let has_interval = half_width > 1e-6 && half_width.is_finite();
-    format!("{sign}{}", number::difference_seconds(mean, if has_interval { half_width } else { f64::INFINITY }))
+    let half_width = if has_interval(half_width) { half_width } else { f64::INFINITY };
+    format!("{sign}{}", number::difference_seconds(mean, half_width))
+}
+
+/// Without any spread, or with a single run, an interval would say nothing.
+fn has_interval(half_width: f64) -> bool {
+    half_width > 1e-6 && half_width.is_finite()
 }
 
 fn basis(row: &DesignRow) -> &'static str {
@@ -155,6 +199,8 @@ fn full_table(comparison: &DesignComparison) -> Table {
         columns.extend(["mean", "half_width"].map(|part| Column::number(&format!("{name}.{part}"), name)));
     }
 
+    columns.push(Column::number("overloaded_capacity_per_minute", "capacity if overloaded"));
+
     let mut table = Table::new(columns);
     for row in &comparison.rows {
         let mut cells = vec![
@@ -173,6 +219,7 @@ fn full_table(comparison: &DesignComparison) -> Table {
             let half_width = interval.map(|it| it.half_width).filter(|width| width.is_finite());
             cells.extend([interval.map(|it| it.estimate), half_width].map(|value| Cell::shown(value, number::plain)));
         }
+        cells.push(Cell::shown(row.overload.map(|overload| overload.sustained), number::plain));
         table.push(cells);
     }
     table
@@ -196,10 +243,11 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
     if rows.iter().any(|row| row.timed == Timed::RequestUnderLoad) {
         lines.push("Under load, the figures are those of one request, with its waits.".to_owned());
     }
-    lines.push(
-        "A success is an answer with no failed call, no simulated error and no loop cut off by its cap. Brackets are 95 % \
-         intervals."
-            .to_owned(),
-    );
+
+    let mut gaps = rows.iter().skip(1).filter_map(|row| row.excess_over(&rows[0], Measure::Time));
+    let brackets = if gaps.any(|gap| has_interval(gap.half_width)) { " Brackets are 95 % intervals." } else { "" };
+    lines.push(format!(
+        "A success is an answer with no failed call, no simulated error and no loop cut off by its cap.{brackets}"
+    ));
     lines
 }

@@ -27,10 +27,23 @@ workload:
 prices: { input: 1, output: 1 }
 "#;
 
+const CASCADE: &str = r"
+workload:
+  workflow: [{ role: small, time: 1s, input: 1060 }, { role: large, probability: 0.3, time: 4s }]
+prices: { input: 10, output: 10 }
+";
+
+const LARGE: &str = r"
+workload:
+  workflow: [{ role: large, time: 4s, input: 1140 }]
+prices: { input: 10, output: 10 }
+";
+
 fn run(line: &str) -> Ran {
     let folder = TempDir::new().unwrap();
-    for (name, text) in [("pool.yaml", POOL), ("short.yaml", SHORT), ("checked.yaml", CHECKED)] {
-        std::fs::write(folder.path().join(name), text).unwrap();
+    let files = [("pool", POOL), ("short", SHORT), ("checked", CHECKED), ("cascade", CASCADE), ("large", LARGE)];
+    for (name, text) in files {
+        std::fs::write(folder.path().join(format!("{name}.yaml")), text).unwrap();
     }
     brooks(line).within(&folder).run()
 }
@@ -63,6 +76,39 @@ fn overload_of_a_single_point_comes_first() {
     let screen = run("sweep pool.yaml --set approve.time=3s --set approve.slots=1").done();
     assert!(screen.starts_with("Overload: 1 slot for approve can serve at most 20 requests"), "{screen}");
     assert!(!run("sweep pool.yaml --set approve.slots=1").done().contains("Overload"));
+}
+
+#[test]
+fn full_use_is_an_overload_on_every_seed() {
+    // A request holds a worker for 12 s, and one arrives every 2 s.
+    for seed in 1..=4 {
+        let line = format!("sweep pool.yaml --set approve.time=2s --axis requests.slots=6,7 -r 2 --seed {seed}");
+        let answer = run(&format!("{line} --format json")).json();
+        let loads = &answer["slots"]["loads"];
+        assert_eq!([&loads[0]["overloaded"], &loads[1]["overloaded"]], [true, false], "{loads}");
+    }
+}
+
+#[test]
+fn compare_warns_of_each_kind_of_overload() {
+    let screen = |setting: &str| run(&format!("compare pool.yaml ./pool.yaml -r 2 --set {setting}")).done();
+    for setting in ["requests.slots=2", "servers[0].slots=2", "rate_limits[0].requests_per_minute=10"] {
+        assert!(screen(setting).starts_with("pool.yaml is overloaded: it gets 30 requests a minute"), "{setting}");
+    }
+    assert!(!screen("requests.slots=8").contains("overloaded"));
+}
+
+#[test]
+fn compare_tells_what_means_and_rounding_hide() {
+    let screen = run("compare cascade.yaml large.yaml").done();
+    assert!(screen.contains("cascade is cheaper: $0.011 on average, 7 % less than large."), "{screen}");
+    assert!(screen.contains("cascade has a higher p95: 5.0 s, versus 4.0 s for large."), "{screen}");
+}
+
+#[test]
+fn sweep_of_drawn_paths_says_if_it_is_imprecise() {
+    assert!(run("sweep cascade.yaml -r 100").done().contains("With 100 runs, a mean time may be off by"));
+    assert!(!run("sweep cascade.yaml -r 2000").done().contains("may be off"));
 }
 
 #[test]

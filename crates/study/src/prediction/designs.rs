@@ -3,7 +3,7 @@
 use crate::engine::Samplers;
 use crate::experiment::optimal::is_stream;
 use crate::experiment::replication::runner;
-use crate::prediction::what_if::RecordedSession;
+use crate::prediction::what_if::{Overload, RecordedSession};
 use crate::problem::Problems;
 use crate::record::{AddedFigure, Ending, Metrics, Observer, Stats, WorkflowTotals};
 use crate::scaling::Interval;
@@ -78,6 +78,7 @@ pub struct DesignRow {
     pub timed: Timed,
     /// The share of the runs or requests that finish with a right result.
     pub success: Option<f64>,
+    pub overload: Option<Overload>,
     has_prices: bool,
     /// By replication; `None` if it did not complete.
     runs: Vec<Option<RunFigures>>,
@@ -314,6 +315,7 @@ fn row(contender: &Contender<'_>, scenario: &Scenario, replications: u64) -> Des
         is_recorded: false,
         timed,
         success: None,
+        overload: Overload::of(scenario),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
         runs: Vec::new(),
     };

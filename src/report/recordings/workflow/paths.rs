@@ -5,8 +5,25 @@ use crate::report::recordings::workflow::load;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
 
+/// The relative error of a mean above which it is pointed out.
+const NOTABLE_ERROR: f64 = 0.05;
+
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    summary(answer).map(Remark::Advice).into_iter().chain(cut_off(answer).map(Remark::Caveat)).collect()
+    let Some(summary) = summary(answer) else { return Vec::from_iter(cut_off(answer).map(Remark::Caveat)) };
+    let caveats = [cut_off(answer), noise(answer)].into_iter().flatten().map(Remark::Caveat);
+    std::iter::once(Remark::Advice(summary)).chain(caveats).collect()
+}
+
+/// Says how far the least precise mean may be off, if that is notable.
+fn noise(answer: &WorkflowAnswer) -> Option<String> {
+    let times = answer.result.rows.iter().filter_map(|row| row.metric("makespan_s"));
+    let errors = times.map(|time| (time.half_width / time.mean, time.n)).filter(|(error, _)| error.is_finite());
+    let (error, runs) = errors.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|(error, _)| *error > NOTABLE_ERROR)?;
+    Some(format!(
+        "With {} runs, a mean time may be off by {} (95 % interval); --reps sets more.",
+        number::count(runs as u64),
+        number::percent(error)
+    ))
 }
 
 /// Returns the mean time and cost, if no concurrency is in question. A p95 alone would describe only the slowest path.

@@ -11,6 +11,8 @@ use crate::report::render::number;
 
 /// The most conditions whose advice is spelled out.
 const MOST_CONDITIONS: usize = 4;
+/// Below this utilisation, the load and what the slots can serve are about equal.
+const CLEAR_OVERLOAD: f64 = 1.03;
 
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
     let overload = overload(answer).map(|text| {
@@ -120,9 +122,13 @@ pub(super) fn overload(answer: &WorkflowAnswer) -> Option<String> {
         1 => " One more row is overloaded.".to_owned(),
         count => format!(" {count} more rows are overloaded."),
     };
+    let state = if load.utilisation < CLEAR_OVERLOAD {
+        format!("can serve about {most}, which leaves no room at a load of {rate}. The queue may never settle")
+    } else {
+        format!("can serve at most {most}, but the load is {rate}. The queue keeps growing")
+    };
     Some(format!(
-        "Overload{}: {slots} can serve at most {most}, but the load is {rate}. The queue keeps growing, so the times depend on \
-         the number of requests.{others}",
+        "Overload{}: {slots} {state}, so the times depend on the number of requests.{others}",
         condition(answer, row)
     ))
 }
@@ -140,7 +146,11 @@ fn busy(answer: &WorkflowAnswer) -> Option<String> {
     }
     let shares =
         loads.iter().map(|load| format!("{} of the {}", number::percent(load.utilisation), owner_name(&load.owner)));
-    Some(format!("This load uses {}.", listed(&shares.collect::<Vec<_>>())))
+    let shares = listed(&shares.collect::<Vec<_>>());
+    if answer.slots.advice.is_empty() {
+        return Some(format!("This load uses {shares}."));
+    }
+    Some(format!("With {}, this load uses {shares}.", choice(answer, row)))
 }
 
 /// Adds the advice on slots, and the demand on them in each row.

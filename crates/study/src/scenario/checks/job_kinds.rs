@@ -23,7 +23,7 @@ struct Difference {
 const DIFFERENCES: &[Difference] = &[
     Difference {
         keys: &["workload.requests"],
-        when: |spec| spec.rules.requests.is_some() && spec.team.len() > 1,
+        when: |spec| spec.rules.requests.is_some() && spec.team.len() > 1 && !has_tool_slots(spec),
         unless: &["servers", "workload.requests.slots"],
         meaning: "the concurrency (team.agents) applies to each request and is not a shared pool, so requests never wait \
                   for each other's slots; workload.requests.slots is a pool of workers, and servers[].slots limits all \
@@ -104,6 +104,10 @@ impl Difference {
         let key = given.first()?;
         Some(Note::new(CODE, format!("{}: {}", given.join(", "), self.meaning)).with_key(key))
     }
+}
+
+fn has_tool_slots(spec: &Spec<'_>) -> bool {
+    spec.graph.script().is_some_and(|script| !script.slots.tools.is_empty())
 }
 
 /// Points out cache writes that are billed for one lifetime, while the user's tool loop keeps them for another.

@@ -3,6 +3,7 @@
 
 mod capacity;
 mod limits;
+mod overload;
 mod question;
 mod ranges;
 mod reading;
@@ -18,6 +19,8 @@ mod suggestions;
 pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
 #[doc(hidden)]
 pub use limits::LimitUse;
+#[doc(hidden)]
+pub use overload::Overload;
 #[doc(hidden)]
 pub use question::{RANGED, RequestFigures};
 #[doc(hidden)]

@@ -11,6 +11,7 @@ use crate::prediction::what_if::workflow::question::Question;
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::prediction::what_if::workflow::sampling::Demand;
 use crate::record::{Observer, WorkflowTotals};
+use crate::scaling::stats::Welford;
 use crate::scenario::Node;
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::Spec;
@@ -19,6 +20,12 @@ use crate::workload::{Script, ScriptSlots, TaskGraph};
 const POOL_KEY: &str = "workload.requests.slots";
 /// The steps over which the demand on the slots is averaged.
 const SAMPLED_STEPS: usize = 20_000;
+/// The most replications that are drawn for that.
+const MOST_DRAWS: usize = 20;
+/// A utilisation within so many standard errors of 1 counts as full use.
+const STANDARD_ERRORS: f64 = 3.0;
+/// However small the sample, a utilisation further than this below 1 does not.
+const WIDEST_MARGIN: f64 = 0.05;
 /// The relative error that rounding times to microseconds can cause.
 const ROUNDING: f64 = 1e-5;
 
@@ -58,7 +65,7 @@ pub struct SlotLoad {
     pub sustained: f64,
     /// The requests that arrive, divided by those. Below 1, it is the share of the time that a slot is busy.
     pub utilisation: f64,
-    /// True if the queue grows for as long as requests arrive.
+    /// True if the queue grows for as long as requests arrive, or if the sample cannot tell the load from such a one.
     pub is_overloaded: bool,
 }
 
@@ -98,7 +105,7 @@ impl SlotFindings {
         best: &[Option<usize>],
     ) -> SlotFindings {
         let numbers: Vec<usize> = (0..rows.len()).collect();
-        let loads = runner::map(&numbers, |&row| loads_at(question, row, &rows[row], result.rows[row].runs));
+        let loads = runner::map(&numbers, |&row| loads_at(question, row, &rows[row]));
         let varies = |axis: usize| result.rows.iter().any(|row| row.axes[axis] != result.rows[0].axes[axis]);
         let owners = result.axes.iter().enumerate().filter_map(|(axis, path)| Some((axis, SlotOwner::of_key(path)?)));
         let axes = owners.filter(|(axis, _)| varies(*axis)).collect();
@@ -192,6 +199,15 @@ fn tool_seconds(graph: &TaskGraph, script: &Script, tool: usize) -> Vec<f64> {
     seconds
 }
 
+/// Returns the seconds that the steps of each request take together.
+fn step_seconds(graph: &TaskGraph, script: &Script) -> Vec<f64> {
+    let mut seconds = vec![0.0; script.requests.len()];
+    for (task, step) in graph.tasks().iter().zip(&script.steps) {
+        seconds[step.request as usize] += task.recorded.unwrap_or_default().time.as_secs();
+    }
+    seconds
+}
+
 fn mean(values: &[f64]) -> f64 {
     values.iter().sum::<f64>() / values.len() as f64
 }
@@ -217,39 +233,62 @@ fn has_even_arrivals(script: &Script) -> bool {
     script.requests.windows(3).all(|three| three[1].arrival - three[0].arrival == three[2].arrival - three[1].arrival)
 }
 
-/// Returns the demand on the slots of each tool, and then on those of the pool. `runs` are those of the row.
-fn loads_at(question: Question<'_>, number: usize, row: &WorkflowRow, runs: usize) -> Vec<SlotLoad> {
+fn loads_at(question: Question<'_>, number: usize, row: &WorkflowRow) -> Vec<SlotLoad> {
     let Some(rate) = row.rate.filter(|rate| rate.is_finite()) else { return Vec::new() };
     let Some(scenario) = question.scenario(&question.sweep.point(number), &[]) else { return Vec::new() };
+    loads(&scenario, rate)
+}
+
+/// Returns the utilisation above which a queue does not settle. `held` has the seconds that each request holds a slot.
+fn highest_utilisation(script: &Script, held: &Welford) -> f64 {
+    let error = (held.half_width(STANDARD_ERRORS) / held.mean()).min(WIDEST_MARGIN);
+
+    // At exactly full use, only equal requests that arrive like clockwork form no queue.
+    if error < ROUNDING && has_even_arrivals(script) {
+        return 1.0 + ROUNDING;
+    }
+
+    // The utilisation comes from a sample, which puts full use below 1 half of the time.
+    1.0 - error.max(ROUNDING)
+}
+
+/// Returns the demand of `rate` requests a minute on the slots of each tool, and then on those of the pool.
+pub(super) fn loads(scenario: &Scenario, rate: f64) -> Vec<SlotLoad> {
     let Some(script) = scenario.graph.script().filter(|it| it.slots != ScriptSlots::default()) else {
         return Vec::new();
     };
 
-    // The mean seconds that a request holds a slot: of each tool, and of the pool.
-    let draws = SAMPLED_STEPS.div_ceil(scenario.graph.len()).min(runs.max(1));
-    let mut in_tools = vec![0.0; script.slots.tools.len()];
+    let draws = SAMPLED_STEPS.div_ceil(scenario.graph.len()).min(MOST_DRAWS);
+    let mut in_tools = vec![Vec::new(); script.slots.tools.len()];
+    let mut in_steps = Vec::new();
     let mut in_pool = 0.0;
     for replication in 0..draws as u64 {
         let graph = Arc::clone(&scenario.of_replication(replication).graph);
+        let drawn = graph.script().unwrap_or(script);
         for (tool, seconds) in in_tools.iter_mut().enumerate() {
-            *seconds += mean(&tool_seconds(&graph, graph.script().unwrap_or(script), tool)) / draws as f64;
+            seconds.extend(tool_seconds(&graph, drawn, tool));
         }
         if script.slots.requests.is_some() {
-            in_pool += seconds_under_way(&scenario, &graph, replication) / draws as f64;
+            in_steps.extend(step_seconds(&graph, drawn));
+            in_pool += seconds_under_way(scenario, &graph, replication) / draws as f64;
         }
     }
 
-    // At exactly full use, only requests that arrive like clockwork form no queue.
-    let most = if has_even_arrivals(script) { 1.0 + ROUNDING } else { 1.0 - ROUNDING };
-    let tools = script.slots.tools.iter().zip(in_tools);
-    let tools = tools.map(|((name, slots), seconds)| (SlotOwner::Tool(name.clone()), *slots, seconds));
-    let pool = script.slots.requests.map(|slots| (SlotOwner::Pool, slots, in_pool));
-    let mut loads = Vec::new();
-    for (owner, slots, seconds) in tools.chain(pool).filter(|(.., seconds)| *seconds > 0.0) {
+    let load = |owner: SlotOwner, slots: u32, seconds: f64, by_request: &[f64]| {
         let sustained = 60.0 * f64::from(slots) / seconds;
         let utilisation = rate / sustained;
-        loads.push(SlotLoad { owner, slots, sustained, utilisation, is_overloaded: utilisation > most });
+        let is_overloaded = utilisation > highest_utilisation(script, &by_request.iter().copied().collect());
+        SlotLoad { owner, slots, sustained, utilisation, is_overloaded }
+    };
+    let mut loads = Vec::new();
+    for ((name, slots), seconds) in script.slots.tools.iter().zip(&in_tools) {
+        loads.push(load(SlotOwner::Tool(name.clone()), *slots, mean(seconds), seconds));
     }
+    if let Some(slots) = script.slots.requests {
+        // A run reports only the mean time in the pool, so the time of the steps stands in for its spread.
+        loads.push(load(SlotOwner::Pool, slots, in_pool, &in_steps));
+    }
+    loads.retain(|load| load.sustained.is_finite());
     loads
 }
 
@@ -269,10 +308,7 @@ pub(super) fn demands(scenario: &Scenario) -> Vec<(SlotOwner, Demand)> {
         // In a pool of one, no request is slowed down by another.
         let alone = Arc::new(graph.with_slots(ScriptSlots { requests: Some(1), ..script.slots.clone() }));
         let sustained = 60.0 * f64::from(slots) / seconds_under_way(scenario, &alone, 0);
-        let mut by_request = vec![0.0; script.requests.len()];
-        for (task, step) in graph.tasks().iter().zip(&script.steps) {
-            by_request[step.request as usize] += task.recorded.unwrap_or_default().time.as_secs();
-        }
+        let by_request = step_seconds(graph, script);
         demands.push((SlotOwner::Pool, Demand { sustained, by_request }));
     }
     demands.retain(|(_, demand)| demand.sustained.is_finite());
