@@ -26,7 +26,8 @@ def test_same_notes_in_text_json_page_check_and_python(command, tmp_path):
         warnings.simplefilter("error")
         notes = brooks.advise(IDLE)["notes"]
         assert brooks.simulate(IDLE)["notes"] == brooks.sweep(IDLE).notes == notes
-    assert [(note["level"], note["code"], note["key"]) for note in notes] == [("note", "no-effect", "failure.checkpoint")]
+    kinds = [(note["level"], note["code"], note["key"]) for note in notes]
+    assert kinds == [("note", "no-effect", "failure.checkpoint")]
 
     def run(*words):
         return command(*words, cwd=tmp_path)
