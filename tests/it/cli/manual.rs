@@ -30,17 +30,44 @@ fn words(command: &str) -> Vec<String> {
     words
 }
 
+/// Returns the code blocks of a page that are in the given language.
+fn code_blocks<'a>(page: &'a str, language: &str) -> Vec<&'a str> {
+    let opening = format!("```{language}\n");
+    page.split(&opening).skip(1).filter_map(|rest| rest.split("```").next()).collect()
+}
+
+/// Saves the files that the README shows in an otherwise empty folder, as a reader without a clone would.
+fn readme_files(readme: &str) -> tempfile::TempDir {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    for scenario in code_blocks(readme, "yaml") {
+        let name = scenario.lines().next().and_then(|line| line.strip_prefix("name: ")).expect("a name");
+        std::fs::write(folder.path().join(format!("{name}.yaml")), scenario).expect("written");
+    }
+    std::fs::write(folder.path().join("plan.md"), code_blocks(readme, "markdown")[0]).expect("written");
+    folder
+}
+
 #[test]
-fn the_readme_shows_the_first_lines_of_real_output() {
+fn readme_commands_run_outside_a_clone_and_print_what_it_shows() {
     let mut readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let shown = transcripts(&readme.replace("```text\n$ ", "```console\n$ "));
+    let translate = include_str!("../../../docs/book/examples/translate.yaml");
     assert_eq!(shown.len(), 6);
-    assert!(readme.contains(include_str!("../../../docs/book/examples/translate.yaml")));
-    assert!(readme.len() < 9_000, "{} bytes", readme.len());
+    assert!(readme.contains(translate));
+    assert!(readme.len() < 10_000, "{} bytes", readme.len());
+
+    let folder = readme_files(&readme);
     for (command, output) in shown {
         let words = words(&command);
-        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).run();
-        assert_eq!(real.code, i32::from(words[0] == "check"), "brooks {command}: {}", real.stderr);
+        let is_check = words[0] == "check";
+        if is_check {
+            let edited = translate.replace("system: 2000", "system: 3000");
+            std::fs::write(folder.path().join("translate.yaml"), edited).expect("written");
+        }
+
+        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).within(&folder).run();
+
+        assert_eq!(real.code, i32::from(is_check), "brooks {command}: {}", real.stderr);
         let first: String = real.stdout.split_inclusive('\n').take(output.lines().count()).collect();
         if crate::golden::is_blessing() {
             readme = readme.replacen(&format!("{command}\n{output}"), &format!("{command}\n{first}"), 1);
