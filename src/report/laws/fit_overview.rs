@@ -31,7 +31,7 @@ impl CurveView<'_> {
         let context = self.context?;
         let is_fitted = |n: &f64| self.study.sample.points.iter().any(|point| point.n.total_cmp(n).is_eq());
         if context.failures.iter().any(|(n, share)| *share > 0.5 && is_fitted(n)) {
-            Some("no verdict: the measurements are mostly of failed requests; repeat them, or remove those sizes")
+            Some("no verdict: most requests failed at some sizes; repeat those sizes, or remove them")
         } else {
             context.void.as_ref().map(|_| "no verdict: the sizes may have done different amounts of work")
         }

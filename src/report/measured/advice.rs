@@ -4,7 +4,9 @@ use serde_json::{Value, json};
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::measured::{Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, ScaledFigure};
+use crate::experiment::measured::{
+    COMPLETION, Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, ScaledFigure,
+};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
 use crate::problem::{one_line, plural};
@@ -150,16 +152,34 @@ fn scaled(advised: &MeasuredAdvice, measured: &MeasuredComparison, findings: &Fi
         TimeMetric::Response => "the advised team's mean response",
         TimeMetric::RequestP95 => "the p95 at the advised concurrency",
     };
-    let takes = advised.time.map(|time| format!("takes {}", with_range(time, number::seconds)));
-    let costs = advised.cost.map(|cost| format!("costs {}", with_range(cost, number::money)));
-    let figures: Vec<String> = takes.into_iter().chain(costs).collect();
     let points = advised.time.or(advised.cost)?.points;
+    let scaled_time = advised.time.map(|time| with_range(time, number::seconds));
+    let scaled_cost = advised.cost.map(|cost| with_range(cost, number::money));
+    let scaled = takes_and_costs(scaled_time, scaled_cost);
+    let basis = plural(points, "measured point");
 
-    // The factor is a mean over the curve, so the team's own runs may say otherwise.
-    let own = measured.value(advised.row, time).map(number::seconds);
-    let own = own.filter(|own| advised.time.is_some_and(|scaled| number::seconds(scaled.value) != *own));
-    let own = own.map_or_else(String::new, |own| format!(" Its own measurement is {own}."));
-    Some(format!("Scaled to {}, {subject} {}.{own}", plural(points, "measured point"), figures.join(" and ")))
+    let own_time = measured.value(advised.row, time).map(number::seconds);
+    let own_cost = measured.value(advised.row, "cost").map(number::money);
+    let own = takes_and_costs(own_time, own_cost);
+    if own.is_empty() {
+        return Some(format!("Scaled to {basis}, {subject} {scaled}."));
+    }
+
+    // The factor is a mean over the curve, so the team's own runs outrank it.
+    let finished = measured.value(advised.row, COMPLETION).filter(|share| *share < 1.0);
+    let finished = finished
+        .map_or_else(String::new, |share| format!(", in the {} of runs that finished", number::whole_percent(share)));
+    let first = format!("As measured, {subject} {own}{finished}.");
+    if own == scaled {
+        return Some(first);
+    }
+    Some(format!("{first} Scaled to {basis} by one factor, its simulation {scaled}."))
+}
+
+fn takes_and_costs(time: Option<String>, cost: Option<String>) -> String {
+    let takes = time.map(|time| format!("takes {time}"));
+    let costs = cost.map(|cost| format!("costs {cost}"));
+    takes.into_iter().chain(costs).collect::<Vec<_>>().join(" and ")
 }
 
 fn with_range(figure: ScaledFigure, show: fn(f64) -> String) -> String {

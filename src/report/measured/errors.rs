@@ -3,7 +3,9 @@
 use serde_json::{Map, Value, json};
 
 use crate::experiment::SweepResult;
-use crate::experiment::measured::{Agreement, FigureError, MeasuredComparison, SetupError, TIME, simulated};
+use crate::experiment::measured::{
+    Agreement, COMPLETION, FigureError, MeasuredComparison, SetupError, TIME, simulated,
+};
 use crate::problem::plural;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
@@ -122,7 +124,7 @@ fn far_off(agreement: &Agreement) -> Option<String> {
 
 fn unmeasured(agreement: &Agreement) -> Option<String> {
     let of_axis = |(name, values): &(String, Vec<String>)| match &values[..] {
-        [first, second, _, _, .., last] => format!("{name} {first}, {second}, .., {last}"),
+        [first, second, third, _, _, ..] => format!("{name} {first}, {second}, {third} and {} more", values.len() - 3),
         _ => format!("{name} {}", values.join(", ")),
     };
     let parts: Vec<String> = agreement.unmeasured.iter().map(of_axis).collect();
@@ -140,7 +142,9 @@ fn error_in_words(figure: &FigureError) -> String {
         None => "",
     };
     let no_change = figure.no_change.map_or_else(String::new, |error| format!(" (\"no change\": {})", percent(error)));
-    format!("{name} {}{side}{no_change}", percent(error))
+    // "completion 0 %" would say that no run finished.
+    let off = if figure.name == COMPLETION && side.is_empty() { " off by" } else { "" };
+    format!("{name}{off} {}{side}{no_change}", percent(error))
 }
 
 pub(crate) fn table(measured: &MeasuredComparison) -> Table {

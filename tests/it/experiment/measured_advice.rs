@@ -102,3 +102,21 @@ fn law_is_found_only_if_the_measurements_follow_it_too() {
     assert!(agreeing[0] == "measured" && agreeing.contains(&"law_holds".into()), "{agreeing:?}");
     assert!(slower[0] == "measured" && !slower.contains(&"law_holds".into()), "{slower:?}");
 }
+
+#[test]
+fn own_measurement_comes_before_the_scaled_figure() {
+    let screen = sweep("agents,seconds\n1,240\n8,120\n", "-t 1").0.done().replace('\n', " ");
+    let expected = "As measured, the advised team takes 2m 00s. Scaled to 2 measured points by one factor";
+    assert!(screen.contains(expected), "{screen}");
+}
+
+#[test]
+fn points_at_which_a_suite_failed_do_not_scale_the_advice() {
+    let table = "suite,agents,seconds,passed\neasy,1,120,1\nhard,1,360,1\neasy,8,15,1\nhard,8,5,0\n";
+    let factor = advice(table)["scaled_time_s"]["factor"].as_f64().unwrap();
+    assert!((factor - 1.0).abs() < 1e-6, "{factor}");
+
+    let screen = sweep(table, "-t 1").0.done().replace('\n', " ");
+    assert!(screen.contains("at 1 point, all runs of some suite failed"), "{screen}");
+    assert!(screen.contains("in the 50 % of runs that finished"), "{screen}");
+}

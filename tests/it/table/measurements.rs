@@ -309,3 +309,39 @@ fn noisy_curve_at_half_efficiency_is_not_almost_linear() {
     let text = fit("threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200 / 16,900", "").done();
     assert!(text.starts_with("rises less than linearly"), "{text}");
 }
+
+#[test]
+fn failed_runs_are_counted_but_not_fitted() {
+    for (title, good, bad) in [
+        ("passed", "1", "0"),
+        ("success", "True", "False"),
+        ("timed_out", "0", "1"),
+        ("outcome", "success", "crashed"),
+        ("status", "ok", "RateLimitError"),
+    ] {
+        let rows = [(1, 80), (2, 40), (4, 20)].map(|(n, time)| format!("{n},{time},{good} / {n},3,{bad}"));
+        let table = format!("agents,seconds,{title} / {}", rows.join(" / "));
+        assert_eq!(reading(&table, ""), "agents; seconds; time; 4.0", "{title}");
+
+        let ran = fit(&table, "").exits(0);
+        assert!(ran.stderr.contains("left out 3 failed runs") && ran.stdout.contains("4 (50 %)"), "{ran:?}");
+    }
+}
+
+#[test]
+fn one_failed_request_is_no_failed_run() {
+    let table = "users,rps,failed / 1,10,0 / 2,20,0 / 4,40,0 / 8,80,1";
+    assert_eq!(reading(table, ""), "users; rps; throughput; 8.0");
+}
+
+#[test]
+fn unknown_column_in_proportion_to_the_size_may_be_work() {
+    let text = fit("threads,NR = NS,Time (s) / 1,5M,4.2 / 2,10M,4.1 / 4,20M,4.9 / 8,40M,6.8", "").done();
+    assert!(text.contains("NR = NS grows in proportion to threads"), "{text}");
+}
+
+#[test]
+fn rounds_of_agents_are_no_team_size() {
+    let table = "n_agents,agent_rounds,seconds / 4,10,50 / 4,20,90 / 4,30,140";
+    assert!(fit(table, "").exits(2).stderr.contains("n_agents"));
+}

@@ -144,7 +144,8 @@ impl ColumnName {
 
     /// Returns how surely the name means a team size; 0 is the surest.
     pub(super) fn size_rank(&self) -> Option<u8> {
-        if self.is_figure() || self.has("id idx index name version type layer") {
+        let counts_rounds = self.words.last().is_some_and(|word| word == "rounds" || word == "turns");
+        if counts_rounds || self.is_figure() || self.has("id idx index name version type layer") {
             return None;
         }
         let is_plain = |list: &str| self.only(&[list, CLIENTS, WORKERS, COUNTING, QUALIFIERS]);

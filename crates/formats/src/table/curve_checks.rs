@@ -3,6 +3,7 @@
 use crate::engine::OrderBy;
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::measurement_columns::Curves;
+use crate::table::run_endings::failed_runs;
 use crate::table::survey::SurveyedColumn;
 
 /// Least share of failed requests that is pointed out.
@@ -14,6 +15,8 @@ const FALLEN: f64 = 0.7;
 const CLEAR: f64 = 1.5;
 /// A time that changes by less than this factor under load may have been set, not measured.
 const TIMED: f64 = 1.02;
+/// A column that is this close to a multiple of the size was set, not measured.
+const PROPORTIONAL: f64 = 0.001;
 
 /// Whether a time is that of one job, or of work that each member adds.
 pub(super) enum Work {
@@ -81,6 +84,19 @@ impl Curves<'_> {
             None if is_constant || times.iter().any(|it| it.1 < 0.95 * first.1) => Work::Fixed,
             None => Work::Unknown,
         }
+    }
+
+    /// Returns a column that grows in proportion to the size. Whatever its name, it may be the amount of work.
+    pub(super) fn proportional_column(&self, rows: &[usize], y: usize) -> Option<&str> {
+        let is_proportional = |index: usize| {
+            let per_member: Vec<f64> = self.means(rows, index).iter().map(|(n, value)| value / n).collect();
+            let [first, _, _, ..] = per_member[..] else { return false };
+            // A value of 1 for each member only repeats the size.
+            first > 1.0 && per_member.iter().all(|value| (value / first - 1.0).abs() < PROPORTIONAL)
+        };
+        let mut others = self.survey.columns.iter().enumerate().filter(|(index, _)| ![self.x, y].contains(index));
+        let (_, column) = others.find(|(index, it)| it.name.size_rank().is_none() && is_proportional(*index))?;
+        Some(&column.title)
     }
 
     /// Returns a column of times and why their work grows, if the speedups `y` are plain ratios of those times.
@@ -177,6 +193,9 @@ impl Curves<'_> {
 
     /// Returns a function from a row to its share of failed requests, if the table tells.
     fn failed_share(&self, y: usize) -> Option<Box<dyn Fn(usize) -> Option<f64> + '_>> {
+        if let Some(failed) = failed_runs(self.survey) {
+            return Some(Box::new(move |row| Some(f64::from(failed[row]))));
+        }
         let columns = &self.survey.columns;
         let find = |is_it: &dyn Fn(&ColumnName) -> bool| columns.iter().find(|it| it.is_numeric && is_it(&it.name));
         let exceeds_one = |column: &SurveyedColumn| column.numbers.iter().flatten().any(|it| *it > 1.0);

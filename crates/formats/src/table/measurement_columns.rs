@@ -8,6 +8,7 @@ use crate::scaling::MeasurementKind;
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::commas::DecimalMark;
 use crate::table::curve_columns::{self, Condition, Grouping};
+use crate::table::run_endings::failures_in;
 use crate::table::survey::{Classes, Survey, SurveyedColumn, plain};
 
 /// Assignment of columns by the user; what is not given is inferred from the table.
@@ -80,7 +81,10 @@ pub(super) fn grouping(survey: &Survey, x: usize, used: &[usize], curves: Classe
         it.is_numeric && it.sizes().is_none() && steps.as_ref().is_some_and(|steps| steps.determines(&it.values))
     };
     let others = others.filter(|(index, it)| {
-        // Failed runs are a curve of their own only if every size has both outcomes.
+        if failures_in(survey, *index).is_some() {
+            return false;
+        }
+        // Other outcomes are curves of their own only if every size has all of them.
         let is_outcome = it.is_outcome()
             && survey.outcome(0, *index).is_some()
             && it.values.and(&sizes).count < it.values.count * sizes.count;

@@ -12,11 +12,12 @@ use crate::table::commas::{Commas, SETTLED_BY, has_decimals, has_same_ratios_in_
 use crate::table::containers::{self, Wish};
 use crate::table::curve_checks::Work;
 pub use crate::table::measurement_columns::Columns;
-use crate::table::measurement_columns::size_candidates;
+use crate::table::measurement_columns::{LEAST_SIZES, size_candidates};
 pub(crate) use crate::table::measurement_plan::Suggestion;
 use crate::table::measurement_plan::{ColumnPlan, Planner};
+use crate::table::run_endings::failed_runs;
 use crate::table::source::{ImportContext, SourceFile};
-use crate::table::survey::{Survey, plain};
+use crate::table::survey::{Classes, Survey, plain};
 use crate::table::unit_column::{self, Scales};
 use crate::table::wide::{self, Preamble};
 use crate::table::{format, hyperfine, long, team_runs};
@@ -364,7 +365,12 @@ impl<'a> CurveReader<'a> {
             )
         });
         let (mut curves, mut singles, mut contexts) = (Vec::new(), Vec::new(), Vec::new());
-        for rows in plan.curves.rows.iter().filter(|rows| rows.iter().any(|row| readings[*row].is_some())) {
+        let failed = if is_sweep { None } else { failed_runs(plan.curves.survey) };
+        let mut left_out = 0;
+        for all in plan.curves.rows.iter().filter(|rows| rows.iter().any(|row| readings[*row].is_some())) {
+            let rows = &without_failures(all, failed.as_deref(), &readings);
+            left_out += all.len() - rows.len();
+
             let values = || plan.by.iter().map(|(_, labels)| labels[rows[0]].as_str());
             let named = |(name, value): (&String, &str)| {
                 if name == "architecture" { value.to_owned() } else { format!("{name} {value}") }
@@ -373,11 +379,17 @@ impl<'a> CurveReader<'a> {
             let mut context = CurveContext { name: values().collect::<Vec<_>>().join(", "), ..CurveContext::default() };
             context.doubts.extend(pooled.clone());
             context.source = rows[0] * sources.len() / readings.len();
+            if !is_sweep {
+                context.failures = plan.curves.failures(all, plan.y);
+            }
             let kind = if is_sweep { plan.kind } else { self.examine(rows, is_named, &mut context, reading) };
             let (sample, single) = self.sample(kind, rows, &readings);
             curves.push((label, sample));
             singles.push(single);
             contexts.push(context);
+        }
+        if left_out > 0 {
+            reading.note(format!("left out {}", plural(left_out, "failed run")));
         }
         if curves.is_empty() && reading.problems.is_empty() {
             reading.bad(&self.file.path, 0, "", "the table has no measurements", "a row for each team size");
@@ -407,7 +419,6 @@ impl<'a> CurveReader<'a> {
         const SCALED: &str = "--kind response if it grows with the size or is the time of each request";
         let (curves, column, (x, y)) = (&self.plan.curves, self.plan.y, (self.x, self.y));
         let name = &curves.survey.columns[column].name;
-        context.failures = curves.failures(rows, column);
         let is_numbered = curves
             .survey
             .columns
@@ -472,6 +483,11 @@ impl<'a> CurveReader<'a> {
                 ));
             }
             Work::Unknown => {
+                if let Some(other) = curves.proportional_column(rows, column) {
+                    context.doubts.push(format!(
+                        "{other} grows in proportion to {x}; if it is the amount of work, this is weak scaling: use --kind response"
+                    ));
+                }
                 let place = if curves.rows.len() > 1 { " in some curves" } else { "" };
                 reading.note(format!("{y} does not fall{place} and is taken as the time of fixed work; use {SCALED}"));
             }
@@ -646,6 +662,17 @@ impl<'a> CurveReader<'a> {
         }
         value
     }
+}
+
+/// Returns the rows of a curve whose runs finished. If that leaves too few sizes to fit, it returns all.
+fn without_failures(rows: &[usize], failed: Option<&[bool]>, readings: &[Option<Reading>]) -> Vec<usize> {
+    let Some(failed) = failed else { return rows.to_vec() };
+    let sizes = |rows: &[usize]| {
+        Classes::new(rows.iter().filter_map(|row| Some(readings[*row].as_ref()?.row.n.to_bits()))).count
+    };
+
+    let finished: Vec<usize> = rows.iter().copied().filter(|row| !failed[*row]).collect();
+    if sizes(&finished) >= sizes(rows).min(LEAST_SIZES) { finished } else { rows.to_vec() }
 }
 
 /// Returns the group of the runs of two groups of one size.

@@ -35,6 +35,8 @@ mod parquet_table;
 #[doc(hidden)]
 pub mod result_table;
 mod row_subject;
+#[doc(hidden)]
+pub mod run_endings;
 mod source;
 pub mod summary_figures;
 mod survey;

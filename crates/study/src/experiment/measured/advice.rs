@@ -103,7 +103,13 @@ impl MeasuredComparison {
 
     fn scaled(&self, sweep: &SweepResult, row: usize, figure: &str) -> Option<ScaledFigure> {
         let own = simulated(&sweep.rows[row], figure)?;
-        let ratios = self.ratios(sweep, row, figure);
+        // A point at which the hard work failed would look fast.
+        let is_whole = |other: &usize| self.runs.get(other).is_none_or(|runs| !runs.lacks_work);
+        let mut ratios = self.ratios_at(sweep, self.on_curve(sweep, row).filter(is_whole), figure);
+        if ratios.is_empty() {
+            ratios = self.ratios(sweep, row, figure);
+        }
+
         let least = ratios.iter().copied().reduce(f64::min)?;
         let greatest = ratios.iter().copied().reduce(f64::max)?;
         let factor = exp(ratios.iter().map(|ratio| ln(*ratio)).sum::<f64>() / ratios.len() as f64);
@@ -113,8 +119,12 @@ impl MeasuredComparison {
 
     /// Returns measured over simulated at each point on the curve of a row.
     fn ratios(&self, sweep: &SweepResult, row: usize, figure: &str) -> Vec<f64> {
+        self.ratios_at(sweep, self.on_curve(sweep, row), figure)
+    }
+
+    fn ratios_at(&self, sweep: &SweepResult, rows: impl Iterator<Item = usize>, figure: &str) -> Vec<f64> {
         let ratio = |other: usize| Some(self.value(other, figure)? / simulated(&sweep.rows[other], figure)?);
-        self.on_curve(sweep, row).filter_map(ratio).filter(|ratio| ratio.is_finite() && *ratio > 0.0).collect()
+        rows.filter_map(ratio).filter(|ratio| ratio.is_finite() && *ratio > 0.0).collect()
     }
 
     /// Returns the measured rows that differ from a row only in size.

@@ -2,6 +2,8 @@
 
 use crate::experiment::measured::figures::{self, COMPLETION};
 use crate::table::result_table::{ColumnHint, ResultColumn};
+use crate::table::run_endings::success_in_words;
+pub(super) use crate::table::run_endings::truth;
 
 /// Words that a name may have beside the one that gives its meaning, as in `is_failed` or `run_status`.
 const FILLERS: [&str; 10] = ["is", "was", "has", "did", "hit", "n", "num", "run", "runs", "final"];
@@ -29,39 +31,6 @@ const ERRORS: [&str; 4] = ["error", "error_message", "error_type", "exception"];
 const EXIT_CODES: [&str; 5] = ["exit_code", "exit_status", "exitcode", "return_code", "returncode"];
 const STATUSES: [&str; 8] =
     ["end_reason", "ending", "exit_reason", "exit_status", "outcome", "result", "state", "status"];
-
-const SUCCESS_WORDS: [&str; 11] = [
-    "complete",
-    "completed",
-    "done",
-    "finished",
-    "ok",
-    "pass",
-    "passed",
-    "submitted",
-    "succeeded",
-    "success",
-    "successful",
-];
-/// Parts of the words for a failure, such as `timed out` or `RateLimitError`, in lower case and without separators.
-const FAILURE_STEMS: [&str; 16] = [
-    "abort",
-    "cancel",
-    "crash",
-    "dnf",
-    "error",
-    "exceeded",
-    "fail",
-    "incomplete",
-    "killed",
-    "limit",
-    "oom",
-    "stall",
-    "timedout",
-    "timeout",
-    "unfinished",
-    "unsuccessful",
-];
 
 /// What the numbers of a column stand for.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -239,7 +208,8 @@ fn meaning(column: &ResultColumn, has_runs: bool) -> Option<Meaning> {
     let counts_successes =
         column.hint == ColumnHint::Outcome && !column.name.contains("fail") && !column.name.contains("err");
     let is_completion = figures::named(&column.name) == Some(COMPLETION);
-    (is_status || counts_successes || is_completion).then_some(Meaning::Successes(unit))
+    let is_passed = name == "passed" && is_flag;
+    (is_status || counts_successes || is_completion || is_passed).then_some(Meaning::Successes(unit))
 }
 
 fn is_named_as_failures(column: &ResultColumn) -> bool {
@@ -250,25 +220,4 @@ fn is_named_as_failures(column: &ResultColumn) -> bool {
 fn core_name(column: &ResultColumn) -> String {
     let words = column.name.split('_').filter(|word| !FILLERS.contains(word) && !RATES.contains(word));
     words.collect::<Vec<_>>().join("_")
-}
-
-/// Reads `true`, `no` and the like.
-pub(super) fn truth(text: &str) -> Option<bool> {
-    match text.to_lowercase().as_str() {
-        "true" | "yes" | "y" => Some(true),
-        "false" | "no" | "n" => Some(false),
-        _ => None,
-    }
-}
-
-/// Reads a word for an ending, such as `ok` or `timed out`.
-fn success_in_words(text: &str) -> Option<bool> {
-    let letters: String = text.chars().filter(char::is_ascii_alphabetic).collect();
-    let letters = letters.to_ascii_lowercase();
-
-    if SUCCESS_WORDS.contains(&letters.as_str()) {
-        Some(true)
-    } else {
-        FAILURE_STEMS.iter().any(|stem| letters.contains(stem)).then_some(false)
-    }
 }

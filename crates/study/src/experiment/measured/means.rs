@@ -29,6 +29,8 @@ pub(super) struct PointRuns {
     pub(super) runs: f64,
     /// The times of the finished runs, by their piece of work, in the order of its name.
     pub(super) times: Vec<(String, Times)>,
+    /// True if all runs of a piece of work failed, so that the means cover only the other pieces.
+    pub(super) lacks_work: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -70,7 +72,9 @@ impl PointRows {
         let of_work = |(work, rows): (&String, &Vec<usize>)| {
             Some((work.clone(), Times::new(roles.column_of(TIME)?, rows, &roles.endings)?))
         };
-        PointRuns { runs, times: self.0.iter().filter_map(of_work).collect() }
+        let times: Vec<(String, Times)> = self.0.iter().filter_map(of_work).collect();
+        let has_failed_work = self.0.values().any(|rows| completion(rows, &roles.endings) == Some(0.0));
+        PointRuns { runs, lacks_work: has_failed_work && !times.is_empty(), times }
     }
 }
 

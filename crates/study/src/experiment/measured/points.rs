@@ -128,6 +128,13 @@ impl MeasuredPoints {
             self.points.push((labels, rows.means(roles)));
             self.runs.push(rows.runs(roles));
         }
+        let partial = self.runs.iter().filter(|runs| runs.lacks_work).count();
+        if let Some(column) = work.first().filter(|_| partial > 0 && !self.is_of_paper()) {
+            let points = plural(partial, "point");
+            let title = one_line(&column.title);
+            self.notes
+                .push(format!("at {points}, all runs of some {title} failed, so the means there lack that {title}"));
+        }
         for setup in apart {
             let runs = setup.points.values().flatten().map(|&row| roles.endings.runs(row)).sum();
             let means = |(labels, rows): (Vec<String>, Vec<usize>)| (labels, PointRows::new(&rows, &work).means(roles));

@@ -1,0 +1,109 @@
+//! The columns of a table that say, for a single run in each row, whether it finished.
+
+use crate::table::column_name::Measure;
+use crate::table::survey::{Survey, SurveyedColumn, plain};
+
+const STATUSES: [&str; 5] = ["ending", "outcome", "result", "run status", "status"];
+const SUCCESS_FLAGS: [&str; 7] = ["completed", "finished", "ok", "passed", "succeeded", "success", "successful"];
+const FAILURE_FLAGS: [&str; 5] = ["aborted", "crashed", "failed", "killed", "timed out"];
+
+const SUCCESS_WORDS: [&str; 11] = [
+    "complete",
+    "completed",
+    "done",
+    "finished",
+    "ok",
+    "pass",
+    "passed",
+    "submitted",
+    "succeeded",
+    "success",
+    "successful",
+];
+/// Parts of the words for a failure, such as `timed out` or `RateLimitError`, in lower case and without separators.
+const FAILURE_STEMS: [&str; 16] = [
+    "abort",
+    "cancel",
+    "crash",
+    "dnf",
+    "error",
+    "exceeded",
+    "fail",
+    "incomplete",
+    "killed",
+    "limit",
+    "oom",
+    "stall",
+    "timedout",
+    "timeout",
+    "unfinished",
+    "unsuccessful",
+];
+
+/// Returns for each row whether its run failed, or `None` if no column reports the failure of a single run.
+pub(super) fn failed_runs(survey: &Survey) -> Option<Vec<bool>> {
+    let columns = (0..survey.columns.len()).filter_map(|column| failures_in(survey, column));
+    columns.reduce(|all, more| all.into_iter().zip(more).map(|(a, b)| a || b).collect())
+}
+
+/// Like [`failed_runs`], for one column. Each of its filled cells must tell an ending.
+pub(super) fn failures_in(survey: &Survey, column: usize) -> Option<Vec<bool>> {
+    let own = &survey.columns[column];
+    let title = plain(&own.title);
+    let name = title.strip_prefix("is ").unwrap_or(&title);
+    // A 1 under `failed` may be one request out of many.
+    let is_failure_flag =
+        FAILURE_FLAGS.contains(&name) && !(own.is_numeric && survey.columns.iter().any(is_of_requests));
+    let is_flag = is_failure_flag || SUCCESS_FLAGS.contains(&name);
+    if !is_flag && !STATUSES.contains(&name) {
+        return None;
+    }
+
+    let mut failures = Vec::new();
+    for cell in survey.table.column(column) {
+        let Some(text) = cell.text().filter(|_| !cell.is_nothing()) else {
+            failures.push(false);
+            continue;
+        };
+        let flag = match cell.number() {
+            Some(0.0) => Some(false),
+            Some(1.0) => Some(true),
+            _ => truth(&text),
+        };
+        failures.push(match flag {
+            Some(is_set) if is_flag => is_set == is_failure_flag,
+            _ => !success_in_words(&text)?,
+        });
+    }
+    failures.contains(&true).then_some(failures)
+}
+
+/// Returns true for a column that shows that a row sums up many requests.
+fn is_of_requests(column: &SurveyedColumn) -> bool {
+    let is_count = column.name.is_requests() || column.name.is_successes();
+    matches!(column.name.measure(), Some(Measure::Rate | Measure::Latency))
+        || is_count && column.numbers.iter().flatten().any(|count| *count > 1.0)
+}
+
+/// Reads `true`, `no` and the like.
+#[doc(hidden)]
+pub fn truth(text: &str) -> Option<bool> {
+    match text.to_lowercase().as_str() {
+        "true" | "yes" | "y" => Some(true),
+        "false" | "no" | "n" => Some(false),
+        _ => None,
+    }
+}
+
+/// Reads a word for an ending, such as `ok` or `timed out`.
+#[doc(hidden)]
+pub fn success_in_words(text: &str) -> Option<bool> {
+    let letters: String = text.chars().filter(char::is_ascii_alphabetic).collect();
+    let letters = letters.to_ascii_lowercase();
+
+    if SUCCESS_WORDS.contains(&letters.as_str()) {
+        Some(true)
+    } else {
+        FAILURE_STEMS.iter().any(|stem| letters.contains(stem)).then_some(false)
+    }
+}
