@@ -49,6 +49,23 @@ fn drafted_mapping_reads_the_file() {
 }
 
 #[test]
+fn text_log_is_not_called_a_table() {
+    let stderr = run("replay", "app.log", "2026-03-02 09:00:00,250 - tokens=63 | model=gpt-4.1\n", &[]).exits(2).stderr;
+    assert!(stderr.contains("a log in text needs a mapping") && !stderr.contains("table"), "{stderr}");
+}
+
+#[test]
+fn drafted_mapping_reads_json_lines_among_those_of_a_logger() {
+    let row = |start| json!({ "ts": at(start), "model": "gpt-4.1", "latency_ms": 3000, "prompt_tokens": 1000, "completion_tokens": 500 });
+    let logged =
+        format!("2026-03-02 09:00:15,100 - INFO - Connected\n2026-03-02 09:00:23,100 - INFO - Usage: {}\n", row(20));
+    let log = lines(&[row(0), row(10)]) + &logged;
+
+    let stderr = run("replay", "app.log", &log, &[]).exits(2).stderr;
+    assert_eq!(totals("app.log", &log, drafted_columns(&stderr)), Totals::standard(3));
+}
+
+#[test]
 fn only_an_incomplete_reading_gets_a_draft() {
     let log = "start,end,model,ein,aus\n0,3,gpt-4.1,1000,500\n";
     let stderr = |options: &[&str]| run("replay", "calls.csv", log, options).exits(0).stderr;

@@ -142,6 +142,47 @@ fn text_log_has_keys_for_its_labels() {
 }
 
 #[test]
+fn estimate_in_a_text_log_is_a_number() {
+    let log = format!("{} FEATURE: Quiz | INPUT_TOKENS: ~1000 | OUTPUT_TOKENS: ~500 | took=3s\n", at(0));
+    for columns in ["model:=gpt-4.1", "input_tokens=numbers.0,output_tokens=numbers.1"] {
+        assert_eq!(totals("app.log", &log, columns), Totals::standard(1), "{columns}");
+    }
+}
+
+#[test]
+fn repeated_rows_are_named_and_unique_drops_them() {
+    let record = |minute: u32| format!("2026-03-02 09:0{minute}:00,250 model=gpt-4.1 took=3s in=1000 out=500\n");
+    let log = [0, 1, 1, 2, 2, 3, 4, 4].map(record).concat();
+    let columns = "input_tokens=in,output_tokens=out";
+    let stderr = |columns: &str| run("replay", "app.log", &log, &["--columns", columns]).exits(0).stderr;
+
+    let told = stderr(columns);
+    assert!(told.contains("3 rows have the time and the tokens") && told.contains("unique=logged_at"), "{told}");
+
+    for key in ["logged_at", "line", "logged_at+in"] {
+        let columns = format!("{columns},unique={key}");
+        assert_eq!(totals("app.log", log.trim_end(), &columns), Totals::standard(5), "{key}");
+        assert!(!stderr(&columns).contains("repeats"), "{key}");
+    }
+    run("replay", "app.log", &log, &["--columns", "unique=nothing"]).fails(2, "no row has the key nothing");
+}
+
+#[test]
+fn totals_alone_are_calls_of_unknown_duration() {
+    let log = format!("{} Tokens used: 81\n{} Tokens used: 64\n", at(0), at(1200));
+    let stdout = run("replay", "app.log", &log, &["--columns", "total_tokens=tokens_used"]).done();
+    assert!(stdout.contains("2 calls in 2 requests; time unknown"), "{stdout}");
+}
+
+#[test]
+fn long_path_of_a_local_model_is_kept() {
+    let model = format!("/models/{}", "Qwen3-27B-".repeat(9));
+    let mut row = call(0);
+    row["model"] = json!(model);
+    assert_eq!(replay("log.jsonl", &lines(&[row]), "model=model")["runs"][0]["unpriced_models"], json!([model]));
+}
+
+#[test]
 fn rare_label_in_a_quoted_prompt_is_not_a_field() {
     let record = |number: u32| format!("{} model=gpt-4.1 took=3s in=1000 out=500\n", at(10 * number));
     let log = (0..12).map(record).collect::<String>() + "The end: never\nerror: typo\nend=soon\n";

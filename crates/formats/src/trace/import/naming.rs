@@ -28,6 +28,11 @@ pub fn name(text: &str) -> String {
     if is_name { text.to_owned() } else { fingerprint(text) }
 }
 
+/// Returns the name of a model. That of a local model is a path, which may be as long as an id.
+pub(super) fn model(text: &str) -> String {
+    if text.trim().bytes().all(|byte| byte.is_ascii_graphic()) { id(text) } else { name(text) }
+}
+
 /// Returns an id of a step, a task or an error, trimmed, if it is short and has no spaces; else its fingerprint.
 pub fn id(text: &str) -> String {
     let text = text.trim();

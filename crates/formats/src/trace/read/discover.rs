@@ -268,6 +268,11 @@ impl Search<'_> {
         // Traces without any numbers have nothing that a mapping could make a call of.
         let needs_numbers = matches!(subject, Some(RowSubject::Traces(_)));
         match draft(self.source, name).filter(|draft| draft.numeric_keys > 0 || !needs_numbers) {
+            Some(draft) if draft.is_of_text_log() && !ends.lacks_header() => {
+                let advice =
+                    "a log in text needs a mapping: check the draft below, complete it, and pass it with --columns";
+                ReadError::Drafted { message: format!("{name}: unknown format; {advice}"), draft: draft.text() }
+            }
             Some(draft) => ReadError::Drafted { message, draft: draft.text() },
             None => ReadError::Refused(message),
         }

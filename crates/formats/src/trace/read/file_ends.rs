@@ -138,13 +138,18 @@ impl FileEnds {
         })
     }
 
+    /// Returns true for a table whose first line has several numbers.
+    pub(super) fn lacks_header(&self) -> bool {
+        let line = self.start.split(|&byte| byte == b'\n').next().unwrap_or_default();
+        let is_number = |cell: &&str| cell.trim().parse::<f64>().is_ok_and(f64::is_finite);
+        !self.is_json() && String::from_utf8_lossy(line).split([',', ';', '\t']).filter(is_number).count() > 1
+    }
+
     /// Describes the format with which the file has most keys in common; none without any.
     pub(super) fn nearest(&self) -> Option<String> {
         let line = self.start.split(|&byte| byte == b'\n').next().unwrap_or_default();
         if !self.is_json() && line.iter().any(|byte| b",;\t".contains(byte)) {
-            let text = String::from_utf8_lossy(line);
-            let is_number = |cell: &&str| cell.trim().parse::<f64>().is_ok_and(f64::is_finite);
-            if text.split([',', ';', '\t']).filter(is_number).count() > 1 {
+            if self.lacks_header() {
                 let advice =
                     "add a line that names the columns, such as start,model,input_tokens,output_tokens,duration_ms";
                 return Some(format!(

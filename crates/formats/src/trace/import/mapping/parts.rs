@@ -17,6 +17,8 @@ pub(crate) struct Mapping {
     pub(in crate::trace::import) rows: Option<String>,
     pub(in crate::trace::import) keep: Vec<Condition>,
     pub(in crate::trace::import) drop: Vec<Condition>,
+    /// Path of the value by which a repeated row is recognized.
+    pub(in crate::trace::import) unique: Option<String>,
     /// Path of the id that the rows of one call share.
     pub(in crate::trace::import) pair: Option<String>,
     /// Marks the row with which a call starts.
@@ -121,8 +123,11 @@ impl Mapping {
             "keep" => self.keep.push(Condition::new("keep", detail, right)?),
             "drop" => self.drop.push(Condition::new("drop", detail, right)?),
             "first" => set_once(&mut self.first, Condition::new("first", detail, right)?)?,
-            "rows" | "pair" | "counter" if left != word || right.is_empty() => return Err("a key after the ="),
+            "rows" | "unique" | "pair" | "counter" if left != word || right.is_empty() => {
+                return Err("a key after the =");
+            }
             "rows" => set_once(&mut self.rows, right.to_owned())?,
+            "unique" => set_once(&mut self.unique, right.to_owned())?,
             "pair" => set_once(&mut self.pair, right.to_owned())?,
             "counter" => set_once(&mut self.counter, right.to_owned())?,
             _ => {
@@ -141,7 +146,7 @@ impl Mapping {
 
     /// Returns true if the mapping selects rows or merges them.
     pub(in crate::trace::import) fn changes_rows(&self) -> bool {
-        self.rows.is_some() || self.has_filters() || self.pairs_rows()
+        self.rows.is_some() || self.has_filters() || self.unique.is_some() || self.pairs_rows()
     }
 
     pub(in crate::trace::import) fn has_filters(&self) -> bool {
@@ -181,6 +186,7 @@ impl Mapping {
     pub(crate) fn paths(&self) -> Vec<&str> {
         let mut paths: Vec<&str> = self.fields.iter().filter_map(FieldPart::path).collect();
         paths.extend(self.conditions().map(|condition| condition.path.as_str()));
+        paths.extend(self.unique.as_deref());
         paths.extend(self.pair.as_deref());
         paths.extend(self.counter.as_deref());
         paths

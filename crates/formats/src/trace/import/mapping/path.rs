@@ -111,6 +111,6 @@ pub(in crate::trace::import) fn is_filled(value: &Value) -> bool {
     }
 }
 
-pub(super) fn text_of(value: &Value) -> String {
+pub(in crate::trace::import) fn text_of(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), |text| text.trim().to_owned())
 }

@@ -52,6 +52,12 @@ pub(in crate::trace::import) fn sample(file: &SourceFile) -> Option<SourceFile> 
     has_lines.then(|| SourceFile { path: file.path.clone(), bytes: start[..=length].to_vec() })
 }
 
+/// Returns true for JSON lines among which a logger has written lines with its time stamp.
+pub(in crate::trace::import) fn has_logger_lines(bytes: &[u8]) -> bool {
+    let is_of_logger = |line: &[u8]| !line.starts_with(b"{") && text::stamp(&String::from_utf8_lossy(line)).is_some();
+    bytes.trim_ascii_start().starts_with(b"{") && bytes.split(|&byte| byte == b'\n').any(is_of_logger)
+}
+
 /// Returns true for a text that starts like `[INFO]` or `[2026-03-02 ..]`, and not like a list in JSON.
 fn starts_with_tag(head: &str) -> bool {
     head.trim_start().strip_prefix('[').is_some_and(|rest| rest.starts_with(char::is_alphanumeric))

@@ -136,10 +136,6 @@ impl KeySurvey {
         self.keys.retain(|key| key.path.split('.').next() != Some(text::NUMBERS_KEY));
     }
 
-    pub(in crate::trace::import) fn is_of_text(&self) -> bool {
-        self.keys.iter().any(|key| key.path == text::LINE_KEY)
-    }
-
     /// Visits a value. Below text, only the keys that measure or classify a call are listed.
     fn visit(&mut self, value: &Value, path: &str, depth: usize, is_in_text: bool) {
         match value {

@@ -135,9 +135,9 @@ fn is_label(word: &str, rest: &str, may_be_phrase: bool) -> bool {
     is_first_word && rest.split_whitespace().next().is_some_and(|next| next.eq_ignore_ascii_case("tokens:"))
 }
 
-/// Converts a number, also one with a dollar sign or with commas between its thousands.
+/// Converts a number, also one with a dollar sign, a sign for "about" or commas between its thousands.
 fn typed(value: &str) -> Value {
-    let number = value.trim_start_matches('$');
+    let number = value.trim_start_matches(['~', '≈', '$']);
     let is_grouped = number.split(',').skip(1).all(|group| group.len() == 3);
     let plain = if is_grouped { number.replace(',', "") } else { number.to_owned() };
     plain.parse::<serde_json::Number>().map_or_else(|_| value.into(), Value::Number)

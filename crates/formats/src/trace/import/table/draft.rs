@@ -1,5 +1,5 @@
 //! The draft of a mapping, for a file that was refused or read incompletely: what brooks guessed, which keys are left,
-//! and the first rows as read. It contains no message text.
+//! and some rows as read. It contains no message text.
 
 use std::fmt::Write as _;
 
@@ -14,6 +14,7 @@ use crate::problem::{one_line, plural};
 use crate::table::{self, ColumnMap, ImportContext, SourceFile, timestamp};
 use crate::trace::import::mapping::parts::{Condition, FieldPart, Mapping};
 use crate::trace::import::mapping::records;
+use crate::trace::import::mapping::rows::Row;
 use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample};
 use crate::trace::model::{Trace, TraceStep};
 
@@ -89,7 +90,7 @@ impl Draft {
         selection.kept.truncate(MAX_ROWS);
 
         let mut survey = KeySurvey::new(&selection.kept);
-        let is_text = survey.is_of_text();
+        let is_text = selection.kept.iter().any(Row::is_text);
         if mapping.keep.is_empty() {
             survey.hide_positions();
         }
@@ -132,6 +133,11 @@ impl Draft {
             numeric_keys,
             time_keys,
         })
+    }
+
+    /// Returns true for a log in text in which a field was recognized.
+    pub(crate) fn is_of_text_log(&self) -> bool {
+        self.is_text && !self.parts.is_empty()
     }
 
     /// Returns the lines that are printed.
@@ -188,7 +194,7 @@ impl Draft {
     }
 
     fn write_rows(&self, text: &mut String) {
-        text.push_str("first rows as read:\n");
+        text.push_str("some rows as read:\n");
         let mut lines = vec![SHOWN.map(|field| field.name().to_owned()).to_vec()];
         for row in &self.rows {
             lines.push(row.iter().map(|cell| cell.as_deref().unwrap_or("-").to_owned()).collect());
@@ -208,6 +214,7 @@ fn row_parts(path: &str, mapping: &Mapping) -> Vec<String> {
         parts.push(format!("rows={path}"));
     }
     parts.extend(mapping.conditions().map(Condition::written));
+    parts.extend(mapping.unique.iter().map(|key| format!("unique={key}")));
     parts.extend(mapping.pair.iter().map(|id| format!("pair={id}")));
     parts.extend(mapping.counter.iter().map(|key| format!("counter={key}")));
     parts

@@ -201,7 +201,7 @@ fn checked_mapping(reading: &mut ImportContext) -> Option<Mapping> {
 
     let fields: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
     let expected = format!(
-        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, pair, first:KEY, counter or as=team",
+        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, unique, pair, first:KEY, counter or as=team",
         fields.join(", ")
     );
     reading.bad("--columns", 0, &unknown.written(), "unknown field", &expected);
@@ -210,7 +210,7 @@ fn checked_mapping(reading: &mut ImportContext) -> Option<Mapping> {
 
 /// Reads the rows that brooks finds by itself. Returns none if the mapping asks for other rows, or for keys that they lack.
 fn read_detected(file: &SourceFile, mapping: &Mapping, reading: &mut ImportContext) -> Option<Vec<Trace>> {
-    if !mapping.is_plain() {
+    if !mapping.is_plain() || mapping.describes_log() && records::has_logger_lines(&file.bytes) {
         return None;
     }
     let mut own = ImportContext { decimal: reading.decimal, ..ImportContext::default() };
@@ -352,7 +352,8 @@ fn read_table(
         StepField::Cost,
     ];
     let Layout { map, table, preset, is_team, .. } = &layout;
-    let is_application = !is_team && of_calls.iter().any(|field| map.contains_key(field));
+    let has_calls = of_calls.iter().any(|field| map.contains_key(field)) || subject::has_usage(map);
+    let is_application = !is_team && has_calls;
     rows::read(&MappedTable { file, table, map, columns, preset: *preset, is_application }, reading)
 }
 

@@ -33,11 +33,14 @@ impl TimedRow {
     }
 }
 
+pub(super) fn is_whole_second(time: Time) -> bool {
+    time.as_us().is_multiple_of(SECOND.as_us())
+}
+
 /// Returns true if all stamps are whole seconds, but not all durations.
 pub(super) fn are_rounded(groups: &[Vec<TimedRow>]) -> bool {
-    let is_whole = |time: Time| time.as_us().is_multiple_of(SECOND.as_us());
     let mut rows = groups.iter().flatten();
-    rows.clone().all(|row| is_whole(row.start)) && rows.any(|row| !is_whole(row.end))
+    rows.clone().all(|row| is_whole_second(row.start)) && rows.any(|row| !is_whole_second(row.end))
 }
 
 /// Returns true if the stamps, which are read as starts so far, are ends. Most programs write a row after its call.

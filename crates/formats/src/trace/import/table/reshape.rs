@@ -33,7 +33,10 @@ impl<'a> Selection<'a> {
     pub(super) fn new(records: &'a Records, mapping: &Mapping) -> Selection<'a> {
         let path = mapping.rows.clone().unwrap_or_else(|| rows::guess(&records.list, &mapping.paths()));
         let all = rows::at(&records.list, &path);
-        let kept = all.iter().filter(|row| is_kept(row, mapping)).cloned().collect();
+        let mut kept: Vec<Row<'a>> = all.iter().filter(|row| is_kept(row, mapping)).cloned().collect();
+        if let Some(expression) = &mapping.unique {
+            drop_repeats(&mut kept, expression);
+        }
         Selection { path, all, kept }
     }
 
@@ -56,9 +59,10 @@ impl<'a> Selection<'a> {
         }
         if faults.is_empty() {
             let fields = mapping.fields.iter().filter_map(|part| Some((part.written(), part.path()?)));
+            let unique = mapping.unique.as_deref().map(|path| (format!("unique={path}"), path));
             let pair = mapping.pair.as_deref().map(|path| (format!("pair={path}"), path));
             let counter = mapping.counter.as_deref().map(|path| (format!("counter={path}"), path));
-            for (part, expression) in fields.chain(pair).chain(counter) {
+            for (part, expression) in fields.chain(unique).chain(pair).chain(counter) {
                 faults.extend(self.path_fault(expression).map(|fault| (part, fault)));
             }
         }
@@ -101,7 +105,7 @@ impl<'a> Selection<'a> {
         if mapping.rows.is_none() && !self.path.is_empty() {
             reading.note(format!("{file}: the rows are those in {}; change them with --columns rows=KEY", self.path));
         }
-        if mapping.has_filters() {
+        if mapping.has_filters() || mapping.unique.is_some() {
             let rows = plural(self.all.len(), "row");
             reading.note(format!("{file}: the mapping keeps {} of {rows}", self.kept.len()));
         }
@@ -122,6 +126,15 @@ fn has_path(rows: &[Row<'_>], path: &str) -> bool {
 fn is_kept(row: &Row<'_>, mapping: &Mapping) -> bool {
     let holds = |condition: &Condition| condition.holds(&|path| row.find(path));
     mapping.keep.iter().all(holds) && !mapping.drop.iter().any(holds)
+}
+
+/// Keeps the first of the rows that have the same value. Rows without a value stay.
+fn drop_repeats(rows: &mut Vec<Row<'_>>, expression: &str) {
+    let mut seen: SortedSet<String> = SortedSet::new();
+    rows.retain(|row| {
+        let value = path::evaluate(expression, false, &|path| row.find(path));
+        value.is_none_or(|value| seen.insert(path::text_of(&value)))
+    });
 }
 
 /// Returns the rare labels of a log in text. They usually come from a quoted prompt, so no field is guessed from them.

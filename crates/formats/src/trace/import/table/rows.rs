@@ -18,6 +18,12 @@ use crate::trace::import::{naming, repeats, session};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
 use crate::trace::stated::THINKING_NOTE;
 
+const UNIQUE_IDS: &str = "unique ids, or --columns unique=KEY to drop repeated rows";
+/// Fewer equal rows can be parallel calls.
+const FEWEST_REPEATS: usize = 3;
+/// So can fewer than one in so many rows.
+const RARE_REPEATS: usize = 10;
+
 /// A run under construction.
 struct TableRun {
     builder: Builder,
@@ -94,7 +100,7 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
         reading.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
     }
     if source.is_application {
-        source.check_repeats(&traces, reading);
+        source.check_repeats(&groups, &traces, reading);
     }
     // Times are checked before the rest of their rows.
     reading.problems.order_by_line(known);
@@ -159,20 +165,42 @@ impl MappedTable<'_> {
         cached
     }
 
-    /// Warns if every row occurs twice, as when a logger has two handlers, or the tokens of every call.
-    fn check_repeats(&self, traces: &[Trace], reading: &mut ImportContext) {
+    /// Warns if rows occur twice, as when a logger has two handlers, or the tokens of every call.
+    fn check_repeats(&self, groups: &[Vec<TimedRow>], traces: &[Trace], reading: &mut ImportContext) {
+        let neighbours = groups.iter().flat_map(|rows| rows.windows(2));
+        let repeated = neighbours.filter(|pair| self.is_repeat(&pair[0], &pair[1])).count();
+        let steps: usize = groups.iter().map(Vec::len).sum();
+
         let is_doubled = |column: &usize| self.table.column(*column).chunks(2).all(|pair| pair.first() == pair.get(1));
         if self.cell(0, StepField::Start) != self.cell(2, StepField::Start)
             && self.table.rows() > 4
             && self.columns.values().all(is_doubled)
         {
             reading.note(format!(
-                "{WARNING}{}: every row occurs twice; if the logger repeats them, calls and costs are doubled",
+                "{WARNING}{}: every row occurs twice; if the logger repeats them, calls and costs are doubled; \
+                 --columns unique=KEY drops them",
+                self.file
+            ));
+        } else if repeated >= FEWEST_REPEATS && RARE_REPEATS * repeated >= steps {
+            let stamp = self.column(if self.has(StepField::Start) { StepField::Start } else { StepField::End });
+            let input = self.column(StepField::InputTokens);
+            reading.note(format!(
+                "{WARNING}{}: {repeated} rows have the time and the tokens of the row before; if the logger repeats \
+                 them, calls and costs are too high; --columns unique={stamp}+{input} drops them",
                 self.file
             ));
         } else {
             repeats::warn_of_pairs(self.file, traces, reading);
         }
+    }
+
+    /// Returns true if two rows with tokens agree in every field. Stamps in whole seconds often agree by chance.
+    fn is_repeat(&self, first: &TimedRow, second: &TimedRow) -> bool {
+        let is_equal =
+            |&column: &usize| self.table.cell(first.event.row, column) == self.table.cell(second.event.row, column);
+        let has_tokens = count(self.cell(first.event.row, StepField::InputTokens)).is_some_and(|tokens| tokens > 0);
+        let is_precise = !self.lacks_stamps() && !requests::is_whole_second(first.start);
+        has_tokens && is_precise && self.columns.values().all(is_equal)
     }
 
     /// Warns of calls whose tokens are only in the column of totals.
@@ -295,7 +323,7 @@ impl MappedTable<'_> {
         let id = id.filter(|id| !self.has(StepField::Kind) || !run.ids.contains(id.as_str()));
         let id: CompactString = id.unwrap_or_else(|| format!("row-{line}")).into();
         if !run.ids.insert(id.clone()) {
-            self.bad(row, StepField::Id, "the id occurs twice", "unique ids", reading);
+            self.bad(row, StepField::Id, "the id occurs twice", UNIQUE_IDS, reading);
             return;
         }
         let builder = &mut run.builder;
@@ -313,7 +341,7 @@ impl MappedTable<'_> {
         let agent = builder.agent(agent.as_deref().unwrap_or(no_name));
         let usage = self.usage(row, reading);
         let mut step = TraceStep { id, agent, start, end, usage, ..TraceStep::default() };
-        let model = text(StepField::Model).map(|model| naming::name(&model));
+        let model = text(StepField::Model).map(|model| naming::model(&model));
         step.model = model.as_deref().map(|model| builder.name(model));
         step.task = self.text(row, StepField::Task).map(|task| builder.task(&naming::id(&task)));
         step.round = round;
