@@ -72,6 +72,16 @@ MISTAKES = {
         "waits for all copies": ("rule 4", "2 * holders > ctx.agents", "holders == ctx.agents"),
         "votes for a shorter log": ("rule 2", " and log >= recency(self.log)", ""),
         "compares only the lengths of logs": ("rule 2", "log >= recency(self.log)", "log[1] >= len(self.log)"),
+        "compares only the last terms of logs": (
+            "rule 2",
+            "log >= recency(self.log)",
+            "log[0] >= recency(self.log)[0]",
+        ),
+        "counts a copy of an old term": (
+            "rule 2",
+            "if term == self.term:",
+            'if term == self.term or kind == "copied":',
+        ),
         "votes twice in a term": ("two lead", "self.voted in (None, sender) and ", ""),
         "half is a majority": ("two lead", "2 * len(self.votes) >", "2 * len(self.votes) >="),
         "obeys an old lead": ("rule 2", "if term == self.term:", 'if term == self.term or kind == "append":', *ECHO),

@@ -157,7 +157,7 @@ test('consistency: a late update gives a stale read, which is drawn, unless read
     await page.getByRole('button', { name: new RegExp(`^Deliver: .*${message}$`) }).first().click();
     await finished(page);
   };
-  for (const message of ['write claimed', 'wrote claimed, version 1', 'agent 3, read', 'it is open', 'agent 3, read', 'it is open']) await deliver(message);
+  for (const message of ['write claimed', 'wrote claimed, version 1', 'agent 3, read 1', 'read 1: open', 'agent 3, read 2', 'read 2: open']) await deliver(message);
   await assertReproduced(page, /^the history is not linearizable: agent 3 read "open"$/, 6);
   assert.deepEqual(await page.locator('#diagram svg text.alert.mid').allTextContents(), ['read: open']);
 

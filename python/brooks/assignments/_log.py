@@ -44,7 +44,8 @@ class Log(Referee):
         self.has_won = False
         self.offered: list[int] = []
         self.applied: list[int] = []
-        self.held: list[tuple[int, Any]] | None = None
+        self.is_holding = False
+        self.held: list[tuple[int, Any]] = []
 
     def work_numbers(self, ctx: Context) -> range:
         return range(_MAX_CLAIMS)
@@ -78,7 +79,7 @@ class Log(Referee):
                 self._schedule_random_action(ctx)
 
     def on_message(self, ctx: Context, sender: int, message: Any) -> None:
-        if self.held is not None:
+        if self.is_holding:
             self.held.append((sender, message))
             return
 
@@ -135,11 +136,14 @@ class Log(Referee):
                 self.offered.append(claim)
                 self.step(ctx, "on_claim", claim)
             case "hold messages":
-                self.held = []
+                self.is_holding = True
+            case "resume messages":
+                self.is_holding = False
             case "release messages":
-                for sender, message in reversed(self.held or []):
+                for sender, message in reversed(self.held):
                     self.step(ctx, "on_message", sender, message)
-                self.held = None
+                self.held = []
+                self.is_holding = False
             case "deadline":
                 problem = f"rule 4: a majority is connected, but this agent has applied only {self.applied}"
                 require(self._has_closing_claim(), problem)

@@ -54,6 +54,10 @@ class Script:
         """Delays the messages to an agent."""
         return self._add(agent, "hold messages")
 
+    def resume(self, agent: int) -> Script:
+        """Delivers new messages again, while those that were held stay delayed."""
+        return self._add(agent, "resume messages")
+
     def release(self, agent: int) -> Script:
         """Delivers the delayed messages, newest first."""
         return self._add(agent, "release messages")
@@ -101,6 +105,11 @@ def _short_log_stands() -> Script:
     return script.connect(1, 2).elect(2).commit(2).close(2, 1)
 
 
+def _short_log_of_same_term_stands() -> Script:
+    script = Script(3).elect(0).commit(0).connect(0, 1).commit(0)
+    return script.connect(1, 2).elect(2).commit(2).close(2, 1)
+
+
 def _long_old_log_stands() -> Script:
     script = Script(3).elect(0).connect(0).claim(0, 3).elect(1).commit(1)
     return script.connect(0, 2).elect(0).commit(0).close()
@@ -134,11 +143,19 @@ def _lead_is_elected_again() -> Script:
     return script.connect(0, 3).commit(0).elect(2).commit(2).close()
 
 
+def _old_acknowledgement_arrives() -> Script:
+    """Agent 1 acknowledges entries of agent 0, which only hears of it in a later term and with another log."""
+    script = Script(5).elect(0).connect(0, 1).hold(0).claim(0, 4).beat(0, 1).resume(0).elect(2)
+    script.connect(0, 2, 3).commit(2).elect(0).beat(0)
+    return script.connect(0, 3).commit(0).release(0).elect(2).commit(2).close()
+
+
 SCRIPTS = {
     "no faults": Script(3).elect(0).claim(0, 2).beat(0).close(lead=0),
     "lead cut off": _minority_claims(3, [0]),
     "rivals share a voter": _rivals_share_a_voter(),
     "short log stands": _short_log_stands(),
+    "short log of the same term stands": _short_log_of_same_term_stands(),
     "long but old log stands": _long_old_log_stands(),
     "old lead returns": _old_lead_returns(),
     "entries overtake each other": _entries_overtake(),
@@ -147,5 +164,6 @@ SCRIPTS = {
     "two of five dead": Script(5).elect(4).commit(4).close(0, 1, 2),
     "lead reaches two of five": _minority_claims(5, [0, 1]),
     "lead is elected again": _lead_is_elected_again(),
+    "old acknowledgement arrives": _old_acknowledgement_arrives(),
     "half the team": Script(4).connect(0, 1).elect(0).commit(0).elect(3).commit(3).close(),
 }

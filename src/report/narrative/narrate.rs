@@ -375,6 +375,8 @@ impl Narrator<'_> {
             let is_injected = |&(_, at, agent, _): &_| (at, agent) == (step.end, step.agent);
             let what = match () {
                 () if self.log.injected_faults().iter().any(is_injected) => return,
+                // The violation ended the run, and a line before it would read like its cause.
+                () if is_last && self.log.protocol_violation().is_some() => return,
                 () if step.is_cut || is_last => "is cut off",
                 () if self.has_crashed(index, step) => "crashes",
                 () => "comes back with nothing",

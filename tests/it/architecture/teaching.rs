@@ -37,6 +37,12 @@ fn counterexample_shows_every_log() {
 }
 
 #[test]
+fn counterexample_without_a_partition_cuts_nobody_off() {
+    let text = command(PRIMARY_BACKUP).run().exits(1).stdout;
+    assert!(!text.contains("cut off"), "{text}");
+}
+
+#[test]
 fn replicated_log_of_five_survives_a_bad_network() {
     let line = "brooks sweep lessons/log -n 5 -r 200 --format json \
         --set 'workload={amdahl: {tasks: 4, parallel_fraction: 1}}' \
@@ -52,6 +58,21 @@ fn diagram_marks_only_the_read_that_breaks_the_model() {
 
     let is_marked: Vec<bool> = reads.iter().map(|text| text.starts_with("class=\"alert")).collect();
     assert_eq!(is_marked, [false, true], "{svg}");
+}
+
+#[test]
+fn board_stays_linearizable_if_messages_are_duplicated() {
+    let line = "brooks sweep lessons/board -n 3 -r 100 --format json --set network.duplicate=0.5";
+    assert_eq!(command(line).run().json()["rows"][0]["completed"], 100);
+
+    command("brooks explore lessons/board -n 2 --duplicates 2").run().exits(0);
+}
+
+#[test]
+fn reading_a_copy_needs_the_agent_that_has_it() {
+    let text =
+        command("brooks explore lessons/board -n 2 --set architecture.cached_board.reads=copy").run().exits(1).stdout;
+    assert!(text.contains("the team has only 2 agents"), "{text}");
 }
 
 #[test]

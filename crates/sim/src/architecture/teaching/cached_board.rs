@@ -17,10 +17,10 @@ const KEEPER: AgentId = AgentId::new(1);
 const COPY: AgentId = AgentId::new(2);
 const INITIAL: &str = "open";
 
-/// The requests for each agent, in order.
+/// The requests for each agent, in order. Reads have numbers and values are unique, so duplicates can be recognized.
 const SCRIPTS: [(AgentId, &[BoardMessage]); 2] = [
-    (KEEPER, &[BoardMessage::Write("claimed"), BoardMessage::Read]),
-    (COPY, &[BoardMessage::Read, BoardMessage::Read, BoardMessage::Write("done"), BoardMessage::Read]),
+    (KEEPER, &[BoardMessage::Write("claimed"), BoardMessage::Read(1)]),
+    (COPY, &[BoardMessage::Read(1), BoardMessage::Read(2), BoardMessage::Write("done"), BoardMessage::Read(3)]),
 ];
 
 /// `reads` is `copy`, `session` or `board`. `check` is `linearizable` or `own_writes`.
@@ -57,15 +57,16 @@ enum Check {
 /// A status with the number of writes up to it, so that a late update cannot undo a newer one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Versioned {
-    version: u32,
+    version: usize,
     value: &'static str,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum BoardMessage {
-    Read,
+    Read(u8),
     Write(&'static str),
-    Value(&'static str),
+    /// The answer to the read with this number.
+    Value(u8, &'static str),
     Written(Versioned),
     Update(Versioned),
 }
@@ -73,9 +74,9 @@ enum BoardMessage {
 impl fmt::Debug for BoardMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            BoardMessage::Read => f.write_str("read"),
+            BoardMessage::Read(number) => write!(f, "read {number}"),
             BoardMessage::Write(value) => write!(f, "write {value}"),
-            BoardMessage::Value(value) => write!(f, "it is {value}"),
+            BoardMessage::Value(number, value) => write!(f, "read {number}: {value}"),
             BoardMessage::Written(status) => write!(f, "wrote {}, version {}", status.value, status.version),
             BoardMessage::Update(status) => write!(f, "update to {}, version {}", status.value, status.version),
         }
@@ -85,7 +86,8 @@ impl fmt::Debug for BoardMessage {
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum BoardNode {
     Observer(History),
-    Keeper(Versioned),
+    /// Holds the values that were written, oldest first.
+    Keeper(Vec<&'static str>),
     Copy(Versioned),
     Idle,
 }
@@ -117,15 +119,42 @@ fn send_requests(history: &mut History, cx: &mut Context<'_>) {
     }
 }
 
-fn keep_board(status: &mut Versioned, from: AgentId, message: BoardMessage, cx: &mut Context<'_>) {
-    if let BoardMessage::Write(value) = message {
-        *status = Versioned { version: status.version + 1, value };
-        cx.send(from, BoardMessage::Written(*status));
-        if cx.agents() > COPY.get() {
-            cx.send(COPY, BoardMessage::Update(*status));
+/// Returns the request that `agent` has not answered yet.
+fn open_request(history: &History, agent: AgentId) -> Option<BoardMessage> {
+    let (_, script) = SCRIPTS.into_iter().find(|&(owner, _)| owner == agent)?;
+    let mut own = history.operations().iter().filter(|operation| operation.agent == agent);
+    own.position(|operation| operation.end.is_none()).map(|index| script[index])
+}
+
+fn record_answer(history: &mut History, from: AgentId, answer: BoardMessage, cx: &mut Context<'_>) {
+    match (open_request(history, from), answer) {
+        (Some(BoardMessage::Read(asked)), BoardMessage::Value(number, value)) if number == asked => {
+            history.end_read(from, value);
         }
-    } else {
-        cx.send(from, BoardMessage::Value(status.value));
+        (Some(BoardMessage::Write(value)), BoardMessage::Written(status)) if status.value == value => {
+            history.end_write(from);
+        }
+        // The network has duplicated an earlier request or its answer.
+        _ => return,
+    }
+    send_requests(history, cx);
+}
+
+fn latest(writes: &[&'static str]) -> Versioned {
+    Versioned { version: writes.len(), value: writes.last().copied().unwrap_or(INITIAL) }
+}
+
+fn keep_board(writes: &mut Vec<&'static str>, from: AgentId, message: BoardMessage, cx: &mut Context<'_>) {
+    match message {
+        BoardMessage::Read(number) => cx.send(from, BoardMessage::Value(number, latest(writes).value)),
+        BoardMessage::Write(value) if !writes.contains(&value) => {
+            writes.push(value);
+            cx.send(from, BoardMessage::Written(latest(writes)));
+            if cx.agents() > COPY.get() {
+                cx.send(COPY, BoardMessage::Update(latest(writes)));
+            }
+        }
+        _ => {}
     }
 }
 
@@ -141,9 +170,11 @@ impl CachedBoard {
         }
 
         match message {
-            BoardMessage::Read if self.reads != Reads::Board => cx.send(OBSERVER, BoardMessage::Value(copy.value)),
-            BoardMessage::Read | BoardMessage::Write(_) => cx.send(KEEPER, message),
-            BoardMessage::Value(_) | BoardMessage::Written(_) => cx.send(OBSERVER, message),
+            BoardMessage::Read(number) if self.reads != Reads::Board => {
+                cx.send(OBSERVER, BoardMessage::Value(number, copy.value));
+            }
+            BoardMessage::Read(_) | BoardMessage::Write(_) => cx.send(KEEPER, message),
+            BoardMessage::Value(..) | BoardMessage::Written(_) => cx.send(OBSERVER, message),
             BoardMessage::Update(_) => {}
         }
     }
@@ -154,15 +185,19 @@ impl Protocol for CachedBoard {
     type Message = BoardMessage;
 
     fn start(&self, cx: &mut Context<'_>) -> ProtocolResult<BoardNode> {
-        let status = Versioned { version: 0, value: INITIAL };
+        // A team of one is the baseline of every run, and makes no requests.
+        if cx.agents() == COPY.get() && self.reads != Reads::Board {
+            return Err("reads: agent 3 has the copy, but the team has only 2 agents".into());
+        }
+
         Ok(match cx.me() {
             OBSERVER => {
                 let mut history = History::new(INITIAL);
                 send_requests(&mut history, cx);
                 BoardNode::Observer(history)
             }
-            KEEPER => BoardNode::Keeper(status),
-            COPY => BoardNode::Copy(status),
+            KEEPER => BoardNode::Keeper(Vec::new()),
+            COPY => BoardNode::Copy(latest(&[])),
             _ => BoardNode::Idle,
         })
     }
@@ -171,17 +206,8 @@ impl Protocol for CachedBoard {
         let AgentEvent::Message(from, message) = event else { return Ok(()) };
 
         match node {
-            BoardNode::Observer(history) => {
-                if !history.operations().iter().any(|operation| operation.agent == from && operation.end.is_none()) {
-                    return Err("this protocol needs a network that does not duplicate messages".into());
-                }
-                match message {
-                    BoardMessage::Value(value) => history.end_read(from, value),
-                    _ => history.end_write(from),
-                }
-                send_requests(history, cx);
-            }
-            BoardNode::Keeper(status) => keep_board(status, from, message, cx),
+            BoardNode::Observer(history) => record_answer(history, from, message, cx),
+            BoardNode::Keeper(writes) => keep_board(writes, from, message, cx),
             BoardNode::Copy(copy) => self.keep_copy(copy, message, cx),
             BoardNode::Idle => {}
         }
@@ -192,7 +218,7 @@ impl Protocol for CachedBoard {
         let describe = |status: &Versioned| [format!("{}, version {}", status.value, status.version)];
         Ok(match node {
             BoardNode::Observer(_) => vec![field("role", ["observer".to_owned()])],
-            BoardNode::Keeper(status) => vec![field("board", describe(status))],
+            BoardNode::Keeper(writes) => vec![field("board", describe(&latest(writes)))],
             BoardNode::Copy(status) => vec![field("copy", describe(status))],
             BoardNode::Idle => Vec::new(),
         })
