@@ -3,7 +3,7 @@
 use std::slice::from_ref;
 
 use crate::cli::args::{Format, PriceArgs, RunArgs, ScenarioArgs};
-use crate::cli::console::{CommandResult, Console, Failure, command_without, repeat};
+use crate::cli::console::{CommandResult, Console, Failure, repeat, shell_os_word, words_without};
 use crate::cli::diagram::DiagramOptions;
 use crate::cli::idle_settings;
 use crate::cli::input::{Input, InputFlags};
@@ -122,9 +122,12 @@ fn anomalies(scenario: &Scenario, args: &RunArgs, log: &Log) -> Option<String> {
         return None;
     }
     let options = ["--replication", "--timeline", "--diagram", "--html", "--trace-out", "--format", "--seed"];
-    let command = command_without(&options, &["--narrate", "--clocks", "--require-complete"]);
-    let shown = command.replacen("brooks run", "brooks anomalies", 1);
-    let see = format!("; see {shown} --seed {}", scenario.seed);
+    let mut words = words_without(&options, &["--narrate", "--clocks", "--require-complete"]);
+    if let Some(command) = words.iter_mut().find(|word| **word == "run") {
+        *command = "anomalies".into();
+    }
+    let words: Vec<String> = words.iter().map(|word| shell_os_word(word)).collect();
+    let see = format!("; see brooks {} --seed {}", words.join(" "), scenario.seed);
     let see = if args.replication == 0 { see } else { String::new() };
     Some(format!("anomalies: {}{see}", report.found_names()))
 }

@@ -43,7 +43,7 @@ fn open(path: &Path) -> Result<BufReader<File>, Failure> {
 }
 
 fn damaged(path: &Path, why: &str) -> Failure {
-    if why == part::NEWER_FORMAT {
+    if open(path).is_ok_and(part::is_newer) {
         return Failure::Usage(format!("{}: {why}; upgrade brooks to read it", path.display()));
     }
     let plan = path.ancestors().nth(2).and_then(|folder| PlanFile::read(folder).ok().flatten());

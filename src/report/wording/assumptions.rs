@@ -75,7 +75,9 @@ fn effect(effect: &AssumptionEffect) -> String {
 
 fn ratio(effect: &AssumptionEffect) -> String {
     let factor = effect.after / effect.before;
-    if factor >= 2.0 {
+    if factor >= 9.95 {
+        format!("about {factor:.0} times")
+    } else if factor >= 2.0 {
         format!("about {factor:.1} times")
     } else {
         format!("by about {}", number::whole_percent((factor - 1.0).abs()))

@@ -26,13 +26,22 @@ const NEGLIGIBLE: f64 = 0.015;
 
 /// Names a cause, with the same words in sentences, tables and charts.
 pub(crate) fn name(cause: &Cause) -> String {
+    with_details(cause.kind.name, cause)
+}
+
+/// Names a cause without an article, for the label of a band.
+pub(crate) fn label(cause: &Cause) -> String {
+    with_details(cause.kind.label, cause)
+}
+
+fn with_details(name: &str, cause: &Cause) -> String {
     match &cause.resource {
-        Some(resource) if cause.kind.key == "resource" => format!("the resource \"{}\"", one_line(resource)),
+        Some(resource) if cause.kind.key == "resource" => format!("{name} \"{}\"", one_line(resource)),
         Some(resource) if ["review", "tests"].contains(&cause.kind.key) && resource != cause.kind.key => {
-            format!("{} ({})", cause.kind.name, one_line(resource))
+            format!("{name} ({})", one_line(resource))
         }
-        _ if cause.is_tuned => format!("{} (a tuned value)", cause.kind.name),
-        _ => cause.kind.name.to_owned(),
+        _ if cause.is_tuned => format!("{name} (a tuned value)"),
+        _ => name.to_owned(),
     }
 }
 

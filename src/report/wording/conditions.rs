@@ -37,17 +37,35 @@ pub(in crate::report) fn settings(settings: &[String]) -> String {
 
 /// Lists settings, each given as `axis value`, as the words after "with": `30s tasks and no conflicts`.
 pub(in crate::report) fn phrase(settings: &[String]) -> String {
+    listed(&phrases(settings, ' '))
+}
+
+/// Lists the same for a chart, where a line must not break within `no conflicts` or `8 % conflicts`.
+pub(in crate::report) fn chart_label(settings: &[String]) -> String {
+    phrases(settings, '\u{a0}').join(", ")
+}
+
+/// Words each setting. `space` joins the words of a probability.
+fn phrases(settings: &[String], space: char) -> Vec<String> {
     let in_words = |setting: &String| {
         let Some((axis, own)) = setting.split_once(' ') else { return setting.clone() };
         match (axis, SHARES.iter().find(|(key, _)| *key == axis)) {
-            (_, Some((_, events))) if own == "0" => format!("no {events}"),
-            (_, Some((_, events))) => format!("{} {events}", value(axis, own)),
+            (_, Some((_, events))) if own == "0" => format!("no{space}{events}"),
+            (_, Some((_, events))) => {
+                let share: String = value(axis, own).chars().map(|it| if it == ' ' { space } else { it }).collect();
+                format!("{share}{space}{events}")
+            }
             ("architecture", _) => value(axis, own),
             ("latency.task" | "latency", _) if quantity::duration(own).is_ok() => format!("{own} tasks"),
             _ => format!("{} {}", name(axis), value(axis, own)),
         }
     };
-    listed(&settings.iter().map(in_words).collect::<Vec<_>>())
+    settings.iter().map(in_words).collect()
+}
+
+/// Returns true if an axis counts something or is a rate, so that "every" cannot precede its name.
+pub(in crate::report) fn is_amount(axis: &str) -> bool {
+    axis.ends_with('s') || axis == "system" || axis.split(['_', '.']).any(|word| word == "per")
 }
 
 /// Names one end of a numeric axis, as the words after "with": `shorter tasks`, `more conflicts`.

@@ -11,10 +11,15 @@ pub(in crate::report) const RUNS_FOR_RANGE: usize = 10;
 /// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
     let quality = number::percent(team.quality.mean);
-    let quality = if quality == number::percent(1.0) { String::new() } else { format!(", quality {quality}") };
+    let quality = if shows_quality(team) { format!(", quality {quality}") } else { String::new() };
     let cost = team.cost.map_or(format!("{} tokens", number::tokens(team.tokens)), |cost| number::money(cost.mean));
     let name = team.latency.map_or(String::new(), |(metric, _)| format!(" {}", time_name(metric)));
     format!("{}{name} and {cost}{quality}", number::seconds(team.judged().1.mean))
+}
+
+/// Returns true if [`figures`] includes the quality, which it does unless that rounds to 100 %.
+pub(in crate::report) fn shows_quality(team: &TeamOutcome) -> bool {
+    number::percent(team.quality.mean) != number::percent(1.0)
 }
 
 /// Returns a sentence on how far single runs vary.

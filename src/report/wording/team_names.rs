@@ -2,31 +2,34 @@
 
 use crate::problem::{one_line, plural};
 
-/// What follows "4 agents" for each architecture.
+/// What follows "4 agents" or "a team", by architecture.
 const PHRASES: &[(&str, &str)] = &[
     ("preassigned", "with tasks assigned up front"),
     ("preassigned_lead", "with tasks assigned up front and a supervising lead"),
     ("lead_assigned", "with a lead that assigns all tasks at the start"),
     ("lead_dynamic", "with a lead that hands out tasks"),
-    ("self_claim", "that claim tasks from a shared board"),
-    ("work_stealing", "that take over each other's tasks"),
     ("hybrid", "with a lead and work stealing"),
     ("hierarchical", "in a tree of leads"),
-    ("contract_net", "that bid for tasks"),
-    ("debate", "that debate before they work"),
     ("pipeline", "with one stage each"),
     ("single_writer", "of which one writes the shared files"),
-    ("dispatcher", "that are given tasks on arrival"),
-    ("consensus", "that agree on a plan first"),
     ("worktrees", "in separate worktrees"),
     ("subagents", "as a lead with subagents"),
     ("teammates", "as a lead with teammates"),
+    ("planner_worker_judge", "with a planner and a judge"),
+];
+/// What follows "4 agents" for the other architectures. These clauses need a plural.
+const CLAUSES: &[(&str, &str)] = &[
+    ("self_claim", "that claim tasks from a shared board"),
+    ("work_stealing", "that take over each other's tasks"),
+    ("contract_net", "that bid for tasks"),
+    ("debate", "that debate before they work"),
+    ("dispatcher", "that are given tasks on arrival"),
+    ("consensus", "that agree on a plan first"),
     ("peers", "that coordinate as equals"),
     ("adaptive_graph", "that adapt the task graph"),
     ("independent", "that work independently"),
     ("merge_queue", "that merge through a queue"),
     ("peer_review", "that review each other's work"),
-    ("planner_worker_judge", "with a planner and a judge"),
 ];
 
 /// Returns an architecture's name without its parameters.
@@ -44,7 +47,7 @@ pub(in crate::report) fn short_name<'a>(label: &'a str, all: &[&str]) -> &'a str
 /// Describes a team: `4 agents that bid for tasks (contract_net)`. An empty architecture is left out.
 pub(in crate::report) fn in_words(agents: u32, architecture: &str) -> String {
     let (size, architecture) = (plural(agents, "agent"), one_line(architecture));
-    match PHRASES.iter().find(|(name, _)| agents > 1 && *name == base_name(&architecture)) {
+    match PHRASES.iter().chain(CLAUSES).find(|(name, _)| agents > 1 && *name == base_name(&architecture)) {
         Some((_, phrase)) => {
             format!("{size} {phrase} ({})", architecture.replacen(" (", ", ", 1).trim_end_matches(')'))
         }
@@ -55,8 +58,10 @@ pub(in crate::report) fn in_words(agents: u32, architecture: &str) -> String {
 
 /// Describes a kind of team as the subject of a sentence: `A team with tasks assigned up front (preassigned)`.
 pub(in crate::report) fn kind_in_words(kind: &str) -> String {
+    if let Some((_, clause)) = CLAUSES.iter().find(|(name, _)| *name == kind) {
+        return format!("A team of agents {clause} ({kind})");
+    }
     match PHRASES.iter().find(|(name, _)| *name == kind) {
-        Some((_, phrase)) if phrase.starts_with("that ") => format!("A team of agents {phrase} ({kind})"),
         Some((_, phrase)) => format!("A team {phrase} ({kind})"),
         None => format!("The choice of {}", one_line(kind)),
     }

@@ -127,3 +127,26 @@ fn keys_derived_from_a_session_are_not_tried() {
     let notes = brooks("run docs/book/session --set replications=2").run().exits(0).stderr;
     assert!(!notes.contains("the same without it"), "{notes}");
 }
+
+#[test]
+fn output_that_follows_from_task_times_is_named() {
+    let scenario = "
+workload: { size: 500 tokens, tasks: [{ id: a, time: 1m }, { id: b, time: 2m }] }
+team: { agents: 2, profile: { latency: { task: 10s, idle: 1s } } }
+prices: { output: 10 }
+";
+    let answer = brooks("sweep - -r 3 --format json").stdin(scenario.as_bytes()).run().exits(0).json();
+    let about = |list: &str, key: &str| {
+        let found = answer[list].as_array().unwrap().iter().find(|entry| entry["key"] == key);
+        found.unwrap_or_else(|| panic!("{key} is not in {}", answer[list])).clone()
+    };
+    assert_eq!(about("notes", "workload.size")["code"], "no-effect");
+
+    let assumed = about("assumed", "team.profile.tokens.verbosity");
+    let tokens_per_second = assumed["effects"][0]["before"].as_f64().unwrap() / 10e-6 / 180.0;
+    assert!(assumed["text"].as_str().unwrap().contains(&format!(" {tokens_per_second:.0} tokens")), "{assumed}");
+
+    let mixed = scenario.replace(", time: 2m", "");
+    let notes = notes_on(&mixed, &[("workload.time", "2m")]);
+    assert!(notes.iter().any(|note| note.key() == Some("workload.size") && note.code() == "meaning"), "{notes:?}");
+}

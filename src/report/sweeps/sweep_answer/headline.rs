@@ -133,11 +133,11 @@ fn rule(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> String {
 
 /// Returns a clause on the rows that tie with the advised one; empty without any.
 fn ties(view: &SweepView<'_>, tied: &[usize]) -> String {
-    let size = format!("{}, ", plural(view.sweep.rows[tied.first().copied().unwrap_or(0)].agents, "agent"));
-    let name = |&row: &usize| view.team(row).trim_start_matches(&size).to_owned();
+    let Some(&first) = tied.first() else { return String::new() };
+    let name = |&row: &usize| view.team_beside(row, view.sweep.rows[first].agents);
     let mut names: Vec<String> = tied.iter().take(MOST_TIES).map(name).collect();
     names.extend((tied.len() > MOST_TIES).then(|| format!("{} more", tied.len() - MOST_TIES)));
-    if tied.is_empty() { String::new() } else { format!("; it ties with {}", listed(&names)) }
+    format!("; it ties with {}", listed(&names))
 }
 
 /// Names the reliable point with the highest quality, if that reads higher than the advised one's.
@@ -154,7 +154,7 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
 fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
     let text = outcome::figures(team);
-    let is_missing = view.has_extra_metric() || view.advice.metric == "quality" && !text.contains("quality");
+    let is_missing = view.has_extra_metric() || view.advice.metric == "quality" && !outcome::shows_quality(team);
     match view.value(row).filter(|_| is_missing) {
         Some(value) => format!("{text}, {} {}", view.title, (view.show)(value.estimate)),
         None => text,
@@ -201,14 +201,13 @@ fn by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
     }
 
     let is_condition = |axis: &&usize| view.axes_without_size().contains(axis) && view.sweep.axes[**axis] != "scaling";
-    let names = view.advice.conditions.iter().filter(is_condition).map(|&axis| conditions::name(view.axis_name(axis)));
-    let conditions = listed(&names.collect::<Vec<_>>());
+    let axes: Vec<&str> = view.advice.conditions.iter().filter(is_condition).map(|&it| view.axis_name(it)).collect();
+    let every = if axes.iter().copied().any(conditions::is_amount) { "every value of" } else { "every" };
+    let conditions = listed(&axes.into_iter().map(conditions::name).collect::<Vec<_>>());
     let open = part.best.conditions.saturating_sub(advised.len());
     let mut lines = vec![match universal(view, &advised).split_first() {
         Some((&first, tied)) if open > 0 => format!("Use {}{}.", view.team_in_words(first), ties(view, tied)),
         Some((&first, tied)) => {
-            let every =
-                if conditions.ends_with('s') || conditions.contains(" per ") { "every value of" } else { "every" };
             format!("Use {} for {every} {conditions} tried{}.", view.team_in_words(first), ties(view, tied))
         }
         None => format!("The best team depends on the {conditions}: use {}.", range_of_teams(view, &advised)),

@@ -154,19 +154,38 @@ impl<'a> SweepView<'a> {
 
     /// Describes the team of a row and its chosen settings, for a sentence.
     pub(super) fn team_in_words(&self, row: usize) -> String {
-        let (agents, settings) = (self.sweep.rows[row].agents, self.settings(row, &self.advice.choices));
-        match settings.strip_prefix(", ") {
-            Some(settings) if self.architectures.len() == 1 => {
-                format!("{} with {settings}", self.terms().in_words(agents, ""))
-            }
-            _ => self.terms().in_words(agents, self.architecture(row)) + &settings,
+        let agents = self.sweep.rows[row].agents;
+        let mut parts = self.settings(row);
+        if self.architectures.len() == 1 && !parts.is_empty() {
+            return format!("{} with {}", self.terms().in_words(agents, ""), parts.join(", "));
         }
+
+        parts.insert(0, self.terms().in_words(agents, self.architecture(row)));
+        parts.join(", ")
     }
 
     /// Names the team of a row and its chosen settings, for a table.
     pub(super) fn team(&self, row: usize) -> String {
-        let architecture = if self.architectures.len() > 1 { self.architecture(row) } else { "" };
-        self.terms().in_short(self.sweep.rows[row].agents, architecture) + &self.settings(row, &self.advice.choices)
+        let mut parts = self.choices(row);
+        parts.insert(0, self.terms().in_short(self.sweep.rows[row].agents, ""));
+        parts.join(", ")
+    }
+
+    /// Names a team beside one of this many agents, without repeating the size.
+    pub(super) fn team_beside(&self, row: usize, agents: u32) -> String {
+        let choices = self.choices(row);
+        let is_implied = self.sweep.rows[row].agents == agents && !self.terms().is_workflow;
+        if is_implied && !choices.is_empty() { choices.join(", ") } else { self.team(row) }
+    }
+
+    /// Returns the architecture of a row, if there are several, and its chosen settings.
+    fn choices(&self, row: usize) -> Vec<String> {
+        let mut choices = self.settings(row);
+        let architecture = self.architecture(row);
+        if self.architectures.len() > 1 && !architecture.is_empty() {
+            choices.insert(0, one_line(architecture).into_owned());
+        }
+        choices
     }
 
     fn architecture(&self, row: usize) -> &str {
@@ -178,11 +197,11 @@ impl<'a> SweepView<'a> {
         if row.agents > 1 || self.names_single_agents && name != "solo" || name.contains('=') { name } else { "" }
     }
 
-    /// Returns the values of a row on those of `axes` that are neither size nor architecture, each after a comma.
-    pub(super) fn settings(&self, row: usize, axes: &[usize]) -> String {
+    /// Returns the choices of a row that are neither size nor architecture.
+    fn settings(&self, row: usize) -> Vec<String> {
         let is_setting =
             |axis: &&usize| self.sweep.axes[**axis] != "architecture" && !is_agents(&self.sweep.axes[**axis]);
-        axes.iter().filter(is_setting).fold(String::new(), |text, &axis| text + ", " + &self.label(row, &[axis]))
+        self.advice.choices.iter().filter(is_setting).map(|&axis| self.label(row, &[axis])).collect()
     }
 }
 

@@ -87,11 +87,9 @@ fn told(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
     summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1)
 }
 
-/// Returns what sets a curve apart, without the `known` settings, as the words after "with"; empty for the only curve.
-fn curve_name(summary: &SweepSummary, curve: &ShownCurve, known: &[String]) -> String {
-    let mut settings = summary.curve_settings(curve.largest().point);
-    settings.retain(|setting| !known.contains(setting));
-    conditions::phrase(&settings)
+/// Returns what sets a curve apart, as the words after "with"; empty for the only curve.
+fn curve_name(summary: &SweepSummary, curve: &ShownCurve) -> String {
+    conditions::phrase(&summary.curve_settings(curve.largest().point))
 }
 
 /// States the verdict on a curve. Without one, it only says what the largest team reaches.
@@ -199,11 +197,14 @@ fn shared_settings(curves: &[Arc<ShownCurve>]) -> Vec<String> {
 
 /// Names a curve by what sets it apart from the compared ones.
 fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
-    match curve_name(summary, curve, &shared_settings(&law.compared)) {
-        name if name.is_empty() => curve.architecture.clone(),
-        // A line may break between two settings, but not within a short one.
-        name => name.replace(" and ", ", ").replace(" % ", "\u{a0}%\u{a0}").replace(", no ", ", no\u{a0}"),
+    let shared = shared_settings(&law.compared);
+    let mut settings = summary.curve_settings(curve.largest().point);
+    settings.retain(|setting| !shared.contains(setting));
+    if settings.is_empty() {
+        return curve.architecture.clone();
     }
+
+    conditions::chart_label(&settings)
 }
 
 fn by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec<(f64, f64)> {
@@ -229,7 +230,7 @@ fn empty_panel(curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel
 fn stack_panel(summary: &SweepSummary, curve: &ShownCurve, measured: MeasuredSpeedups<'_>) -> FigurePanel {
     let title =
         if curve.is_scaled { "Gustafson: the job grows with the team" } else { "Amdahl: the same job, more agents" };
-    let subtitle = match curve_name(summary, curve, &[]).as_str() {
+    let subtitle = match curve_name(summary, curve).as_str() {
         "" => "What the law allows, and what the team reaches".to_owned(),
         name => format!("With {name}"),
     };
@@ -314,14 +315,13 @@ fn add_stack(panel: &mut FigurePanel, stack: &SpeedupStack, law: f64) {
         if !is_visible(&own) {
             continue;
         }
-        let name = causes::name(cause);
-        let name = name.strip_prefix("the ").unwrap_or(&name);
+        let name = causes::label(cause);
         let part = own[own.len() - 1];
         let mark = if stack.sizes.last().is_some_and(|size| !size.can_be_won_back(cause, part)) { " †" } else { "" };
         let label = match part {
             part if part >= VISIBLE * law / 2.0 => format!("−{} {name}{mark}", amount(part, law)),
             part if -part >= VISIBLE * law / 2.0 => format!("+{} {name}", amount(-part, law)),
-            _ => name.to_owned(),
+            _ => name,
         };
         let known = CAUSE_COLOURS.iter().find(|(key, _)| *key == cause.kind.key).map(|(_, colour)| *colour);
         let colour = known.or_else(|| spare.next()).unwrap_or(GREY);

@@ -73,16 +73,18 @@ fn usual_kinds(summary: &SweepSummary, part: &WorkSummary) -> Vec<TeamKind> {
     kinds.into_iter().filter(|_| summary.largest_team.is_some()).cloned().collect()
 }
 
+fn is_usual(cell: &GridCell, usual: &[TeamKind]) -> bool {
+    let PricedTeam { agents, kind, .. } = &cell.team;
+    usual.iter().any(|it| it == kind || cell.ties.contains(it) || *agents == 1 && it.settings == kind.settings)
+}
+
 /// Names the team of a cell: `8 self_claim`, `8 agents, tie`, or `8 agents` if all cells have the same kind. The `usual`
 /// kind is just `8`, also where it ties.
 fn team_name(part: &WorkSummary, cell: &GridCell, usual: &[TeamKind]) -> String {
     let PricedTeam { agents, kind, .. } = &cell.team;
-    let is_usual = usual
-        .iter()
-        .any(|usual| usual == kind || cell.ties.contains(usual) || *agents == 1 && usual.settings == kind.settings);
     let is_uniform = part.best.winners.len() == 1 && part.best.advised.iter().all(|advice| advice.ties.is_empty());
     let name = match tie_name(part, cell) {
-        _ if is_usual => agents.to_string(),
+        _ if is_usual(cell, usual) => agents.to_string(),
         Some(tie) => format!("{}, {tie}", plural(*agents, "agent")),
         None if *agents > 1 && !is_uniform => format!("{agents} {}", kind_name(kind)),
         None => kind.settings.iter().fold(plural(*agents, "agent"), |text, setting| text + ", " + setting),
@@ -184,7 +186,7 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
     let shown =
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
     let cells = || grid.cells.iter().flatten().flatten();
-    let has_tie = cells().any(|cell| team_name(part, cell, usual).contains(", tie"));
+    let has_tie = cells().any(|cell| !is_usual(cell, usual) && tied(cell).is_some());
     let has_other_kinds = summary.architectures.len() > 1 || part.best.winners.len() > 1;
     let kind = (has_other_kinds && !usual.is_empty()).then(|| format!("; {} unless named", any_of(usual)));
     let key = kind.unwrap_or_default() + &if has_tie { tie_key(part) } else { String::new() };

@@ -84,7 +84,8 @@ struct Found {
     notes: Vec<String>,
     /// Marks of the files of formats in which files continue each other.
     marks: SortedMap<String, Vec<u64>>,
-    formats: Vec<String>,
+    /// Lines on how the inputs are read, each with the path that it is about.
+    formats: Vec<(String, String)>,
     /// Logs without durations that were found in folders.
     untimed: SortedSet<String>,
 }
@@ -97,7 +98,7 @@ impl Found {
             return;
         }
         self.foreign.values_mut().for_each(|paths| paths.retain(|path| !untimed.contains(path)));
-        self.formats.retain(|line| line.split_once(" is read as ").is_none_or(|(path, _)| !untimed.contains(path)));
+        self.formats.retain(|(path, _)| !untimed.contains(path));
         for path in untimed {
             self.skip("no durations, unlike the other recordings", path.into());
         }
@@ -118,7 +119,8 @@ impl Search<'_> {
             files.retain(|file| !self.source.is_output(file));
             if files.len() < all {
                 let written = plural(all - files.len(), "file");
-                self.found.formats.push(format!("{}: {written} of the output not read", path.display()));
+                let line = format!("{}: {written} of the output not read", path.display());
+                self.found.formats.push((path.display().to_string(), line));
             }
         } else {
             files.push(path.to_owned());
@@ -201,7 +203,7 @@ impl Search<'_> {
         if ![TABLE_FORMAT, SPAN_FORMATS[0]].contains(&format) && !self.mapping.sets_only_model() {
             self.note_unused_columns(name, format);
         }
-        self.found.formats.push(format!("{name} is read as {format}: {why}"));
+        self.found.formats.push((name.to_owned(), format!("{name} is read as {format}: {why}")));
         Some(index)
     }
 
@@ -328,6 +330,7 @@ impl Search<'_> {
             let more = if paths.len() > named { ", .. (-v lists all)" } else { "" };
             notes.push(format!("skipped {} ({reason}): {}{more}", plural(paths.len(), "file"), names.join(", ")));
         }
+        let formats = formats.into_iter().map(|(_, line)| line).collect();
         TraceInputs { files, name, formats, notes }
     }
 }

@@ -28,13 +28,22 @@ pub struct CauseKind {
     pub key: &'static str,
     /// Its name in a sentence.
     pub name: &'static str,
+    /// Its name without an article.
+    pub label: &'static str,
     /// The experiment, as in "the job takes less time ...".
     pub off: &'static str,
     switch: fn(&mut Trial),
 }
 
 const fn kind(key: &'static str, name: &'static str, off: &'static str, switch: fn(&mut Trial)) -> CauseKind {
-    CauseKind { key, name, off, switch }
+    CauseKind { key, name, label: name, off, switch }
+}
+
+/// Like [`kind`], for a cause whose name takes "the" in a sentence.
+macro_rules! the {
+    ($key:literal, $label:literal, $off:literal, $switch:expr) => {
+        CauseKind { label: $label, ..kind($key, concat!("the ", $label), $off, $switch) }
+    };
 }
 
 /// All causes but the shared resources. Of two equal causes, the earlier is named first.
@@ -55,7 +64,7 @@ static KINDS: &[CauseKind] = &[
     kind("unfinished_claims", "claims that wait for the next reply", "without them", finish_remembered_claims),
     kind("fixes", "fixes after failed tests", "without them", |trial| trial.edit_habits(|habits| habits.fixes = 0.0)),
     kind("small_steps", "three calls per task", "without such small steps", |it| it.edit_habits(|it| it.micro = 0.0)),
-    kind("reply_limit", "the limit on a reply", "without it", |it| it.edit_habits(|it| it.call.longest_s = 0.0)),
+    the!("reply_limit", "limit on a reply", "without it", |it| it.edit_habits(|it| it.call.longest_s = 0.0)),
     kind("helper_files", "helper files", "without them", |trial| trial.edit_habits(|habits| habits.helpers = 0.0)),
     kind("wasted_calls", "calls without effect", "without them", |trial| {
         trial.edit_profiles(|it| (it.fallibility.no_progress, it.fallibility.duplicate_spawn) = (0.0, 0.0));
@@ -63,17 +72,17 @@ static KINDS: &[CauseKind] = &[
         edit_claiming_habits(trial, |habits| habits.ahead = 0.0);
     }),
     kind("provider_errors", "provider errors", "without them", |it| it.rules.provider.errors = ApiErrors::default()),
-    kind("rate_limit", "the rate limit", "without it", |trial| remove_limits(trial, false)),
-    kind("quota", "the quota", "without it", |trial| {
+    the!("rate_limit", "rate limit", "without it", |trial| remove_limits(trial, false)),
+    the!("quota", "quota", "without it", |trial| {
         remove_limits(trial, true);
         trial.rules.provider.quotas.clear();
     }),
-    kind("model_server", "the shared model server", "if calls did not slow each other down", |trial| {
+    the!("model_server", "shared model server", "if calls did not slow each other down", |trial| {
         trial.rules.servers.clear();
     }),
     kind("tool_slots", "waiting for a slot of a tool", "with enough slots", work::lift_tool_slots),
     kind("request_slots", "waiting for a free worker", "with enough workers", work::lift_request_slots),
-    kind("cache_expiry", "the expiring prompt cache", "if the cache never expired", |trial| {
+    the!("cache_expiry", "expiring prompt cache", "if the cache never expired", |trial| {
         trial.edit_profiles(|it| it.tokens.cache_lifetime = it.tokens.cache_lifetime.and(Some(Time::LONGEST)));
         trial.edit_loops(|agent| agent.cache_lifetime = Time::LONGEST.as_secs());
     }),
@@ -101,20 +110,20 @@ static KINDS: &[CauseKind] = &[
             claim_freely(trial);
         }
     }),
-    kind("partition", "the network partition", "without it", |trial| trial.rules.network.disruptions.clear()),
+    the!("partition", "network partition", "without it", |trial| trial.rules.network.disruptions.clear()),
     kind("message_loss", "lost and repeated messages", "without them", |trial| {
         let network = &mut trial.rules.network;
         (network.loss, network.duplicate) = (0.0, 0.0);
         trial.edit_profiles(|profile| profile.fallibility.omission = 0.0);
     }),
     kind("liars", "lying agents", "without them", |it| it.edit_profiles(|it| it.fallibility.equivocation = 0.0)),
-    kind("lead", "the lead", "if the lead's calls took no time", lead),
+    the!("lead", "lead", "if the lead's calls took no time", lead),
     kind("messages", "messages", "if they took no time", messages),
     kind("stale_board", "stale copies of the board", "with a current board", |trial| {
         trial.rules.knowledge = Knowledge::Shared;
     }),
     kind("late_claims", "agents that pick the same task", "if claims were granted at once", late_claims),
-    kind("assignment", "the fixed assignment of tasks", "if free agents claimed tasks", |trial| {
+    the!("assignment", "fixed assignment of tasks", "if free agents claimed tasks", |trial| {
         let protocol = trial.scenario.architecture.spec();
         if protocol.keeps_owners && !protocol.has_lead && protocol.handlers.is_none() && trial.workers().len() > 1 {
             claim_freely(trial);
@@ -134,7 +143,7 @@ static KINDS: &[CauseKind] = &[
         }
     }),
     kind("checkpoints", "checkpoints", "if they took no time", |it| it.rules.failure.checkpoint.cost = Time::ZERO),
-    kind("circuit_breaker", "the circuit breaker", "without its pauses", |trial| trial.rules.failure.breaker = None),
+    the!("circuit_breaker", "circuit breaker", "without its pauses", |trial| trial.rules.failure.breaker = None),
     kind("hedging", "second attempts", "without hedging", |trial| trial.rules.failure.hedge = None),
     kind("false_suspicions", "false suspicions", "if working agents were never suspected", |trial| {
         if let Some(detector) = &mut trial.rules.failure.detector {
@@ -158,11 +167,11 @@ static KINDS: &[CauseKind] = &[
 
 /// The kinds of shared resources. Each resource is switched off by itself.
 static RESOURCES: [CauseKind; 5] = [
-    kind("concurrency_cap", "the limit on concurrent calls", "without it", |_| ()),
-    kind("merge_queue", "the merge queue", "if merges took no time", |_| ()),
+    the!("concurrency_cap", "limit on concurrent calls", "without it", |_| ()),
+    the!("merge_queue", "merge queue", "if merges took no time", |_| ()),
     kind("review", "review", "if reviews took no time", |_| ()),
     kind("tests", "tests", "if they took no time", |_| ()),
-    kind("resource", "the resource", "if using it took no time", |_| ()),
+    the!("resource", "resource", "if using it took no time", |_| ()),
 ];
 
 /// Something that may hold a team back.

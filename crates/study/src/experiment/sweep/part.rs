@@ -24,8 +24,7 @@ use crate::record::{INCIDENTS, METRICS, Metrics};
 /// First bytes of every new part. The last one is the format number.
 const MAGIC: &[u8; 8] = b"brooks\x00\x03";
 /// Error for a part that is intact, as far as this version can tell.
-#[doc(hidden)]
-pub const NEWER_FORMAT: &str = "written by a newer version of brooks";
+const NEWER_FORMAT: &str = "written by a newer version of brooks";
 /// Maximum bytes of an unpacked part: about four times the largest one that is written.
 const MAX_BYTES: u64 = 1 << 30;
 /// Bytes that contain the plan and the numbers.
@@ -149,16 +148,26 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
     Ok((layout.model, layout.arrange(points)))
 }
 
+/// Returns true if the bytes start a part in a format of a later version.
+#[doc(hidden)]
+pub fn is_newer(packed: impl Read) -> bool {
+    format_number(packed).is_some_and(|format| format > MAGIC[7])
+}
+
+/// Reads the first bytes, and returns the format number if they are those of a part.
+fn format_number(mut packed: impl Read) -> Option<u8> {
+    let mut magic = [0; MAGIC.len()];
+    packed.read_exact(&mut magic).ok()?;
+    (magic[..7] == MAGIC[..7] && magic[7] != 0).then_some(magic[7])
+}
+
 /// Returns the format number of a part and a reader of its unpacked bytes.
 fn open<R: Read>(mut packed: R) -> Result<(u8, impl Read), String> {
-    let mut magic = [0; MAGIC.len()];
-    if packed.read_exact(&mut magic).is_err() || magic[..7] != MAGIC[..7] || magic[7] == 0 {
-        return Err("not a part of a sweep".to_owned());
-    }
-    if magic[7] > MAGIC[7] {
+    let format = format_number(&mut packed).ok_or("not a part of a sweep")?;
+    if format > MAGIC[7] {
         return Err(NEWER_FORMAT.to_owned());
     }
-    Ok((magic[7], zstd::Decoder::new(packed).map_err(|error| error.to_string())?))
+    Ok((format, zstd::Decoder::new(packed).map_err(|error| error.to_string())?))
 }
 
 fn unpack(frame: impl Read, limit: u64) -> Result<Vec<u8>, String> {

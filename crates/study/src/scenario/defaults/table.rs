@@ -63,8 +63,11 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
         |team| team.has_timed_tasks() && (team.gives("failure.hedge") || team.gives("agreement"))),
     row("workload.size", "1000 tokens", "a task writes 100 tokens",
-        |team| team.has_calls() && !team.states("size") && !team.states("file") && !team.states("trace"))
+        |team| team.has_calls() && !team.states("size") && !team.states("file") && !team.states("trace")
+            && !team.lists_times())
         .needing_prices(),
+    row("team.profile.tokens.verbosity", "0.1", "a task with its own time writes 55 tokens for each second of it",
+        |team| team.has_calls() && team.lists_times()).needing_prices(),
     row("team.profile.tokens.system", "2000", "calls have no prompt", |team| team.has_calls()).needing_prices(),
     row("team.profile.tokens.per_message", "300", "messages cost no tokens",
         |team| team.has_calls() && team.spec.is_team() && team.spec.architecture.spec().sends_messages()),
@@ -209,6 +212,12 @@ impl Team<'_> {
     /// Returns true if the workload has a key of this name at any depth.
     fn states(&self, name: &str) -> bool {
         self.root.key("workload").is_some_and(|workload| has_key(workload, name))
+    }
+
+    /// Returns true if a listed task has a time, from which its size follows.
+    fn lists_times(&self) -> bool {
+        let tasks = self.root.get("workload.tasks").map_or(&[][..], Node::items);
+        tasks.iter().any(|task| task.key("time").is_some())
     }
 
     fn states_effort(&self) -> bool {

@@ -2,6 +2,7 @@
 
 const SAME: &str = "as described";
 const REFUSED: &str = "refused";
+const UNCERTAIN: &str = "a mean, around which jobs and tasks vary by workload.uncertainty";
 
 /// The kinds of job, in the order of the columns of [`MEANINGS`].
 const KINDS: [&str; 3] = ["tasks", "a workflow", "coding agents"];
@@ -25,8 +26,9 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
         REFUSED]),
     ("workload.size workload.tasks[].size", ["output tokens, which also weigh a task's time", REFUSED,
         "only weighs tasks against each other"]),
-    ("workload.time workload.tasks[].time", ["the mean of the latency, which keeps its own spread", REFUSED,
-        "a mean, around which jobs and tasks vary by workload.uncertainty"]),
+    ("workload.time", ["the mean of the latency, which keeps its own spread", REFUSED, UNCERTAIN]),
+    ("workload.tasks[].time", ["the mean of the latency; it also sets the output, at 55 tokens a second", REFUSED,
+        UNCERTAIN]),
     ("roles.*.model", [REFUSED, "sets the price only if the scenario has no prices of its own", REFUSED]),
     ("roles.*.max_rounds", [REFUSED, "for a recording only", REFUSED]),
     ("team.agents", ["agents, including any lead", "steps at a time; under load, for each request",

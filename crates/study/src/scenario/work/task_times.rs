@@ -7,7 +7,7 @@ use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::read::read;
 use crate::scenario::work::stated_times::default_time;
 use crate::spec::Spec;
-use crate::team::tool_loop::LoopSettings;
+use crate::team::tool_loop::{Effort, LoopSettings};
 
 /// The keys of a tool loop that make up its time per call.
 const PACE_KEYS: [&str; 4] = ["call_time", "tokens_per_second", "output", "tool_time"];
@@ -47,6 +47,25 @@ fn flow(node: &Node) -> String {
     })
 }
 
+/// Points out a common size beside tasks that have their own times, for agents that make one call per task.
+fn size_beside_times(root: &Node, tasks: &[Node], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "workload.size";
+
+    let timed = tasks.iter().filter(|task| task.key("time").is_some()).count();
+    if timed == 0 || !is_given(root, KEY) || points.iter().all(Spec::has_tool_loops) {
+        return None;
+    }
+
+    let rate = Effort { seconds: Some(1.0), ..Effort::default() }.nominal_size();
+    let (code, effect) = if timed == tasks.len() {
+        ("no-effect", "no effect, because a task with its own time writes")
+    } else {
+        ("meaning", "applies only to tasks without a time, and sets their time too, because all tasks write")
+    };
+    let remark = format!("{effect} {rate:.0} tokens a second; team.profile.tokens.verbosity scales that rate");
+    Some(Note::about(code, KEY, remark))
+}
+
 /// Returns the notes on a document, given some of its points.
 pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_>]) -> Vec<Note> {
     let root = source.root;
@@ -73,6 +92,7 @@ pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_
 
     let tasks = root.get("workload.tasks").map_or(&[][..], Node::items);
     let has_times = is_given(root, "workload.time") || tasks.iter().any(|task| task.key("time").is_some());
+    notes.extend(size_beside_times(root, tasks, points));
     let members = root.get("team.members").map_or(&[][..], Node::items);
     let sets_speed = root.get("team.profile.latency").is_some_and(|it| it.text().is_some())
         || ["task", "mean"].iter().any(|key| is_given(root, &format!("team.profile.latency.{key}")))
