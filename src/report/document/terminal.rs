@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::report::document::blocks::{Block, Document, ListStyle, TableFit};
-use crate::report::render::table::{TERMINAL_WIDTH, Table, broken};
+use crate::report::render::table::{TERMINAL_WIDTH, Table, broken, with_units};
 
 /// Most lines and words of a default screen.
 const SCREEN: (usize, usize) = (24, 240);
@@ -96,12 +96,12 @@ fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
     let indent = if label.is_empty() { 0 } else { label.width() + 1 };
     for (index, item) in items.iter().enumerate() {
         let mut line = format!("{:indent$}", if index == 0 { label } else { "" });
-        for word in item.split_whitespace() {
+        for word in with_units(item.split_whitespace()) {
             if line.width() + word.width() > width && !line.trim().is_empty() {
                 push_lines(out, [line.trim_end()]);
                 line = " ".repeat(indent + 2);
             }
-            line.extend([word, " "]);
+            line.extend([word.as_str(), " "]);
         }
         push_lines(out, [line.trim_end()]);
     }

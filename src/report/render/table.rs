@@ -369,13 +369,20 @@ impl Table {
     }
 }
 
+/// Joins each percent sign to the word before it.
+pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = String> {
+    let mut words = words.peekable();
+    std::iter::from_fn(move || {
+        let word = words.next()?;
+        Some(words.next_if(|next| next.starts_with('%')).map_or(word.to_owned(), |unit| format!("{word} {unit}")))
+    })
+}
+
 /// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole, and so does `10 %`.
 pub(crate) fn broken(text: &str, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
-    let mut words = text.split(' ').peekable();
-    while let Some(word) = words.next() {
-        let unit = words.next_if(|next| next.starts_with('%'));
-        let word = &*unit.map_or(word.to_owned(), |unit| format!("{word} {unit}"));
+    for word in with_units(text.split(' ')) {
+        let word = word.as_str();
         match lines.last_mut() {
             Some(line) if line.is_empty() => line.push_str(word),
             Some(line) if line.width() + 1 + word.width() <= room => line.extend([" ", word]),

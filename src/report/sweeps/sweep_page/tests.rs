@@ -62,7 +62,7 @@ fn the_verdict_comes_first_and_every_point_is_there() {
         "<h1>try &lt;it&gt;</h1>",
         "Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.",
         "mean time by agents",
-        "&gt; 2 agents, preassigned",
+        "* advised",
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
         "<h2>Details</h2>",
@@ -114,7 +114,7 @@ fn nothing_completed_is_said_and_not_drawn() {
         row.speedup = None;
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("no run completed: 120 stalled and 180 reached a limit"), "{page}");
+    assert!(page.contains("No run completed: 120 stalled and 180 reached a limit"), "{page}");
     assert!(page.contains("nothing to draw") && !page.contains("role=\"img\""));
     assert_eq!(rows(&page), 6);
 }
