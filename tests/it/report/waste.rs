@@ -50,6 +50,26 @@ fn rejected_and_premature_work_is_wrong() {
 }
 
 #[test]
+fn run_of_a_recording_warns_that_its_waste_is_simulated() {
+    const WARNING: &str = "the wasted time is simulated";
+    const COLLISIONS: &str = "
+workload: { tasks: [{ id: a }, { id: b }] }
+team: { agents: 3, profile: { latency: 10s } }
+architecture: { self_claim: { claims: at_commit, pick: first } }
+pacing: { rounds: { idle_calls: false } }
+";
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("job.yaml"), COLLISIONS).expect("the scenario");
+    let notes = |line: &str| brooks(line).within(&folder).run().json()["notes"].to_string();
+
+    assert!(!notes("run job.yaml --trace-out job.steps.jsonl --format json").contains(WARNING));
+    assert!(notes("run job.steps.jsonl --format json").contains(WARNING));
+
+    let replayed = brooks("replay job.steps.jsonl").within(&folder).run().done();
+    assert!(replayed.contains("duplicated work 67 %"), "{replayed}");
+}
+
+#[test]
 fn timeline_hatches_the_attempt_that_was_overwritten() {
     let svg = written("run notes.yaml --timeline", "t.svg");
 
