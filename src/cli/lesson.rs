@@ -41,7 +41,7 @@ pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCo
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
 
-    if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(|transcript| transcript.takes_seed()) {
+    if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(Transcript::takes_seed) {
         let text = "--seed has no effect on this lesson's transcripts, which draw no random numbers";
         console.tell(Note::new("no-effect", text).with_key("--seed"));
     }

@@ -90,7 +90,7 @@ impl Survey {
         let column = |(index, title): (usize, &String)| SurveyedColumn::new(title, &table, index, decimal);
         let mut columns: Vec<SurveyedColumn> = titles.iter().enumerate().map(column).collect();
         relate_rates_to_counts(&mut columns);
-        Survey { columns, table }
+        Survey { table, columns }
     }
 
     pub(super) fn titles(&self) -> Vec<String> {

@@ -141,7 +141,7 @@ impl DesignRow {
                 self.completed().zip(other.completed()).map(|(a, b)| (measure.of(a), measure.of(b))),
             );
         }
-        let half_width = (own.half_width.powi(2) + base.half_width.powi(2)).sqrt();
+        let half_width = (own.half_width * own.half_width + base.half_width * base.half_width).sqrt();
         Some(Interval { estimate: own.estimate - base.estimate, half_width })
     }
 }

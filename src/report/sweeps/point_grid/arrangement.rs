@@ -57,8 +57,8 @@ impl Arrangement {
         };
 
         let mut lines: SortedMap<Vec<usize>, Vec<Option<usize>>> = SortedMap::new();
-        for row in 0..sweep.rows.len() {
-            lines.entry(place(row)).or_insert_with(|| vec![None; groups.len()])[group_of[row]].get_or_insert(row);
+        for (row, &group) in group_of.iter().enumerate() {
+            lines.entry(place(row)).or_insert_with(|| vec![None; groups.len()])[group].get_or_insert(row);
         }
         Arrangement { down, across, groups, lines: lines.into_values().collect() }
     }

@@ -142,7 +142,7 @@ impl FindingWords<'_> {
     }
 
     /// Returns the value of `answer.findings`.
-    pub(crate) fn to_json(&self, findings: &[Finding]) -> Value {
+    pub(crate) fn to_json(self, findings: &[Finding]) -> Value {
         findings.iter().map(|finding| to_json(finding, &self.text(finding))).collect()
     }
 }

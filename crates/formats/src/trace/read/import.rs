@@ -143,7 +143,9 @@ fn read_files(
         *context = table_context;
     }
     if let Some(model) = Mapping::parse(&options.columns).unwrap_or_default().constant_model() {
-        traces.iter_mut().for_each(|trace| set_model(trace, model));
+        for trace in &mut traces {
+            set_model(trace, model);
+        }
     }
     completeness::warn(&main.path, format, &traces, context);
 

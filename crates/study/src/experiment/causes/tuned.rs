@@ -6,7 +6,7 @@ use crate::scenario::ScenarioFile;
 use crate::scenario::library::no_files;
 use crate::team::{Agent, Habits, Profile};
 
-/// The profiles that scripts/tune_profiles.py writes.
+/// The profiles that `scripts/tune_profiles.py` writes.
 const TUNED_PROFILES: [&str; 3] = ["claude-sonnet-4.6", "gemini-3-flash", "gpt-5.2"];
 
 /// Returns true if a member of the team has a tuned value of a habit behind this kind of cause.

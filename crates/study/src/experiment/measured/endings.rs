@@ -188,7 +188,8 @@ impl<'a> Endings<'a> {
 fn meaning(column: &ResultColumn, has_runs: bool) -> Option<Meaning> {
     let name = core_name(column);
     let texts = || column.texts.iter().flatten();
-    let is_flag = texts().all(|text| truth(text).is_some() || text.parse().is_ok_and(|it: f64| it == 0.0 || it == 1.0));
+    let is_flag =
+        texts().all(|text| truth(text).is_some() || text.parse().is_ok_and(|number: f64| [0.0, 1.0].contains(&number)));
     let unit = Unit::new(column, has_runs);
     texts().next()?;
 

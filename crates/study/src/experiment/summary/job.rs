@@ -9,6 +9,7 @@ const MOST_JOBS: usize = 12;
 
 /// What a reader needs to know about the work of a sweep. Of fixed and scaled work, it describes the fixed.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct SweepJob {
     /// The least and the greatest mean number of tasks.
     pub tasks: (f64, f64),
@@ -27,7 +28,6 @@ pub struct SweepJob {
 
 impl SweepJob {
     /// Returns none if the scenario is not at hand.
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
     pub(super) fn new(store: &PointStore, is_scaled: bool) -> Option<SweepJob> {
         let points: Vec<usize> =
             (0..store.points.len()).filter(|&point| store.points[point].is_scaled == is_scaled).collect();

@@ -51,6 +51,7 @@ impl AssumedDefault {
 }
 
 #[rustfmt::skip]
+#[expect(clippy::redundant_closure_for_method_calls, reason = "a method of `Team` is bound to one lifetime")]
 pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // Agents that make one call for each task.
     row("team.profile", "{ latency: 30s }",

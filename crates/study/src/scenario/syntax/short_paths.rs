@@ -121,10 +121,11 @@ fn keys_ending_in(root: &Node, ending: &str) -> Vec<String> {
 
 /// Returns true for a key of a workflow whose bare name means another key, unless the scenario has only this one.
 fn gives_way(root: &Node, path: &str) -> bool {
-    if path.ends_with(".slots") && !path.starts_with("servers") {
+    let key = path.rsplit_once('.').map(|(_, key)| key);
+    if key == Some("slots") && !path.starts_with("servers") {
         return root.get(path).is_none() || root.key("servers").is_some();
     }
-    path.starts_with("workload.workflow[") && path.ends_with(".items") && root.get(path).is_none()
+    path.starts_with("workload.workflow[") && key == Some("items") && root.get(path).is_none()
 }
 
 /// Replaces each `[]` and `*` of a path by what `root` has there.

@@ -311,19 +311,16 @@ impl Resolver<'_> {
         }
         let count = |path: &str| root.get(path).and_then(Node::whole).map(|count| count as usize);
         let (items, speakers) = (count("workload.items"), count("workload.speakers"));
-        let (runs, has_drawn_times) = match node.text() {
-            Some(name) => {
-                if let Some(given) = root.get("workload.history") {
-                    let message = "the calls of a recording have their recorded inputs".to_owned();
-                    self.report("combination", given.line, "workload.history", message, "");
-                }
-                (Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()), items.is_some())
+        let (runs, has_drawn_times) = if let Some(name) = node.text() {
+            if let Some(given) = root.get("workload.history") {
+                let message = "the calls of a recording have their recorded inputs".to_owned();
+                self.report("combination", given.line, "workload.history", message, "");
             }
-            None => {
-                let design = self.design(node)?;
-                let is_drawn = design.has_drawn_times() || design.has_drawn_paths();
-                (Runs::Listed(design), is_drawn)
-            }
+            (Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()), items.is_some())
+        } else {
+            let design = self.design(node)?;
+            let is_drawn = design.has_drawn_times() || design.has_drawn_paths();
+            (Runs::Listed(design), is_drawn)
         };
         let load = root.get("workload.requests").map(|node| {
             let given = node.key("interarrival");

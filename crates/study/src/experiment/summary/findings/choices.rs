@@ -72,7 +72,7 @@ fn delays_by_kind(points: &Points<'_>, conditions: &[BestOfKinds]) -> SortedMap<
     let mut delays: SortedMap<Vec<usize>, Vec<f64>> = SortedMap::new();
     for best in conditions {
         let least = best.values().filter_map(|&point| points.time(point)).fold(f64::INFINITY, f64::min);
-        for (kind, &point) in best.iter() {
+        for (kind, &point) in best {
             delays.entry(kind.clone()).or_default().extend(points.time(point).map(|time| math::ln(time / least)));
         }
     }

@@ -93,8 +93,9 @@ impl<'a> Question<'a> {
     }
 
     /// Returns the most steps of a request that can run at once at a point that sets a number of items, or else 1.
-    pub(super) fn widest(self, point: &AxisValues<'_>) -> usize {
-        let items = point.iter().filter(|(path, _)| path.starts_with("workload") && path.ends_with(".items"));
+    pub(super) fn widest(point: &AxisValues<'_>) -> usize {
+        let items =
+            point.iter().filter(|(path, _)| path.starts_with("workload") && path.rsplit('.').next() == Some("items"));
         items.filter_map(|(_, count)| count.whole()).max().map_or(1, |count| count as usize)
     }
 

@@ -72,7 +72,7 @@ impl WorkflowRow {
             rate,
             limits,
             attempts,
-            widest: question.widest(&point),
+            widest: Question::widest(&point),
             cut_off_share: quality.map(|quality| 1.0 - quality.mean),
         };
         if doubt.is_some() {
