@@ -143,3 +143,13 @@ fn step_and_perfetto_show_paxos_messages_in_flight() -> ProtocolResult {
     assert_eq!(arrivals.map(|event| event["ts"].as_u64()).collect::<Vec<_>>(), [Some(100_000); 2]);
     Ok(())
 }
+
+#[test]
+fn own_protocol_keeps_a_name_that_a_later_release_gave_to_a_built_in_one() {
+    let mut registry = Registry::default();
+    let mut register = |name| registry.register(name, |_| Ok(Hosted::new(Relay { hops: 2, panics: false })));
+
+    assert!(register("replicated_log").is_ok());
+    assert!(register("replicated_log").is_err());
+    assert!(register("causal_chat").is_err());
+}

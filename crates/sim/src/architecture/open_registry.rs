@@ -10,15 +10,20 @@ use crate::architecture::{Architecture, organisations, teaching};
 
 type Factory = Arc<dyn Fn(&mut Parameters) -> ProtocolResult<Arc<dyn Architecture>> + Send + Sync>;
 
+/// Built-in protocols that are newer than [`Registry::register`]. A program may already use these names for its own.
+const REPLACEABLE: [&str; 3] = ["atomic_commit", "cached_board", "replicated_log"];
+
 /// Architectures by name. The default holds the built-in ones.
 #[derive(Clone)]
 pub struct Registry {
     factories: BTreeMap<String, Factory>,
+    /// The names in [`REPLACEABLE`] that still stand for the built-in protocol.
+    replaceable: Vec<&'static str>,
 }
 
 impl Default for Registry {
     fn default() -> Registry {
-        let mut registry = Registry { factories: BTreeMap::new() };
+        let mut registry = Registry { factories: BTreeMap::new(), replaceable: REPLACEABLE.to_vec() };
         registry.insert("atomic_commit", teaching::atomic_commit);
         registry.insert("cached_board", teaching::cached_board);
         registry.insert("causal_chat", teaching::causal_chat);
@@ -31,6 +36,8 @@ impl Default for Registry {
 
 impl Registry {
     /// Adds an architecture. `make` builds it from the parameters of each point of a sweep.
+    ///
+    /// It replaces the built-in `atomic_commit`, `cached_board` or `replicated_log` if it has that name.
     ///
     /// # Errors
     ///
@@ -45,9 +52,11 @@ impl Registry {
         if !is_identifier {
             return Err(format!("{name:?} is not a valid name: use letters, digits and underscores").into());
         }
-        if self.names().contains(&name) {
+        if self.names().contains(&name) && !self.replaceable.contains(&name) {
             return Err(format!("there is already an architecture named {name}").into());
         }
+
+        self.replaceable.retain(|built_in| *built_in != name);
         self.insert(name, make);
         Ok(())
     }
