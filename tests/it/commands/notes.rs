@@ -15,6 +15,8 @@ rate_limits: [{ requests_per_minute: 6000, when_limited: wait }]
 replications: 2
 sweep: { agents: [1, 2, 4] }
 ";
+type Settings<'a> = &'a [(&'a str, &'a str)];
+
 const TASKS: &str = "workload: { tasks: 4 }\nteam: { agents: 2, profile: { latency: 10s } }";
 const LOOPS: &str = "workload: { tasks: 2 }\nteam: { agents: 2, profile: coding-agent }";
 const WORKFLOW: &str = "
@@ -71,7 +73,7 @@ fn every_format_has_the_notes_of_the_library() {
 fn keys_that_differ_by_kind_of_job_get_a_note() {
     let errors = ("api_errors.rate", "0.1");
     let load = ("workload.requests.count", "3");
-    let cases: &[(&str, &[(&str, &str)], &str)] = &[
+    let cases: &[(&str, Settings<'_>, &str)] = &[
         (TASKS, &[errors, ("retry.attempts", "1")], "retry.attempts"),
         (LOOPS, &[errors], "api_errors"),
         (TASKS, &[("limits.rounds", "9")], "limits.rounds"),

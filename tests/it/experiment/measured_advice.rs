@@ -38,7 +38,7 @@ fn time_and_cost_are_scaled_by_the_geometric_mean() {
     // The ratios are 1, 2 and 4.
     let time = &advised["scaled_time_s"];
     assert_eq!(
-        [&time["factor"], &time["value"], &time["range"][0], &time["range"][1]].map(number),
+        [&time["factor"], &time["value"], &time["range"][0], &time["range"][1]].map(number).to_vec(),
         [2.0, 60.0, 30.0, 120.0]
     );
     let cost = number(&document["rows"][3]["cost.mean"]) * number(&advised["scaled_cost"]["factor"]);
