@@ -148,7 +148,7 @@ prices: { output: 10 }
     let tokens_per_second = assumed["effects"][0]["before"].as_f64().unwrap() / 10e-6 / 180.0;
     assert!(assumed["text"].as_str().unwrap().contains(&format!(" {tokens_per_second:.0} tokens")), "{assumed}");
 
-    let mixed = scenario.replace(", time: 2m", "");
-    let notes = notes_on(&mixed, &[("workload.time", "2m")]);
+    let mixed = scenario.replace(", time: 2m", "").replace("size:", "time: 2m, size:");
+    let notes = notes_on(&mixed, &[]);
     assert!(notes.iter().any(|note| note.key() == Some("workload.size") && note.code() == "meaning"), "{notes:?}");
 }
