@@ -20,7 +20,8 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::traffic::for_other_arrivals;
 use crate::experiment::baseline::{
-    self, Alignment, Grid, Held, RecordedBaseline, RecordedPoint, ScenarioSource, file, usual_replications,
+    self, Alignment, Grid, Held, OverriddenEdits, RecordedBaseline, RecordedPoint, ScenarioSource, file,
+    usual_replications,
 };
 use crate::problem::plural;
 use crate::report::VERSION;
@@ -325,20 +326,34 @@ impl Pending {
         input.prepare(&recorded.source, Some(recorded.seed))
     }
 
-    /// Says so if the scenario has been edited since the check.
+    /// Says so if the scenario or its contract has been edited since the check.
     fn staleness(&self) -> Option<String> {
-        let (now, StoredBaseline { recorded, details, .. }) = (self.scenario.as_ref()?, &self.new);
-        let is_same = Grid::new(&now.file).is_ok_and(|grid| grid.identity() == recorded.identity)
+        let now = self.scenario.as_ref()?;
+        let StoredBaseline { recorded, details, .. } = &self.new;
+        let grid = Grid::new(&now.file).ok();
+        let has_same_runs = grid.as_ref().is_some_and(|grid| grid.identity() == recorded.identity)
             && (details.requests.is_empty() || details.requests == now.details.requests);
-        (!is_same).then(|| {
-            let changes = if now.is_recording() { Vec::new() } else { details.changed_settings(&now.details) };
-            let changes = if changes.is_empty() { String::new() } else { format!(" ({})", first_few(&changes)) };
-            let (new, scenario, check) = (pending(&self.path), self.scenario_name(), check_command(&self.path));
-            format!(
-                "{} is out of date: {scenario} has changed since the check{changes}. Run it again: {check}",
-                new.display()
-            )
-        })
+
+        let mut changes = Vec::new();
+        if !now.is_recording() {
+            if !has_same_runs {
+                changes = details.changed_settings(&now.details);
+            } else if let Some(grid) = &grid {
+                changes = terms::overridden_edits(&OverriddenEdits::find(&self.new, &now.details, grid, &[]));
+            }
+        }
+        changes.extend(details.term_changes(&now.details).iter().map(terms::change));
+        if has_same_runs && changes.is_empty() {
+            return None;
+        }
+
+        let changes = if changes.is_empty() { String::new() } else { format!(" ({})", first_few(&changes)) };
+        Some(format!(
+            "{} is out of date: {} has changed since the check{changes}. Run it again: {}",
+            pending(&self.path).display(),
+            self.scenario_name(),
+            check_command(&self.path)
+        ))
     }
 }
 

@@ -1,7 +1,6 @@
 //! The points at which assertions are tested. A baseline may cover fewer points than its scenario, but the assertions are
 //! about the scenario.
 
-use crate::cli::baseline_input::Prepared;
 use crate::cli::input;
 use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::baseline::contract::{self, Assertion};
@@ -20,7 +19,9 @@ pub(super) struct Claims {
 
 /// The scenario of a check, with the points of its baseline's command line.
 pub(super) struct ClaimScope<'a> {
-    pub(super) now: &'a Prepared,
+    pub(super) file: &'a ScenarioFile,
+    /// The scenario without `-a`, `-n` and `--set`, if there are any.
+    pub(super) written: Option<&'a ScenarioFile>,
     pub(super) grid: &'a Grid,
     pub(super) source: &'a ScenarioSource,
     /// False if the command line hides an edit, which the assertions must then see.
@@ -45,7 +46,7 @@ impl ClaimScope<'_> {
             if fits_own {
                 on_own_sweep.push(assertion.clone());
             }
-            match assertion.problem(&self.now.file, &self.source.scenario, self.grid) {
+            match assertion.problem(self.file, &self.source.scenario, self.grid) {
                 None if !(fits_own && is_covered) => on_recorded_sweep.push(assertion),
                 Some(problem) if !fits_own => match self.named_points(&assertion) {
                     Some(grid) => claims.groups.push((grid, vec![assertion])),
@@ -69,7 +70,7 @@ impl ClaimScope<'_> {
 
     /// Returns the sweep that the file itself describes, if the command line has changed it.
     fn own_sweep(&self) -> Option<(ScenarioFile, Grid)> {
-        let written = self.now.written.as_ref()?;
+        let written = self.written?;
         let mut settings = self.source.set.clone();
         settings.retain(|set| self.keeps_settings && !CHOOSING_KEYS.iter().any(|key| set.trim().starts_with(key)));
 
@@ -88,8 +89,7 @@ impl ClaimScope<'_> {
         }
         let claim = assertion.claim();
         let agents = claim.agents.map(|agents| agents.to_string());
-        let file =
-            input::with_axes(self.now.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
+        let file = input::with_axes(self.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
         Grid::new(&file).ok().filter(|grid| self.fits(assertion, &file, grid))
     }
 }

@@ -262,7 +262,13 @@ fn job(
     let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
 
     let assertions = stated_assertions(&now.file, now.written.as_ref().unwrap_or(&now.file));
-    let scope = ClaimScope { now: &now, grid: &grid, source: &source, keeps_settings: overridden.is_empty() };
+    let scope = ClaimScope {
+        file: &now.file,
+        written: now.written.as_ref(),
+        grid: &grid,
+        source: &source,
+        keeps_settings: overridden.is_empty(),
+    };
     let (claims, problems) = scope.assign(assertions.into_iter().map(|(_, assertion)| assertion).collect());
     problems.or(())?;
 

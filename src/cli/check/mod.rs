@@ -1,6 +1,7 @@
 //! `brooks check`: curves against recorded baselines, and claims of scenarios against their runs.
 
 mod advice;
+mod as_recorded;
 mod claims;
 mod coverage;
 mod errors;

@@ -1,12 +1,13 @@
 //! Changes to what a check demands: edits that it does not simulate, tolerances and assertions.
 
-use super::claims::{ClaimScope, Claims};
+use super::as_recorded::add_evaded_assertions;
+use super::claims::Claims;
 use super::job::CheckJob;
 use crate::cli::baseline_input::compare_under;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
-use crate::experiment::baseline::{AssertOutcome, CheckVerdict, ClaimStatus, Held, MetricOutcome, Overall, Settings};
-use crate::report::check::{claim_found, first_few};
+use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings};
+use crate::report::check::first_few;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
@@ -38,7 +39,7 @@ pub(super) fn add_changes(
 
     if result.overall(false) != Overall::Fail {
         add_wider_tolerances(job, stored, settings, result);
-        add_lost_assertions(job, judge, result);
+        add_evaded_assertions(job, stored, judge, result);
     }
 }
 
@@ -136,27 +137,4 @@ fn needed_by_steps(
         changed.clear();
     }
     changed
-}
-
-/// Tests the recorded assertions that have been removed or weakened.
-fn add_lost_assertions(job: &CheckJob, judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>, result: &mut CheckResult) {
-    let scope =
-        ClaimScope { now: &job.now, grid: &job.grid, source: &job.source, keeps_settings: job.overridden.is_empty() };
-    let mut needed = Vec::new();
-    for change in &job.term_changes {
-        let Some(assertion) = change.lost_assertion() else { continue };
-        let (claims, _) = scope.assign(vec![assertion]);
-        let finding = match judge(&claims).first() {
-            Some(outcome) if outcome.status == ClaimStatus::Satisfied => continue,
-            Some(outcome) if outcome.status == ClaimStatus::Violated => format!("violated: {}", claim_found(outcome)),
-            Some(outcome) => format!("undecided: {}", claim_found(outcome)),
-            None => "the scenario cannot test it".to_owned(),
-        };
-        result.skip(&words::change(change), &format!("as recorded, {finding}"));
-        needed.push(format!("{} (as recorded, {finding})", words::change(change)));
-    }
-
-    if !needed.is_empty() {
-        result.omissions.push((Overall::Pass, format!("this needed a looser contract: {}", first_few(&needed))));
-    }
 }

@@ -19,6 +19,7 @@ pub(crate) fn change(change: &TermChange) -> String {
         TermChange::AssertionRemoved(before) => format!("removed the assertion {before}"),
         TermChange::AssertionWeakened { before, now } => format!("weakened the assertion {before} to {now}"),
         TermChange::AssertionAdded(now) => format!("added the assertion {now}"),
+        TermChange::Reference { before, now } => format!("changed the speedup's baseline from {before} to {now}"),
     };
     one_line(&text).into_owned()
 }

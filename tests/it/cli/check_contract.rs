@@ -230,6 +230,69 @@ fn lost_assertion_is_in_the_headline_only_if_it_would_fail() {
 }
 
 #[test]
+fn other_reference_of_the_speedup_is_in_the_headline_only_if_it_was_needed() {
+    const CHANGE: &str = "changed the speedup's baseline from { agents: 2 } to solo";
+    let solo = format!("{JOB}{}", SPEEDUP.replace('6', "3"));
+    let pair = format!("{solo}baseline: {{ agents: 2 }}\n");
+    let folder = recorded_with(&pair, "-n 1,4");
+
+    let output = check(&folder, &solo, 0);
+    assert!(output.contains(CHANGE) && !headline(&output).contains(CHANGE), "{output}");
+    run(&folder, "check --refuse-changes").fails(2, CHANGE);
+
+    check(&folder, &format!("{pair}{FOUR_SLOTS}"), 1);
+    let output = check(&folder, &format!("{solo}{FOUR_SLOTS}"), 0);
+    assert!(headline(&output).contains(CHANGE) && headline(&output).contains("violated: 2.00"), "{output}");
+
+    // The default, spelled out, is no change.
+    let folder = recorded(&solo);
+    write(&folder, &format!("{solo}baseline: solo\n"));
+    run(&folder, "check --refuse-changes").done();
+}
+
+#[test]
+fn dropped_point_is_in_the_headline_if_an_assertion_fails_there() {
+    let terms = "check: { tolerance: { makespan_s: 0.5 } }\nassert: [{ makespan: { at_most: 500s } }]\n";
+    for (whole, part) in [
+        ("agents: [1, 2, 4]", "agents: [2, 4]"),
+        ("agents: [1], team.profile.latency: [10s, 20s, 30s]", "agents: [1], team.profile.latency: [10s, 20s]"),
+    ] {
+        let scenario = |sweep: &str| format!("{}{terms}", JOB.replace("agents: [1, 2, 4, 8]", sweep));
+        let folder = recorded(&scenario(whole));
+        let output = check(&folder, &scenario(part), 0);
+        assert!(!output.contains("looser contract"), "{output}");
+
+        let slower = |sweep: &str| scenario(sweep).replace("tasks: 16", "tasks: 18");
+        check(&folder, &slower(whole), 1);
+        let output = check(&folder, &slower(part), 0);
+        assert!(headline(&output).contains("looser contract: dropped"), "{output}");
+        assert!(headline(&output).contains("as recorded, violated"), "{output}");
+    }
+}
+
+#[test]
+fn accept_refuses_a_result_whose_contract_was_edited_after_the_check() {
+    let before = format!("{JOB}{SPEEDUP}");
+    let slower = before.replace("30s", "40s");
+    let folder = recorded_with(&before, "-n 1,4");
+    check(&folder, &slower, 1);
+
+    for (edited, change) in [
+        (slower.replace(SPEEDUP, ""), "removed the assertion"),
+        (format!("{slower}check: {{ tolerance: {{ makespan_s: 0.5 }} }}"), "check.tolerance.makespan_s"),
+        (format!("{slower}baseline: self"), "baseline from solo to self"),
+        (slower.replace("4, 8]", "8]"), "sweep.agents"),
+    ] {
+        write(&folder, &edited);
+        run(&folder, "baseline accept").fails(2, change);
+    }
+
+    write(&folder, &slower);
+    run(&folder, "baseline accept").done();
+    run(&folder, "check --refuse-changes").done();
+}
+
+#[test]
 fn only_team_size_is_compared_with_its_replacement() {
     let stream = "\
 name: job

@@ -218,6 +218,12 @@ impl Assertion {
         Some(Problem::new("assert", name, claim.line, &format!("assert[{}].{kind}", claim.index), message, &expected))
     }
 
+    /// Returns true if its meaning depends on the scenario's `baseline`.
+    #[doc(hidden)]
+    pub fn is_about_speedup(&self) -> bool {
+        matches!(self.claim.kind, ClaimKind::WithinAmdahl | ClaimKind::Within(BoundedFigure::Speedup, ..))
+    }
+
     /// Returns true if this assertion holds wherever all of `others` do.
     pub(super) fn follows_from(&self, others: &[Assertion]) -> bool {
         let covering = others.iter().filter(|other| other.kind == self.kind && other.claim.covers(&self.claim));

@@ -73,7 +73,8 @@ impl BaselineDetails {
     }
 
     /// Returns the value at a path, unless it was not set or only its fingerprint was kept.
-    pub(super) fn value(&self, path: &str) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn value(&self, path: &str) -> Option<&str> {
         self.values.get(path).map(String::as_str).filter(|value| !value.starts_with(HASHED))
     }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::baseline::contract::Assertion;
 use crate::experiment::baseline::outcome::Held;
-use crate::scenario::{Node, NodeKind, ScenarioFile, to_yaml};
+use crate::scenario::{Baseline, Node, NodeKind, ScenarioFile, TEAM_SIZE, to_yaml};
 
 /// The tolerance of a figure for which a scenario states none.
 const USUAL_TOLERANCE: f64 = 0.02;
@@ -22,6 +22,9 @@ pub struct ContractTerms {
     max_replications: Option<u64>,
     /// The entries of `assert`, as YAML.
     assertions: Vec<String>,
+    /// The value of `baseline` as YAML, if an assertion is about the speedup.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
     /// The values that the scenario takes from profile files, by their paths.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) profile_files: BTreeMap<String, String>,
@@ -53,6 +56,11 @@ pub enum TermChange {
     },
     /// Also one that has become stricter.
     AssertionAdded(String),
+    /// The asserted speedups are measured against another team.
+    Reference {
+        before: String,
+        now: String,
+    },
 }
 
 impl TermChange {
@@ -66,7 +74,9 @@ impl TermChange {
             TermChange::Tolerance { before, now, .. } => {
                 now.unwrap_or(USUAL_TOLERANCE) > before.unwrap_or(USUAL_TOLERANCE)
             }
-            TermChange::AssertionRemoved(_) | TermChange::AssertionWeakened { .. } => true,
+            TermChange::AssertionRemoved(_) | TermChange::AssertionWeakened { .. } | TermChange::Reference { .. } => {
+                true
+            }
             TermChange::MaxReplications { .. } | TermChange::AssertionAdded(_) => false,
         }
     }
@@ -84,10 +94,14 @@ impl TermChange {
 impl ContractTerms {
     /// Returns the terms of a scenario. `written` is the same scenario without the options of the command line.
     pub(super) fn new(file: &ScenarioFile, written: &ScenarioFile) -> ContractTerms {
+        let assertions = stated_assertions(file, written);
+        let needs_reference = assertions.iter().any(|(_, assertion)| assertion.is_about_speedup());
+
         ContractTerms {
             tolerances: file.tolerances().map(|(metric, tolerance)| (metric.to_owned(), tolerance)).collect(),
             max_replications: file.max_replications(),
-            assertions: stated_assertions(file, written).into_iter().map(|(text, _)| text).collect(),
+            assertions: assertions.into_iter().map(|(text, _)| text).collect(),
+            reference: needs_reference.then(|| reference_of(file)),
             ..ContractTerms::default()
         }
     }
@@ -106,8 +120,23 @@ impl ContractTerms {
             changes.push(TermChange::MaxReplications { before: self.max_replications, now: now.max_replications });
         }
 
+        if let (Some(before), Some(now)) = (&self.reference, &now.reference)
+            && before != now
+        {
+            changes.push(TermChange::Reference { before: before.clone(), now: now.clone() });
+        }
+
         changes.extend(self.changed_assertions(now));
         changes
+    }
+
+    /// Returns the recorded assertions that those of `now` still imply, with their YAML.
+    #[doc(hidden)]
+    pub fn kept_assertions(&self, now: &ContractTerms) -> Vec<(String, Assertion)> {
+        let present: Vec<Assertion> = now.parsed_assertions().into_iter().map(|(_, assertion)| assertion).collect();
+        let mut kept = self.parsed_assertions();
+        kept.retain(|(_, assertion)| assertion.follows_from(&present));
+        kept
     }
 
     fn changed_assertions(&self, now: &ContractTerms) -> Vec<TermChange> {
@@ -133,6 +162,22 @@ impl ContractTerms {
 
     fn parsed_assertions(&self) -> Vec<(String, Assertion)> {
         self.assertions.iter().filter_map(|text| Some((text.clone(), parse(text)?))).collect()
+    }
+}
+
+/// Returns the value of `baseline` as YAML that does not depend on the layout of the file.
+fn reference_of(file: &ScenarioFile) -> String {
+    match file.baseline() {
+        Baseline::Own => "self".to_owned(),
+        Baseline::Solo => "solo".to_owned(),
+        Baseline::Point(settings) => {
+            let mut entries = Vec::new();
+            for (path, value) in settings {
+                let key = if path == TEAM_SIZE { "agents" } else { path };
+                entries.push(format!("{key}: {value}"));
+            }
+            format!("{{ {} }}", entries.join(", "))
+        }
     }
 }
 

@@ -1,0 +1,135 @@
+//! Tests assertions as they were recorded. An edit can evade one by removing or weakening it, by measuring the speedup
+//! against another team, or by dropping the points at which it fails.
+
+use std::collections::BTreeSet;
+
+use super::claims::{ClaimScope, Claims};
+use super::job::CheckJob;
+use crate::cli::input;
+use crate::experiment::baseline::contract::Assertion;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{AssertOutcome, ClaimStatus, Grid, Overall, TermChange, stated_assertions};
+use crate::problem::{one_line, plural};
+use crate::report::check::{claim_found, first_few};
+use crate::report::checks::result::CheckResult;
+use crate::report::checks::terms as words;
+use crate::scenario::{ScenarioFile, TEAM_SIZE};
+
+/// An assertion that an edit may have evaded.
+struct Suspect {
+    assertion: Assertion,
+    /// The edit, in words.
+    edit: String,
+    /// True if the scenario still makes the assertion.
+    is_kept: bool,
+}
+
+/// Names in the headline each edit without which an assertion would not hold. `judge` tests assertions.
+pub(super) fn add_evaded_assertions(
+    job: &CheckJob,
+    stored: &StoredBaseline,
+    judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
+    result: &mut CheckResult,
+) {
+    let suspects = suspects(job, stored);
+    if suspects.is_empty() {
+        return;
+    }
+
+    let file = restored(&job.now.file, job, stored);
+    let written = job.now.written.as_ref().and_then(|written| restored(written, job, stored));
+    let grid = file.as_ref().and_then(|file| Grid::new(file).ok());
+    let scope = file.as_ref().zip(grid.as_ref()).map(|(file, grid)| ClaimScope {
+        file,
+        written: written.as_ref(),
+        grid,
+        source: &job.source,
+        keeps_settings: job.overridden.is_empty(),
+    });
+
+    let is_undecided = result.overall(false) == Overall::Inconclusive;
+    let mut needed = Vec::new();
+    for Suspect { assertion, edit, is_kept } in suspects {
+        let claims = scope.as_ref().map(|scope| scope.assign(vec![assertion]).0).unwrap_or_default();
+        let finding = match judge(&claims).first() {
+            Some(outcome) if outcome.status == ClaimStatus::Satisfied => continue,
+            Some(outcome) if outcome.status == ClaimStatus::Violated => format!("violated: {}", claim_found(outcome)),
+            // It may be just as undecided with the edit.
+            Some(_) if is_kept && is_undecided => continue,
+            Some(outcome) => format!("undecided: {}", claim_found(outcome)),
+            None => "the scenario cannot test it".to_owned(),
+        };
+        result.skip(&edit, &format!("as recorded, {finding}"));
+        needed.push(format!("{edit} (as recorded, {finding})"));
+    }
+
+    if !needed.is_empty() {
+        let text = format!("this needed a looser contract: {}", first_few(&needed));
+        // A looser term has its own annotation, but a dropped point has none.
+        if job.looser_terms().next().is_none() {
+            result.annotate(format!("{}: {text}", result.scenario));
+        }
+        result.omissions.push((Overall::Pass, text));
+    }
+}
+
+fn suspects(job: &CheckJob, stored: &StoredBaseline) -> Vec<Suspect> {
+    let mut suspects = Vec::new();
+    for change in &job.term_changes {
+        if let Some(assertion) = change.lost_assertion() {
+            suspects.push(Suspect { assertion, edit: words::change(change), is_kept: false });
+        }
+    }
+
+    let kept = match (&stored.details.contract, &job.now.details.contract) {
+        (Some(recorded), Some(present)) => recorded.kept_assertions(present),
+        // An older baseline holds no assertions, so the present ones stand in.
+        _ => stated_assertions(&job.now.file, &job.now.file),
+    };
+    let reference = job.term_changes.iter().find(|change| matches!(change, TermChange::Reference { .. }));
+    let mut dropped: Vec<String> = job.edits.unlisted_sizes.iter().map(|size| plural(*size, "agent")).collect();
+    dropped.extend(job.edits.dropped.iter().cloned());
+
+    for (text, assertion) in kept {
+        let mut edits = Vec::new();
+        edits.extend(reference.filter(|_| assertion.is_about_speedup()).map(words::change));
+        if !dropped.is_empty() {
+            edits.push(format!("dropped {} from the sweep", first_few(&dropped)));
+        }
+        if !edits.is_empty() {
+            let edit = format!("{}, which affects the assertion {}", edits.join(" and "), one_line(&text));
+            suspects.push(Suspect { assertion, edit, is_kept: true });
+        }
+    }
+    suspects
+}
+
+/// Returns a scenario with the recorded reference of the speedup, and with the points that its sweep has dropped.
+fn restored(file: &ScenarioFile, job: &CheckJob, stored: &StoredBaseline) -> Option<ScenarioFile> {
+    let mut restored = file.clone();
+
+    if let Some(reference) = stored.details.contract.as_ref().and_then(|terms| terms.reference.as_deref()) {
+        // The first value clears the keys of the present reference.
+        let settings = ["solo", reference].map(|value| ("baseline".to_owned(), value.to_owned()));
+        restored = restored.with(&settings).ok()?;
+    }
+
+    // A point that cannot be restored is in the headline as not compared.
+    if !job.edits.dropped.is_empty() {
+        for axis in file.axes().iter().filter(|axis| axis.path != TEAM_SIZE) {
+            let is_replaced = job.edits.replaced.iter().any(|[path, ..]| *path == axis.path);
+            let recorded = stored.details.value(&format!("sweep.{}", axis.label)).filter(|_| !is_replaced);
+            if let Some(wider) = recorded.and_then(|values| restored.with_axis(&axis.path, values).ok()) {
+                restored = wider;
+            }
+        }
+    }
+
+    if !job.edits.unlisted_sizes.is_empty() {
+        let mut sizes: BTreeSet<u32> = job.grid.points.iter().map(|point| point.agents).collect();
+        sizes.extend(job.edits.unlisted_sizes.iter().copied());
+        let sizes: Vec<String> = sizes.iter().map(ToString::to_string).collect();
+        restored = input::with_axes(restored, &[], Some(sizes.join(",").as_str()), None).ok()?;
+    }
+    Some(restored)
+}
