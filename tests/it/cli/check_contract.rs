@@ -252,7 +252,8 @@ fn other_reference_of_the_speedup_is_in_the_headline_only_if_it_was_needed() {
 
 #[test]
 fn dropped_point_is_in_the_headline_if_an_assertion_fails_there() {
-    let terms = "check: { tolerance: { makespan_s: 0.5 } }\nassert: [{ makespan: { at_most: 500s } }]\n";
+    let terms = "check: { tolerance: { makespan_s: 0.5, input_tokens: 0.5, output_tokens: 0.5 } }\n\
+                 assert: [{ makespan: { at_most: 500s } }]\n";
     for (whole, part) in [
         ("agents: [1, 2, 4]", "agents: [2, 4]"),
         ("agents: [1], team.profile.latency: [10s, 20s, 30s]", "agents: [1], team.profile.latency: [10s, 20s]"),
