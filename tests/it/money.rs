@@ -107,6 +107,15 @@ fn a_price_file_serves_scenarios_and_recordings() {
     std::fs::write(folder.path().join("named.steps.jsonl"), named).expect("it is written");
     let text = run("replay named.steps.jsonl --prices prices.yaml").done();
     assert!(text.contains("cost $") && text.contains("calls have no price: (unknown)"), "{text}");
-    let table = run("analyze named.steps.jsonl --prices prices.yaml --format csv").done();
-    assert!(table.lines().next().is_some_and(|head| head.contains("cost")), "{table}");
+    // The cost of a run is unknown as long as any of its calls has no price.
+    let has_cost = |name: &str| {
+        let table = run(&format!("analyze {name}.steps.jsonl --prices prices.yaml --format csv")).done();
+        table.lines().next().is_some_and(|head| head.contains("cost"))
+    };
+    assert!(!has_cost("named"));
+    let model = "\"gen_ai.request.model\":\"deep-2026\",\"gen_ai.agent.name\"";
+    let text = std::fs::read_to_string(folder.path().join("run.steps.jsonl")).expect("a trace");
+    std::fs::write(folder.path().join("all.steps.jsonl"), text.replace("\"gen_ai.agent.name\"", model))
+        .expect("written");
+    assert!(has_cost("all"));
 }

@@ -169,7 +169,7 @@ fn rows_of_different_curves_name_their_column() {
     for (column, values, factor) in [
         ("architecture", ["self_claim", "lead"], 2.0),
         ("task", ["small", "large"], 7.0),
-        ("success", ["true", "false"], 0.3),
+        ("cached", ["true", "false"], 0.3),
     ] {
         let table = table(column, values, factor);
         let (_, note) = fitted(&table, "");
@@ -177,6 +177,8 @@ fn rows_of_different_curves_name_their_column() {
         assert!(fitted(&table, "").0.starts_with("2 curves"));
         assert_eq!(fitted(&table, &format!("--by {column}")).1, "");
     }
+    // Failed runs are not a curve of their own.
+    assert!(fitted(&table("success", ["true", "false"], 0.3), "").1.contains("left out 4 failed runs"));
     // Repetitions are no curves, but setups are, however little they differ.
     assert_eq!(fitted(&table("run", ["1", "2"], 2.0), "").1, "");
     assert!(fitted(&table("host", ["a", "b"], 1.02), "").0.starts_with("2 curves"));

@@ -57,6 +57,7 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
         return root.set(whole, Node { kind: NodeKind::Text(text), ..value });
     }
     if let Some(end) = path.find("profile.").map(|start| start + "profile".len())
+        && !path.starts_with("sweep.")
         && root.get(&path[..end]).is_none()
     {
         let plain = || Node::new(NodeKind::Text("plain".to_owned()));
