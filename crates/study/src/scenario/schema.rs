@@ -16,11 +16,15 @@ pub fn schema() -> Value {
         schema.extend(section);
     }
 
-    // The groups of a workflow contain entries again, so entries are defined once.
+    // The groups of a workflow contain entries again, which refer to this definition.
+    schema["definitions"] = json!({ "entry": entry_schema() });
+    schema
+}
+
+fn entry_schema() -> Value {
     let mut entry = section_schema(&ENTRY);
     entry["dependencies"] = json!({ "role": ["time"] });
-    schema["definitions"] = json!({ "entry": entry });
-    schema
+    entry
 }
 
 fn section_schema(section: &Section) -> Value {
@@ -81,7 +85,9 @@ fn value_schema(expects: &Expects) -> Value {
                 { "type": "array", "minItems": 1 },
             ],
         }),
-        Expects::Section(section) if [&ENTRY, &NESTED_ENTRY].iter().any(|entry| std::ptr::eq(*entry, *section)) => {
+        // The outermost entries are written out, because released programs find the keys of a step there.
+        Expects::Section(section) if std::ptr::eq(&raw const ENTRY, *section) => entry_schema(),
+        Expects::Section(section) if std::ptr::eq(&raw const NESTED_ENTRY, *section) => {
             json!({ "$ref": "#/definitions/entry" })
         }
         Expects::Section(section) => section_schema(section),
