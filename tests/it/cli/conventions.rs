@@ -366,6 +366,7 @@ fn a_sweep_gives_the_same_bytes() {
             "parts",
             "plan.json",
             "points.csv",
+            "report.html",
             "stacks.csv",
             "sweep.csv",
             "sweep.parquet"

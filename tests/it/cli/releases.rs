@@ -216,12 +216,13 @@ fn merging_old_shards_reproduces_every_cell() {
         for name in ["finished", "shards", "merged"] {
             let report = brooks(&format!("report {name} --format json")).within(&folder).run();
             assert!(report.stderr.contains(&format!("from model {model}")), "{}", report.stderr);
-            assert!(
-                report.stdout.contains("The 5 runs took roughly ") && !report.stdout.contains("roughly –"),
-                "{}",
-                report.stdout
-            );
-            assert_eq!(report.json()["model_version"], model);
+            assert!(report.stdout.contains("Means of 5 runs, within "), "{}", report.stdout);
+
+            let report = report.json();
+            let time = &report["answer"]["advised"][0]["time_s"];
+            let [low, mean, high] = ["p10", "mean", "p90"].map(|figure| time[figure].as_f64().expect(figure));
+            assert!(0.0 < low && low < mean && mean < high, "{release} {name}: {time}");
+            assert_eq!(report["model_version"], model);
         }
     }
 }

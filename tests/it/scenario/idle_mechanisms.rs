@@ -112,5 +112,8 @@ fn cost_metric_without_prices_is_named() {
 fn suggested_sizes_keep_up_with_a_stream() {
     let stream = "workload: { stream: { tasks: 200, interarrival: 3s } }\nteam: { profile: { latency: 1m } }";
     let screen = brooks("sweep - -r 8").stdin(stream.as_bytes()).run().stdout;
-    assert!(screen.contains("--agents 20..27"), "{screen}");
+    assert!(screen.contains("20 agents would keep up."), "{screen}");
+
+    let details = brooks("sweep - -r 8 -v").stdin(stream.as_bytes()).run().stdout;
+    assert!(details.contains("--agents 20..27"), "{details}");
 }

@@ -14,8 +14,8 @@ fn reader(input: u64) -> Spans {
 }
 
 #[test]
-fn chain_gets_its_steps_instead_of_equal_rows() {
-    let text = flat(&reader(683).sweep("-n 1..8").done());
+fn chain_gets_its_steps_and_only_the_rows_that_were_asked_for() {
+    let text = flat(&reader(683).sweep("").done());
     assert!(
         text.contains("The longest step is the tool read_file, with 83 % of the time; halving it saves 42 %."),
         "{text}"
@@ -23,6 +23,11 @@ fn chain_gets_its_steps_instead_of_equal_rows() {
     assert!(text.contains("read_file tool 1 20.0 s 83 % 10.0 s"), "{text}");
     assert!(text.contains("agent model 2 4.0 s 17 % 2.0 s 1.2 k $0.0036"), "{text}");
     assert!(text.matches("24.0 s").count() <= 3 && !text.contains("input grows"), "{text}");
+
+    let asked = flat(&reader(683).sweep("-n 1..8").done());
+    assert!((1..=8).all(|size| asked.contains(&format!(" {size} 24.0 s"))), "{asked}");
+    assert!(asked.contains("read_file tool 1 20.0 s 83 % 10.0 s"), "{asked}");
+
     let cause = &reader(683).sweep("--format json").json()["causes"][0];
     assert_eq!(
         [&cause["cause"], &cause["tool"], &cause["time_saved"]],
