@@ -65,6 +65,11 @@ pub(crate) fn is_inherent_cost(finding: &Finding, diagnosis: &Diagnosis) -> bool
 
 /// Returns the sentence that ranks the roles and tools of a workflow.
 pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
+    roles_at(diagnosis, "")
+}
+
+/// Ranks the [`roles`] at one point of a sweep. `place` names it, and follows the first saving.
+pub(crate) fn roles_at(diagnosis: &Diagnosis, place: &str) -> Option<String> {
     let saved = |effect: &PairedEffect| percent(effect.time.estimate.max(0.0));
     let ((first, effect), others) = diagnosis.roles.split_first()?;
     if saved(effect) == percent(0.0) {
@@ -73,7 +78,7 @@ pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
     let named = others.iter().take(MOST_ROLES - 1).map(|(role, it)| format!("{role} {}", saved(it)));
     let named: Vec<_> = named.chain((others.len() >= MOST_ROLES).then(|| "others less".to_owned())).collect();
     let others = if named.is_empty() { String::new() } else { format!(" ({})", named.join(", ")) };
-    Some(format!("Halving the time of {first} saves {}{others}.", saved(effect)))
+    Some(format!("Halving the time of {first} saves {}{place}{others}.", saved(effect)))
 }
 
 /// Words a finding of a diagnosis. `team` follows the word "Bottleneck" if the reader would not know which team is meant,

@@ -31,7 +31,7 @@ fn answer(settings: &[&str]) -> Value {
 
 #[test]
 fn advice_rests_on_the_slots_of_a_server() {
-    let line = "Twice the number of server slots would call for 4 agents (50 % less time).";
+    let line = "Twice the number of server slots favours 4 agents over 2 (50 % less time).";
     for options in [&[][..], &["--format", "markdown"]] {
         let screen = text(options, &[TWO_SLOTS]);
         assert_eq!(screen.matches(line).count(), 1, "{screen}");

@@ -82,7 +82,7 @@ fn slow_an_overloaded_team_is_not_advised_under_a_changed_assumption() {
     // Twice the load keeps ten agents busy.
     let screen = text("sweep", "-n 7,8");
     assert!(screen.contains("would overload all these teams"), "{screen}");
-    assert!(text("sweep", "-n 8,14").contains("would call for 14 agents"));
+    assert!(text("sweep", "-n 8,14").contains("favours 14 agents over 8"));
 }
 
 #[test]

@@ -14,6 +14,12 @@ fn squeezed(line: &str) -> String {
     brooks(line).run().stdout.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+/// Returns the screen of a sweep of a scenario as one line.
+fn screen(scenario: &str, options: &str) -> String {
+    let text = brooks(&format!("sweep - {options}")).stdin(scenario.as_bytes()).run().done();
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
 #[track_caller]
 fn of_kind<'a>(findings: &'a [Value], kind: &str) -> &'a Value {
     findings.iter().find(|finding| finding["kind"] == kind).unwrap_or_else(|| panic!("no {kind} in {findings:?}"))
@@ -78,4 +84,63 @@ fn a_folder_has_the_page() {
     let folder = tempfile::TempDir::new().unwrap();
     brooks("sweep hello -r 3 -o out").within(&folder).run().done();
     assert!(std::fs::read_to_string(folder.path().join("out/report.html")).unwrap().contains("Amdahl"));
+}
+
+const RATE_LIMITED: &str = "workload: {amdahl: {tasks: 60, parallel_fraction: 1}}
+team: {profile: {latency: 10s}}
+rate_limits: [{requests_per_minute: 6, burst: 1, when_limited: wait}]";
+
+#[test]
+fn a_saving_under_a_changed_assumption_names_both_teams() {
+    let text = screen(RATE_LIMITED, "-n 1,2,4,6");
+    assert!(text.contains("favours 2 agents over 1 (49 % less time)."), "{text}");
+
+    let stream = "workload: {stream: {tasks: 200, interarrival: 10s}}\nteam: {profile: {latency: 25s}}";
+    let text = screen(stream, "-n 1,2,3,4,6");
+    assert!(text.contains("favours 6 agents over 3 (93 % less time)."), "{text}");
+}
+
+#[test]
+fn one_rate_limit_is_not_the_ceiling_under_another() {
+    let text = screen(RATE_LIMITED, "-n 1,2,4,6 --axis requests_per_minute=6,12,none");
+    assert!(!text.contains("the rate limit only"), "{text}");
+    assert!(text.contains("Without the rate limit, the 2.0x would be 6.0x."), "{text}");
+}
+
+#[test]
+fn times_of_finished_runs_are_not_told_as_those_of_all() {
+    let chain = "workload: {chain: {tasks: 5}}\nteam: {agents: 1, profile: {latency: 10s, error_rate: 0.2}}";
+    let text = screen(chain, "-r 200 --axis limits.time=55s,65s,200s");
+
+    assert!(text.contains("to 100 % (limits time 200s), within 7 points (95 % confidence)."), "{text}");
+    assert!(text.contains("8 in 10 finished") && !text.contains("8 in 10 runs"), "{text}");
+}
+
+#[test]
+fn the_ranking_of_roles_names_its_point() {
+    let workflow =
+        "workload: {workflow: [{role: search, items: 4, time: 10s, output: 9}, {role: writer, time: 5s, output: 9}]}";
+    let text = screen(workflow, "-n 1,2,4 --axis roles.search.time_factor=0.5,1");
+
+    // 10 s instead of 15 s.
+    assert!(text.contains("search saves 33 % at a concurrency of 4 with roles.search.time_factor = 1 "), "{text}");
+}
+
+#[test]
+fn a_design_that_never_finishes_has_no_negative_success() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let free = "workload: {workflow: [{role: sub, items: 6, time: 10s, output: 9}]}\nteam: {agents: 6}\n";
+    let limited = format!("{free}rate_limits: [{{requests_per_minute: 2, when_limited: error}}]");
+    std::fs::write(folder.path().join("free.yaml"), free).unwrap();
+    std::fs::write(folder.path().join("limited.yaml"), limited).unwrap();
+
+    let text = brooks("compare free.yaml limited.yaml").within(&folder).run().stdout;
+    assert!(text.contains(" 0 %") && !text.contains("-0 %"), "{text}");
+}
+
+#[test]
+fn a_headline_names_the_key_of_a_step_as_it_was_written() {
+    let workflow = "workload: {workflow: [{role: search, items: 4, time: 10s, output: 9}]}\nteam: {agents: 1}";
+    let text = screen(workflow, "--axis search.items=1,2");
+    assert!(text.contains("search.items = 2") && !text.contains("workflow.search"), "{text}");
 }

@@ -344,7 +344,8 @@ fn row(contender: &Contender<'_>, scenario: &Scenario, replications: u64) -> Des
             row.runs = simulate_all(scenario, timed, replications);
             // A simulation does not repeat the errors of a recording.
             let answered = recording.map_or(1.0, |runs| answered_share(runs));
-            let successes: f64 = row.completed().map(|run| run.success).sum();
+            // The `sum` of no runs would be -0.0.
+            let successes = row.completed().fold(0.0, |sum, run| sum + run.success);
             row.success = Some(answered * successes / replications.max(1) as f64);
         }
     }

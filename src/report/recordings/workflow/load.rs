@@ -19,8 +19,28 @@ pub(super) fn per_minute(rate: f64) -> String {
 /// Returns the values of a row on the axes other than the concurrency.
 pub(super) fn condition(answer: &WorkflowAnswer, row: usize) -> String {
     let values = answer.result.axes.iter().zip(&answer.result.rows[row].axes).filter(|(path, _)| !is_agents(path));
-    let parts = values.map(|(path, value)| format!("{} = {value}", path.trim_start_matches("workload.")));
+    let parts = values.map(|(path, value)| format!("{} = {value}", key(path)));
     parts.collect::<Vec<_>>().join(", ")
+}
+
+/// Returns the path of an axis as users write it.
+pub(super) fn key(path: &str) -> &str {
+    path.trim_start_matches("workload.").trim_start_matches("workflow.")
+}
+
+/// Names the diagnosed row by what varies: ` at a concurrency of 8 with KEY = VALUE`. Empty if it is the only row.
+pub(super) fn diagnosed_point(answer: &WorkflowAnswer) -> String {
+    let Some(row) = answer.focus_row() else { return String::new() };
+    let agents = answer.result.rows[row].agents;
+
+    let mut parts = Vec::new();
+    if answer.result.rows.iter().any(|other| other.agents != agents) {
+        parts.push(format!(" at a concurrency of {agents}"));
+    }
+    if answer.curves.len() > 1 {
+        parts.push(format!(" with {}", one_line(&condition(answer, row))));
+    }
+    parts.concat()
 }
 
 /// Names a limit without an article: `token limit of gpt-4.1`.

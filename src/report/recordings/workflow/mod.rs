@@ -192,8 +192,8 @@ impl WorkflowReport {
 
         // The tables rank the roles too. The diagnosis ranks them by mean time, which does not explain a p95.
         let is_by_mean = answer.rows.iter().any(|row| row.has_percentiles && row.rate.is_none());
-        let ranking =
-            answer.diagnosis.as_ref().filter(|_| !(has_changes || has_steps || is_by_mean)).and_then(causes::roles);
+        let diagnosis = answer.diagnosis.as_ref().filter(|_| !(has_changes || has_steps || is_by_mean));
+        let ranking = diagnosis.and_then(|diagnosis| causes::roles_at(diagnosis, &load::diagnosed_point(answer)));
         screen.findings.extend(ranking.map(|text| ToldFinding { text, remedies: Vec::new() }));
 
         screen.closing = notes::assumed(answer);

@@ -57,7 +57,7 @@ fn condition(answer: &WorkflowAnswer, row: usize) -> String {
     for axis in answer.slots.conditions(result) {
         let value = &result.rows[row].axes[axis];
         if result.rows.iter().any(|other| other.axes[axis] != *value) {
-            parts.push(format!("{} = {value}", result.axes[axis].trim_start_matches("workload.")));
+            parts.push(format!("{} = {value}", super::load::key(&result.axes[axis])));
         }
     }
     if parts.is_empty() { String::new() } else { format!(" with {}", one_line(&parts.join(", "))) }

@@ -53,9 +53,10 @@ pub(super) fn of<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
         columns.push(FigureColumn::of(("metric", view.title), Kept, values, view.show));
     }
     columns.extend(finished(sweep));
+    let has_failures = sweep.rows.iter().any(|row| row.completed < row.runs);
     columns.push(FigureColumn::new(
         "range",
-        "8 in 10 runs",
+        if has_failures { "8 in 10 finished" } else { "8 in 10 runs" },
         SingleAxis,
         outcomes.iter().map(|it| range(it.as_ref())).collect(),
     ));

@@ -1,13 +1,16 @@
 //! The answer of a sweep that offers no choice: the figure that differs between its points.
 
 use crate::experiment::advice::TeamOutcome;
+use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::time_name;
+use crate::scaling::Proportion;
 
 /// Shares of finished runs, or of right results, that differ by this much lead the answer.
 const NOTABLE_SHARE: f64 = 0.05;
+const COMPLETION: &str = "completion rate";
 
 /// One figure of all points.
 struct Series {
@@ -71,7 +74,7 @@ fn varying(view: &SweepView<'_>) -> Vec<Series> {
     }
 
     let values = rows.iter().map(|row| Some(row.completed as f64 / row.runs.max(1) as f64)).collect();
-    let finished = Series { title: "completion rate", show: number::percent, values };
+    let finished = Series { title: COMPLETION, show: number::percent, values };
     let quality = of_teams(view, ("quality", number::percent), |team| team.quality.mean);
     all.extend([finished, quality].into_iter().filter(|series| series.spread() >= NOTABLE_SHARE));
 
@@ -100,9 +103,27 @@ pub(super) fn sentence(view: &SweepView<'_>) -> Option<String> {
         let [from, to] = [other.values[lowest.0]?, other.values[highest.0]?].map(other.show);
         (from != to).then(|| format!(", while the {} goes from {from} to {to}", other.title))
     };
-    let second = all.iter().filter(|other| other.title != first.title).find_map(beside);
+    // The other figures leave out the runs that fail, so beside the completion rate they would feign a trade-off.
+    let second = if first.title == COMPLETION || view.advice.metric == "completed" {
+        completion_margin(view, [lowest.0, highest.0])
+    } else {
+        all.iter().filter(|other| other.title != first.title).find_map(beside)
+    };
 
     Some(format!("The {} ranges from {} to {}{}.", first.title, end(lowest), end(highest), second.unwrap_or_default()))
+}
+
+/// Says how exact the completion rates of two rows are; none if neither has both finished and failed runs.
+fn completion_margin(view: &SweepView<'_>, rows: [usize; 2]) -> Option<String> {
+    let rows = rows.map(|row| &view.sweep.rows[row]);
+    if rows.iter().all(|row| row.completed == 0 || row.completed == row.runs) {
+        return None;
+    }
+
+    let shares = rows.map(|row| Proportion::new(row.completed as u64, row.runs as u64));
+    let margins = shares.iter().map(|share| (share.high - share.estimate()).max(share.estimate() - share.low));
+    let points = (100.0 * margins.fold(0.0, f64::max)).ceil();
+    Some(format!(", within {} (95 % confidence)", plural(points as u32, "point")))
 }
 
 /// Names the lowest and the highest value of the metric in question among the largest teams.

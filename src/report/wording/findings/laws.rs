@@ -186,7 +186,10 @@ fn limit<'a>(words: &FindingWords<'_>, finding: &Finding, ceiling: &'a Ceiling, 
         if words.terms.is_workflow { format!("{predicted} at {team}") } else { format!("{team} {predicted}") };
 
     let highest = ceiling.reached.iter().copied().fold(0.0, f64::max);
-    let resource = ceiling.resource.as_ref().filter(|(_, allows)| !is_of_many && highest <= SAME_RESOURCE * allows);
+    // What a resource allows was measured for the first team, and may differ under other conditions.
+    let conditions = words.summary.conditions(row);
+    let is_shared = !is_of_many && finding.rows.iter().all(|&other| words.summary.conditions(other) == conditions);
+    let resource = ceiling.resource.as_ref().filter(|(_, allows)| is_shared && highest <= SAME_RESOURCE * allows);
     let lower = match (resource, ceiling.critical_path) {
         // What a resource allows is itself measured, so a team that is close to it has reached it.
         (Some((cause, allows)), _) if SAME_RESOURCE * highest >= *allows => Some((causes::name(cause), highest)),

@@ -103,7 +103,7 @@ impl FindingWords<'_> {
                 } else {
                     String::new()
                 };
-                format!("would call for {}{gain}", self.rival(better, advised))
+                format!("favours {} over {}{gain}", self.rival(better, advised), self.outdone(advised, better))
             }
             _ if change.time == ComparedTime::Response => "would overload all these teams".to_owned(),
             _ => "would leave no team that finishes reliably".to_owned(),

@@ -47,6 +47,21 @@ impl FindingWords<'_> {
         let is_alone = self.summary.agents(row) == 1 && self.summary.kind(row).settings.is_empty();
         if is_same_kind || is_alone { self.size(row) } else { format!("{} with {}", self.size(row), self.kind(row)) }
     }
+
+    /// Names the `advised` team after its [`rival`](Self::rival), by what sets it apart: `4`, or `4 with self_claim`.
+    pub(super) fn outdone(&self, advised: usize, rival: usize) -> String {
+        let agents = self.summary.agents(advised);
+        let kind = self.kind(advised);
+        let is_alone = |row: usize| self.summary.agents(row) == 1 && self.summary.kind(row).settings.is_empty();
+
+        if kind == self.kind(rival) || is_alone(advised) || is_alone(rival) {
+            agents.to_string()
+        } else if agents == self.summary.agents(rival) {
+            kind
+        } else {
+            format!("{agents} with {kind}")
+        }
+    }
 }
 
 /// Starts a sentence with a clause that applies under some settings: `With 30s tasks, they reach 2.0x`.
