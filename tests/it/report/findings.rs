@@ -144,3 +144,14 @@ fn a_headline_names_the_key_of_a_step_as_it_was_written() {
     let text = screen(workflow, "--axis search.items=1,2");
     assert!(text.contains("search.items = 2") && !text.contains("workflow.search"), "{text}");
 }
+
+#[test]
+fn range_of_sampled_points_names_their_team_sizes() {
+    let line = "sweep hello -n 1..8 -a self_claim --axis team.profile.error_rate=0,0.01,0.02,0.03,0.04,0.05,0.06,0.07 \
+                --design lhs:8 -r 3 --set diagnosis.runs=0";
+
+    let screen = brooks(line).run().done();
+
+    let (answer, _) = screen.split_once("\n\n").unwrap();
+    assert!(answer.contains("ranges from") && answer.contains("1 agent"), "{screen}");
+}

@@ -97,8 +97,11 @@ pub(super) fn sentence(view: &SweepView<'_>) -> Option<String> {
     };
 
     let [lowest, highest] = first.extremes()?;
-    let end =
-        |(row, value): (usize, f64)| format!("{} ({})", (first.show)(value), view.label(row, &view.advice.conditions));
+    // The points of a sampled design also differ in their teams.
+    let all_axes: Vec<usize> = (0..view.sweep.axes.len()).collect();
+    let has_one_size = view.sweep.rows[lowest.0].agents == view.sweep.rows[highest.0].agents;
+    let axes = if has_one_size { &view.advice.conditions } else { &all_axes };
+    let end = |(row, value): (usize, f64)| format!("{} ({})", (first.show)(value), view.label(row, axes));
     let beside = |other: &Series| {
         let [from, to] = [other.values[lowest.0]?, other.values[highest.0]?].map(other.show);
         (from != to).then(|| format!(", while the {} goes from {from} to {to}", other.title))
