@@ -26,7 +26,7 @@ const RUNS: u64 = 60;
 
 /// Simulates many runs of both teams, and returns their times and the lanes of one. Recordings are in `attached`.
 pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, Failure> {
-    let Sides { common, changes, sides, notes } = Sides::new(question, attached)?;
+    let Sides { common, changes, all: sides, notes } = Sides::new(question, attached)?;
 
     let mut entrants = Vec::new();
     for side in &sides {

@@ -10,7 +10,7 @@ use crate::race::sides::{Side, Sides};
 
 /// Returns the changes that helped one side, those against its largest cause first.
 pub(crate) fn answer(question: &RaceQuestion, side: usize, attached: &[u8]) -> Result<Value, Failure> {
-    let diagnosis = match Sides::new(question, attached)?.sides.get(side) {
+    let diagnosis = match Sides::new(question, attached)?.all.get(side) {
         Some(Side::Simulated(file)) => Subject::of(file, &[]).diagnose(),
         _ => None,
     };

@@ -19,7 +19,7 @@ pub(super) struct Sides {
     pub(super) common: ScenarioFile,
     /// What the page has changed for both sides.
     pub(super) changes: Changes,
-    pub(super) sides: Vec<Side>,
+    pub(super) all: Vec<Side>,
     pub(super) notes: Vec<String>,
 }
 
@@ -49,7 +49,7 @@ impl Sides {
                 None => Side::Simulated(Box::new(with(&common, &side.settings)?)),
             });
         }
-        Ok(Sides { common, changes: Changes { settings, axes: Vec::new() }, sides, notes })
+        Ok(Sides { common, changes: Changes { settings, axes: Vec::new() }, all: sides, notes })
     }
 }
 
