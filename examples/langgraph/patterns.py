@@ -51,15 +51,17 @@ def agent(model: Any, role: str, prompt_tokens: int, reads: int | None, *, ends_
     return run
 
 
-@tool
 async def search() -> str:
     """Searches the knowledge base."""
     await asyncio.sleep(SEARCH_SECONDS)
     return " ".join(["result"] * (SEARCH_TOKENS // TOKENS_PER_WORD))
 
 
+SEARCH_TOOL = tool(search)
+
+
 async def look_up(state: State) -> dict[str, Any]:
-    return {"texts": [await search.ainvoke({})]}
+    return {"texts": [await SEARCH_TOOL.ainvoke({})]}
 
 
 def router(model: Any) -> Any:
