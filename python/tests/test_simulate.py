@@ -17,6 +17,8 @@ def test_the_document_is_that_of_the_command_line(command):
         wanted = json.loads(told.stdout)
         assert document.pop("command") == f"brooks run {name} --agents 3 --seed 7"
         wanted.pop("command")
+        # Only the command reruns the scenario with other defaults.
+        wanted["assumed"] = None
         assert document == wanted
         assert list(document) == list(wanted)
 
