@@ -50,6 +50,10 @@ pub(in crate::report) fn between(low: f64, high: f64, show: fn(f64) -> String) -
     if low == high { low } else { format!("{low} to {high}") }
 }
 
+/// More runs do not help if the teams of a sampled design never met under the same conditions.
+pub(in crate::report) const UNSETTLED_BY_SAMPLING: &str =
+    "Sampled teams ran under different conditions, so no choice is settled (?); use --design grid.";
+
 /// Says that the runs do not settle some `choices`, and which option does.
 pub(in crate::report) fn unsettled(choices: &str, is_adaptive: bool) -> String {
     let option = if is_adaptive { "--adaptive with a higher --max-reps" } else { "sweep --adaptive" };

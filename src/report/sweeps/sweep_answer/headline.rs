@@ -39,6 +39,9 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
 fn unsettled(view: &SweepView<'_>) -> Option<String> {
     let advised = &view.findings.decision.advised;
     let open: Vec<usize> = advised.iter().filter(|advice| !advice.is_settled).map(|advice| advice.row).collect();
+    if !open.is_empty() && view.findings.summary.is_sampled {
+        return Some(outcome::UNSETTLED_BY_SAMPLING.to_owned());
+    }
     if let Some(&row) = open.iter().find(|row| view.advice.unproven.contains(row)) {
         let runs = view.sweep.rows[row].runs;
         let enough = if runs < 100 { 100 } else { 1_000 };

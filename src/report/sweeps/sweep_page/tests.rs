@@ -168,8 +168,7 @@ fn scattered_points_are_pooled() {
         row.axes[2] = format!("0.{place:02}");
     }
     let page = page(&report(&sweep));
-    // No two points share their conditions, so the page gives their range and no advice.
-    assert!(page.contains(" ranges from ") && !page.contains("The advice by") && !page.contains("* advised"), "{page}");
+    assert!(page.contains("no choice is settled") && !page.contains("The advice by"));
     assert_eq!(rows(&page), 18);
 }
 

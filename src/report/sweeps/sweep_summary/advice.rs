@@ -251,8 +251,7 @@ pub(super) fn unsettled(summary: &SweepSummary, has_marks: bool) -> Option<Strin
     let all: usize = parts().map(|best| best.conditions).sum();
     (open > 0).then(|| {
         if summary.is_sampled {
-            return "Sampled teams ran under different conditions, so no choice is settled (?); use --design grid."
-                .to_owned();
+            return outcome::UNSETTLED_BY_SAMPLING.to_owned();
         }
         let share = if all == 1 {
             "this choice".to_owned()
