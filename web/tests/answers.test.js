@@ -49,8 +49,9 @@ test('every version of a lesson has its curve or its animation, and only broken 
   for (const { name, versions } of lessons) {
     for (const { kind, command, preset, settings, axes } of versions) {
       if (command.startsWith('brooks sweep')) {
-        const { chart, finding, errors } = curve({ preset, settings, axes, runs: 2 });
-        assert(chart && finding, `${name}: ${JSON.stringify(errors)}`);
+        const { chart, finding, advice, errors } = curve({ preset, settings, axes, runs: 2 });
+        // The paper's sweep has many curves, so its lesson shows the comparison with the recorded runs.
+        assert(chart && (command.startsWith('brooks sweep paper ') ? advice[0].includes('recorded runs') : finding), `${name}: ${JSON.stringify(errors)}`);
       } else if (command.startsWith('brooks explore')) {
         const { fault, guided, errors } = answer({ ask: 'run', preset, settings, events: [], search: true });
         assert.equal(errors, undefined, name);
