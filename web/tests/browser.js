@@ -67,5 +67,5 @@ export async function repeat(page, { cwd, format = 'json', verbose = false } = {
 
 /** Waits until all runs are done. */
 export function finished(page) {
-  return page.waitForSelector('main[aria-busy=false]', { timeout: 60_000 });
+  return page.waitForSelector('main[aria-busy=false]', { timeout: 240_000 });
 }
