@@ -100,6 +100,68 @@ team: { agents: 3 }
 prices: { input: 3, output: 15 }
 sweep: { agents: [1, 3, 6] }
 """
+ROUTER = """\
+name: router
+workload:
+  workflow:
+    - { role: classify, time: "lognormal(mean=1s, cv=0.3)", input: 400, output: 10 }
+    - one_of:
+        - { role: faq, probability: 0.8, time: "lognormal(mean=3s, cv=0.4)", input: 900, output: 150 }
+        - { role: expert, probability: 0.2, time: "lognormal(mean=40s, cv=0.4)", input: 6000, output: 900 }
+prices: { input: 3, output: 15 }
+"""
+LOOP = """\
+name: loop
+workload:
+  workflow:
+    - steps:
+        - { role: draft, time: "lognormal(mean=8s, cv=0.3)", input: 1500, output: 600 }
+        - { role: critique, time: "lognormal(mean=4s, cv=0.3)", input: 800, output: 150 }
+      repeats: { probability: 0.4, most: 4 }
+    - { role: publish, time: 1s, input: 300, output: 20 }
+prices: { input: 3, output: 15 }
+"""
+LOADED = """\
+name: loaded
+workload:
+  workflow:
+    - { role: plan, time: "lognormal(mean=2s, cv=0.4)", input: 800, output: 100 }
+    - { role: answer, time: "lognormal(mean=4s, cv=0.5)", input: 1500, output: 300 }
+  requests: { count: 60, interarrival: "exponential(mean=2s)" }
+servers: [{ slots: 4 }]
+prices: { input: 3, output: 15 }
+"""
+# A log that only a mapping can read: ten requests of two calls, of which some fail.
+MAPPED_LOG = "".join(
+    json.dumps(
+        {
+            "job": f"j{request}",
+            "at": f"2026-03-02T10:{request:02}:{20 * call:02}.250Z",
+            "who": ["plan", "answer"][call],
+            "llm": "gpt-4.1",
+            "spent": {"read": 700 + 500 * call, "wrote": 90 + 20 * request},
+            "took": 2500 + 1000 * call + 130 * request,
+            "fault": "timeout" if call == 1 and request % 5 == 4 else None,
+        }
+    )
+    + "\n"
+    for request in range(10)
+    for call in range(2)
+)
+MAPPING = """\
+run=job
+start=at
+agent=who
+model=llm
+input_tokens=spent.read
+output_tokens=spent.wrote
+duration:ms=took
+error=fault
+"""
+MAPPED = """\
+name: mapped
+workload: { workflow: mapped.jsonl, columns: mapped.columns }
+"""
 PROFILED = """\
 workload: { amdahl: { tasks: 8, parallel_fraction: 0.75 } }
 team: { profile: PROFILE }
@@ -137,6 +199,10 @@ WRITERS = [
     "baseline record stacked.yaml -o priced/stacked.json",
     "baseline record handwritten.yaml --reps 30 -o handwritten/handwritten.json",
     "sweep handwritten.yaml -r 10 -o handwritten-sweep",
+    *(f"baseline record {name}.yaml -o requests/{name}.json" for name in ["router", "loop", "loaded"]),
+    *(f"sweep {name}.yaml -r 10 -o {name}-sweep" for name in ["router", "loop", "loaded", "mapped"]),
+    "baseline record mapped.yaml -n 1,2 --reps 10 -o mappings/scenario.json",
+    "baseline record mapped.jsonl --columns mapped.columns -n 1,2 --reps 10 -o mappings/log.json",
 ]
 READERS = [
     "run mine.yaml",
@@ -205,12 +271,19 @@ READERS = [
     "check handwritten/handwritten.json",
     "optimal stream.yaml -n 3,4,6 --response-time 60s",
     "fit times.csv --law saturation",
+    *(f"{command} {name}.yaml" for name in ["router", "loop", "loaded"] for command in ["run", "sweep"]),
+    *(f"report {name}-sweep" for name in ["router", "loop", "loaded", "mapped"]),
+    "compare router.yaml loop.yaml",
+    "check --baselines requests",
+    "check --baselines mappings",
+    *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
 MODULES = {
     "__init__.py": "brooks",
     "_forecast.py": "brooks",
     "_protocol.py": "brooks",
+    "_replay.py": "brooks",
     "_story.py": "brooks",
     "ray.py": "brooks.ray",
     "_brooks.pyi": "brooks._brooks",
@@ -286,6 +359,12 @@ def main() -> None:
     (folder / "stacked.yaml").write_text(STACKED)
     (folder / "measured.csv").write_text(MEASURED)
     (folder / "handwritten.yaml").write_text(HANDWRITTEN)
+    (folder / "router.yaml").write_text(ROUTER)
+    (folder / "loop.yaml").write_text(LOOP)
+    (folder / "loaded.yaml").write_text(LOADED)
+    (folder / "mapped.jsonl").write_text(MAPPED_LOG)
+    (folder / "mapped.columns").write_text(MAPPING)
+    (folder / "mapped.yaml").write_text(MAPPED)
     (folder / "calls.csv").write_text(CALLS)
     (folder / "curves.csv").write_text(CURVES)
     (folder / "plan.md").write_text(PLAN)
