@@ -8,10 +8,11 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
+RELEASES = ["3cb26da", "bcbf2db", "39cf432", "bcd8bce", "46eaba39", "361973a5", "ad496efb", "63aad375", "58d864ca"]
 RELEASED = sorted(
     {
         line
-        for release in ["3cb26da", "bcbf2db", "39cf432", "bcd8bce", "46eaba39", "361973a5", "ad496efb", "63aad375"]
+        for release in RELEASES
         for line in (ROOT / "tests/releases" / release / "python.txt").read_text().splitlines()
     }
 )

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use crate::support::binary::brooks;
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 8] = [
+const RELEASES: [(&str, u32); 9] = [
     ("3cb26da", 1),
     ("bcbf2db", 2),
     ("39cf432", 3),
@@ -19,6 +19,7 @@ const RELEASES: [(&str, u32); 8] = [
     ("361973a5", 6),
     ("ad496efb", 7),
     ("63aad375", 8),
+    ("58d864ca", 9),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -148,6 +149,50 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_ad496efb() {
 #[test]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_63aad375() {
     assert_interface_remains("63aad375", true);
+}
+
+#[test]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_58d864ca() {
+    assert_interface_remains("58d864ca", true);
+}
+
+#[test]
+fn slow_a_baseline_from_model_version_9_passes_on_unchanged_inputs() {
+    let folder = fixtures("58d864ca");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn unedited_workflows_are_identical_to_their_baselines_from_model_version_9() {
+    let folder = fixtures("58d864ca");
+
+    for name in ["router", "loop", "loaded"] {
+        let check = brooks(&format!("check requests/{name}.json")).within(&folder).run().done();
+        assert!(check.contains("identical"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn merge_preserves_the_tables_of_workflow_sweeps_from_model_version_9() {
+    let folder = fixtures("58d864ca");
+
+    for name in ["router", "loop", "loaded", "mapped"] {
+        brooks(&format!("merge {name}-sweep -o {name}-merged")).within(&folder).run().done();
+
+        let before = table(&folder.path().join(format!("{name}-sweep/sweep.csv")));
+        let after = table(&folder.path().join(format!("{name}-merged/sweep.csv")));
+        assert!(!before.is_empty(), "{name}");
+        assert_eq!(before.len(), after.len(), "{name}");
+        for (before, after) in before.iter().zip(&after) {
+            assert!(before.iter().all(|(column, cell)| after.get(column) == Some(cell)), "{before:?}\n{after:?}");
+        }
+    }
 }
 
 #[test]
