@@ -53,6 +53,7 @@ use serde_json::json;
 pub use crate::engine::VERSION;
 
 use crate::engine::Time;
+pub(crate) use crate::problem::listed;
 use crate::scaling::{Interval, Variances};
 
 #[doc(hidden)]
@@ -124,15 +125,6 @@ fn json_interval(interval: Interval) -> serde_json::Value {
 /// independent runs would need for the same interval.
 fn json_noise(noise: &Variances) -> serde_json::Value {
     json!({ "variance_reduction": noise.reduction(), "worth": noise.worth() })
-}
-
-/// Joins names: `a, b and c`.
-pub(crate) fn listed(names: &[impl AsRef<str>]) -> String {
-    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
-    match names.as_slice() {
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        names => names.concat(),
-    }
 }
 
 #[cfg(test)]

@@ -7,11 +7,10 @@ use crate::experiment::advice::{AdviceGoal, FastestAmong, Mismatch, Policy, Team
 use crate::experiment::{Laws, PointResult};
 use crate::report::render::number;
 use crate::report::wording::terms::Terms;
+use crate::scaling::bounds;
 
 /// A quality that is more than this below the best one is contrasted with it.
 const NOTABLE_QUALITY_GAP: f64 = 0.05;
-/// A speedup counts as above a bound only if it exceeds the bound by this factor.
-const BOUND_TOLERANCE: f64 = 1.005;
 
 /// Explains in one sentence why a team was chosen, or which limit no team meets. Costs are taken to be money.
 pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
@@ -182,9 +181,9 @@ pub(in crate::report) fn law_name(key: &str) -> &str {
 
 /// Explains a speedup above Amdahl's law; `None` if it is not above.
 pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'static str> {
-    if speedup > BOUND_TOLERANCE * laws.work_span {
+    if !bounds::is_within(speedup, laws.work_span) {
         Some("the speedup exceeds the bounds, which ignore context length, batching, faster members and chance")
-    } else if speedup <= BOUND_TOLERANCE * laws.amdahl {
+    } else if bounds::is_within(speedup, laws.amdahl) {
         None
     } else if laws.has_tasks_beside_serial() {
         Some(

@@ -6,6 +6,7 @@
 use serde_json::Value;
 
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
+use crate::problem::listed;
 use crate::problem::{Note, one_line, plural};
 use crate::report::document::notes::list_section;
 use crate::report::document::{Detail, Document, Report};
@@ -128,8 +129,11 @@ fn with_effect(assumption: &Assumption) -> Option<String> {
     }
 
     let changes: Vec<String> = shown.into_iter().map(describe_change).collect();
-    let (last, earlier) = changes.split_last()?;
-    let all_changes = if earlier.is_empty() { last.clone() } else { format!("{} and {last}", earlier.join(", ")) };
+    if changes.is_empty() {
+        return None;
+    }
+
+    let all_changes = listed(&changes);
     let value = assumption.other_value();
     Some(format!("{}. Set to {value}, it {all_changes} ({}).", with_key(assumption), team_name(largest)))
 }

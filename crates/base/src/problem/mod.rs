@@ -10,6 +10,7 @@ mod note;
 mod one_line;
 pub mod quantity;
 pub mod suggest;
+mod word_list;
 
 use std::fmt;
 
@@ -18,6 +19,8 @@ use attachments::Attachments;
 pub use decimal::shifted;
 pub use note::{Note, NoteLevel};
 pub use one_line::{is_obeyed, one_line};
+#[doc(hidden)]
+pub use word_list::{alternatives, listed};
 
 /// At most this many problems of a file are kept; further ones are only counted.
 const MAX_KEPT_PROBLEMS: usize = 100;

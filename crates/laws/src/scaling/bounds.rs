@@ -4,6 +4,15 @@
 //! "The parallel evaluation of general arithmetic expressions", JACM 21(2), 1974; R. L. Graham, "Bounds on
 //! multiprocessing timing anomalies", SIAM J. Appl. Math. 17(2), 1969.
 
+/// A speedup may exceed a bound by this factor and still count as within it, which allows for rounding.
+const ROUNDING_FACTOR: f64 = 1.005;
+
+/// Returns true if a speedup is within a bound, apart from rounding.
+#[doc(hidden)]
+pub fn is_within(speedup: f64, bound: f64) -> bool {
+    speedup <= ROUNDING_FACTOR * bound
+}
+
 /// Lower bound of the makespan of every schedule for `n` agents: max(T1/n, Tinf).
 ///
 /// ```

@@ -4,7 +4,7 @@
 //! keyed by seed and resample, so the same rows and seed give the same intervals everywhere.
 
 use crate::engine::{Keys, Purpose, key_of};
-use crate::scaling::stats::quantile;
+use crate::scaling::stats::{Interval, quantile};
 
 /// An estimate and its 95 % interval, whose ends may lie at different distances.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -15,6 +15,12 @@ pub struct Ranged {
     pub low: f64,
     /// Upper end of the interval.
     pub high: f64,
+}
+
+impl From<Interval> for Ranged {
+    fn from(interval: Interval) -> Ranged {
+        Ranged { estimate: interval.estimate, low: interval.low(), high: interval.high() }
+    }
 }
 
 impl Ranged {

@@ -4,6 +4,13 @@
 
 use crate::scaling::tails::t_quantile;
 
+/// Returns the arithmetic mean, or `None` if there are no values.
+#[doc(hidden)]
+pub fn mean(values: impl IntoIterator<Item = f64>) -> Option<f64> {
+    let (sum, count) = values.into_iter().fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
+    (count > 0.0).then(|| sum / count)
+}
+
 /// Summary of a sample.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Summary {

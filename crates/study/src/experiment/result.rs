@@ -323,6 +323,11 @@ pub fn curve_of(axes: &[String], values: &[String]) -> String {
     names.collect::<Vec<_>>().join(", ")
 }
 
+/// Returns the index of the middle value of an axis with `values` sorted values. Of two middle values, it is the upper.
+pub(crate) fn middle_index(values: usize) -> usize {
+    values / 2
+}
+
 /// Returns true for a path of the team size.
 pub fn is_agents(path: &str) -> bool {
     path == "agents" || path == "team.agents"

@@ -15,6 +15,7 @@ use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRec
 use crate::experiment::summary::costs::CheaperTeam;
 use crate::experiment::summary::ranking::TeamKind;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::problem::alternatives;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
@@ -245,11 +246,7 @@ pub(super) fn kind_names(kinds: &[TeamKind]) -> String {
 
 /// Names kinds of team as alternatives: `self_claim or preassigned`.
 pub(super) fn any_of(kinds: &[TeamKind]) -> String {
-    let names = first_names(kinds);
-    match names.split_last() {
-        Some((last, others)) if !others.is_empty() => format!("{} or {last}", others.join(", ")),
-        _ => names.concat(),
-    }
+    alternatives(&first_names(kinds))
 }
 
 /// Lists how often a few teams win, and accounts for the remaining conditions.

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{Ceiling, Claim, Finding, MainCause, of_sweep};
@@ -20,6 +21,7 @@ use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
 use crate::report::wording::findings::{at_most, gain_reason, times};
 use crate::report::wording::job::job_line;
 use crate::report::wording::{causes, conditions};
+use crate::scaling::bounds;
 
 /// The palette indices of the curves of a panel: the typical curve, the best curve, and others.
 const CURVE_COLOURS: [usize; 6] = [0, 2, 7, 15, 9, 8];
@@ -45,8 +47,6 @@ const MAX_DRAWN_PATH_SHARE: f64 = 1.0 - 2.0 * MIN_VISIBLE_SHARE;
 /// An interval is drawn if its half-width is at least this share of the largest team's bound. That bound is the lower
 /// of the law's speedup and the work-span bound.
 const VISIBLE_INTERVAL: f64 = 0.025;
-/// Quality gets a panel if it differs by more than this between teams.
-const NOTABLE_QUALITY: f64 = 0.02;
 /// The number of segments of a fitted line.
 const FIT_STEPS: u32 = 48;
 /// The caption mentions the best curve if its speedup exceeds the typical one by this factor.
@@ -58,8 +58,6 @@ const NEGLIGIBLE_PART: f64 = 1e-3;
 /// The speedup for unlimited agents is drawn if its ratio to the law's speedup for the largest team is in this range.
 /// A higher line would leave too little room for the rest of the panel.
 const CEILING_IN_VIEW: std::ops::Range<f64> = 1.02..1.2;
-/// A speedup counts as above the work-span bound only if it exceeds the bound by this factor.
-const BOUND_TOLERANCE: f64 = 1.005;
 
 /// Gives the measured speedup of a row, if there is one.
 pub(crate) type MeasuredSpeedups<'a> = &'a dyn Fn(usize) -> Option<f64>;
@@ -369,7 +367,7 @@ fn bound_lines(curve: &ShownCurve) -> Vec<FigureLine> {
     lines.push(dashed_line(label, points_by_size(curve, |team| Some(team.law))));
 
     let is_path_below_law = largest_team.work_span < MAX_DRAWN_PATH_SHARE * law;
-    let is_within_path_bound = largest_team.speedup.low() <= BOUND_TOLERANCE * largest_team.work_span;
+    let is_within_path_bound = bounds::is_within(largest_team.speedup.low(), largest_team.work_span);
     if is_path_below_law && is_within_path_bound {
         let label = format!("critical path {}", times(largest_team.work_span, law));
         lines.push(dashed_line(label, points_by_size(curve, |team| Some(team.work_span.min(team.law)))));
@@ -548,7 +546,7 @@ fn quality_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel>
     let curves = &law.compared[..law.compared.len().min(CURVE_COLOURS.len())];
     let qualities = curves.iter().flat_map(|curve| &curve.teams).filter_map(|team| team.quality);
     let quality_range = qualities.clone().reduce(f64::max)? - qualities.reduce(f64::min)?;
-    if quality_range <= NOTABLE_QUALITY {
+    if quality_range <= QUALITY_TOLERANCE {
         return None;
     }
 

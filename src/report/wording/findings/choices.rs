@@ -29,7 +29,7 @@ pub(super) fn sentence(words: &FindingWords<'_>, findings: &[&Finding]) -> Strin
             fastest.get_or_insert_with(|| words.kind(finding.rows[1]));
             compared.push(ComparedKind {
                 name: words.kind(finding.rows[0]),
-                mean_gap: finding.figure.value,
+                mean_gap: finding.figure.estimate,
                 comparison,
             });
         }

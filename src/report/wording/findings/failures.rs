@@ -12,7 +12,7 @@ use crate::report::wording::findings::names::{FindingWords, under};
 /// they would need ...". The text is empty for any other finding.
 pub(super) fn failure(words: &FindingWords<'_>, finding: &Finding) -> String {
     let Claim::Failure { limit, cause, progress, spent } = &finding.claim else { return String::new() };
-    let share = finding.figure.value;
+    let share = finding.figure.estimate;
     let runs =
         if share < 1.0 { format!("{} of the runs", number::whole_percent(share)) } else { "all runs".to_owned() };
 
@@ -59,7 +59,7 @@ fn amount(limit: &StoppingLimit, value: f64) -> String {
 pub(super) fn no_baseline(words: &FindingWords<'_>, finding: &Finding, law: SerialLaw) -> String {
     let alone = if words.terms.is_workflow { "a concurrency of 1" } else { "one agent" };
     let law = law_name(law);
-    let clause = match finding.figure.value {
+    let clause = match finding.figure.estimate {
         0.0 => format!("{alone} never finishes, so there is no speedup to compare with {law}'s law."),
         share => format!(
             "{alone} finishes only {} of its runs, too few to compare the speedups with {law}'s law.",

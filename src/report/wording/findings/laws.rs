@@ -12,6 +12,7 @@ use crate::report::listed;
 use crate::report::render::number::{self, significant, whole_percent};
 use crate::report::wording::findings::names::{FindingWords, under};
 use crate::report::wording::{causes, conditions, grounds};
+use crate::scaling::bounds;
 
 /// For each cause that can lift a team above a law, the words that explain how it does so.
 const GAINS: [(&str, &str); 4] = [
@@ -36,8 +37,6 @@ const MADE_INSTANT: [&str; 10] = [
 ];
 /// A speedup counts as equal to the limit of a shared resource if the two are within this factor of each other.
 const RESOURCE_TOLERANCE: f64 = 1.05;
-/// A speedup counts as above a law only if it exceeds the law by this factor.
-const LAW_TOLERANCE: f64 = 1.005;
 /// Speedups get a second decimal if the law predicts less than this.
 const SMALL_LAW_SPEEDUP: f64 = 2.0;
 /// A speedup below this gets a second decimal, because it rounds to less than 0.10.
@@ -129,7 +128,7 @@ pub(super) fn beaten(
     reason: Option<&Cause>,
 ) -> String {
     let row = finding.rows[0];
-    let reached = finding.figure.value;
+    let reached = finding.figure.estimate;
     let reason = reason.map_or(String::new(), |cause| format!(", as {}", gain_reason(cause)));
 
     let clause = format!(
@@ -240,7 +239,7 @@ fn single_curve_reach_clause(words: &FindingWords<'_>, ceiling: &Ceiling, curves
 
     // A bare speedup above the prediction would seem to contradict the ceiling, so it is called "about that".
     let speedup = &curves.speedups[0];
-    let is_above_law = ceiling.reached[0] > LAW_TOLERANCE * ceiling.predicted;
+    let is_above_law = !bounds::is_within(ceiling.reached[0], ceiling.predicted);
     if is_above_law {
         format!(", and {reach_phrase} about that ({speedup})")
     } else {
@@ -426,7 +425,7 @@ pub(super) fn slower(
     format!(
         "{subject} {sometimes}slower{why}: {settings_clause}{} {takes} {} longer{per_task} than {}.",
         words.size(largest),
-        whole_percent(finding.figure.value),
+        whole_percent(finding.figure.estimate),
         words.summary.agents(fastest)
     )
 }
@@ -437,7 +436,7 @@ pub(super) fn gunther(words: &FindingWords<'_>, finding: &Finding, parameters: [
     format!(
         "Gunther's law matches each speedup of that curve within {}; the fit peaks at {} (σ {sigma:.2}, κ {}).",
         at_most(error),
-        words.terms.in_words(finding.figure.value as u32, ""),
+        words.terms.in_words(finding.figure.estimate as u32, ""),
         significant(kappa)
     )
 }

@@ -137,7 +137,7 @@ impl FindingWords<'_> {
         let subject = format!("{factor} {}", grounds::assumption_name(&change.path));
         let outcome = if let [advised, better] = finding.rows[..] {
             // The time lost is infinite if the advised team would often not finish. There is then no saving to quote.
-            let gain = if finding.figure.value.is_finite() {
+            let gain = if finding.figure.estimate.is_finite() {
                 format!(" ({} less time)", number::whole_percent(change.time_saved))
             } else {
                 String::new()
@@ -297,7 +297,7 @@ pub(crate) fn to_json(finding: &Finding, text: &str) -> Value {
     let mut entry = json!({
         "kind": finding.claim.kind(),
         "rows": finding.rows,
-        "value": rounded(figure.value),
+        "value": rounded(figure.estimate),
         "ci95": [rounded(figure.low), rounded(figure.high)],
         "text": text,
     });

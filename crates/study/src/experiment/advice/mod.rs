@@ -27,9 +27,9 @@ pub use outcome::TeamOutcome;
 #[doc(hidden)]
 pub use policy::{Contest, Mismatch, Policy, Subject, TimeMetric};
 pub(crate) use race::TeamRace;
-#[doc(hidden)]
-pub use rule::FastestAmong;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
+#[doc(hidden)]
+pub use rule::{FastestAmong, QUALITY_TOLERANCE};
 pub(crate) use ties::{Contender, TeamDecision, goal_for};
 
 /// A team that was tried.

@@ -14,7 +14,8 @@ pub const COMPLETING: f64 = 0.99;
 const TIME_TOLERANCE: f64 = 0.10;
 
 /// How far below the best quality the advised team may be.
-const QUALITY_TOLERANCE: f64 = 0.02;
+#[doc(hidden)]
+pub const QUALITY_TOLERANCE: f64 = 0.02;
 
 const SECONDS_PER_HOUR: f64 = 3600.0;
 /// True if nearly all runs of a point completed. Otherwise the point's figures leave out its longest runs.

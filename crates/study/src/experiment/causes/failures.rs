@@ -6,6 +6,7 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::{Trial, TrialRun};
 use crate::scaling::Proportion;
+use crate::scaling::stats::mean;
 use crate::spec::Limits;
 use crate::team::{Agent, Consistency, LockHeld, LockOrder, Locking};
 
@@ -87,8 +88,8 @@ impl Subject<'_> {
 
         let mut failure = RunFailure {
             limit: None,
-            progress: (!team.is_workflow()).then(|| mean(failed.iter().map(|(_, run)| run.quality))),
-            spent: team.has_prices().then(|| mean(failed.iter().map(|(_, run)| run.cost))),
+            progress: (!team.is_workflow()).then(|| mean(failed.iter().map(|(_, run)| run.quality)).unwrap_or(0.0)),
+            spent: team.has_prices().then(|| mean(failed.iter().map(|(_, run)| run.cost)).unwrap_or(0.0)),
             diagnosis: None,
         };
         let Some(limit) = limit_to_blame(&team, &failed) else {
@@ -99,9 +100,9 @@ impl Subject<'_> {
         let finished = rerun_without_limits(&team, &failed, &samplers);
         let mut needed = None;
         if finished.len() == failed.len() {
-            needed = Some(mean(finished.iter().map(|run| run.usage[limit])));
+            needed = Some(mean(finished.iter().map(|run| run.usage[limit])).unwrap_or(0.0));
             // The quality of a stopped run is the share of all tasks that are done and right.
-            let quality = mean(finished.iter().map(|run| run.quality));
+            let quality = mean(finished.iter().map(|run| run.quality)).unwrap_or(0.0);
             failure.progress = failure.progress.map(|done| done / quality).filter(|share| *share < 1.0);
         } else {
             // Some runs fail without limits too, so the limit is not the real cause.
@@ -227,9 +228,4 @@ fn is_near_a_limit(team: &Trial) -> bool {
 fn are_alike(runs: &[TrialRun]) -> bool {
     let bits = |run: &TrialRun| (run.usage.map(f64::to_bits), run.quality.to_bits());
     runs.windows(2).all(|pair| bits(&pair[0]) == bits(&pair[1]))
-}
-
-fn mean(values: impl ExactSizeIterator<Item = f64>) -> f64 {
-    let count = values.len().max(1) as f64;
-    values.sum::<f64>() / count
 }

@@ -7,6 +7,7 @@
 use crate::engine::SortedMap;
 use crate::engine::math::{exp, ln};
 use crate::experiment::advice::AdviceGoal;
+use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::measured::comparison::MeasuredComparison;
 use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, simulated};
 use crate::experiment::result::{SweepResult, curve_of, is_agents};
@@ -17,8 +18,6 @@ use crate::scaling::Proportion;
 const CLEARLY_SLOWER: f64 = 1.25;
 /// Shares of finished runs that differ by at most this much are alike.
 const ALIKE_COMPLETION: f64 = 0.1;
-/// A team whose quality is lower by more than this is not a rival, as in the rule for advice.
-const ALIKE_QUALITY: f64 = 0.02;
 /// If a measured speedup is off by more than this factor, the simulated curve counts as refuted.
 const REFUTING_FACTOR: f64 = 1.25;
 
@@ -293,7 +292,7 @@ impl Judge<'_> {
     /// without being better.
     fn is_comparable(&self, other: usize, row: usize) -> bool {
         self.completion(other) >= self.completion(row) - ALIKE_COMPLETION
-            && self.quality(other) >= self.quality(row) - ALIKE_QUALITY
+            && self.quality(other) >= self.quality(row) - QUALITY_TOLERANCE
     }
 
     fn quality(&self, row: usize) -> f64 {

@@ -7,6 +7,7 @@ use crate::experiment::scenario_notes::question::{Question, borrowed, scenario_a
 use crate::experiment::scenario_notes::{full_bucket, replaced_parameters};
 use crate::experiment::{Replications, independent_errors, oversized_calls};
 use crate::problem::Note;
+use crate::problem::listed;
 use crate::record::IncidentKind;
 use crate::scenario::{ScenarioFile, is_given};
 use crate::simulation::Scenario;
@@ -169,8 +170,7 @@ fn unused_network_note(specs: &[Spec<'_>]) -> Option<Note> {
 fn list_in_words(mut names: Vec<&str>) -> Option<String> {
     names.sort_unstable();
     names.dedup();
-    let (last, others) = names.split_last()?;
-    Some(if others.is_empty() { (*last).to_owned() } else { format!("{} and {last}", others.join(", ")) })
+    (!names.is_empty()).then(|| listed(&names))
 }
 
 /// Returns notes on the effects of messages that the model leaves out for this team.

@@ -608,8 +608,7 @@ impl Ranking<'_> {
         if self.store.is_sampled {
             return Vec::new();
         }
-        let middle_level = |axis: usize| (self.store.axes[axis].values.len() - 1) / 2;
-        axes.map(|axis| (axis, middle_level(axis))).collect()
+        axes.map(|axis| (axis, self.store.middle_level(axis))).collect()
     }
 
     /// Builds the table of advised teams. The two conditions that change the advice most become its columns and rows.

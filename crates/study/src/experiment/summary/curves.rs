@@ -6,10 +6,12 @@
 
 use crate::engine::OrderBy;
 use crate::experiment::batches::WeighedFigure;
-use crate::experiment::summary::points::{PointStore, mean_of};
+use crate::experiment::summary::points::PointStore;
 use crate::experiment::sweep::law_fits::{TimeScatter, judge, sample_of};
+use crate::scaling::bounds;
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement};
 use crate::scaling::shapes::trend::Trend;
+use crate::scaling::stats;
 use crate::scaling::{Interval, Law, Point, Shape, fit, law, usl};
 
 /// Largest relative error of a prediction that holds.
@@ -19,8 +21,6 @@ pub const HOLDS_WITHIN: f64 = 0.10;
 const SIMILAR_SHORTFALL: f64 = 0.85;
 /// Fewest team sizes to which Gunther's three parameters are fitted.
 const MIN_GUNTHER_SIZES: usize = 4;
-/// A speedup contradicts the bound from the critical path only if it exceeds the bound by more than this factor.
-const BOUND_TOLERANCE: f64 = 1.005;
 
 /// Whether a law predicts a curve within [`HOLDS_WITHIN`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -229,7 +229,7 @@ fn dependency_limit(
     // Batching and faster members can carry a team beyond the bound, which then limits nothing.
     let mut points = curve.iter().map(|&point| &store.points[point]);
     let is_bounded =
-        points.all(|point| point.speedup.is_none_or(|speedup| speedup.low() <= BOUND_TOLERANCE * point.work_span));
+        points.all(|point| point.speedup.is_none_or(|speedup| bounds::is_within(speedup.low(), point.work_span)));
     if !is_bounded || !falls_short(work_span, predicted) {
         return None;
     }
@@ -274,7 +274,7 @@ impl SizeResult {
     fn new(store: &PointStore, points: &[usize]) -> SizeResult {
         let stored_points = || points.iter().map(|&point| &store.points[point]);
         let speedups = || stored_points().filter_map(|point| point.speedup);
-        let estimate = mean_of(speedups().map(|speedup| speedup.estimate)).unwrap_or(0.0);
+        let estimate = stats::mean(speedups().map(|speedup| speedup.estimate)).unwrap_or(0.0);
         let first = &store.points[points[0]];
         let scatter = if points.len() == 1 {
             first.scatter
@@ -286,7 +286,7 @@ impl SizeResult {
 
         let half_width =
             if first.scatter.runs > 1 { first.speedup.map_or(0.0, |speedup| speedup.half_width) } else { 0.0 };
-        let predicted = mean_of(stored_points().filter_map(|point| point.predicted));
+        let predicted = stats::mean(stored_points().filter_map(|point| point.predicted));
         SizeResult { agents: first.agents, speedup: Interval { estimate, half_width }, scatter, predicted }
     }
 }

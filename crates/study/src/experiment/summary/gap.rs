@@ -36,7 +36,8 @@ impl LawGap {
     /// Creates the gap that represents several `points` of one team size. It takes the point closest to the middle of
     /// the sweep, and returns `None` if that point lacks a speedup or a prediction.
     pub(super) fn new(store: &PointStore, points: &[usize]) -> Option<LawGap> {
-        let point = points.iter().copied().min_by_key(|&point| distance_from_centre(store, point))?;
+        let point =
+            points.iter().copied().min_by_key(|&point| store.distance_from_middle(point, 0..store.axes.len()))?;
         let stored = &store.points[point];
         let (Some(speedup), Some(predicted)) = (stored.speedup, stored.predicted) else { return None };
 
@@ -105,12 +106,6 @@ impl LawGap {
     pub fn largest_cause(&self) -> Option<&Cause> {
         self.causes()?.first().map(|(cause, _)| cause)
     }
-}
-
-/// Returns the number of levels, summed over all axes, between a point and the middle of the sweep.
-fn distance_from_centre(store: &PointStore, point: usize) -> usize {
-    let axes = store.axes.iter().enumerate();
-    axes.map(|(index, axis)| store.level(point, index).abs_diff(axis.values.len() / 2)).sum()
 }
 
 /// Returns the causes in a stack, each with the speedup that is lost to it.

@@ -303,9 +303,7 @@ impl<'a> CurvePicker<'a> {
     /// Returns the number of levels by which the conditions of a curve differ from the middle ones, summed over the
     /// axes.
     fn distance_from_centre(&self, curve: usize) -> usize {
-        let store = self.store;
-        let point = self.last_point(curve);
-        self.conditions.iter().map(|&axis| store.level(point, axis).abs_diff(store.axes[axis].values.len() / 2)).sum()
+        self.store.distance_from_middle(self.last_point(curve), self.conditions.iter().copied())
     }
 
     /// Returns the point that is advised under the conditions of a curve. It may lie on another curve.

@@ -46,6 +46,7 @@ use std::sync::OnceLock;
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::result::{PointResult, SweepResult};
+use crate::scaling::stats;
 use best_teams::{BestTeams, evenly};
 use declines::Declines;
 use failing::FailingPoint;
@@ -53,7 +54,7 @@ use highlights::{CurvePicker, Highlights};
 use job::SweepJob;
 use laws::LawRow;
 use overload::WorstOverload;
-use points::{AxisRole, PointStore, mean_of};
+use points::{AxisRole, PointStore};
 use ranking::{ConditionAdvice, Ruling, TeamKind};
 use rests_on::RestsOn;
 
@@ -398,7 +399,7 @@ fn summarize_parts(
             is_scaled,
             has_overloads,
             best: BestTeams::new(store, &points, criterion, ruling),
-            noise: mean_of(relative_half_widths).unwrap_or(0.0),
+            noise: stats::mean(relative_half_widths).unwrap_or(0.0),
             laws: laws::rows(store, &points),
         });
     }

@@ -6,8 +6,9 @@
 //! is small under nearly all conditions, and it is often advised.
 
 use crate::engine::SortedMap;
-use crate::experiment::summary::points::{AxisRole, mean_of};
+use crate::experiment::summary::points::AxisRole;
 use crate::experiment::summary::ranking::{ConditionAdvice, Ranking, TeamKind, Yardstick};
+use crate::scaling::stats;
 
 /// A kind that is at most this much slower than the fastest on average is about as fast.
 const MAX_MEAN_DELAY: f64 = 0.05;
@@ -63,7 +64,7 @@ pub(super) fn paces(ranking: &Ranking<'_>, groups: &[Vec<usize>], advised: &[Con
 
     let mut paces = Vec::new();
     for KindDelays { point, delays } in delays_by_kind.into_values() {
-        let slower = mean_of(delays.iter().copied()).unwrap_or(0.0);
+        let slower = stats::mean(delays.iter().copied()).unwrap_or(0.0);
         let close_conditions = delays.iter().filter(|&&delay| delay <= CLEARLY_SLOWER).count() as f64;
         let wins = wins_by_kind.get(&store.levels_on(point, &kind_axes)).copied().unwrap_or(0) as f64;
 

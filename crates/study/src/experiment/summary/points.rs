@@ -8,6 +8,7 @@ use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
 use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource};
+use crate::experiment::result::middle_index;
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
 use crate::scaling::{Interval, amdahl, gustafson};
@@ -230,6 +231,16 @@ impl PointStore {
         self.levels[point * self.axes.len() + axis] as usize
     }
 
+    /// Returns the level in the middle of an axis.
+    pub(super) fn middle_level(&self, axis: usize) -> usize {
+        middle_index(self.axes[axis].values.len())
+    }
+
+    /// Returns how many levels a point lies from the middle of each of these axes, summed over the axes.
+    pub(super) fn distance_from_middle(&self, point: usize, axes: impl IntoIterator<Item = usize>) -> usize {
+        axes.into_iter().map(|axis| self.level(point, axis).abs_diff(self.middle_level(axis))).sum()
+    }
+
     pub(super) fn levels_on(&self, point: usize, axes: &[usize]) -> Vec<usize> {
         axes.iter().map(|&axis| self.level(point, axis)).collect()
     }
@@ -329,10 +340,4 @@ fn round_label(text: &str) -> String {
     let digits = format!("{value:.decimals$}");
     let digits = if decimals > 0 { digits.trim_end_matches('0').trim_end_matches('.') } else { &digits };
     format!("{digits}{unit}")
-}
-
-/// Returns the mean of some values, or `None` if there are none.
-pub(super) fn mean_of(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
-    (count > 0.0).then(|| sum / count)
 }

@@ -5,14 +5,14 @@
 //! eligible. `TeamDecision` normally makes the choice, but a `Ruling` can override it.
 
 use crate::engine::SortedSet;
+use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::advice::{Candidate, Contender, Criterion, TeamDecision, goal_for};
 use crate::experiment::causes::Subject;
+use crate::experiment::summary::points::PointStore;
 #[doc(hidden)]
 pub use crate::experiment::summary::points::TeamKind;
-use crate::experiment::summary::points::{PointStore, mean_of};
+use crate::scaling::stats;
 
-/// Qualities that differ by at most this much count as equal.
-const QUALITY_TIE: f64 = 0.02;
 /// Least saving of a team that counts as much cheaper.
 pub(crate) const MUCH_CHEAPER: f64 = 0.25;
 /// Keeps a rounding error from excluding a team that lies exactly at the tolerance.
@@ -144,7 +144,7 @@ impl Ranking<'_> {
         let is_scaled = self.store.points[group[0]].is_scaled;
         if self.store.is_sampled && self.ruling.is_none() {
             let is_quality = self.yardstick == Yardstick::Quality && !is_scaled;
-            let tolerance = if is_quality { QUALITY_TIE } else { goal_for(is_scaled).time_tolerance };
+            let tolerance = if is_quality { QUALITY_TOLERANCE } else { goal_for(is_scaled).time_tolerance };
             return self.best_of_samples(group, tolerance);
         }
 
@@ -208,7 +208,7 @@ impl Ranking<'_> {
     fn best_bargain(&self, points: &[usize], advised_cost: f64, advised_quality: f64) -> Option<usize> {
         let bargains = points.iter().filter_map(|&point| {
             let (time, cost) = self.time_and_cost(point)?;
-            let is_as_good = self.candidate(point)?.quality + QUALITY_TIE >= advised_quality;
+            let is_as_good = self.candidate(point)?.quality + QUALITY_TOLERANCE >= advised_quality;
             let is_much_cheaper = cost < (1.0 - MUCH_CHEAPER) * advised_cost;
             (is_much_cheaper && is_as_good).then_some((point, time * cost))
         });
@@ -250,7 +250,7 @@ impl Ranking<'_> {
     /// Pools the points of one team. Returns `None` if none of them has a value of the yardstick.
     fn pool(&self, points: &[usize]) -> Option<PooledTeam> {
         let first_point = points[0];
-        let value = mean_of(points.iter().filter_map(|&point| self.value(point)))?;
+        let value = stats::mean(points.iter().filter_map(|&point| self.value(point)))?;
         Some(PooledTeam { first_point, agents: self.store.points[first_point].agents, value, merit: self.merit(value) })
     }
 }

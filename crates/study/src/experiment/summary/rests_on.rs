@@ -46,7 +46,8 @@ impl RestsOn {
     pub(super) fn all(store: &PointStore, best: &BestTeams, criterion: &Criterion, focus: &Focus) -> Vec<RestsOn> {
         let conditions = store.varying(&[AxisRole::Condition]);
         let advised = best.advised.iter().map(|advice| advice.point);
-        let Some(middle) = advised.min_by_key(|&point| distance_from_middle(store, point, &conditions)) else {
+        let Some(middle) = advised.min_by_key(|&point| store.distance_from_middle(point, conditions.iter().copied()))
+        else {
             return Vec::new();
         };
 
@@ -144,11 +145,6 @@ fn find_rivals(store: &PointStore, criterion: &Criterion, advised: usize, shared
     // be tested, because it may fail under other assumptions.
     let rivals = if eligible.is_empty() { ineligible } else { eligible };
     evenly(rivals.len(), MOST_RIVALS).into_iter().map(|index| rivals[index]).collect()
-}
-
-/// Returns how many steps a point lies from the middle value of each condition, summed over the conditions.
-fn distance_from_middle(store: &PointStore, point: usize, conditions: &[usize]) -> usize {
-    conditions.iter().map(|&axis| store.level(point, axis).abs_diff((store.axes[axis].values.len() - 1) / 2)).sum()
 }
 
 fn is_eligible(store: &PointStore, criterion: &Criterion, point: usize) -> bool {

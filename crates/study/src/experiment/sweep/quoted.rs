@@ -4,6 +4,7 @@
 //! enough to choose a team. But the summary also quotes whole curves of speedup over team size: the curves under the
 //! middle value of each condition, and the curve that falls most. All teams on these curves need enough runs.
 
+use crate::experiment::result::middle_index;
 use crate::experiment::result::{axis_number, is_agents};
 use crate::experiment::sweep::job::PointJob;
 use crate::experiment::sweep::points::label;
@@ -44,7 +45,7 @@ fn has_middle_conditions(axes: &[Axis], point: &[(&str, &Node)]) -> bool {
 /// Returns true for the median of a numeric axis, and for the value in the middle of the list on any other axis.
 fn is_middle(axis: &Axis, value: &Node) -> bool {
     let text = label(value);
-    let middle = axis.values.len() / 2;
+    let middle = middle_index(axis.values.len());
     let numbers: Option<Vec<f64>> = axis.values.iter().map(|value| axis_number(&label(value))).collect();
     if let (Some(numbers), Some(number)) = (numbers, axis_number(&text)) {
         let smaller_values = numbers.iter().filter(|&&other| other < number).count();

@@ -13,9 +13,10 @@ use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::{self, Claim, Finding, FoundFigure};
+use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::sweep::settings_of;
 use crate::prediction::what_if::WorkflowAnswer;
+use crate::scaling::Ranged;
 
 #[doc(hidden)]
 pub use decision::AdvisedRow;
@@ -250,7 +251,7 @@ fn compare_advice(
 fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Finding> {
     let agreement = Agreement::new(sweep, measured)?;
     let [low, high] = agreement.range;
-    let figure = FoundFigure { value: agreement.figures.first()?.error.unwrap_or(f64::NAN), low, high };
+    let figure = Ranged { estimate: agreement.figures.first()?.error.unwrap_or(f64::NAN), low, high };
 
     Some(Finding { claim: Claim::Measured(agreement), rows: measured.rows.keys().copied().collect(), figure })
 }

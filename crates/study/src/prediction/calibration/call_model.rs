@@ -7,6 +7,7 @@
 use crate::engine::{SortedMap, math};
 use crate::prediction::calibration::latency_curve::{Curves, upper_median};
 use crate::prediction::calibration::{Demonstration, HarnessLimits, input_tokens, residual_correlation, run_spread};
+use crate::scaling::stats;
 use crate::scenario::learned_profile::run_effect::log_latency;
 use crate::scenario::learned_profile::{FILES_A_REPLY, LatencyFit};
 use crate::team::{CallModel, RecordedCall};
@@ -160,7 +161,7 @@ fn goodness_of_fit(
             small_calls.add_group(&small_residuals);
             large_calls.add_group(&large_residuals);
 
-            let mean = mean_or_zero(&residuals);
+            let mean = stats::mean(residuals.iter().copied()).unwrap_or(0.0);
             agent_means.add(mean);
             successive_pairs.extend(residuals.windows(2).map(|pair| (pair[0] - mean, pair[1] - mean)));
         }
@@ -178,10 +179,6 @@ fn goodness_of_fit(
         large: large_calls.deviation().unwrap_or(DEFAULT_SPREAD_LARGE),
     };
     (fit, spreads)
-}
-
-fn mean_or_zero(values: &[f64]) -> f64 {
-    values.iter().sum::<f64>() / values.len().max(1) as f64
 }
 
 /// Returns the correlation of pairs from which the mean has already been subtracted; 0 if they do not vary.
@@ -202,7 +199,7 @@ struct PooledVariance {
 
 impl PooledVariance {
     fn add_group(&mut self, values: &[f64]) {
-        let mean = mean_or_zero(values);
+        let mean = stats::mean(values.iter().copied()).unwrap_or(0.0);
         self.squares += values.iter().map(|value| (value - mean) * (value - mean)).sum::<f64>();
         // A group loses one degree of freedom to its mean.
         self.degrees_of_freedom += values.len().saturating_sub(1) as f64;

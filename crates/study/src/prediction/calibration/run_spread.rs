@@ -3,7 +3,8 @@
 
 use crate::engine::{SortedMap, math};
 use crate::prediction::calibration::Demonstration;
-use crate::scenario::learned_profile::run_effect::{SHORTEST_S, mean};
+use crate::scaling::stats;
+use crate::scenario::learned_profile::run_effect::SHORTEST_S;
 
 /// With fewer degrees of freedom, the variance is not estimated and nothing is added.
 const MIN_DEGREES_OF_FREEDOM: f64 = 2.0;
@@ -25,7 +26,7 @@ pub(super) fn spread_of_runs(demonstrations: &[&Demonstration]) -> f64 {
     let mut degrees_of_freedom = 0.0;
     let mut runs = 0.0;
     for lengths in cells.values() {
-        let mean = mean(lengths);
+        let mean = stats::mean(lengths.iter().copied()).unwrap_or(0.0);
         squares += lengths.iter().map(|length| (length - mean) * (length - mean)).sum::<f64>();
         degrees_of_freedom += lengths.len() as f64 - 1.0;
         runs += lengths.len() as f64;

@@ -2,6 +2,7 @@
 
 use crate::corpus::RecordedRun;
 use crate::experiment::Replications;
+use crate::scaling::stats;
 
 /// A measure of a completed run.
 pub struct RunMeasure {
@@ -73,11 +74,5 @@ impl RunMeasure {
 
 /// Mean of the values that are not NaN; `None` if there are none.
 pub(super) fn mean(values: &[f64]) -> Option<f64> {
-    let mut sum = 0.0;
-    let mut count = 0;
-    for value in values.iter().filter(|value| !value.is_nan()) {
-        sum += value;
-        count += 1;
-    }
-    (count > 0).then(|| sum / f64::from(count))
+    stats::mean(values.iter().copied().filter(|value| !value.is_nan()))
 }

@@ -1,6 +1,7 @@
 //! Types of the table of keys: a [`Section`] has [`Key`]s, each with an expected kind of value ([`Expects`]).
 
 use crate::architecture;
+use crate::problem::alternatives;
 use crate::problem::quantity::Unit;
 
 /// The maximum number of agents in a team.
@@ -141,7 +142,9 @@ impl Expects {
                 let example = unit.example();
                 format!("a value such as \"{example}\" or a distribution such as \"lognormal(mean={example}, cv=0.5)\"")
             }
-            Expects::OneOf(words) => any_of(words.iter().map(|(word, _)| (*word).to_owned())),
+            Expects::OneOf(words) => {
+                alternatives(&words.iter().map(|(word, _)| (*word).to_owned()).collect::<Vec<_>>())
+            }
             Expects::Architecture => {
                 format!("{}, or a map from one of them to its parameters", architecture::names().join(", "))
             }
@@ -158,14 +161,7 @@ impl Expects {
             }
             Expects::ListOf(_) => "a list".to_owned(),
             Expects::MapOf(what, _) => format!("a map; each key is {what}"),
-            Expects::Either(options) => any_of(options.iter().map(Expects::describe)),
+            Expects::Either(options) => alternatives(&options.iter().map(Expects::describe).collect::<Vec<_>>()),
         }
     }
-}
-
-/// Joins alternatives: `a, b or c`.
-fn any_of(words: impl Iterator<Item = String>) -> String {
-    let mut words: Vec<String> = words.collect();
-    let last = words.pop().unwrap_or_default();
-    if words.is_empty() { last } else { format!("{} or {last}", words.join(", ")) }
 }

@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 use crate::engine::{SortedMap, math};
+use crate::scaling::stats::mean;
 use crate::team::{CallModel, LearnedPolicy, RecordedCall, Trajectory};
 
 /// The shortest latency in seconds. Shorter latencies are raised to this value.
@@ -68,7 +69,7 @@ pub(crate) fn log_residual(learned_policy: &mut LearnedPolicy) {
         let variance_of_run_mean = between + within / residuals.len().max(1) as f64;
         // The lower bound avoids 0 / 0 if there is no variance at all.
         let shrinkage = between / variance_of_run_mean.max(f64::MIN_POSITIVE);
-        trajectory.run_effect = shrinkage * (mean(residuals) - mean_of_cell);
+        trajectory.run_effect = shrinkage * (mean(residuals.iter().copied()).unwrap_or(0.0) - mean_of_cell);
 
         for recorded_call in learned_policy.recorded_calls.get_mut(call_range(trajectory)).unwrap_or_default() {
             recorded_call.log_residual = residual(call_model, recorded_call) - mean_of_cell - trajectory.run_effect;
@@ -109,13 +110,9 @@ fn residual(call_model: &CallModel, recorded_call: &RecordedCall) -> f64 {
     log_latency(recorded_call) - math::ln(call_model.typical_s(f64::from(recorded_call.files)))
 }
 
-pub(crate) fn mean(values: &[f64]) -> f64 {
-    values.iter().sum::<f64>() / values.len().max(1) as f64
-}
-
 /// Returns the mean residual over all runs of a cell.
 fn cell_mean(cell: &Cell) -> f64 {
-    mean(&cell.values().flatten().copied().collect::<Vec<f64>>())
+    mean(cell.values().flatten().copied()).unwrap_or(0.0)
 }
 
 /// Estimates the variances between and within runs, pooled over `cells`, by an analysis of variance with unequal group
@@ -130,7 +127,7 @@ fn variance_components<'a>(cells: impl Iterator<Item = &'a Cell>) -> VarianceCom
     for cell in cells {
         let grand_mean = cell_mean(cell);
         for run in cell.values() {
-            let run_mean = mean(run);
+            let run_mean = mean(run.iter().copied()).unwrap_or(0.0);
             within_squares += run.iter().map(|value| (value - run_mean) * (value - run_mean)).sum::<f64>();
             within_degrees += run.len() as f64 - 1.0;
             between_squares += run.len() as f64 * (run_mean - grand_mean) * (run_mean - grand_mean);

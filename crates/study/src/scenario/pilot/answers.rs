@@ -11,6 +11,7 @@
 
 use crate::engine::{Digest, OrderBy, SortedMap};
 use crate::problem::{Note, Problems, one_line, plural};
+use crate::scaling::stats;
 use crate::scenario::price_file::PriceFile;
 use crate::table::answers::{self, AnswerUsage, ColumnRoles, GradedAnswer};
 use crate::table::{Head, ImportContext, SourceFile};
@@ -111,11 +112,11 @@ impl RetryUsage {
             by_position.entry(position as u32).or_default().push(usage);
         }
 
-        let recorded = by_position.values().map(|usages| AnswerUsage::combined(usages, mean)).collect();
+        let recorded = by_position.values().map(|usages| AnswerUsage::combined(usages, mean_of_known)).collect();
         RetryUsage {
             recorded,
             centre,
-            mean: AnswerUsage::combined(usages, mean),
+            mean: AnswerUsage::combined(usages, mean_of_known),
             growth: AnswerUsage::combined(usages, |values| slope(positions, values)),
         }
     }
@@ -159,7 +160,7 @@ fn add_weighted(total: AnswerUsage, addend: AnswerUsage, weight: f64) -> AnswerU
 /// value is known.
 fn slope(positions: &[f64], values: Vec<Option<f64>>) -> Option<f64> {
     let known: Vec<(f64, f64)> = positions.iter().zip(values).filter_map(|(x, y)| Some((*x, y?))).collect();
-    let centre = mean(known.iter().map(|(x, _)| Some(*x)).collect())?;
+    let centre = stats::mean(known.iter().map(|(x, _)| *x))?;
     let spread: f64 = known.iter().map(|(x, _)| (x - centre) * (x - centre)).sum();
 
     // Any constant may be subtracted from the values. With the first value, equal values give a slope of exactly 0.
@@ -169,9 +170,8 @@ fn slope(positions: &[f64], values: Vec<Option<f64>>) -> Option<f64> {
 }
 
 /// Returns the mean of the known values, or `None` if there are none.
-fn mean(values: Vec<Option<f64>>) -> Option<f64> {
-    let known: Vec<f64> = values.into_iter().flatten().collect();
-    (!known.is_empty()).then(|| known.iter().sum::<f64>() / known.len() as f64)
+fn mean_of_known(values: Vec<Option<f64>>) -> Option<f64> {
+    stats::mean(values.into_iter().flatten())
 }
 
 /// A graded answer, with its model and its text replaced by numbers.
@@ -455,7 +455,7 @@ impl PilotModel {
             error_rates.push(error_rate);
             usages.push(usage);
         }
-        let recorded_usage = AnswerUsage::combined(&usages, mean);
+        let recorded_usage = AnswerUsage::combined(&usages, mean_of_known);
 
         let listed_as = answers[0].model.as_deref().unwrap_or(name).to_owned();
         let needs_price = recorded_usage.cost.is_none() && recorded_usage.output_tokens.is_some();
@@ -524,7 +524,7 @@ fn fit_retry_usage(by_task: &SortedMap<&str, Vec<&GradedAnswer>>, prices: Option
 fn error_rate_and_usage(answers: &[&GradedAnswer]) -> (f64, AnswerUsage) {
     let error_rate = answers.iter().filter(|answer| !answer.is_right).count() as f64 / answers.len() as f64;
     let usages: Vec<AnswerUsage> = answers.iter().map(|answer| answer.usage).collect();
-    (error_rate, AnswerUsage::combined(&usages, mean))
+    (error_rate, AnswerUsage::combined(&usages, mean_of_known))
 }
 
 /// Fills in the cost at `prices`, unless a cost was recorded.

@@ -10,10 +10,11 @@
 use super::failures::flag;
 use super::finding::{Certainty, StepFigure, StepFinding};
 use super::sample::{COST, Observed, RequestSample, TIME};
-use super::shift::{Pairing, Shift, mean};
+use super::shift::{Pairing, Shift};
 use super::totals::Tolerances;
 use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::baseline::outcome::COMPLETED;
+use crate::scaling::stats::mean;
 
 /// Index of the baseline in an array of two values.
 const BEFORE: usize = 0;
@@ -151,7 +152,8 @@ impl<'s, 'r> UnpairedRequests<'s, 'r> {
         let sample = self.sample;
         let additional = self.additional_requests();
         for metric in [COST, TIME] {
-            let baseline_mean = mean(sample.all[BEFORE].iter().map(|observed| sample.total(observed, metric)));
+            let baseline_mean =
+                mean(sample.all[BEFORE].iter().map(|observed| sample.total(observed, metric))).unwrap_or(0.0);
             let additional_total: f64 = additional.iter().map(|observed| sample.total(observed, metric)).sum();
             let added_per_pair = additional_total / sample.pairs.len() as f64;
             if added_per_pair > tolerances.of(metric) * baseline_mean {

@@ -6,8 +6,9 @@
 use super::finding::{Certainty, StepFigure, StepFinding, StepName};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{COST, Call, Observed, RequestSample, TIME};
-use super::shift::{Pairing, Shift, mean, sign_test};
+use super::shift::{Pairing, Shift, sign_test};
 use super::totals::{RiseBound, Tolerances};
+use crate::scaling::stats::mean;
 
 /// Index of the earlier recording in an array of two values.
 const BEFORE: usize = 0;
@@ -184,7 +185,7 @@ impl<'s, 'r> Spending<'s, 'r> {
 
 /// Returns the mean time or cost of `requests`.
 fn mean_total(sample: &RequestSample<'_>, requests: &[&Observed<'_>], metric: &str) -> f64 {
-    mean(requests.iter().map(|observed| sample.total(observed, metric)))
+    mean(requests.iter().map(|observed| sample.total(observed, metric))).unwrap_or(0.0)
 }
 
 /// Raises a bound that covers only the completed requests, if the relative rise over all requests is larger.

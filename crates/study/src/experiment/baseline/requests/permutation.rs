@@ -5,8 +5,9 @@
 //! draw. That bounds the chance of any false finding, whatever the number, the distribution and the correlation of the
 //! figures.
 
-use super::shift::{Pairing, Shift, Values, lacks_pairs, mean};
+use super::shift::{Pairing, Shift, Values, lacks_pairs};
 use crate::engine::{Keys, Purpose, math};
+use crate::scaling::stats::mean;
 
 /// The number of random permutations.
 const DRAWS: usize = 2000;
@@ -117,7 +118,7 @@ impl PermutationTest {
             return None;
         }
 
-        let centre = mean(kept.clone().flatten().copied());
+        let centre = mean(kept.clone().flatten().copied()).unwrap_or(0.0);
         Some(kept.map(|value| value.map_or(0.0, |value| value - centre)).collect())
     }
 
@@ -203,7 +204,7 @@ impl PermutationTest {
 
 /// Returns the mean of the values of both recordings together, leaving out absent values.
 fn common_mean([before, now]: &Values) -> f64 {
-    mean(before.iter().chain(now).flatten().copied())
+    mean(before.iter().chain(now).flatten().copied()).unwrap_or(0.0)
 }
 
 #[cfg(test)]

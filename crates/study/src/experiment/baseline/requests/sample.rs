@@ -11,9 +11,10 @@ use std::collections::VecDeque;
 
 use super::finding::StepName;
 use super::renames::renamed_steps;
-use super::shift::{Pairing, Shift, Values, mean};
+use super::shift::{Pairing, Shift, Values};
 use crate::engine::{OrderBy, SortedMap, SortedSet, math};
 use crate::scaling::median;
+use crate::scaling::stats::mean;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
@@ -514,7 +515,7 @@ impl<'a> RequestSample<'a> {
     }
 
     pub(super) fn mean(&self, side: usize, value: &dyn Fn(&Observed<'a>) -> f64) -> f64 {
-        mean(self.side(side).map(value))
+        mean(self.side(side).map(value)).unwrap_or(0.0)
     }
 
     /// Returns a figure of the compared requests.
@@ -524,10 +525,7 @@ impl<'a> RequestSample<'a> {
 
     /// Returns, for each request, the mean of `value` over the successful calls of `step`. `None` values are skipped.
     pub(super) fn per_call(&self, step: usize, value: &dyn Fn(&Call<'a>) -> Option<f64>) -> Values {
-        self.values(&|request| {
-            let mut values = request.calls_of(step).filter(|call| !call.recorded.failed).filter_map(value).peekable();
-            values.peek().is_some().then(|| mean(values))
-        })
+        self.values(&|request| mean(request.calls_of(step).filter(|call| !call.recorded.failed).filter_map(value)))
     }
 
     /// Returns the means of a figure before and now; with pairs, over those that have the figure on both sides.

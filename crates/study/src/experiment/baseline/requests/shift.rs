@@ -1,6 +1,7 @@
 //! The mean difference between two samples of requests, with its error.
 
 use crate::scaling::Welford;
+use crate::scaling::stats::mean;
 use crate::scaling::tails::{betainc, t_quantile, t_two_sided};
 
 /// The t-tests add this many imaginary requests of the usual spread, so that a small sample cannot look exact. Samples
@@ -71,7 +72,7 @@ impl Shift {
 
         let count = pairs.len() as f64;
         let differences: Welford = pairs.iter().map(|(old, new)| new - old).collect();
-        let before = mean(pairs.iter().map(|(old, _)| *old));
+        let before = mean(pairs.iter().map(|(old, _)| *old)).unwrap_or(0.0);
         let means = [before, before + differences.mean()];
 
         let squares = sum_of_squares(&differences);
@@ -124,12 +125,6 @@ pub(super) fn lacks_pairs([old, new]: &Values, pairing: Pairing) -> bool {
     let on_both_sides = old.iter().zip(new).filter(|(old, new)| old.is_some() && new.is_some()).count();
     let on_one_side = old.iter().zip(new).filter(|(old, new)| old.is_some() != new.is_some()).count();
     pairing == Pairing::ByInput && MAX_INCOMPLETE_PER_PAIR * on_both_sides < on_one_side
-}
-
-/// Returns the mean; 0 without values.
-pub(super) fn mean(values: impl Iterator<Item = f64>) -> f64 {
-    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
-    sum / f64::max(count, 1.0)
 }
 
 /// Returns the two-sided p-value of the sign test.

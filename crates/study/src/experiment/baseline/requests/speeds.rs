@@ -11,8 +11,9 @@
 use super::finding::{Certainty, StepFigure, StepFinding};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{Call, RequestSample, log_seconds};
-use super::shift::{Shift, Values, mean};
+use super::shift::{Shift, Values};
 use crate::engine::{SortedMap, SortedSet, math};
+use crate::scaling::stats::mean;
 
 /// The speed of a tool or a role varies by up to this share from day to day, however many calls it makes.
 pub(super) const DAY_TO_DAY: f64 = 0.2;
@@ -392,7 +393,8 @@ fn seconds_added_by_rank(sample: &RequestSample<'_>, speed: &StepSpeed<'_>) -> f
         // The new calls at the same relative rank. Of 2 old and 6 new calls, old call 1 matches the new calls 3 to 5.
         let start = rank * new.len() / old.len();
         let end = ((rank + 1) * new.len() / old.len()).max(start + 1);
-        let factor = mean(new[start..end].iter().map(|(new_slowness, _)| math::exp(new_slowness - old_slowness)));
+        let factor =
+            mean(new[start..end].iter().map(|(new_slowness, _)| math::exp(new_slowness - old_slowness))).unwrap_or(0.0);
         factors.insert(std::ptr::from_ref(call.recorded), factor);
     }
     sample.effect_of(speed.step, &|call| factors.get(&std::ptr::from_ref(call.recorded)).copied().unwrap_or(1.0))

@@ -10,9 +10,10 @@ use super::failures::flag;
 use super::finding::{Certainty, StepFigure, StepFinding};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{Call, RequestSample};
-use super::shift::{Pairing, Values, mean};
+use super::shift::{Pairing, Values};
 use super::speeds::DAY_TO_DAY;
 use crate::engine::{SortedMap, math};
+use crate::scaling::stats::mean;
 use crate::trace::ServiceTier;
 
 /// At least this many requests must show a new step, or a step's new model, before the change can count as certain.
@@ -151,7 +152,7 @@ impl<'a> StepFigures<'_, 'a> {
         };
 
         let added_calls = now - before;
-        let mean_per_call = |read: fn(&Call<'_>) -> f64| mean(examples.iter().map(|call| read(call)));
+        let mean_per_call = |read: fn(&Call<'_>) -> f64| mean(examples.iter().map(|call| read(call))).unwrap_or(0.0);
         Some(StepFinding {
             seconds: self.limit_to_added_delay(added_calls * mean_per_call(|call| call.share_s)),
             cost: added_calls * mean_per_call(|call| call.cost.iter().sum()),

@@ -6,9 +6,10 @@
 use super::finding::{Certainty, StepFigure, StepFinding};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{COST, Call, Observed, RequestSample, TIME};
-use super::shift::{Shift, Values, mean};
+use super::shift::{Shift, Values};
 use super::speeds::DAY_TO_DAY;
 use crate::experiment::baseline::outcome::{COMPLETED, DEFAULT_TOLERANCE, FAILED_REQUESTS};
+use crate::scaling::stats::mean;
 use crate::scaling::tails::t_upper;
 
 /// If only some calls have a price, the tokens of the other calls form a total with this name.
@@ -216,7 +217,7 @@ impl<'s, 'a> Totals<'s, 'a> {
 
     /// Adds the finding and the bound of a total. `omitted_rise` is a rise that `values` leave out, as a share.
     fn add(&mut self, metric: &'static str, values: &Values, evidence: Evidence, omitted_rise: f64) {
-        let mean_before = mean(values[BEFORE].iter().flatten().copied());
+        let mean_before = mean(values[BEFORE].iter().flatten().copied()).unwrap_or(0.0);
         let shares = as_shares_of(values, mean_before);
         let Some(mut shift) = Shift::of(&shares, self.sample.pairing, TOTAL_SPREAD) else { return };
         shift.means[NOW] += omitted_rise;

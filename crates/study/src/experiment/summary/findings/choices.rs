@@ -4,13 +4,13 @@
 //! the values of the axes that describe the job.
 
 use crate::engine::{SortedMap, math};
+use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::findings::claim::{Claim, Finding, Gap, KindComparison};
 use crate::experiment::summary::findings::comparison::Points;
-use crate::experiment::summary::points::{AxisRole, mean_of};
+use crate::experiment::summary::points::AxisRole;
 use crate::scaling::Interval;
+use crate::scaling::stats;
 
-/// A team is compared only if its quality is within this distance of the best quality.
-const QUALITY_TOLERANCE: f64 = 0.02;
 /// All conditions share their random numbers, so they count as at most this many independent comparisons.
 const MOST_INDEPENDENT: f64 = 9.0;
 /// Adaptive runs give every team at least this many runs, unless the team is clearly worse than a rival.
@@ -59,7 +59,7 @@ pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
 /// Returns the kind with the least mean delay, as `delays_by_kind` defines it, among the kinds that compete under most
 /// conditions. A kind that fails under some conditions would not be a fair reference.
 fn fastest_kind(delays: &SortedMap<Vec<usize>, Vec<f64>>) -> Option<&Vec<usize>> {
-    let mean_delay = |delays: &[f64]| mean_of(delays.iter().copied()).unwrap_or(0.0);
+    let mean_delay = |delays: &[f64]| stats::mean(delays.iter().copied()).unwrap_or(0.0);
     let (kind, _) = delays.iter().min_by(|(_, one), (_, other)| {
         let most_conditions_first = other.len().cmp(&one.len());
         most_conditions_first.then(mean_delay(one).total_cmp(&mean_delay(other)))
@@ -155,11 +155,11 @@ fn compare_pairs(points: &Points<'_>, pairs: &[[usize; 2]], is_faster_alone: boo
 
 /// Averages differences over conditions. Returns `None` if there are none.
 fn average(gaps: &[Interval]) -> Option<Interval> {
-    let variance = mean_of(gaps.iter().map(|gap| gap.half_width * gap.half_width))?;
+    let variance = stats::mean(gaps.iter().map(|gap| gap.half_width * gap.half_width))?;
     let independent = (gaps.len() as f64).min(MOST_INDEPENDENT);
 
     Some(Interval {
-        estimate: mean_of(gaps.iter().map(|gap| gap.estimate))?,
+        estimate: stats::mean(gaps.iter().map(|gap| gap.estimate))?,
         half_width: (variance / independent).sqrt(),
     })
 }

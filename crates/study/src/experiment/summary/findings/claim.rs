@@ -12,6 +12,7 @@ use crate::experiment::causes::{
 };
 use crate::experiment::measured::Agreement;
 use crate::scaling::Interval;
+use crate::scaling::Ranged;
 
 /// One thing that the runs support.
 #[derive(Clone, Debug)]
@@ -21,22 +22,7 @@ pub struct Finding {
     /// The rows that support the finding. The first is the row that the finding is about.
     pub rows: Vec<usize>,
     /// The number that backs the claim. Its meaning depends on the [`Claim`].
-    pub figure: FoundFigure,
-}
-
-/// A figure with its 95 % interval.
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub struct FoundFigure {
-    pub value: f64,
-    pub low: f64,
-    pub high: f64,
-}
-
-impl From<Interval> for FoundFigure {
-    fn from(interval: Interval) -> FoundFigure {
-        FoundFigure { value: interval.estimate, low: interval.low(), high: interval.high() }
-    }
+    pub figure: Ranged,
 }
 
 /// What a relative difference between two figures shows.

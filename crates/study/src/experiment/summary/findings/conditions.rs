@@ -2,11 +2,12 @@
 
 use crate::experiment::causes::{RemedyGoal, Robustness, WeakPoint};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::claim::{Claim, Finding, FoundFigure, Gap, Sensitivity};
+use crate::experiment::summary::findings::claim::{Claim, Finding, Gap, Sensitivity};
 use crate::experiment::summary::findings::comparison::Points;
 use crate::experiment::summary::findings::losses::of_diagnosis;
 use crate::experiment::summary::points::AxisRole;
 use crate::experiment::summary::rests_on::RestsOn;
+use crate::scaling::Ranged;
 use crate::scaling::{Interval, Proportion};
 
 /// Shares of right results, or of finished runs, that are this close count as the same.
@@ -121,7 +122,7 @@ pub(super) fn failures(points: &Points<'_>) -> Vec<Finding> {
     let finding = Finding {
         claim: Claim::Failure { limit: failure.limit, cause, progress: failure.progress, spent: failure.spent },
         rows: vec![row],
-        figure: FoundFigure { value: failed.estimate(), low: failed.low, high: failed.high },
+        figure: Ranged { estimate: failed.estimate(), low: failed.low, high: failed.high },
     };
     [finding].into_iter().chain(remedies).collect()
 }

@@ -10,12 +10,12 @@
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, NOTABLE, StackSize};
 use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest, by_size};
-use crate::experiment::summary::findings::claim::{
-    Ceiling, Claim, Finding, FoundFigure, Gap, MainCause, SerialLaw, TestedSizes,
-};
+use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, Gap, MainCause, SerialLaw, TestedSizes};
 use crate::experiment::summary::findings::comparison::Points;
 use crate::experiment::summary::points::AxisRole;
 use crate::experiment::summary::shown_curve::ShownCurve;
+use crate::scaling::Ranged;
+use crate::scaling::bounds;
 use crate::scaling::{Interval, Proportion};
 
 /// A curve needs this many team sizes to get a verdict.
@@ -35,8 +35,6 @@ const TRUSTED_RUNS: usize = 10;
 const MIN_TRUSTED_EXCESS: f64 = NOTABLE / 2.0;
 /// A curve has a dip if a smaller team falls short of its bound by more than this share.
 const MIN_DIP_SHARE: f64 = 0.25;
-/// A speedup up to this factor above a bound is put down to rounding.
-const ROUNDING_FACTOR: f64 = 1.005;
 /// If the gain from removing a cause has no interval, its half-width is taken to be this multiple of the relative
 /// variation between runs.
 const SINGLE_RUN_DEVIATIONS: f64 = 3.0;
@@ -191,7 +189,7 @@ fn missing_baseline(points: &Points<'_>, curve: &[usize], law: SerialLaw) -> Opt
     } else {
         return None;
     };
-    let figure = FoundFigure { value: finished.estimate(), low: finished.low, high: finished.high };
+    let figure = Ranged { estimate: finished.estimate(), low: finished.low, high: finished.high };
     Some(Finding { claim: Claim::NoBaseline { law }, rows: vec![row], figure })
 }
 
@@ -361,7 +359,7 @@ fn ceiling(points: &Points<'_>, teams: Vec<Team>, context: CeilingContext) -> Fi
         keep_main_and_best(&mut named_teams);
     }
     let job_can_exceed_law = points.summary.job().is_some_and(|job| job.overlaps_serial_part);
-    let are_within_law = named_teams.iter().all(|team| team.speedup.estimate <= ROUNDING_FACTOR * predicted);
+    let are_within_law = named_teams.iter().all(|team| bounds::is_within(team.speedup.estimate, predicted));
 
     let bound = critical_path.map_or(first.predicted, |limit| limit.min(first.predicted));
     let stack = points.summary.highlights.stack_at(first.point);
@@ -386,7 +384,7 @@ fn ceiling(points: &Points<'_>, teams: Vec<Team>, context: CeilingContext) -> Fi
 fn critical_path_limit(points: &Points<'_>, teams: &[Team], predicted: f64) -> Option<f64> {
     let limit = points.store.points[teams[0].point].work_span;
     // Batching and faster members can carry a team beyond the critical path, which then limits nothing.
-    let are_within_limit = teams.iter().all(|team| team.speedup.low() <= ROUNDING_FACTOR * limit);
+    let are_within_limit = teams.iter().all(|team| bounds::is_within(team.speedup.low(), limit));
     let is_below_law = limit < (1.0 - CEILING_TOLERANCE) * predicted;
     (are_within_limit && is_below_law).then_some(limit)
 }
@@ -517,6 +515,6 @@ fn gunther_finding(curve: &ShownCurve) -> Option<Finding> {
     Some(Finding {
         claim: Claim::Gunther { sigma: fit.sigma, kappa: fit.kappa, error: fit.error },
         rows: curve.teams.iter().map(|team| team.point).collect(),
-        figure: FoundFigure { value: peak.into(), low: low.into(), high: high.into() },
+        figure: Ranged { estimate: peak.into(), low: low.into(), high: high.into() },
     })
 }

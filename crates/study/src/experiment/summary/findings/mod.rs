@@ -11,8 +11,7 @@ mod losses;
 
 #[doc(hidden)]
 pub use claim::{
-    Ceiling, Claim, DiagnosedTeam, Finding, FoundFigure, Gap, KindComparison, Loss, MainCause, Sensitivity, SerialLaw,
-    TestedSizes,
+    Ceiling, Claim, DiagnosedTeam, Finding, Gap, KindComparison, Loss, MainCause, Sensitivity, SerialLaw, TestedSizes,
 };
 #[doc(hidden)]
 pub use losses::of_diagnosis;
