@@ -14,7 +14,7 @@ use crate::cli::sweep::row_file::{RowFile, RunFile};
 use crate::cli::sweep::stored_model;
 use crate::cli::sweep::totals::{SHOWN as MAX_SHOWN_POINTS, Total};
 use crate::experiment::advice::Focus;
-use crate::experiment::sweep::Finished;
+use crate::experiment::sweep::{Finished, QueueNames};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::parquet::GROUP as ROWS_PER_GROUP;
 use crate::report::{PointTable, rows};
@@ -41,8 +41,9 @@ pub(in crate::cli) fn assemble(
     output: &Path,
     on_row: &mut dyn FnMut(&PointResult, &Focus),
 ) -> Result<Assembled, Failure> {
+    let queues = stored_queues(plan, folders)?;
     let mut points = MergedPoints::new(folders, plan)?;
-    let mut assembly = Assembly::new(console, plan, output, on_row)?;
+    let mut assembly = Assembly::new(console, plan, queues, output, on_row)?;
     while let Some(point) = points.next()? {
         assembly.add(point)?;
     }
@@ -56,6 +57,16 @@ pub(in crate::cli) fn assemble(
     Ok(Assembled { result, total, duplicates: points.duplicates })
 }
 
+/// Returns the queues of all saved points, because every row group needs the same columns.
+fn stored_queues(plan: &PlanFile, folders: &[PathBuf]) -> Result<QueueNames, Failure> {
+    let mut points = MergedPoints::new(folders, plan)?;
+    let mut queues = QueueNames::default();
+    while let Some(point) = points.next()? {
+        queues.add_row(&point.row);
+    }
+    Ok(queues)
+}
+
 /// Open result files, the current row group, and the rows kept for the terminal.
 struct Assembly<'a> {
     console: &'a Console,
@@ -63,6 +74,7 @@ struct Assembly<'a> {
     head: SweepResult,
     /// The version of the model that simulated the sweep.
     model_version: u32,
+    queues: QueueNames,
     /// `sweep.csv`: all columns, one row per point.
     csv: RowFile,
     /// `sweep.parquet`: the same table as `sweep.csv`.
@@ -89,6 +101,7 @@ impl<'a> Assembly<'a> {
     fn new(
         console: &'a Console,
         plan: &PlanFile,
+        queues: QueueNames,
         output: &Path,
         on_row: &'a mut dyn FnMut(&PointResult, &Focus),
     ) -> Result<Assembly<'a>, Failure> {
@@ -112,6 +125,7 @@ impl<'a> Assembly<'a> {
             console,
             head,
             model_version: plan.model_version,
+            queues,
             csv,
             parquet,
             points,
@@ -138,7 +152,7 @@ impl<'a> Assembly<'a> {
     fn flush(&mut self) -> Result<(), Failure> {
         let is_first = self.total.points == 0;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
-        let mut series = stored_model::series(&chunk, self.model_version);
+        let mut series = stored_model::series(&chunk, &self.queues, self.model_version);
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
 

@@ -7,6 +7,7 @@ use crate::cli::sweep::stream::SweepJob;
 use crate::cli::sweep::totals::{SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total};
 use crate::cli::threads::on_threads;
 use crate::experiment::advice::Focus;
+use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
 use crate::report::rows;
@@ -66,7 +67,9 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
 fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, SweepTotals), Failure> {
     let SweepJob { console, args, sweep, .. } = job;
     let point_count = sweep.points();
-    let prints_csv = job.streams_csv();
+    // The columns are fixed before the first row, because the size of a block depends on the clock.
+    let csv_queues =
+        if job.streams_csv() { Some(on_threads(args.threads, || QueueNames::from_sweep(sweep))?) } else { None };
     let mut kept_rows = Vec::new();
     let mut totals = SweepTotals::default();
 
@@ -81,8 +84,8 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
         let chunk = SweepResult { rows: finished.into_iter().map(|point| point.row).collect(), ..sweep.head() };
         let is_first_chunk = totals.total.points == 0;
         add_to_totals(&mut totals, &chunk, summary_focus.as_ref(), args);
-        if prints_csv {
-            print_csv(console, &chunk, is_first_chunk);
+        if let Some(queues) = &csv_queues {
+            print_csv(console, &chunk, queues, is_first_chunk);
         }
         if row_use.is_csv_the_main_output() {
             // There is no point in going on once stdout has failed.
@@ -121,8 +124,8 @@ fn add_to_totals(totals: &mut SweepTotals, chunk: &SweepResult, focus: Option<&F
 }
 
 /// Prints the rows of `chunk` as CSV. The first chunk of a sweep is preceded by the header.
-fn print_csv(console: &Console, chunk: &SweepResult, is_first: bool) {
-    let series = rows::series(chunk);
+fn print_csv(console: &Console, chunk: &SweepResult, queues: &QueueNames, is_first: bool) {
+    let series = rows::series_with_queues(chunk, queues);
     let header = if is_first { rows::csv_head(&series) } else { String::new() };
     console.print(&(header + &rows::csv_rows(&series)));
 }

@@ -3,7 +3,7 @@
 
 use crate::cli::sweep::plan::PlanFile;
 use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
-use crate::experiment::sweep::{model1, model1_part};
+use crate::experiment::sweep::{QueueNames, model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::{Metrics, is_appended, is_of_requests, is_of_stream_tail};
 use crate::report::parquet;
@@ -16,8 +16,8 @@ const FIRST_WITH_PAIRING_AND_REQUESTS: u32 = 5;
 /// The first model version that recorded `response_p95_s`, the tail latency of a stream of tasks.
 const FIRST_WITH_TAIL_LATENCY: u32 = 8;
 /// Returns the columns of the table of points.
-pub(super) fn series(sweep: &SweepResult, model: u32) -> Vec<Series> {
-    adapt_to_model(rows::series(sweep), sweep, model)
+pub(super) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
+    adapt_to_model(rows::series_with_queues(sweep, queues), sweep, model)
 }
 
 /// Returns the columns of the table of single runs.

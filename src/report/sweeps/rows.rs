@@ -6,6 +6,7 @@ use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::result::is_agents;
+use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::experiment::time_shares::TimeShares;
@@ -102,6 +103,12 @@ const SPEEDUP: [SummaryPart<Interval>; 3] =
 /// An axis has a column named by its path; the axis of team sizes is called `agents`. `agents` and `architecture` are
 /// always present.
 pub fn series(sweep: &SweepResult) -> Vec<Series> {
+    series_with_queues(sweep, &QueueNames::from_rows(&sweep.rows))
+}
+
+/// Returns the columns of some rows of a sweep. `queues` are those of the whole sweep, so that all its rows get the same
+/// columns, however they are divided into blocks.
+pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Vec<Series> {
     let rows = || sweep.rows.iter();
     let mut columns = axis_columns(sweep);
     columns.extend(run_count_columns(sweep));
@@ -112,7 +119,7 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
     }
     columns.extend(speedup_columns(sweep));
     columns.extend(law_columns(sweep));
-    columns.extend(time_share_columns(sweep));
+    columns.extend(time_share_columns(sweep, queues));
     columns.push(Series::text("digest", rows().map(|row| row.digest.to_string())));
 
     // Programs rely on the positions of the columns above: add new ones at the end.
@@ -206,7 +213,7 @@ pub(crate) fn newest_last(columns: Vec<Series>) -> Vec<Series> {
 }
 
 /// Returns the columns of the team's time: the parts of the budget, the causes of waiting, the named queues.
-fn time_share_columns(sweep: &SweepResult) -> Vec<Series> {
+fn time_share_columns(sweep: &SweepResult, queues: &QueueNames) -> Vec<Series> {
     let budget = TimeBudget::default();
     let mut columns = Vec::new();
     for (index, (part, _)) in budget.parts().into_iter().enumerate() {
@@ -216,13 +223,7 @@ fn time_share_columns(sweep: &SweepResult) -> Vec<Series> {
         columns.push(share_column(sweep, &format!("waiting_{cause}"), |shares| shares.causes[index]));
     }
 
-    let mut queues: Vec<&str> = Vec::new();
-    for (queue, _) in sweep.rows.iter().flat_map(|row| &row.shares.queues) {
-        if !queues.contains(&queue.as_str()) {
-            queues.push(queue);
-        }
-    }
-    for queue in queues {
+    for queue in queues.names() {
         columns.push(share_column(sweep, &format!("waiting_queue.{queue}"), |shares| {
             shares.queues.iter().find(|(name, _)| name == queue).map_or(0.0, |(_, share)| *share)
         }));

@@ -1,5 +1,6 @@
 //! Tests of `src/cli`.
 
+mod blocks;
 mod check;
 mod check_contract;
 mod check_edited_sweeps;

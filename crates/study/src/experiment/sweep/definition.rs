@@ -23,7 +23,7 @@ use crate::team::Learned;
 
 /// Sweeps of up to this many points build every scenario before the first run, so that all errors are reported at once.
 /// In larger sweeps every value of every axis is checked, but not every combination.
-const MAX_PREBUILT_POINTS: usize = 4096;
+pub(super) const MAX_PREBUILT_POINTS: usize = 4096;
 
 /// Keys of a scenario that describe it or choose its runs. [`Sweep::identity`] leaves them out of the settings.
 const NOT_SETTINGS: [&str; 10] =
@@ -227,7 +227,7 @@ impl<'a> Sweep<'a> {
     }
 
     /// Returns a sample of the sweep's scenarios in which every value of every axis occurs.
-    fn sample_scenarios(&self) -> Vec<Scenario> {
+    pub(super) fn sample_scenarios(&self) -> Vec<Scenario> {
         // Start from the first point, and vary one axis at a time.
         let first = if self.points() > 0 { self.point(0) } else { PointValues::new() };
         let mut points = vec![first.clone()];

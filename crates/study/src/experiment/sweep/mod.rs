@@ -20,6 +20,7 @@ pub mod model1_part;
 #[cfg(feature = "cli")]
 pub mod part;
 mod points;
+mod queue_names;
 mod quoted;
 mod rivals;
 mod stream;
@@ -31,6 +32,8 @@ pub use job::{Control, Finished};
 pub use points::settings_of;
 pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};
+#[doc(hidden)]
+pub use queue_names::QueueNames;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;
