@@ -587,9 +587,11 @@ fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
         if scenario.is_none() {
             console.note(&format!("{} cannot be read, so it may have changed since the check", result.scenario_name()));
         }
-        // An old baseline that cannot be read is replaced too, and is reported like one that did not exist.
-        let comparison = compare_with_baseline(result).ok().flatten();
-        let summary = comparison.map_or_else(|| "is new".to_owned(), |entry| entry.summary());
+        let summary = match compare_with_baseline(result) {
+            Ok(Some(entry)) => entry.summary(),
+            Ok(None) => "is new".to_owned(),
+            Err(_) => "replaces a baseline that could not be read, so nothing was compared".to_owned(),
+        };
         let from = pending_path(path);
         atomic_file::rename(&from, path).map_err(|error| Failure::Io { path: from, error })?;
         accepted.push((path.display().to_string(), summary));

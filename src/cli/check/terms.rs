@@ -38,7 +38,9 @@ pub(super) fn add_changes(
         result.edits.extend(changes);
     }
     if stored.details.contract.is_none() {
-        result.notes.push(format!("{name}: {}", words::unknown_terms(&stored.recorded)));
+        let reason = words::unknown_terms(&stored.recorded);
+        result.skip("changes to tolerances and assertions", &reason);
+        result.annotate(format!("{name}: {reason}"));
     }
 
     // A check that fails anyway has gained nothing from looser terms.

@@ -97,6 +97,32 @@ fn check_warns_that_old_baseline_cannot_reveal_contract_changes() {
 }
 
 #[test]
+fn junit_and_annotations_say_that_an_old_baseline_cannot_reveal_contract_changes() {
+    const CAVEAT: &str = "cannot tell whether a tolerance was widened or an assertion removed";
+    let folder = recorded_with(JOB, "-n 1,4 -a self_claim");
+    age_baseline(&folder, 8);
+
+    let output = run(&folder, "check --github --junit junit.xml").done();
+
+    let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();
+    assert!(junit.lines().any(|line| line.contains("<skipped") && line.contains(CAVEAT)), "{junit}");
+    assert!(output.lines().any(|line| line.starts_with("::warning") && line.contains(CAVEAT)), "{output}");
+}
+
+#[test]
+fn accept_says_that_it_replaced_an_unreadable_baseline() {
+    let folder = recorded_with(JOB, "-n 1,4 -a self_claim");
+    write(&folder, &JOB.replace("30s", "60s"));
+    run(&folder, "check").exits(1);
+    fs::write(folder.path().join("baselines/job.json"), "<<<<<<< HEAD\n").unwrap();
+
+    let output = run(&folder, "baseline accept").done();
+
+    assert!(output.contains("could not be read") && !output.contains("is new"), "{output}");
+    run(&folder, "check").done();
+}
+
+#[test]
 fn report_uses_profiles_and_prices_stored_by_sweep() {
     let folder = TempDir::new().unwrap();
     write(&folder, &(JOB.replace("{ latency: 30s }", "quick") + "prices: { model: gpt-4o }"));
