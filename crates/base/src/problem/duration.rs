@@ -1,27 +1,19 @@
 //! Notations of a duration: with units (`1h 30m`, `1.5 hours`), as a clock (`1:30:00`), and ISO 8601 (`PT1H30M`).
 
 use crate::problem::decimal::{self, Comma};
+use crate::problem::time_unit::TimeUnit;
 
 // Lengths of the units, in microseconds.
-const SECOND: f64 = 1e6;
-const MINUTE: f64 = 60e6;
-const HOUR: f64 = 3_600e6;
-const DAY: f64 = 86_400e6;
+const SECOND: f64 = TimeUnit::Second.micros();
+const MINUTE: f64 = TimeUnit::Minute.micros();
+const HOUR: f64 = TimeUnit::Hour.micros();
+const DAY: f64 = TimeUnit::Day.micros();
 /// Stands for the previous unit while the first part of a duration is parsed. It is greater than every real unit.
 const NO_PREVIOUS_UNIT: f64 = f64::INFINITY;
 
 /// Returns the length of a unit in microseconds.
 pub(super) fn unit(word: &str) -> Option<f64> {
-    Some(match word.to_lowercase().as_str() {
-        // The micro sign and the Greek letter look the same.
-        "us" | "\u{b5}s" | "\u{3bc}s" | "usec" | "microsecond" | "microseconds" => 1.0,
-        "ms" | "msec" | "msecs" | "millisecond" | "milliseconds" => 1e3,
-        "s" | "sec" | "secs" | "second" | "seconds" => SECOND,
-        "m" | "min" | "mins" | "minute" | "minutes" => MINUTE,
-        "h" | "hr" | "hrs" | "hour" | "hours" => HOUR,
-        "d" | "day" | "days" => DAY,
-        _ => return None,
-    })
+    TimeUnit::from_word(word).map(TimeUnit::micros)
 }
 
 /// Parses a duration in any notation, in seconds.

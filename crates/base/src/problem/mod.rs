@@ -10,6 +10,7 @@ mod note;
 mod one_line;
 pub mod quantity;
 pub mod suggest;
+mod time_unit;
 mod word_list;
 
 use std::fmt;
@@ -19,6 +20,8 @@ use attachments::Attachments;
 pub use decimal::shifted;
 pub use note::{Note, NoteLevel};
 pub use one_line::{is_obeyed, one_line};
+#[doc(hidden)]
+pub use time_unit::TimeUnit;
 #[doc(hidden)]
 pub use word_list::{alternatives, listed};
 

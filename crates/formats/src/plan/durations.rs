@@ -2,11 +2,11 @@
 
 use crate::engine::OrderBy;
 use crate::plan::draft::{PlanSource, problem};
-use crate::plan::fields;
+use crate::plan::fields::TimeField;
 use crate::plan::finished::{FinishedTasks, WorkPeriod};
 use crate::plan::tree::{self, Tree, key_of};
-use crate::problem::{Problem, Problems, quantity};
-use crate::table::{self, ImportContext, SourceFile, timestamp};
+use crate::problem::{Problem, Problems, TimeUnit};
+use crate::table::{self, ImportContext, SourceFile, commas, timestamp, units};
 
 /// Tasks that were marked as finished within this many seconds of each other were marked together.
 const BATCH_SECONDS: f64 = 30.0;
@@ -21,8 +21,8 @@ struct HistoryColumns {
     id: Option<usize>,
     date: Option<usize>,
     time: usize,
-    /// The unit in the name of the time column, such as `min`, or an empty string.
-    time_unit: &'static str,
+    /// The unit in the name of the time column.
+    time_unit: Option<TimeUnit>,
     /// True if any cell of the time column contains a comma.
     has_decimal_commas: bool,
 }
@@ -132,14 +132,12 @@ fn parse_row(
     date: Option<&str>,
 ) -> Result<TimedTask, Box<Problem>> {
     let invalid = |message: String, expected: &str| Box::new(problem(path, line, message, expected));
-    if columns.has_decimal_commas && may_have_thousands_separator(time) {
+    if columns.has_decimal_commas && commas::is_grouped(time, '.') {
         let message = format!("time: {time} is ambiguous, because other times have a decimal comma");
         return Err(invalid(message, "a number without a thousands separator"));
     }
 
-    // A unit in the cell takes precedence over the unit in the column's name.
-    let unit = if has_unit(time) { "" } else { columns.time_unit };
-    let seconds = quantity::duration(&format!("{time}{unit}")).map_err(|why| invalid(format!("time: {why}"), ""))?;
+    let seconds = units::seconds_in(time, columns.time_unit).map_err(|why| invalid(format!("time: {why}"), ""))?;
     let finished_at = match date {
         Some(text) => seconds_since_1970(text)
             .ok_or_else(|| invalid(format!("finished is \"{text}\""), "a date such as 2026-11-01"))?,
@@ -164,23 +162,13 @@ fn find_column(keys: &[String], names: &[&str]) -> Option<usize> {
 
 /// Returns the index and the unit of the first column of times. Columns with `est` in their name are skipped, because
 /// they hold estimates.
-fn find_time_column(keys: &[String]) -> Option<(usize, &'static str)> {
+fn find_time_column(keys: &[String]) -> Option<(usize, Option<TimeUnit>)> {
     let mut measured = keys.iter().enumerate().filter(|(_, key)| !key.contains("est"));
-    measured.find_map(|(index, key)| Some((index, fields::time_unit(key)?)))
+    measured.find_map(|(index, key)| Some((index, TimeField::named(key)?.unit)))
 }
 
 fn seconds_since_1970(text: &str) -> Option<f64> {
     timestamp::parse(text).map(|instant| instant.at.as_secs())
-}
-
-/// Returns true if a point is followed by exactly three digits, as in `1.200`.
-fn may_have_thousands_separator(time: &str) -> bool {
-    time.split_once('.').is_some_and(|(_, rest)| rest.bytes().take_while(u8::is_ascii_digit).count() == 3)
-}
-
-/// Returns false for a bare number, such as `18` or `1.8E+01`.
-fn has_unit(time: &str) -> bool {
-    time.contains(|c: char| c.is_alphabetic() || c == ':') && time.replace(',', ".").parse::<f64>().is_err()
 }
 
 /// Returns the durations of tasks, oldest first, given the end of each and its start if that is known.
@@ -235,14 +223,8 @@ fn parse_duration(key: &str, value: &str) -> Option<f64> {
         return None;
     }
 
-    let key_unit = fields::time_unit(key)?;
+    let key_unit = TimeField::named(key)?.unit;
     // Drops remarks and decoration: `** ~12 min (with tests)` becomes `12 min`.
     let value = value.split(['(', ',', ';']).next()?.trim_matches([' ', '*', '~', '<', '"']);
-    let value_has_unit = value.contains(char::is_alphabetic);
-    if !value_has_unit && key_unit.is_empty() {
-        return None;
-    }
-
-    let unit = if value_has_unit { "" } else { key_unit };
-    quantity::duration(&format!("{value}{unit}")).ok().filter(|seconds| *seconds > 0.0)
+    units::seconds_in(value, key_unit).ok().filter(|seconds| *seconds > 0.0)
 }

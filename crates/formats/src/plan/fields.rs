@@ -6,7 +6,9 @@
 use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlannedSize};
 use crate::plan::format::{PlanEstimates, PlanFormat};
 use crate::plan::tree::{Tree, TreeField, key_of};
-use crate::problem::quantity;
+use crate::problem::{TimeUnit, quantity};
+use crate::table::name_words::is_listed;
+use crate::table::units;
 
 /// Names of the field that holds a task's id, the preferred name first.
 pub(super) const ID: &[&str] =
@@ -32,11 +34,6 @@ const OPEN_STATUSES: &str = "open todo pending new ready backlog planned notstar
     wip review inreview codereview readyforreview readyfordev selectedfordevelopment reopened triage testing drafted \
     contexted error blocked deferred onhold pinned hooked draft false no 0";
 
-/// Returns true if `word` is in the space-separated list `words`.
-fn is_among(words: &str, word: &str) -> bool {
-    words.split(' ').any(|known| known == word)
-}
-
 /// Returns true for the ways to write "nothing" in a cell.
 pub(super) fn is_blank(text: &str) -> bool {
     matches!(key_of(text).as_str(), "" | "none" | "null" | "na" | "nan" | "nothing")
@@ -47,12 +44,12 @@ pub(super) fn looks_like_dependency(field: &TreeField) -> bool {
     let key = field.key.as_str();
     let is_hinted = DEPENDENCY_HINTS.split(' ').any(|hint| key.contains(hint)) && !key.ends_with("count");
     let has_value = !field.value.is_empty() && !matches!(field.value.text(), "true" | "false");
-    has_value && (is_hinted || is_among(DEPENDS_ON_KEYS, key))
+    has_value && (is_hinted || is_listed(key, DEPENDS_ON_KEYS))
 }
 
 /// Returns true for a field with a value that the readers take as a dependency.
 pub(super) fn states_dependency(field: &TreeField) -> bool {
-    !field.value.is_empty() && (is_among(DEPENDS_ON_KEYS, &field.key) || is_among(BLOCKS_KEYS, &field.key))
+    !field.value.is_empty() && (is_listed(&field.key, DEPENDS_ON_KEYS) || is_listed(&field.key, BLOCKS_KEYS))
 }
 
 /// Warns about a field that may order tasks but is not understood.
@@ -73,16 +70,16 @@ pub(super) fn entry(draft: &mut Draft, file: &str, record: &Tree) -> PlanEntry {
         title: record.text_of(TITLE).to_owned(),
         file: file.to_owned(),
         line: record.line(),
-        is_gate: is_among("milestone gate", &key_of(record.text_of(&["issuetype", "type", "kind"]))),
+        is_gate: is_listed(&key_of(record.text_of(&["issuetype", "type", "kind"])), "milestone gate"),
         ..PlanEntry::default()
     };
 
     for field in record.fields().iter().filter(|field| !field.value.is_empty()) {
         let text = field.value.text();
         match field.key.as_str() {
-            key if is_among(DEPENDS_ON_KEYS, key) => entry.depends_on.extend(read_links(draft, file, field)),
-            key if is_among(BLOCKS_KEYS, key) => entry.blocks.extend(read_links(draft, file, field)),
-            key if is_among(FILE_KEYS, key) => entry.files.extend(file_names(&field.value)),
+            key if is_listed(key, DEPENDS_ON_KEYS) => entry.depends_on.extend(read_links(draft, file, field)),
+            key if is_listed(key, BLOCKS_KEYS) => entry.blocks.extend(read_links(draft, file, field)),
+            key if is_listed(key, FILE_KEYS) => entry.files.extend(file_names(&field.value)),
             "parent" | "parentid" | "parenttaskid" | "parentissue" => entry.parent = Some(text.to_owned()),
             "status" | "state" | "done" | "completed" | "passes" => match state(draft, file, field.line, text) {
                 EntryState::Open => {}
@@ -109,7 +106,7 @@ pub(super) fn entry(draft: &mut Draft, file: &str, record: &Tree) -> PlanEntry {
 
 /// Returns true for a time field without a digit above zero. A milestone may have one, but `read_size` would reject it.
 fn is_zero_time(field: &TreeField) -> bool {
-    time_unit(&field.key).is_some() && !field.value.text().contains(|c| matches!(c, '1'..='9'))
+    TimeField::named(&field.key).is_some() && !field.value.text().contains(|c| matches!(c, '1'..='9'))
 }
 
 /// Stores the field in `entry` if it is a size. Otherwise, warns if the field looks like a dependency.
@@ -138,7 +135,7 @@ pub(super) fn state(draft: &mut Draft, file: &str, line: u32, status: &str) -> E
 pub(super) fn usual_state(status: &str) -> Option<EntryState> {
     if is_finished(status) {
         Some(EntryState::Finished)
-    } else if is_among(OPEN_STATUSES, &key_of(status)) || is_blank(status) {
+    } else if is_listed(&key_of(status), OPEN_STATUSES) || is_blank(status) {
         Some(EntryState::Open)
     } else {
         None
@@ -167,7 +164,7 @@ fn set_size(entry: &mut PlanEntry, key: &str, size: PlannedSize, format: PlanFor
 }
 
 pub(super) fn is_finished(status: &str) -> bool {
-    is_among(FINISHED_STATUSES, &key_of(status)) || status.starts_with(['✅', '✓', '✔'])
+    is_listed(&key_of(status), FINISHED_STATUSES) || status.starts_with(['✅', '✓', '✔'])
 }
 
 fn one_or_many(value: &Tree) -> &[Tree] {
@@ -214,37 +211,28 @@ pub(super) fn split_list(text: &str) -> impl Iterator<Item = &str> {
         .filter(|part| !is_blank(part))
 }
 
-/// Returns the unit in the name of a time field: `min` for `time (min)`, empty for `time`. `None` for other fields.
-pub(super) fn time_unit(key: &str) -> Option<&'static str> {
-    // The first match counts, so each stem comes before the shorter stems that it starts with.
-    let stems = [
-        "estimatedtime",
-        "timeestimate",
-        "estimated",
-        "estimate",
-        "originalestimate",
-        "esttime",
-        "est",
-        "duration",
-        "effort",
-        "time",
-    ];
+/// A field that holds how long a task takes.
+#[derive(Clone, Copy)]
+pub(super) struct TimeField {
+    /// The unit in the name of the field, such as minutes for `time (min)`.
+    pub(super) unit: Option<TimeUnit>,
+}
 
-    let after_stem = stems.iter().find_map(|stem| key.strip_prefix(stem));
-    let has_stem = after_stem.is_some();
-    // Skips the word "in" of a name such as `time_in_minutes`.
-    let unit_name = after_stem.unwrap_or(key).trim_start_matches("in");
-    match unit_name {
-        // A full unit may be the whole name of the field.
-        "seconds" => Some("s"),
-        "minutes" => Some("min"),
-        "hours" => Some("h"),
-        // An abbreviated unit needs a stem before it, as in `time_s`.
-        "s" | "sec" | "secs" if has_stem => Some("s"),
-        "m" | "min" | "mins" if has_stem => Some("min"),
-        "h" | "hrs" if has_stem => Some("h"),
-        "" if has_stem => Some(""),
-        _ => None,
+impl TimeField {
+    const STEMS: &str =
+        "estimatedtime timeestimate estimated estimate originalestimate esttime est duration effort time";
+
+    /// Returns `None` if `key` is the name of another field.
+    pub(super) fn named(key: &str) -> Option<TimeField> {
+        if is_listed(key, TimeField::STEMS) {
+            return Some(TimeField { unit: None });
+        }
+
+        // Only the full name of a unit may stand alone, because `ms` may be a milestone and `sec` a section.
+        let bare_unit = TimeUnit::from_word(key).filter(|unit| unit.name() == key);
+        let unit = bare_unit.or_else(|| TimeField::STEMS.split(' ').find_map(|stem| units::after_stem(key, stem)))?;
+        // A column of days counts a person's working days, which do not have 24 hours.
+        (unit != TimeUnit::Day).then_some(TimeField { unit: Some(unit) })
     }
 }
 
@@ -254,15 +242,12 @@ fn read_size(draft: &mut Draft, file: &str, field: &TreeField) -> Option<Planned
         return None;
     }
 
-    let text = without_exponent(with_decimal_point(field.value.text()));
+    let text = field.value.text();
     let is_calls = field.key == "calls";
     let parsed = if is_calls {
-        quantity::number(&text)
-    } else if let Some(unit_in_name) = time_unit(&field.key) {
-        // A unit in the value, as in `2 h` or `1:30`, takes precedence over the unit in the field's name.
-        let value_has_unit = text.contains(|c: char| c.is_alphabetic() || c == ':');
-        let unit = if value_has_unit { "" } else { unit_in_name };
-        quantity::duration(&format!("{text}{unit}"))
+        quantity::number(text)
+    } else if let Some(time_field) = TimeField::named(&field.key) {
+        units::seconds_in(text, time_field.unit)
     } else {
         warn_if_size(draft, file, field);
         return None;
@@ -274,7 +259,7 @@ fn read_size(draft: &mut Draft, file: &str, field: &TreeField) -> Option<Planned
         return Some(if is_calls { PlannedSize::Calls(value) } else { PlannedSize::Seconds(value) });
     }
 
-    report_unusable_size(draft, file, field, &text, parsed.err());
+    report_unusable_size(draft, file, field, text, parsed.err());
     None
 }
 
@@ -302,18 +287,4 @@ fn warn_if_size(draft: &mut Draft, file: &str, field: &TreeField) {
         let message = format!("\"{name}\" is not used; give an agent's time as \"time\", such as 20 min");
         draft.warn_once(file, field.line, message);
     }
-}
-
-/// Rewrites `1.25E+01`, as a spreadsheet may write it, as `12.5`.
-fn without_exponent(text: String) -> String {
-    match text.parse::<f64>() {
-        Ok(number) if text.contains(['e', 'E']) => number.to_string(),
-        _ => text,
-    }
-}
-
-/// Rewrites `1,5 h` as `1.5 h`. A comma before three or more digits stays, because it may group thousands.
-fn with_decimal_point(text: &str) -> String {
-    let decimals = text.split_once(',').map(|(_, fraction)| fraction.bytes().take_while(u8::is_ascii_digit).count());
-    if matches!(decimals, Some(1 | 2)) { text.replacen(',', ".", 1) } else { text.to_owned() }
 }

@@ -9,6 +9,7 @@ use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::tree::{Tree, TreeField, key_of};
 use crate::plan::{fields, jira_text, task_table};
 use crate::problem::plural;
+use crate::table::commas::ungrouped;
 
 /// Columns that identify an issue, the best first. A file for import may have only a summary.
 const ID_COLUMNS: &[&str] = &["issuekey", "workitemkey", "key", "id", "issueid", "workitemid", "summary"];
@@ -166,7 +167,8 @@ fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &SortedMap<Stri
 
         match key {
             "description" => common.push(field.renamed(&field.name, &jira_text::from_wiki(text))),
-            "originalestimate" => common.push(field.renamed("Original estimate (s)", &whole_seconds(text))),
+            // Jira's estimates are whole seconds, so a spreadsheet has added the point in `3.600`.
+            "originalestimate" => common.push(field.renamed("Original estimate (s)", &ungrouped(text, '.'))),
             // The status and the parent were added above.
             "status" => {}
             key if PARENT_COLUMNS.contains(&key) => {}
@@ -190,16 +192,6 @@ fn common_status(row: &Tree) -> Option<&str> {
 
     let is_resolved = !matches!(key_of(row.text_of(&["resolution"])).as_str(), "" | "unresolved");
     Some(if is_resolved { "done" } else { row.text_of(&["status"]) })
-}
-
-/// Jira's estimates are whole seconds, so the point in `3.600` is a thousands separator that a spreadsheet has added.
-fn whole_seconds(text: &str) -> String {
-    let is_grouped = text.split('.').skip(1).all(|group| group.len() == 3);
-    if is_grouped && text.chars().all(|c| c == '.' || c.is_ascii_digit()) {
-        text.replace('.', "")
-    } else {
-        text.to_owned()
-    }
 }
 
 /// Turns an issue of the API into a row of the CSV export.

@@ -7,6 +7,11 @@
 //! Each word list is a string of words that are separated by spaces. A word also matches its plural. In `has`, a word
 //! also matches its spelling as two words: `teamsize` matches `team size`.
 
+use std::sync::LazyLock;
+
+use crate::problem::TimeUnit;
+use crate::table::name_words::{is_listed, words};
+
 /// The surest words for a team size: the number of concurrent requests, or of agents.
 const CONCURRENCY: &str = "concurrency conc agent teammate teamsize";
 /// Members that each send a request and wait for the reply.
@@ -30,8 +35,6 @@ const RATES: &str = "throughput tput thpt thrpt thruput goodput tps rps qps ips 
 /// Things that a rate counts per second.
 const COUNTED_THINGS: &str = "tok token req request op ops msg message tx txn transaction query queries row record item \
     event sample img image frame step iter it kb mb gb ib byte";
-const TIME_UNITS: &str = "s sec second ms msec millisecond milli us µs μs usec microsecond micro ns nsec nanosecond \
-    min minute h hr hour day";
 const TIMES: &str = "time makespan elapsed duration runtime walltime wall wallclock real";
 /// Words that may accompany the name of the time of a whole job.
 const WHOLE_JOB: &str = "total overall execution exec run running clock completion parallel taken in t tn n";
@@ -101,6 +104,16 @@ pub(super) struct ColumnName {
     is_per_counted_unit: bool,
 }
 
+/// Returns the list of the units of time that make a name that of a time. `m`, `d` and `nano` more often name the
+/// dimension of a problem or the size of a model.
+fn time_units() -> &'static str {
+    static LIST: LazyLock<String> = LazyLock::new(|| {
+        let spellings = TimeUnit::ALL.iter().flat_map(|unit| unit.spellings()).copied();
+        spellings.filter(|word| !is_listed(word, "m d nano")).collect::<Vec<_>>().join(" ")
+    });
+    &LIST
+}
+
 /// Returns true if `word` is in `list`, or is the plural of a listed word with more than two letters.
 fn is_in(word: &str, list: &str) -> bool {
     list.split(' ').any(|known| match word.strip_prefix(known) {
@@ -132,14 +145,13 @@ fn is_measure_word(word: &str) -> bool {
     }
     let other_words = "per speedup rate input output prompt prefill decode gen generation pp tg tpot itl agg aggregate";
     let lists =
-        [RATES, COUNTED_THINGS, TIME_UNITS, TIMES, LATENCIES, TIME_PARTS, WHOLE_JOB, MEMBERS, EXTREMES, other_words];
+        [RATES, COUNTED_THINGS, time_units(), TIMES, LATENCIES, TIME_PARTS, WHOLE_JOB, MEMBERS, EXTREMES, other_words];
     is_percentile(word) || is_in_any(word, &lists) || is_in_any(word, &[MEANS, MEDIANS])
 }
 
 /// Returns true for a number, and for a singular such as `run` or `index`.
 fn is_numbering_word(word: &str) -> bool {
-    word.parse::<u32>().is_ok()
-        || [REPETITIONS, NUMBERING].iter().any(|list| list.split(' ').any(|known| known == word))
+    word.parse::<u32>().is_ok() || [REPETITIONS, NUMBERING].iter().any(|list| is_listed(word, list))
 }
 
 /// Returns true for a high percentile such as `p95`, `99th` or `99`. The median does not count.
@@ -151,21 +163,8 @@ fn is_percentile(word: &str) -> bool {
 impl ColumnName {
     /// Splits a name: `numThreads` is "num threads", and `Requests/s` is "requests per s".
     pub(super) fn new(name: &str) -> ColumnName {
-        let mut spaced = String::new();
-        let mut previous_char = ' ';
-        for c in name.chars() {
-            match c {
-                '/' => spaced.push_str(" per "),
-                '%' => spaced.push_str(" percent "),
-                '#' => spaced.push_str(" num "),
-                _ if !c.is_alphanumeric() => spaced.push(' '),
-                _ if previous_char.is_lowercase() && c.is_uppercase() => spaced.extend([' ', c]),
-                _ => spaced.push(c),
-            }
-            previous_char = c;
-        }
-
-        let words = spaced.to_lowercase().split_whitespace().flat_map(split_count_prefix).collect();
+        let spelled_out = name.replace('/', " per ").replace('%', " percent ").replace('#', " num ");
+        let words = words(&spelled_out).iter().flat_map(|word| split_count_prefix(word)).collect();
         ColumnName { words, is_per_counted_unit: false }
     }
 
@@ -174,7 +173,7 @@ impl ColumnName {
     pub(super) fn relate_to_count(&mut self, count: &ColumnName) {
         let words_after_per = self.words.windows(2).filter(|pair| pair[0] == "per").map(|pair| pair[1].as_str());
         // Words of one or two letters are ignored.
-        let mut units = words_after_per.filter(|unit| unit.len() > 2 && !is_in_any(unit, &[TIME_UNITS, TIMES]));
+        let mut units = words_after_per.filter(|unit| unit.len() > 2 && !is_in_any(unit, &[time_units(), TIMES]));
         if units.any(|unit| count.has(unit)) && !count.is_repetition() {
             self.is_per_counted_unit = true;
         }
@@ -209,7 +208,7 @@ impl ColumnName {
 
     /// Returns true if the name is a single word of the list, and not its plural.
     fn is_exactly(&self, list: &str) -> bool {
-        matches!(&self.words[..], [word] if list.split(' ').any(|known| known == word))
+        matches!(&self.words[..], [word] if is_listed(word, list))
     }
 
     /// Returns true if the name has only words of `list`, words for members, and words such as `num` or `active`.
@@ -294,12 +293,12 @@ impl ColumnName {
     fn is_per_time(&self) -> bool {
         // As in `cycles/wall_second`.
         let is_per_clock_time = self.words.windows(3).any(|words| {
-            words[0] == "per" && is_in(&words[1], "wall wallclock real elapsed") && is_in(&words[2], TIME_UNITS)
+            words[0] == "per" && is_in(&words[1], "wall wallclock real elapsed") && is_in(&words[2], time_units())
         });
         let names_time = self.has(TIMES) || self.has(LATENCIES);
 
         is_per_clock_time
-            || self.has_pair("per", TIME_UNITS)
+            || self.has_pair("per", time_units())
             || self.has("persec persecond")
             || (!names_time && self.has_count_per_second())
     }
@@ -387,7 +386,7 @@ impl ColumnName {
     /// Returns true for a name such as `elapsed`, `sort_ms` or `T(n)`.
     fn names_time(&self) -> bool {
         // `min` is a unit only if it is the whole name; otherwise it may mean the minimum.
-        let is_unit = |word: &String| is_in(word, TIME_UNITS) && (word != "min" || self.words.len() == 1);
+        let is_unit = |word: &String| is_in(word, time_units()) && (word != "min" || self.words.len() == 1);
         self.has(TIMES) || self.words.iter().any(is_unit) || self.is_exactly("t tn") || self.words == ["t", "n"]
     }
 
@@ -398,7 +397,7 @@ impl ColumnName {
         let is_whole = match self.measure() {
             // A bare `t` is too vague to count as the time of the whole job.
             Some(Measure::Time) if self.is_exactly("t") => false,
-            Some(Measure::Time) => self.has_only(&[TIMES, TIME_UNITS, WHOLE_JOB, MEANS, MEDIANS, EXTREMES]),
+            Some(Measure::Time) => self.has_only(&[TIMES, time_units(), WHOLE_JOB, MEANS, MEDIANS, EXTREMES]),
             Some(Measure::Rate) => !self.has("input prompt prefill pp kb byte received sent read write"),
             _ => !self.has("tpot itl token"),
         };
@@ -417,7 +416,9 @@ impl ColumnName {
     /// Returns the words of the name, except words for a statistic or a unit of time: `mean_time_ms` gives "time".
     pub(super) fn stem(&self) -> Vec<&str> {
         let words = self.words.iter().map(String::as_str);
-        words.filter(|word| !is_in_any(word, &[MEANS, MEDIANS, EXTREMES, TIME_UNITS]) && !is_percentile(word)).collect()
+        words
+            .filter(|word| !is_in_any(word, &[MEANS, MEDIANS, EXTREMES, time_units()]) && !is_percentile(word))
+            .collect()
     }
 
     /// Returns true for a *figure*: a name such as `latency` that sounds like a result, not like a setting.
@@ -472,7 +473,7 @@ impl ColumnName {
             _ => false,
         };
         // Names such as `standard_error` and `allowed_failures` count nothing.
-        let has_other_meaning = self.has_any(&[TIMES, TIME_UNITS, LATENCIES, SPREADS, "max allowed standard"]);
+        let has_other_meaning = self.has_any(&[TIMES, time_units(), LATENCIES, SPREADS, "max allowed standard"]);
         self.is_failures() || (names_kind_of_failure && !has_other_meaning)
     }
 

@@ -163,8 +163,7 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
     ]),
     (ColumnRole::Date, NameScope::CallTable, &["date", "startdate"]),
     (ColumnRole::Duration, NameScope::AnswerTable, &[
-        "seconds", "time s", "latency s", "duration s", "elapsed s", "working time", "total time", "duration",
-        "latency", "elapsed",
+        "working time", "total time", "duration", "latency", "elapsed",
     ]),
     (ColumnRole::Duration, NameScope::CallTable, &[
         "duration", "latency", "elapsed", "elapsedtime", "totaltime", "apitime", "e2elatency", "e2el", "requestlatency",

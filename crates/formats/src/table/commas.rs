@@ -65,7 +65,7 @@ impl Commas {
         let mut meanings: Vec<Commas> = columns.iter().map(|cells| Commas::infer(cells, separator, given)).collect();
         if meanings.contains(&Commas::Decimal) && given.is_none() {
             for (meaning, cells) in meanings.iter_mut().zip(columns) {
-                let may_have_thousands_points = *meaning == Commas::Absent && grouped_numbers(cells).is_some();
+                let may_have_thousands_points = *meaning == Commas::Absent && grouped_numbers(cells, '.').is_some();
                 if meaning.is_unclear() || may_have_thousands_points {
                     *meaning = Commas::Decimal;
                 }
@@ -81,6 +81,36 @@ impl Commas {
             Commas::Unclear if separator == Some(b',') => Commas::Thousands,
             Commas::Absent => meaning_of_points(cells),
             other => other,
+        }
+    }
+
+    /// Revises the meaning in a column of counts. A count has no fraction, so the separator in `1.200` or `1,200` must
+    /// group thousands. `1.000` beside `780` stays unclear.
+    pub(crate) fn of_counts(self, cells: &[CellValue]) -> Commas {
+        match self {
+            Commas::Unclear if would_have_fractions(cells, ',') => Commas::Thousands,
+            // Points group thousands in the notation that has decimal commas.
+            Commas::Absent | Commas::UnclearPoints if would_have_fractions(cells, '.') => Commas::Decimal,
+            Commas::Absent => meaning_of_points(cells),
+            other => other,
+        }
+    }
+
+    /// Takes an unclear separator for a thousands separator.
+    pub(crate) fn or_thousands(self) -> Commas {
+        match self {
+            Commas::Unclear => Commas::Thousands,
+            Commas::UnclearPoints => Commas::Decimal,
+            clear => clear,
+        }
+    }
+
+    /// Takes an unclear separator for a decimal separator.
+    pub(crate) fn or_decimals(self) -> Commas {
+        match self {
+            Commas::Unclear => Commas::Decimal,
+            Commas::UnclearPoints => Commas::Absent,
+            clear => clear,
         }
     }
 
@@ -143,7 +173,7 @@ fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Returns a text without the spaces between groups of three digits: `1 250 s` is `1250 s`.
+/// Returns a text without the spaces or apostrophes between groups of three digits: `1 250 s` is `1250 s`.
 fn without_spaces(text: &str) -> Cow<'_, str> {
     if !text.char_indices().any(|(index, c)| is_grouping_space(text, index, c)) {
         return Cow::Borrowed(text);
@@ -151,9 +181,9 @@ fn without_spaces(text: &str) -> Cow<'_, str> {
     text.char_indices().filter(|&(index, c)| !is_grouping_space(text, index, c)).map(|(_, c)| c).collect()
 }
 
-/// Returns true if the character `c` at `index` is a space between a digit and a group of three digits.
+/// Returns true if the character `c` at `index` is a space or an apostrophe between a digit and a group of three digits.
 fn is_grouping_space(text: &str, index: usize, c: char) -> bool {
-    c.is_whitespace()
+    (c.is_whitespace() || matches!(c, '\'' | '\u{2019}'))
         && text[..index].ends_with(|c: char| c.is_ascii_digit())
         && leading_digits(&text[index + c.len_utf8()..]) == 3
 }
@@ -188,7 +218,7 @@ pub(super) fn has_same_ratios_in_both_readings(cells: &[CellValue]) -> bool {
 /// Infers the meaning of points in a column without commas. They may separate thousands if each precedes a group of
 /// three digits, and some numbers have no point.
 fn meaning_of_points(cells: &[CellValue]) -> Commas {
-    let Some(with_points) = grouped_numbers(cells) else { return Commas::Absent };
+    let Some(with_points) = grouped_numbers(cells, '.') else { return Commas::Absent };
     if with_points.iter().any(|text| text.matches('.').count() > 1) {
         return Commas::Decimal;
     }
@@ -196,17 +226,29 @@ fn meaning_of_points(cells: &[CellValue]) -> Commas {
     if has_plain { Commas::UnclearPoints } else { Commas::Absent }
 }
 
-/// Returns the numbers with points of a column, if every point separates a group of three digits.
-fn grouped_numbers(cells: &[CellValue]) -> Option<Vec<&str>> {
-    let with_points: Vec<&str> = texts(cells).map(without_unit).filter(|text| text.contains('.')).collect();
-    (!with_points.is_empty() && with_points.iter().all(|text| is_grouped(text))).then_some(with_points)
+/// Returns the numbers of a column that contain `mark`, if it separates a group of three digits in all of them.
+fn grouped_numbers(cells: &[CellValue], mark: char) -> Option<Vec<&str>> {
+    let marked: Vec<&str> = texts(cells).map(without_unit).filter(|text| text.contains(mark)).collect();
+    (!marked.is_empty() && marked.iter().all(|text| is_grouped(text, mark))).then_some(marked)
 }
 
-/// Returns true for `1.250` and `-12.500.000`, but not for `0.250` or `1.25`.
-fn is_grouped(text: &str) -> bool {
-    let mut parts = text.split('.');
-    let first = parts.next().unwrap_or_default().trim_start_matches('-');
-    first.len() <= 3 && first != "0" && is_digits(first) && parts.all(|part| part.len() == 3 && is_digits(part))
+/// Returns true if `mark` may group thousands in a column, and would leave a fraction as a decimal separator.
+fn would_have_fractions(cells: &[CellValue], mark: char) -> bool {
+    grouped_numbers(cells, mark).is_some_and(|numbers| numbers.iter().any(|number| !number.ends_with("000")))
+}
+
+/// Returns true if `mark` may separate thousands in a number, which may end in a unit. The point may in `1.250` and
+/// `-12.500.000`, but not in `0.250` or `1.25`.
+pub(crate) fn is_grouped(text: &str, mark: char) -> bool {
+    let Some((first, groups)) = without_unit(text).split_once(mark) else { return false };
+    let first = first.trim_start_matches('-');
+    let is_first_group = first.len() <= 3 && first != "0" && is_digits(first);
+    is_first_group && groups.split(mark).all(|group| group.len() == 3 && is_digits(group))
+}
+
+/// Removes `mark` from a single number if it may separate thousands there.
+pub(crate) fn ungrouped(text: &str, mark: char) -> Cow<'_, str> {
+    if is_grouped(text, mark) { Cow::Owned(text.replace(mark, "")) } else { Cow::Borrowed(text) }
 }
 
 fn texts(cells: &[CellValue]) -> impl Iterator<Item = &str> {

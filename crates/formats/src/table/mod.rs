@@ -26,6 +26,7 @@ mod long;
 mod measurement_columns;
 mod measurement_plan;
 pub mod measurements;
+pub(crate) mod name_words;
 #[cfg(feature = "parquet")]
 mod parquet_guard;
 #[cfg(feature = "parquet")]
@@ -47,6 +48,7 @@ mod thrift;
 pub mod timestamp;
 pub mod totals;
 mod unit_column;
+pub(crate) mod units;
 mod wide;
 #[cfg(feature = "recordings")]
 mod workbook;

@@ -1,14 +1,15 @@
 //! Reads a table of experimental results without choosing any columns. Every column comes with its texts, its numbers
 //! in standard units, and a hint at its meaning. The caller then matches the columns to its own settings and results.
 
-use crate::problem::Problems;
+use crate::problem::{Problems, TimeUnit};
 use crate::table::cells::CellValue;
 use crate::table::column_name::Measure;
-use crate::table::commas::Commas;
+use crate::table::commas::{Commas, is_grouped};
 use crate::table::containers::{self, WantedTitles};
+use crate::table::name_words::words;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{Survey, plain};
-use crate::table::{format, hyperfine, unit_column};
+use crate::table::{format, hyperfine, unit_column, units};
 
 /// A suffix of a column name that scales the numbers in the column, as `_k` does in `tokens_k`.
 struct Multiplier {
@@ -114,8 +115,9 @@ fn read_survey(file: &SourceFile, context: &mut ImportContext) -> Survey {
 fn convert_to_standard_units(columns: &mut [ResultColumn]) {
     let unit_column = columns.iter().find(|column| column.hint == ColumnHint::Unit);
     let row_units: Vec<Option<String>> = unit_column.map(|column| column.texts.clone()).unwrap_or_default();
+    let titles: Vec<String> = columns.iter().map(|column| column.title.clone()).collect();
     for column in columns.iter_mut().filter(|column| column.hint != ColumnHint::Unit) {
-        column.convert_units(&row_units);
+        column.convert_units(&titles, &row_units);
         column.apply_multiplier();
     }
 }
@@ -162,11 +164,10 @@ fn read_column(survey: &Survey, index: usize, notation: Commas) -> ResultColumn 
     // The survey reads `12,000` as thousands, which is certain for tokens.
     let commas_are_thousands = notation == Commas::Unclear && surveyed.name.has("token");
     let name = plain(&surveyed.title);
-    let words: Vec<&str> = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
 
     ResultColumn {
         title: surveyed.title.clone(),
-        name: words.join("_"),
+        name: words(&name).join("_"),
         hint: infer_hint(survey, index),
         texts: survey.table.column(index).iter().map(cell_text).collect(),
         numbers,
@@ -204,12 +205,6 @@ fn ends_with_unit(text: &str) -> bool {
     text.ends_with(char::is_alphabetic)
 }
 
-/// Returns true for a text such as `1,250` or `1.250`, whose separator may mark either decimals or thousands.
-fn has_ambiguous_separator(text: &str) -> bool {
-    let after_separator = text.split([',', '.']).nth(1);
-    after_separator.is_some_and(|digits| digits.len() == 3)
-}
-
 impl ResultColumn {
     /// Applies the multiplier of a title such as `Tokens (k)` to the cells that have no unit of their own, and removes
     /// the multiplier from the name.
@@ -221,7 +216,7 @@ impl ResultColumn {
 
         // In a name such as `cost_per_token_m`, the suffix does not scale the numbers.
         let is_ratio = self.name.contains("per");
-        let is_ambiguous = self.texts.iter().flatten().any(|text| has_ambiguous_separator(text));
+        let is_ambiguous = self.texts.iter().flatten().any(|text| is_grouped(text, ',') || is_grouped(text, '.'));
         if is_ratio || is_ambiguous {
             return;
         }
@@ -237,10 +232,11 @@ impl ResultColumn {
 
     /// Converts times to seconds and percentages to fractions. A time without a unit takes the unit of the title, or
     /// else the row's entry in `row_units`.
-    fn convert_units(&mut self, row_units: &[Option<String>]) {
+    fn convert_units(&mut self, titles: &[String], row_units: &[Option<String>]) {
         let is_time = matches!(self.hint, ColumnHint::Time(_));
-        // The `min` of `min_time` means the minimum, not minutes.
-        let title_scale = self.name.trim_start_matches("min_").rsplit('_').find_map(unit_column::seconds);
+        let title_unit = units::stated_in(&words(&self.title));
+        let means_minimum = title_unit == Some(TimeUnit::Minute) && units::is_minimum(&self.title, titles);
+        let title_scale = if means_minimum { None } else { title_unit.map(TimeUnit::seconds) };
         let is_percent = self.title.contains('%') || self.name.ends_with("_pct") || self.name.ends_with("_percent");
 
         for (row, (number, text)) in self.numbers.iter_mut().zip(&self.texts).enumerate() {

@@ -3,22 +3,19 @@
 
 use std::fmt::Write;
 
-use crate::problem::Problems;
 use crate::problem::quantity::{self, duration};
+use crate::problem::{Problems, TimeUnit};
 use crate::scaling::Proportion;
 use crate::table::SourceFile;
 use crate::table::cells::{CellValue, DataTable};
-use crate::table::format;
+use crate::table::column_vocabulary::fold;
 use crate::table::source::ImportContext;
+use crate::table::{format, units};
 
 /// The assumed coefficient of variation (standard deviation divided by mean) of an attempt's latency. A summary does
 /// not contain this figure, so it is copied from the built-in model profile named `plain`.
 pub const ASSUMED_SPREAD: f64 = 0.5;
 
-/// The accepted titles of the time column, each with the seconds per unit if the title is a unit. A cell with its own
-/// unit, such as `3h20m`, is accepted under any of these titles.
-const TIME_TITLES: [(&str, Option<f64>); 4] =
-    [("hours", Some(3_600.0)), ("minutes", Some(60.0)), ("seconds", Some(1.0)), ("time", None)];
 /// The largest count that a cell may hold.
 const MAX_COUNT: u64 = 1_000_000_000;
 /// The longest time that a cell may hold, in seconds.
@@ -97,8 +94,8 @@ impl SummaryColumns {
     fn find(all_titles: &[String]) -> Option<SummaryColumns> {
         let find_title = |name: &str| all_titles.iter().find(|title| title.trim().eq_ignore_ascii_case(name)).cloned();
         let tasks = find_title("tasks")?;
-        let (time, seconds_per_unit) =
-            TIME_TITLES.iter().find_map(|&(name, unit)| find_title(name).map(|title| (title, unit)))?;
+        let (time, unit) = find_time_title(all_titles)?;
+        let seconds_per_unit = unit.map(TimeUnit::seconds);
         let agents = find_title("agents");
         let failures = find_title("failures");
 
@@ -106,6 +103,21 @@ impl SummaryColumns {
         let titles = [Some(tasks), Some(time), agents, failures].into_iter().flatten().collect();
         Some(SummaryColumns { titles, seconds_per_unit, has_failures })
     }
+}
+
+/// Finds the title of the time column and its unit. The title is a unit such as `hours`, or `time` with or without a
+/// unit. A cell with its own unit, such as `3h20m`, is accepted under any of these titles.
+fn find_time_title(titles: &[String]) -> Option<(String, Option<TimeUnit>)> {
+    for unit in [TimeUnit::Hour, TimeUnit::Minute, TimeUnit::Second] {
+        if let Some(title) = titles.iter().find(|title| fold(title) == unit.name()) {
+            return Some((title.clone(), Some(unit)));
+        }
+    }
+    if let Some(title) = titles.iter().find(|title| fold(title) == "time") {
+        return Some((title.clone(), None));
+    }
+    let mut candidates = titles.iter().filter(|title| !units::is_minimum(title, titles));
+    candidates.find_map(|title| Some((title.clone(), Some(units::after_stem(&fold(title), "time")?))))
 }
 
 /// Reads the figures of a table and reports its problems to `context`.

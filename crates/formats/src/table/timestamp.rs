@@ -5,6 +5,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, fmt::temporal::DateTimeParser};
 
 use crate::engine::Time;
+use crate::problem::TimeUnit;
 
 /// Latest accepted time, in the year 2255.
 pub const LATEST: Time = Time::LONGEST;
@@ -18,34 +19,13 @@ pub struct Instant {
     pub has_zone: bool,
 }
 
-/// Unit of a numeric time since 1970.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum EpochUnit {
-    Seconds,
-    Millis,
-    Micros,
-    Nanos,
-}
-
-impl EpochUnit {
-    /// Infers the unit from the size of the number. This is correct for every time from 1974 to [`LATEST`].
-    pub(crate) fn of(number: f64) -> EpochUnit {
-        match number {
-            1e17.. => EpochUnit::Nanos,
-            1e14.. => EpochUnit::Micros,
-            1e11.. => EpochUnit::Millis,
-            _ => EpochUnit::Seconds,
-        }
-    }
-
-    /// Converts a number in this unit to microseconds.
-    pub(crate) fn to_micros(self, number: f64) -> f64 {
-        match self {
-            EpochUnit::Seconds => number * 1e6,
-            EpochUnit::Millis => number * 1e3,
-            EpochUnit::Micros => number,
-            EpochUnit::Nanos => number / 1e3,
-        }
+/// Infers the unit of a numeric time since 1970 from its size. This is correct for every time from 1974 to [`LATEST`].
+pub(crate) fn epoch_unit(number: f64) -> TimeUnit {
+    match number {
+        1e17.. => TimeUnit::Nanosecond,
+        1e14.. => TimeUnit::Microsecond,
+        1e11.. => TimeUnit::Millisecond,
+        _ => TimeUnit::Second,
     }
 }
 

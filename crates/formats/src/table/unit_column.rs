@@ -1,7 +1,7 @@
 //! A column that gives the unit of each measurement, as `unit` does in `8,850,ms`.
 
 use crate::engine::{OrderBy, SortedMap, SortedSet};
-use crate::problem::one_line;
+use crate::problem::{TimeUnit, one_line};
 use crate::table::format;
 use crate::table::source::{ImportContext, SourceFile};
 
@@ -15,16 +15,7 @@ pub(super) type Scales = SortedMap<u32, f64>;
 
 /// Returns the length of a unit of time in seconds, such as 60 for `min`. Returns `None` for any other text.
 pub(super) fn seconds(unit: &str) -> Option<f64> {
-    Some(match unit.to_lowercase().trim_end_matches("/op") {
-        "ns" | "nsec" | "nanosecond" | "nanoseconds" => 1e-9,
-        "us" | "µs" | "μs" | "usec" | "microsecond" | "microseconds" => 1e-6,
-        "ms" | "msec" | "millisecond" | "milliseconds" => 1e-3,
-        "s" | "sec" | "secs" | "second" | "seconds" => 1.0,
-        "m" | "min" | "mins" | "minute" | "minutes" => 60.0,
-        "h" | "hr" | "hrs" | "hour" | "hours" => 3_600.0,
-        "d" | "day" | "days" => 86_400.0,
-        _ => return None,
-    })
+    TimeUnit::from_word(unit.to_lowercase().trim_end_matches("/op")).map(TimeUnit::seconds)
 }
 
 /// Looks among the `candidates` for a column that gives several different units for the column `measurement`.

@@ -4,12 +4,13 @@
 //! has the best name first.
 
 use crate::engine::SortedSet;
+use crate::problem::TimeUnit;
 use crate::table::answers::graded::{grade, outcome};
 use crate::table::cells::CellValue;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
-use crate::table::format;
 use crate::table::source::{Head, ImportContext, SourceFile, inner_extension};
 use crate::table::survey::plain;
+use crate::table::{format, units};
 
 /// Names that are separated by `|`.
 pub(super) type KnownNames = &'static str;
@@ -101,7 +102,27 @@ fn named_grades(names: &[String]) -> Vec<usize> {
 
 /// Returns the indices of the columns with input tokens, output tokens, seconds and cost, each with the best first.
 pub(super) fn amounts(names: &[String]) -> [Vec<usize>; 4] {
-    AMOUNTS.map(|role| named(names, column_vocabulary::names(role, NameScope::AnswerTable)))
+    AMOUNTS.map(|role| {
+        let known = column_vocabulary::names(role, NameScope::AnswerTable);
+        let with_unit = if role == ColumnRole::Duration { durations_with_unit(names, known) } else { Vec::new() };
+        [with_unit, named(names, known)].concat()
+    })
+}
+
+/// Returns the indices of the columns whose name is a unit of time, or one of the `stems` followed by a unit.
+fn durations_with_unit(names: &[String], stems: &[&str]) -> Vec<usize> {
+    let forms: Vec<String> = names.iter().map(|name| normalize_name(name)).collect();
+    let is_unit = |form: &String| TimeUnit::from_word(form).is_some_and(|unit| unit.name() == form);
+    let mut columns = Vec::from_iter(forms.iter().position(is_unit));
+
+    // A bare `time` may be a time stamp, so it is not among the stems.
+    for stem in ["time"].iter().chain(stems).map(|stem| normalize_name(stem)) {
+        let has_stem_and_unit = |&column: &usize| {
+            units::after_stem(&forms[column], &stem).is_some() && !units::is_minimum(&names[column], names)
+        };
+        columns.extend((0..names.len()).find(has_stem_and_unit));
+    }
+    columns
 }
 
 /// Returns the indices of all columns with a known name.

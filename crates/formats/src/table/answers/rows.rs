@@ -1,8 +1,8 @@
 //! Reads the rows of a table of graded answers.
 
 use crate::engine::SortedSet;
-use crate::problem::plural;
 use crate::problem::quantity::duration;
+use crate::problem::{TimeUnit, plural};
 use crate::table::answers::attempts;
 use crate::table::answers::graded::{AnswerUsage, GradedAnswer, grade, outcome};
 use crate::table::answers::layout::{AnswerLayout, text_of};
@@ -12,9 +12,10 @@ use crate::table::answers::names::{
 use crate::table::cells::{CellValue, DataTable};
 use crate::table::commas::Commas;
 use crate::table::measurement_columns::listed;
+use crate::table::name_words::words;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::team_runs;
-use crate::table::{format, totals};
+use crate::table::{format, totals, units};
 
 /// Among this many leading columns, all are read. Later columns are read only if they have known names.
 const MAX_UNKNOWN_COLUMNS: usize = 30;
@@ -28,6 +29,8 @@ struct AmountColumns {
     output_tokens: Option<usize>,
     seconds: Option<usize>,
     cost: Option<usize>,
+    /// The unit in the name of the column `seconds`.
+    time_unit: Option<TimeUnit>,
 }
 
 impl AmountColumns {
@@ -35,7 +38,8 @@ impl AmountColumns {
     fn find(names: &[String]) -> AmountColumns {
         let [input_tokens, output_tokens, seconds, cost] =
             names::amounts(names).map(|columns| columns.first().copied());
-        AmountColumns { input_tokens, output_tokens, seconds, cost }
+        let time_unit = seconds.and_then(|column| units::stated_in(&words(&names[column])));
+        AmountColumns { input_tokens, output_tokens, seconds, cost, time_unit }
     }
 
     fn all(self) -> [Option<usize>; 4] {
@@ -160,46 +164,10 @@ fn normalize_numbers(table: &mut DataTable, names: &[String], amounts: AmountCol
     for ((column, inferred), is_count) in amounts.all().into_iter().zip(inferred).zip(holds_counts) {
         let Some(column) = column else { continue };
         let notation =
-            if is_count { count_notation(inferred, table.column(column)) } else { decimal_notation(inferred) };
+            if is_count { inferred.of_counts(table.column(column)).or_thousands() } else { inferred.or_decimals() };
         context.notes.extend(notation.in_words(&names[column]));
         table.replace(column, |cell| notation.plain(cell));
     }
-}
-
-/// Settles the notation of a column of whole numbers, where an unclear separator can only group thousands.
-fn count_notation(inferred: Commas, cells: &[CellValue]) -> Commas {
-    match inferred {
-        Commas::Unclear => Commas::Thousands,
-        // Points group thousands in the notation that has decimal commas.
-        Commas::UnclearPoints => Commas::Decimal,
-        Commas::Absent if has_thousands_points(cells) => Commas::Decimal,
-        clear => clear,
-    }
-}
-
-/// Settles the notation of a column that may have fractions. An unclear separator is taken for the decimal sign.
-fn decimal_notation(inferred: Commas) -> Commas {
-    match inferred {
-        Commas::Unclear => Commas::Decimal,
-        Commas::UnclearPoints => Commas::Absent,
-        clear => clear,
-    }
-}
-
-/// Returns true if the points in a column of counts group thousands, as in `1.200`. If every point is followed by
-/// `000`, as in `250.000`, the points are taken for decimal points.
-fn has_thousands_points(cells: &[CellValue]) -> bool {
-    let mut has_nonzero_group = false;
-    for cell in cells {
-        let CellValue::Text(text) = cell else { continue };
-        let Some((first, rest)) = text.split_once('.') else { continue };
-        let is_grouped = first.len() <= 3 && first != "0" && rest.split('.').all(|group| group.len() == 3);
-        if !is_grouped {
-            return false;
-        }
-        has_nonzero_group |= rest != "000";
-    }
-    has_nonzero_group
 }
 
 /// A table whose layout is known, from which the answers are read.
@@ -306,8 +274,9 @@ impl AnswerRows<'_> {
         let text = self.text(row, column)?;
         let mut amount = CellValue::from_text(text.trim_start_matches('$')).number();
         // Only a time may have a unit.
-        if amount.is_none() && self.amounts.seconds == Some(column) {
-            amount = duration(&text).ok();
+        if self.amounts.seconds == Some(column) {
+            let seconds_per_unit = self.amounts.time_unit.map_or(1.0, TimeUnit::seconds);
+            amount = amount.map(|number| number * seconds_per_unit).or_else(|| duration(&text).ok());
         }
 
         let amount = amount.filter(|amount| (0.0..=MAX_AMOUNT).contains(amount));

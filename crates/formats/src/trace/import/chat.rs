@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::plural;
 use crate::table::json::{number, text};
-use crate::table::timestamp::EpochUnit;
+use crate::table::timestamp::epoch_unit;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
@@ -279,13 +279,13 @@ fn recorded_if(is_present: bool) -> Quality {
     if is_present { Quality::Recorded } else { Quality::Absent }
 }
 
-/// Returns the time at a path: RFC 3339, or a number since 1970 in any [`EpochUnit`].
+/// Returns the time at a path: RFC 3339, or a number since 1970 in the unit that [`epoch_unit`] infers.
 pub(super) fn time(value: &Value, path: &str) -> Option<Time> {
     if let Some(instant) = text(value, path).and_then(timestamp::parse) {
         return Some(instant.at);
     }
     let number = number(value, path).filter(|number| *number > 0.0)?;
-    let us = EpochUnit::of(number).to_micros(number);
+    let us = epoch_unit(number).to_micros(number);
     (us <= timestamp::LATEST.as_us() as f64).then(|| Time::from_us_f64(us))
 }
 

@@ -1,5 +1,6 @@
 //! The names of the fields of a call. Tables and spans accept the same ones.
 
+use crate::problem::TimeUnit;
 use crate::trace::import::spans::dialects::SpanField;
 
 /// Other spellings, each with the documented name.
@@ -26,7 +27,7 @@ const SPELLINGS: [(&str, &str); 18] = [
 
 /// The fields that spans have. Each row has a documented name, a notation (the `ms` of `duration:ms=..`, or nothing),
 /// and the field that the two select.
-const SPAN_FIELDS: [(&str, &str, SpanField); 30] = [
+const SPAN_FIELDS: [(&str, &str, SpanField); 26] = [
     ("id", "", SpanField::Id),
     ("run", "", SpanField::Trace),
     ("parent", "", SpanField::Parent),
@@ -34,10 +35,6 @@ const SPAN_FIELDS: [(&str, &str, SpanField); 30] = [
     ("start", "", SpanField::Start),
     ("end", "", SpanField::End),
     ("duration", "", SpanField::Duration),
-    ("duration", "s", SpanField::DurationSeconds),
-    ("duration", "ms", SpanField::DurationMillis),
-    ("duration", "us", SpanField::DurationMicros),
-    ("duration", "ns", SpanField::DurationNanos),
     ("kind", "", SpanField::Operation),
     ("agent", "", SpanField::Agent),
     ("tool", "", SpanField::Tool),
@@ -76,6 +73,12 @@ pub(in crate::trace::import) fn in_tables(name: &str) -> &str {
 
 /// Returns the field of a span for a documented name and a notation.
 pub(in crate::trace::import) fn in_spans(name: &str, notation: &str) -> Option<SpanField> {
+    let unit = TimeUnit::from_word(notation);
+    if name == "duration" && unit.is_some() {
+        return unit.map(SpanField::DurationIn);
+    }
+
+    let notation = unit.map_or(notation, |unit| unit.symbol());
     let row = SPAN_FIELDS.iter().find(|(row_name, row_notation, _)| *row_name == name && *row_notation == notation);
     row.map(|(_, _, field)| *field)
 }

@@ -15,8 +15,8 @@ use super::{path, text};
 use crate::engine::SortedMap;
 use crate::problem::quantity;
 use crate::table::local_time::{self, DateOrder};
+use crate::table::name_words::{has_any, is_listed, words};
 use crate::table::timestamp;
-use crate::trace::import::spans::key_words::{has_any, words};
 
 /// Number of rows that are surveyed.
 const MAX_ROWS: usize = 2000;
@@ -286,11 +286,6 @@ impl KeySurvey {
 /// Returns true if every word is in the list.
 fn are_all_in(words: &[String], list: &str) -> bool {
     words.iter().all(|word| is_listed(word, list))
-}
-
-/// Returns true if `word` is in `list`, whose words are separated by spaces.
-fn is_listed(word: &str, list: &str) -> bool {
-    list.split_ascii_whitespace().any(|listed| listed == word)
 }
 
 /// Returns true for a text that may have counts of tokens inside.

@@ -3,6 +3,7 @@
 
 use serde_json::{Map, Value};
 
+use crate::table::commas::ungrouped;
 use crate::table::timestamp;
 use crate::trace::import::literal::literal;
 
@@ -178,9 +179,7 @@ fn starts_label(word: &str, rest: &str, may_be_phrase: bool) -> bool {
 /// Parses a number such as `$0.25`, `~300` or `1,200`. Any other value is returned as a string.
 fn number_or_text(value: &str) -> Value {
     let number = value.trim_start_matches(['~', '≈', '$']);
-    let has_thousands_commas = number.split(',').skip(1).all(|group| group.len() == 3);
-    let plain = if has_thousands_commas { number.replace(',', "") } else { number.to_owned() };
-    plain.parse::<serde_json::Number>().map_or_else(|_| value.into(), Value::Number)
+    ungrouped(number, ',').parse::<serde_json::Number>().map_or_else(|_| value.into(), Value::Number)
 }
 
 /// Adds the numbers of a text in their order, for a line such as `used 120 + 45 tokens` that has no labels.

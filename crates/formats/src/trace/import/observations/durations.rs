@@ -4,11 +4,11 @@
 use serde_json::{Map, Value};
 
 use crate::engine::{SortedMap, Time};
-use crate::problem::{Note, plural, quantity};
+use crate::problem::{Note, TimeUnit, plural, quantity};
 use crate::table::json;
-use crate::table::timestamp::EpochUnit;
+use crate::table::timestamp::epoch_unit;
 use crate::trace::import::spans::Span;
-use crate::trace::import::spans::dialects::{COLUMN_TABLE, DURATIONS, SpanField};
+use crate::trace::import::spans::dialects::{COLUMN_TABLE, SpanField};
 use crate::trace::import::spans::facts::SpanAttributes;
 use crate::trace::import::spans::moment::{LATEST, Moment};
 
@@ -25,7 +25,6 @@ const SLACK: Time = Time::from_us(20_000);
 const MISFIT_RATIO: usize = 4;
 /// A guessed unit must keep the longest span below this many microseconds: a quarter of an hour.
 const MAX_PLAUSIBLE_US: f64 = 900e6;
-const NANOS_PER_MICRO: f64 = 1e3;
 
 /// The duration of a row.
 pub(super) enum RowDuration {
@@ -65,27 +64,28 @@ pub(super) fn from_row(facts: &SpanAttributes, row: &Map<String, Value>) -> RowD
 
     // The OpenTelemetry table of ClickHouse has nanoseconds, whatever the form of its time stamps.
     if row.contains_key("SpanId") && row.contains_key("Duration") {
-        return RowDuration::Known(Time::from_us_f64(duration / NANOS_PER_MICRO));
+        return RowDuration::Known(Time::from_us_f64(TimeUnit::Nanosecond.to_micros(duration)));
     }
 
     // Other stores use the unit of the start: Zipkin microseconds, Datadog nanoseconds.
     match non_negative(facts, SpanField::Start).or(non_negative(facts, SpanField::Timestamp)) {
-        Some(start) => RowDuration::Known(Time::from_us_f64(EpochUnit::of(start).to_micros(duration))),
+        Some(start) => RowDuration::Known(Time::from_us_f64(epoch_unit(start).to_micros(duration))),
         None => RowDuration::Unitless(duration),
     }
 }
 
 /// Returns the duration of a span if the key or the value states the unit, as in `duration_ms` or `250ms`.
 pub(super) fn duration_with_unit(facts: &SpanAttributes) -> Option<DurationWithUnit> {
-    for &(field, unit_us, _spellings) in &DURATIONS {
+    for unit in TimeUnit::ALL {
+        let field = SpanField::DurationIn(unit);
         if let Some(number) = non_negative(facts, field) {
-            return Some(DurationWithUnit { field, micros: number * unit_us });
+            return Some(DurationWithUnit { field, micros: number * unit.micros() });
         }
     }
 
     // A text such as `PT2.5S` or `250ms` has its own unit; a plain number has none.
     let text = facts.text(SpanField::Duration).filter(|text| text.parse::<f64>().is_err())?;
-    let seconds = iso_seconds(text).or_else(|| quantity::duration(text).ok())?;
+    let seconds = quantity::duration(text).ok()?;
     Some(DurationWithUnit { field: SpanField::Duration, micros: seconds * 1e6 })
 }
 
@@ -116,7 +116,7 @@ pub(in crate::trace::import) fn agree((start, end): (Time, Time), duration: Time
 
 /// Like [`agree`], for a duration without a unit.
 pub(in crate::trace::import) fn agree_in_any_unit(times: (Time, Time), duration: f64) -> bool {
-    DURATIONS.iter().any(|(_field, unit_us, _spellings)| agree(times, Time::from_us_f64(duration * unit_us)))
+    TimeUnit::UP_TO_SECOND.iter().any(|unit| agree(times, Time::from_us_f64(duration * unit.micros())))
 }
 
 /// Returns the warning about a column of durations that disagrees with start and end.
@@ -124,19 +124,6 @@ pub(in crate::trace::import) fn contradiction(file: &str, column: &str, rows: us
     let text =
         format!("{file}: {column} disagrees with start and end in {}; start and end are used", plural(rows, "row"));
     Note::warning("durations-disagree", text)
-}
-
-/// Parses a duration of ISO 8601 such as `PT1M2.5S`.
-fn iso_seconds(text: &str) -> Option<f64> {
-    text.strip_prefix("PT")?.split_inclusive(['H', 'M', 'S']).map(iso_part_seconds).sum()
-}
-
-/// Parses one part of an ISO 8601 duration, such as `2.5S`.
-fn iso_part_seconds(part: &str) -> Option<f64> {
-    let (number, unit) = part.split_at_checked(part.len() - 1)?;
-    let (_, seconds) = [("H", 3600.0), ("M", 60.0), ("S", 1.0)].into_iter().find(|(known, _)| *known == unit)?;
-    let number = number.parse::<f64>().ok().filter(|number| number.is_finite() && *number >= 0.0)?;
-    Some(number * seconds)
 }
 
 /// Returns the moment `duration` after `start`, or `None` if that moment would be out of range.
@@ -207,14 +194,13 @@ pub(super) fn shift_if_stamps_are_ends(spans: &mut [Span]) -> bool {
 /// largest unit in which the longest duration is under a quarter of an hour, or else nanoseconds.
 pub(super) fn apply_guessed_unit(spans: &mut [Span], durations: &[UnitlessDuration]) -> Option<&'static str> {
     let longest = durations.iter().map(|duration| duration.number).reduce(f64::max)?;
-    let units = [("seconds", 1e6), ("milliseconds", 1e3), ("microseconds", 1.0)];
-    let plausible_unit = units.into_iter().find(|(_, unit_us)| longest * unit_us < MAX_PLAUSIBLE_US);
-    let (unit, unit_us) = plausible_unit.unwrap_or(("nanoseconds", 1e-3));
+    let plausible_unit = TimeUnit::UP_TO_SECOND.into_iter().rfind(|unit| longest * unit.micros() < MAX_PLAUSIBLE_US);
+    let unit = plausible_unit.unwrap_or(TimeUnit::Nanosecond);
 
     for &UnitlessDuration { span_index, number } in durations {
         // The end copies the flags of this moment, and is inexact because the unit is a guess.
         let start = Moment { is_inexact: true, ..spans[span_index].start };
-        spans[span_index].end = end_after(start, Time::from_us_f64(number * unit_us));
+        spans[span_index].end = end_after(start, Time::from_us_f64(number * unit.micros()));
     }
-    Some(unit)
+    Some(unit.name())
 }

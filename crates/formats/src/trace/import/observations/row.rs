@@ -7,11 +7,11 @@ use serde_json::{Map, Value, json};
 
 use super::{columns, durations};
 use crate::engine::{SortedMap, SortedSet};
-use crate::problem::plural;
+use crate::problem::{TimeUnit, plural};
 use crate::table::{ImportContext, SourceFile, json};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::mapping::{fields, path};
-use crate::trace::import::spans::dialects::{COLUMN_TABLE, DURATIONS, SpanField, folded};
+use crate::trace::import::spans::dialects::{COLUMN_TABLE, SpanField, folded};
 use crate::trace::import::spans::facts::SpanAttributes;
 use crate::trace::import::spans::moment::{self, Moment, NumberUnit};
 use crate::trace::import::spans::position::{DocumentPosition, shown};
@@ -473,7 +473,7 @@ impl SpanParts<'_> {
     fn has_end(&self) -> bool {
         self.has(SpanField::End)
             || self.has(SpanField::Duration)
-            || DURATIONS.iter().any(|(field, ..)| self.has(*field))
+            || TimeUnit::ALL.into_iter().any(|unit| self.has(SpanField::DurationIn(unit)))
     }
 
     /// Returns true if the row has a start, or a time stamp together with an end or a duration.

@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 use compact_str::{CompactString, format_compact};
 
 use crate::engine::SortedMap;
+use crate::problem::TimeUnit;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 
 /// A field of a span.
@@ -26,10 +27,7 @@ pub(in crate::trace) enum SpanField {
     Timestamp,
     /// Duration in a unit that its key does not state.
     Duration,
-    DurationSeconds,
-    DurationMillis,
-    DurationMicros,
-    DurationNanos,
+    DurationIn(TimeUnit),
     /// Conversation or thread.
     Session,
     Operation,
@@ -128,17 +126,6 @@ pub(in crate::trace) enum SpanField {
     OwnOperation,
 }
 
-/// The units of durations, as `(field, microseconds, spellings)`:
-///
-/// - `field` holds the durations in that unit,
-/// - `microseconds` is the length of the unit,
-/// - `spellings` are the ways to write the unit at the end of a column name, separated by spaces.
-pub(in crate::trace) const DURATIONS: [(SpanField, f64, &str); 4] = [
-    (SpanField::DurationNanos, 1e-3, "ns nano nanos nanoseconds"),
-    (SpanField::DurationMicros, 1.0, "us micro micros microseconds"),
-    (SpanField::DurationMillis, 1e3, "ms milli millis milliseconds"),
-    (SpanField::DurationSeconds, 1e6, "s sec secs seconds"),
-];
 /// The column names of durations that a unit can follow, such as `duration` in `duration_ms`, separated by spaces.
 const DURATION_STEMS: &str =
     "duration duration. durationin latency elapsed executiontime executionduration span.duration.";
@@ -152,7 +139,7 @@ const INSTANT_STEMS: [(SpanField, &str); 3] = [
 impl SpanField {
     /// Returns true for an end or a duration.
     pub(in crate::trace) fn ends_span(self) -> bool {
-        matches!(self, SpanField::End | SpanField::Duration) || DURATIONS.iter().any(|(field, ..)| *field == self)
+        matches!(self, SpanField::End | SpanField::Duration | SpanField::DurationIn(_))
     }
 }
 
@@ -508,22 +495,24 @@ impl KeyTable {
     /// instant is ignored, since it follows from the size of the number.
     fn with_units(mut self) -> KeyTable {
         for stem in DURATION_STEMS.split(' ') {
-            self.add_with_each_unit(stem, None);
+            for unit in TimeUnit::ALL {
+                self.add_with_unit(stem, unit, SpanField::DurationIn(unit));
+            }
         }
         for (instant_field, stems) in INSTANT_STEMS {
             for stem in stems.split(' ') {
-                self.add_with_each_unit(stem, Some(instant_field));
+                for unit in TimeUnit::UP_TO_SECOND {
+                    self.add_with_unit(stem, unit, instant_field);
+                }
             }
         }
         self
     }
 
-    /// Adds `stem` followed by each spelling of each unit. Without an `instant_field`, the columns are durations.
-    fn add_with_each_unit(&mut self, stem: &str, instant_field: Option<SpanField>) {
-        for (duration_field, _, spellings) in DURATIONS {
-            for unit in spellings.split(' ') {
-                self.add(format_compact!("{stem}{unit}"), instant_field.unwrap_or(duration_field), UNIT_COLUMN_RANK);
-            }
+    /// Adds `stem` followed by each spelling of a unit.
+    fn add_with_unit(&mut self, stem: &str, unit: TimeUnit, field: SpanField) {
+        for spelling in unit.spellings() {
+            self.add(format_compact!("{stem}{spelling}"), field, UNIT_COLUMN_RANK);
         }
     }
 

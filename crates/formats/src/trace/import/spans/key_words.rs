@@ -1,34 +1,12 @@
 //! What the words of an unknown key say about its value.
 
 use super::dialects::SpanField;
+use crate::table::name_words::is_listed;
+pub(in crate::trace::import) use crate::table::name_words::{has_any, words};
 
 /// Words of keys that mention tokens but hold limits, prices, times or sums.
 const NON_COUNT_WORDS: &str = "max min limit limits budget remaining window cost costs price usd per rate \
     ratio speed ms s sec seconds time latency duration first id ids chars avg mean cumulative running saved";
-
-/// Splits a key at punctuation and capitals: `usage.inputTokens` has the words `usage`, `input` and `tokens`.
-pub(in crate::trace::import) fn words(key: &str) -> Vec<String> {
-    let mut words = Vec::<String>::new();
-    let mut previous = '_';
-    for letter in key.chars() {
-        if letter.is_alphanumeric() {
-            let is_camel_hump = letter.is_uppercase() && previous.is_lowercase();
-            if !previous.is_alphanumeric() || is_camel_hump {
-                words.push(String::new());
-            }
-            if let Some(word) = words.last_mut() {
-                word.extend(letter.to_lowercase());
-            }
-        }
-        previous = letter;
-    }
-    words
-}
-
-/// Returns true if one of the words is in a space-separated list.
-pub(in crate::trace::import) fn has_any(words: &[String], list: &str) -> bool {
-    list.split_ascii_whitespace().any(|listed| words.iter().any(|word| word == listed))
-}
 
 /// Returns the words of a key that counts tokens, from the first dotted part that mentions tokens or usage. For
 /// `response.usage.input_tokens` they are `usage`, `input` and `tokens`. Returns `None` for any other key.
@@ -100,11 +78,6 @@ pub(in crate::trace::import) fn names_model(key: &str) -> bool {
 /// Returns the words after the last dot of a key.
 fn words_of_last_part(key: &str) -> Vec<String> {
     words(key.rsplit('.').next().unwrap_or(key))
-}
-
-/// Returns true if a word is in a space-separated list.
-fn is_listed(word: &str, list: &str) -> bool {
-    list.split_ascii_whitespace().any(|listed| listed == word)
 }
 
 /// Returns true for a key with the whole cost of a call in dollars, such as `spend` or `acme.cost_usd`.

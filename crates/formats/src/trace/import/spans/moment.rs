@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::timestamp::{self, EpochUnit};
+use crate::problem::TimeUnit;
+use crate::table::timestamp::{self, epoch_unit};
 
 /// Unit of a number since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,11 +18,11 @@ pub(in crate::trace) enum NumberUnit {
 }
 
 impl NumberUnit {
-    fn resolve(self, number: f64) -> EpochUnit {
+    fn resolve(self, number: f64) -> TimeUnit {
         match self {
-            NumberUnit::BySize => EpochUnit::of(number),
-            NumberUnit::Micros => EpochUnit::Micros,
-            NumberUnit::Nanos => EpochUnit::Nanos,
+            NumberUnit::BySize => epoch_unit(number),
+            NumberUnit::Micros => TimeUnit::Microsecond,
+            NumberUnit::Nanos => TimeUnit::Nanosecond,
         }
     }
 }
@@ -76,11 +77,9 @@ fn read_seconds_and_nanos(pair: &[Value]) -> Option<Moment> {
 
 fn whole_number(number: u64, unit: NumberUnit) -> Time {
     let scaled = match unit.resolve(number as f64) {
-        EpochUnit::Seconds => number.checked_mul(1_000_000),
-        EpochUnit::Millis => number.checked_mul(1000),
-        EpochUnit::Micros => Some(number),
         // Rounded to the nearest microsecond.
-        EpochUnit::Nanos => Some(number / 1000 + u64::from(number % 1000 >= 500)),
+        TimeUnit::Nanosecond => Some(number / 1000 + u64::from(number % 1000 >= 500)),
+        longer_unit => number.checked_mul(longer_unit.micros() as u64),
     };
     scaled.map_or(Time::MAX, Time::from_us)
 }

@@ -4,9 +4,9 @@
 //! for the whole table.
 
 use super::durations::{self, CallGaps, MAX_COMPARED};
-use super::map::{self, Map, StepField, TablePreset, TimeUnit};
+use super::map::{self, Map, StepField, TablePreset, TimeNotation};
 use crate::engine::{OrderBy, SortedMap, Time};
-use crate::problem::{Note, quantity};
+use crate::problem::{Note, TimeUnit, quantity};
 use crate::table::json::as_tokens;
 use crate::table::timestamp::LATEST;
 use crate::table::{CellValue, DataTable, ImportContext};
@@ -33,7 +33,7 @@ pub(super) struct MappedTable<'a> {
 
 /// Units and origin of the times of a table.
 pub(super) struct Clock {
-    units: SortedMap<StepField, TimeUnit>,
+    units: SortedMap<StepField, TimeNotation>,
     /// True if times count from 1970.
     pub(super) since_1970: bool,
 }
@@ -115,7 +115,7 @@ impl MappedTable<'_> {
             let cells = self.columns.get(&field).map_or(&[][..], |index| self.table.column(*index));
             let first_number = cells.iter().find_map(CellValue::number);
             let is_duration = matches!(field, StepField::Duration | StepField::FirstChunk);
-            let unit = if column.unit != TimeUnit::Unknown {
+            let unit = if column.unit != TimeNotation::Unknown {
                 column.unit
             } else if is_duration {
                 self.unit_of_durations(field, &clock, context)
@@ -123,7 +123,7 @@ impl MappedTable<'_> {
                 unit_of_stamps(first_number, &clock)
             };
 
-            let is_guessed = column.unit == TimeUnit::Unknown && first_number.is_some();
+            let is_guessed = column.unit == TimeNotation::Unknown && first_number.is_some();
             if is_guessed {
                 let guesses = if is_duration { &mut duration_guesses } else { &mut stamp_guesses };
                 guesses.push(format!("{}:{}={}", field.name(), unit.name(), column.name));
@@ -182,17 +182,17 @@ impl MappedTable<'_> {
 
     /// Returns the unit of a column of times to the first chunk that states none. If the unit of the durations was
     /// guessed, that guess applies here too. Otherwise the unit is seconds.
-    fn unit_of_first_chunks(&self, clock: &Clock) -> TimeUnit {
-        let is_guessed = self.map.get(&StepField::Duration).is_some_and(|column| column.unit == TimeUnit::Unknown);
+    fn unit_of_first_chunks(&self, clock: &Clock) -> TimeNotation {
+        let is_guessed = self.map.get(&StepField::Duration).is_some_and(|column| column.unit == TimeNotation::Unknown);
         if is_guessed && let Some(&unit) = clock.units.get(&StepField::Duration) {
             return unit;
         }
-        TimeUnit::S
+        TimeNotation::SECONDS
     }
 
     /// Guesses the unit of a column of durations. It is seconds, unless each agent's calls would then overlap or be
     /// implausibly long.
-    fn unit_of_durations(&self, field: StepField, clock: &Clock, context: &mut ImportContext) -> TimeUnit {
+    fn unit_of_durations(&self, field: StepField, clock: &Clock, context: &mut ImportContext) -> TimeNotation {
         if field == StepField::FirstChunk {
             return self.unit_of_first_chunks(clock);
         }
@@ -203,7 +203,7 @@ impl MappedTable<'_> {
         let by_size = durations::unit_by_size(numbers);
         if self.has(StepField::End) && self.has(StepField::Start) {
             // The start and the end take precedence over the duration, so a doubtful unit needs no warning.
-            return by_size.or(by_overlap).unwrap_or(TimeUnit::S);
+            return by_size.or(by_overlap).unwrap_or(TimeNotation::SECONDS);
         }
 
         // Overlaps prove a unit only if the calls are known to be those of one agent. Different agents may overlap.
@@ -218,13 +218,13 @@ impl MappedTable<'_> {
             return unit;
         }
 
-        let Some(unit) = by_overlap else { return TimeUnit::S };
+        let Some(unit) = by_overlap else { return TimeNotation::SECONDS };
         self.report_unclear_unit(field, unit, context);
         unit
     }
 
     /// Warns that durations are read in `unit` only because their numbers are large.
-    fn warn_of_guessed_unit(&self, field: StepField, unit: TimeUnit, context: &mut ImportContext) {
+    fn warn_of_guessed_unit(&self, field: StepField, unit: TimeNotation, context: &mut ImportContext) {
         let column = self.column(field);
         context.warn(
             "unit-guessed",
@@ -237,7 +237,7 @@ impl MappedTable<'_> {
     }
 
     /// Reports an error that asks the user to choose between seconds and `smaller_unit`.
-    fn report_unclear_unit(&self, field: StepField, smaller_unit: TimeUnit, context: &mut ImportContext) {
+    fn report_unclear_unit(&self, field: StepField, smaller_unit: TimeNotation, context: &mut ImportContext) {
         let column = self.column(field);
         let expected = format!("--columns duration:{}={column} or duration:s={column}", smaller_unit.name());
         context.bad(self.file, 0, column, "in seconds, most calls would overlap: the unit is unclear", &expected);
@@ -263,8 +263,8 @@ impl MappedTable<'_> {
             return Ok(Some(instant.at));
         }
 
-        let unit = clock.units.get(&field).copied().unwrap_or(TimeUnit::S);
-        let micros = if unit == TimeUnit::Ns
+        let unit = clock.units.get(&field).copied().unwrap_or(TimeNotation::SECONDS);
+        let micros = if unit == TimeNotation::Unit(TimeUnit::Nanosecond)
             && let Some(nanos) = cell.whole()
         {
             // Nanoseconds since 1970 are too large to be exact in a float.
@@ -378,13 +378,13 @@ impl MappedTable<'_> {
 
     /// Returns true if a row has a start, an end and a duration that do not fit. `unit` is the stated unit of
     /// durations.
-    fn duration_disagrees(&self, row: usize, unit: TimeUnit, clock: &Clock, context: &mut ImportContext) -> bool {
+    fn duration_disagrees(&self, row: usize, unit: TimeNotation, clock: &Clock, context: &mut ImportContext) -> bool {
         let fields = [StepField::Start, StepField::End, StepField::Duration];
         let times = fields.map(|field| self.read_time(row, field, clock, context));
         let [Ok(Some(start)), Ok(Some(end)), Ok(Some(duration))] = times else { return false };
 
         match self.cell(row, StepField::Duration).number() {
-            Some(number) if unit == TimeUnit::Unknown => !agree_in_any_unit((start, end), number),
+            Some(number) if unit == TimeNotation::Unknown => !agree_in_any_unit((start, end), number),
             _ => !agree((start, end), duration),
         }
     }
@@ -463,9 +463,9 @@ impl MappedTable<'_> {
 
 /// Guesses the unit of a column of time stamps from the size of its first number. If the size does not tell, an end
 /// has the unit of the start, and a start is in seconds.
-fn unit_of_stamps(first_number: Option<f64>, clock: &Clock) -> TimeUnit {
+fn unit_of_stamps(first_number: Option<f64>, clock: &Clock) -> TimeNotation {
     let unit_of_start = clock.units.get(&StepField::Start).copied();
-    first_number.and_then(TimeUnit::since_1970).or(unit_of_start).unwrap_or(TimeUnit::S)
+    first_number.and_then(TimeNotation::since_1970).or(unit_of_start).unwrap_or(TimeNotation::SECONDS)
 }
 
 /// Parses a text such as `1m30s` as seconds. The error is a message for the user.
@@ -482,10 +482,10 @@ fn parse_seconds(text: &str, field: StepField, clock: &Clock) -> Result<f64, Str
 }
 
 /// Returns true if a column of time stamps counts from 1970, and not from the start of the recording.
-fn counts_from_1970(cells: &[CellValue], first_number: Option<f64>, unit: TimeUnit) -> bool {
+fn counts_from_1970(cells: &[CellValue], first_number: Option<f64>, unit: TimeNotation) -> bool {
     let Some(number) = first_number else { return cells.iter().any(|cell| cell.instant().is_some()) };
     let seconds = number * unit.micros() * 1e-6;
-    TimeUnit::since_1970(seconds) == Some(TimeUnit::S)
+    TimeNotation::since_1970(seconds) == Some(TimeNotation::SECONDS)
 }
 
 /// Rounds microseconds. Returns `None` for a negative number.

@@ -6,9 +6,9 @@
 use std::ops::Range;
 
 use super::durations::SHORTEST_MEDIAN_CALL;
-use super::map::{Map, StepField, TimeUnit};
+use super::map::{Map, StepField, TimeNotation};
 use crate::engine::{SortedMap, Time};
-use crate::problem::Note;
+use crate::problem::{Note, TimeUnit};
 use crate::table::local_time::{self, DAY, DateOrder};
 use crate::table::timestamp::Instant;
 use crate::table::{CellValue, DataTable, ImportContext};
@@ -36,12 +36,12 @@ impl DateColumns<'_> {
     }
 
     /// Returns the notation that the user or a column name states for the start or the end.
-    fn stated_unit(&self) -> Option<TimeUnit> {
-        INSTANTS.iter().filter_map(|field| Some(self.map.get(field)?.unit)).find(|unit| *unit != TimeUnit::Unknown)
+    fn stated_unit(&self) -> Option<TimeNotation> {
+        INSTANTS.iter().filter_map(|field| Some(self.map.get(field)?.unit)).find(|unit| *unit != TimeNotation::Unknown)
     }
 
     /// Returns the command-line option with which the user can state this notation.
-    fn columns_option(&self, unit: TimeUnit) -> String {
+    fn columns_option(&self, unit: TimeNotation) -> String {
         let first = INSTANTS.iter().find_map(|field| Some((field.name(), self.map.get(field)?.name.as_str())));
         let (field, column) = first.unwrap_or_default();
         let value = format!("{field}:{}={column}", unit.name());
@@ -84,7 +84,7 @@ impl DateColumns<'_> {
     /// Returns the stated order of day and month, or else the order that makes more dates valid. Returns `None`
     /// after reporting that the order is ambiguous.
     fn date_order(&self, context: &mut ImportContext) -> Option<DateOrder> {
-        if let Some(TimeUnit::Date(order)) = self.stated_unit() {
+        if let Some(TimeNotation::Date(order)) = self.stated_unit() {
             return Some(order);
         }
 
@@ -124,8 +124,8 @@ impl DateColumns<'_> {
     }
 
     fn report_ambiguous_date(&self, line: usize, text: &str, context: &mut ImportContext) {
-        let day = self.columns_option(TimeUnit::Date(DateOrder::DayFirst));
-        let month = self.columns_option(TimeUnit::Date(DateOrder::MonthFirst));
+        let day = self.columns_option(TimeNotation::Date(DateOrder::DayFirst));
+        let month = self.columns_option(TimeNotation::Date(DateOrder::MonthFirst));
         let message = format!("day and month are ambiguous in dates such as {text:?}");
         context.bad(self.file, line, "", message, &format!("{day} (day first) or {month} (month first)"));
         context.problems.advise("--columns");
@@ -187,7 +187,7 @@ impl DateColumns<'_> {
         }
 
         for (_, column) in self.map.iter_mut().filter(|(field, _)| INSTANTS.contains(field)) {
-            column.unit = TimeUnit::S;
+            column.unit = TimeNotation::SECONDS;
         }
         let midnight_note = if has_passed_midnight { " that pass midnight" } else { "" };
         context.remark(
@@ -200,7 +200,7 @@ impl DateColumns<'_> {
     /// and are too close together to be seconds.
     pub(super) fn convert_serials(&mut self, context: &mut ImportContext) {
         let are_serials = match self.stated_unit() {
-            Some(unit) => unit == TimeUnit::Serial,
+            Some(unit) => unit == TimeNotation::Serial,
             None => self.detect_serials(context),
         };
         if !are_serials {
@@ -221,13 +221,13 @@ impl DateColumns<'_> {
     fn detect_serials(&self, context: &mut ImportContext) -> bool {
         let Some(interval) = self.typical_interval() else { return false };
         if interval >= SHORTEST_MEDIAN_CALL {
-            let columns_option = self.columns_option(TimeUnit::Serial);
+            let columns_option = self.columns_option(TimeNotation::Serial);
             let message = format!("{}: if the times are spreadsheet dates, use {columns_option}", self.file);
             context.tell(Note::new("maybe-spreadsheet-dates", message).with_key("--columns"));
             return false;
         }
 
-        let columns_option = self.columns_option(TimeUnit::S);
+        let columns_option = self.columns_option(TimeNotation::SECONDS);
         let message = format!("{}: times are read as spreadsheet dates; for seconds use {columns_option}", self.file);
         context.tell(Note::new("spreadsheet-dates", message).with_key("--columns"));
         true
@@ -238,10 +238,10 @@ impl DateColumns<'_> {
         let durations = self.cells(StepField::Duration).iter().filter_map(CellValue::number).collect();
         let are_tiny = median_of_positive(durations).is_some_and(|median| median < SHORTEST_MEDIAN_CALL);
         if let Some(column) = self.map.get_mut(&StepField::Duration)
-            && column.unit == TimeUnit::Unknown
+            && column.unit == TimeNotation::Unknown
             && are_tiny
         {
-            column.unit = TimeUnit::Day;
+            column.unit = TimeNotation::Unit(TimeUnit::Day);
             let message =
                 format!("{}: the unit of durations is assumed: --columns duration:d={}", self.file, column.name);
             context.tell(Note::new("unit-assumed", message).with_key("--columns"));

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::cells::is_filled;
 use super::layout::{FlatRows, Layout};
-use super::map::{MappedColumn, StepField, TimeUnit};
+use super::map::{MappedColumn, StepField, TimeNotation};
 use super::reshape::Selection;
 use crate::engine::Time;
 use crate::problem::{one_line, plural};
@@ -247,7 +247,7 @@ fn drafted_fields(is_spans: bool) -> Vec<StepField> {
 
 /// Returns the part that maps a field to a column, such as `model=engine` or `duration:ms=latency_ms`.
 fn field_part(field: StepField, column: &MappedColumn) -> String {
-    let unit = if column.unit == TimeUnit::Unknown { String::new() } else { format!(":{}", column.unit.name()) };
+    let unit = if column.unit == TimeNotation::Unknown { String::new() } else { format!(":{}", column.unit.name()) };
     format!("{}{unit}={}", field.name(), column.name)
 }
 

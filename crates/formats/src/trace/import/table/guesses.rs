@@ -7,9 +7,10 @@
 
 use super::cells::{is_blank, is_filled};
 use super::events::EventName;
-use super::map::{self, Map, MappedColumn, StepField, TimeUnit};
+use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
 use crate::engine::{SortedMap, SortedSet};
-use crate::table::{CellValue, DataTable};
+use crate::problem::TimeUnit;
+use crate::table::{CellValue, DataTable, units};
 use crate::team::model_name;
 use crate::trace::import::spans::dialects::SpanField;
 use crate::trace::import::spans::key_words::{has_any, names_cost, names_model, token_field, words};
@@ -81,7 +82,7 @@ struct Meaning {
     field: StepField,
     /// How well the name fits the field; lower is better.
     rank: usize,
-    unit: TimeUnit,
+    unit: TimeNotation,
 }
 
 /// A candidate for a field, with the two keys by which candidates are sorted.
@@ -109,7 +110,7 @@ impl Guesses {
             let matched = map.iter().find(|(_, column)| column.name == *name).map(|(field, _)| *field);
             for Meaning { field, rank, unit } in meanings(name) {
                 let is_taken = matched.is_some_and(|matched| !may_also_hold(matched, field, has_run));
-                if is_taken {
+                if is_taken || map::is_minimum(name, unit, names) {
                     continue;
                 }
                 let column = MappedColumn { name: name.clone(), unit, is_explicit: false };
@@ -343,7 +344,7 @@ fn remap_end_to_duration(table: NamedTable<'_>, map: &mut Map) {
 
 /// Returns true for a number that is too small to count from 1970.
 fn is_small_number(cell: &CellValue) -> bool {
-    cell.number().is_some_and(|number| TimeUnit::since_1970(number).is_none())
+    cell.number().is_some_and(|number| TimeNotation::since_1970(number).is_none())
 }
 
 /// Returns the fields that a column may hold, judging by its name.
@@ -367,9 +368,9 @@ fn meanings(name: &str) -> Vec<Meaning> {
     };
 
     let unit = if field == StepField::Duration {
-        map::unit_in(&all_words).or_else(|| map::unit_in(&last_words))
+        units::stated_in(&all_words)
     } else if field.is_time() {
-        map::unit_in(&last_words)
+        last_words.iter().rev().find_map(|word| units::unambiguous(word))
     } else {
         None
     };
@@ -377,7 +378,11 @@ fn meanings(name: &str) -> Vec<Meaning> {
     let is_doubtful = has_any(&all_words, OTHER_WORK_WORDS) || folded == "date";
     let base_rank = if is_doubtful { RANK_DOUBTFUL } else { RANK_BY_WORDS };
     // Names with fewer words are preferred.
-    vec![Meaning { field, rank: base_rank + all_words.len(), unit: unit.unwrap_or(TimeUnit::Unknown) }]
+    vec![Meaning {
+        field,
+        rank: base_rank + all_words.len(),
+        unit: unit.map_or(TimeNotation::Unknown, TimeNotation::Unit),
+    }]
 }
 
 /// Returns the field for a column whose name denotes a count of tokens.
@@ -429,14 +434,18 @@ fn listed_meanings(name: &str, last_part: &str) -> Vec<Meaning> {
 /// Returns true for the duration of a whole call, such as `latency`, `time_taken` or `llm_ms`.
 fn names_duration(all_words: &[String], last_words: &[String]) -> bool {
     const NOT_WHOLE_CALL_WORDS: &str =
-        "first ttft ttfb ttfc queue wait avg mean per timeout max min p50 p95 load eval start end ts timestamp";
+        "first ttft ttfb ttfc queue wait avg mean per timeout max p50 p95 load eval start end ts timestamp";
 
     let has_duration_word = has_any(all_words, "latency duration elapsed took runtime");
     let is_time_taken = has_any(last_words, "time")
         && has_any(last_words, "taken spent execution exec processing inference generation response llm wall");
     let has_call_word = has_any(last_words, "time llm call api model total wall dur generation inference response");
-    let is_call_with_unit = map::unit_in(last_words).is_some() && (has_call_word || last_words.len() == 1);
-    (has_duration_word || is_time_taken || is_call_with_unit) && !has_any(last_words, NOT_WHOLE_CALL_WORDS)
+    let has_unit = last_words.iter().any(|word| units::unambiguous(word).is_some());
+    let is_call_with_unit = has_unit && (has_call_word || last_words.len() == 1);
+    let is_minimum = has_any(last_words, "min") && units::stated_in(last_words) != Some(TimeUnit::Minute);
+    (has_duration_word || is_time_taken || is_call_with_unit)
+        && !has_any(last_words, NOT_WHOLE_CALL_WORDS)
+        && !is_minimum
 }
 
 /// Returns true for a name such as `ticket_id`, unless it is the id of something that outlives a request.
@@ -448,8 +457,9 @@ fn may_name_request(all_words: &[String], last_words: &[String]) -> bool {
 /// Returns the start or the end for the words of a time stamp, such as `ts_iso` or `response_created_at`.
 fn stamp_field(words: &[String]) -> Option<StepField> {
     const STAMPS: &str = "ts date datetime asctime at utc iso unix start started end ended";
-    const FILLERS: &str = "time call llm api request response log event created sent finished epoch local s ms ns";
-    let is_known = |word: &[String]| has_any(word, STAMPS) || has_any(word, FILLERS);
+    const FILLERS: &str = "time call llm api request response log event created sent finished epoch local";
+    let is_known =
+        |word: &[String]| has_any(word, STAMPS) || has_any(word, FILLERS) || units::unambiguous(&word[0]).is_some();
     let has_only_stamp_words = has_any(words, STAMPS) && words.chunks(1).all(is_known);
     if !has_only_stamp_words && !has_any(words, "timestamp") {
         return None;

@@ -3,9 +3,11 @@
 //! A column is mapped by the user (`--columns`), by a *preset* for a known format, or by having a common name.
 
 use crate::engine::SortedMap;
+use crate::problem::TimeUnit;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::local_time::DateOrder;
-use crate::table::timestamp::EpochUnit;
+use crate::table::timestamp::epoch_unit;
+use crate::table::units;
 use crate::trace::import::mapping::fields;
 use crate::trace::import::mapping::parts::FieldPart;
 
@@ -60,41 +62,29 @@ use StepField::{
 
 /// Unit or notation of a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TimeUnit {
+pub(super) enum TimeNotation {
     /// Inferred from the size of the numbers.
     Unknown,
-    S,
-    Ms,
-    Us,
-    Ns,
-    Minute,
-    Hour,
-    Day,
+    Unit(TimeUnit),
     /// A spreadsheet's count of days since 1900.
     Serial,
     /// A local date.
     Date(DateOrder),
 }
 
-/// Units as `--columns` names them.
-static UNIT_NAMES: &[(&str, TimeUnit)] = &[
-    ("s", TimeUnit::S),
-    ("ms", TimeUnit::Ms),
-    ("us", TimeUnit::Us),
-    ("ns", TimeUnit::Ns),
-    ("min", TimeUnit::Minute),
-    ("h", TimeUnit::Hour),
-    ("d", TimeUnit::Day),
-    ("serial", TimeUnit::Serial),
-    ("dmy", TimeUnit::Date(DateOrder::DayFirst)),
-    ("mdy", TimeUnit::Date(DateOrder::MonthFirst)),
+/// The notations other than units, as `--columns` names them.
+static NOTATION_NAMES: [(&str, TimeNotation); 4] = [
+    ("", TimeNotation::Unknown),
+    ("serial", TimeNotation::Serial),
+    ("dmy", TimeNotation::Date(DateOrder::DayFirst)),
+    ("mdy", TimeNotation::Date(DateOrder::MonthFirst)),
 ];
 
 /// A column that provides a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct MappedColumn {
     pub(super) name: String,
-    pub(super) unit: TimeUnit,
+    pub(super) unit: TimeNotation,
     /// True if the user or a known format maps it; false if it is matched by name.
     pub(super) is_explicit: bool,
 }
@@ -137,28 +127,6 @@ pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
     (StepField::Phase, "phase", None),
 ];
 
-/// Suffixes that may follow the name of a time column, each with the unit that it states. `utc` states no unit.
-static UNIT_SUFFIXES: &[(&str, TimeUnit)] = &[
-    ("milliseconds", TimeUnit::Ms),
-    ("microseconds", TimeUnit::Us),
-    ("nanoseconds", TimeUnit::Ns),
-    ("unixnano", TimeUnit::Ns),
-    ("seconds", TimeUnit::S),
-    ("minutes", TimeUnit::Minute),
-    ("millis", TimeUnit::Ms),
-    ("micros", TimeUnit::Us),
-    ("nanos", TimeUnit::Ns),
-    ("hours", TimeUnit::Hour),
-    ("mins", TimeUnit::Minute),
-    ("secs", TimeUnit::S),
-    ("sec", TimeUnit::S),
-    ("utc", TimeUnit::Unknown),
-    ("ms", TimeUnit::Ms),
-    ("us", TimeUnit::Us),
-    ("ns", TimeUnit::Ns),
-    ("s", TimeUnit::S),
-];
-
 /// A known format, recognized by its columns.
 pub(super) struct TablePreset {
     /// Name of the format, for the source of the trace.
@@ -170,7 +138,7 @@ pub(super) struct TablePreset {
     /// Names of the columns that a table of this format must have.
     required_columns: &'static [&'static str],
     /// Each field with the unit and the name of its column.
-    fields: &'static [(StepField, TimeUnit, &'static str)],
+    fields: &'static [(StepField, TimeNotation, &'static str)],
 }
 
 /// All known formats.
@@ -181,9 +149,9 @@ pub(super) static PRESETS: &[TablePreset] = &[
         evidence: "columns of the Azure LLM inference traces",
         required_columns: &["TIMESTAMP", "ContextTokens", "GeneratedTokens"],
         fields: &[
-            (Start, TimeUnit::Unknown, "TIMESTAMP"),
-            (InputTokens, TimeUnit::Unknown, "ContextTokens"),
-            (OutputTokens, TimeUnit::Unknown, "GeneratedTokens"),
+            (Start, TimeNotation::Unknown, "TIMESTAMP"),
+            (InputTokens, TimeNotation::Unknown, "ContextTokens"),
+            (OutputTokens, TimeNotation::Unknown, "GeneratedTokens"),
         ],
     },
     TablePreset {
@@ -192,9 +160,9 @@ pub(super) static PRESETS: &[TablePreset] = &[
         evidence: "columns of the Mooncake traces",
         required_columns: &["timestamp", "input_length", "output_length", "hash_ids"],
         fields: &[
-            (Start, TimeUnit::Ms, "timestamp"),
-            (InputTokens, TimeUnit::Unknown, "input_length"),
-            (OutputTokens, TimeUnit::Unknown, "output_length"),
+            (Start, TimeNotation::Unit(TimeUnit::Millisecond), "timestamp"),
+            (InputTokens, TimeNotation::Unknown, "input_length"),
+            (OutputTokens, TimeNotation::Unknown, "output_length"),
         ],
     },
     TablePreset {
@@ -203,12 +171,12 @@ pub(super) static PRESETS: &[TablePreset] = &[
         evidence: "columns of the BurstGPT traces",
         required_columns: &["Timestamp", "Request tokens", "Response tokens", "Log Type"],
         fields: &[
-            (Start, TimeUnit::S, "Timestamp"),
-            (Duration, TimeUnit::S, "Elapsed time"),
-            (Agent, TimeUnit::Unknown, "Session ID"),
-            (Model, TimeUnit::Unknown, "Model"),
-            (InputTokens, TimeUnit::Unknown, "Request tokens"),
-            (OutputTokens, TimeUnit::Unknown, "Response tokens"),
+            (Start, TimeNotation::SECONDS, "Timestamp"),
+            (Duration, TimeNotation::SECONDS, "Elapsed time"),
+            (Agent, TimeNotation::Unknown, "Session ID"),
+            (Model, TimeNotation::Unknown, "Model"),
+            (InputTokens, TimeNotation::Unknown, "Request tokens"),
+            (OutputTokens, TimeNotation::Unknown, "Response tokens"),
         ],
     },
 ];
@@ -256,7 +224,11 @@ fn unused_column(
     columns.iter().zip(plain).find_map(|(name, plain)| {
         let unit = unit_of(field, wanted, plain)?;
         let is_used = map.values().any(|column| column.name == *name);
-        (!is_used).then(|| MappedColumn { name: name.clone(), unit, is_explicit: false })
+        (!is_used && !is_minimum(name, unit, columns)).then(|| MappedColumn {
+            name: name.clone(),
+            unit,
+            is_explicit: false,
+        })
     })
 }
 
@@ -270,27 +242,25 @@ pub(super) fn can_price(has: impl Fn(StepField) -> bool) -> bool {
 
 /// Returns the unit if the folded column name `plain` is `wanted`, or for a time, `wanted` plus a unit. For example,
 /// `latency` gives `Unknown` and `latencyms` gives `Ms`. Returns `None` for any other name.
-pub(super) fn unit_of(field: StepField, wanted: &str, plain: &str) -> Option<TimeUnit> {
-    if plain == wanted {
-        return Some(TimeUnit::Unknown);
-    }
-    if field.is_time() { unit_named(plain.strip_prefix(wanted)?) } else { None }
+pub(super) fn unit_of(field: StepField, wanted: &str, plain: &str) -> Option<TimeNotation> {
+    let suffix = plain.strip_prefix(wanted)?;
+    let unit = match field {
+        _ if suffix.is_empty() || (field.is_time() && suffix == "utc") => return Some(TimeNotation::Unknown),
+        Start | End => units::after_stem_of_stamp(plain, wanted),
+        Duration | FirstChunk => units::after_stem(plain, wanted),
+        _ => None,
+    };
+    unit.map(TimeNotation::Unit)
 }
 
-fn unit_named(suffix: &str) -> Option<TimeUnit> {
-    UNIT_SUFFIXES.iter().find(|(name, _)| *name == suffix).map(|(_, unit)| *unit)
-}
-
-/// Returns the unit that one of the words of a column's name states.
-pub(super) fn unit_in(words: &[String]) -> Option<TimeUnit> {
-    words.iter().rev().filter_map(|word| unit_named(word)).find(|unit| *unit != TimeUnit::Unknown)
+/// Returns true if a column is taken to be in minutes, although the `min` in its name means the minimum.
+pub(super) fn is_minimum(name: &str, unit: TimeNotation, columns: &[String]) -> bool {
+    unit == TimeNotation::Unit(TimeUnit::Minute) && units::is_minimum(name, columns)
 }
 
 /// Returns the *folded* form of a name, which has only its letters and digits, in lower case.
 pub(super) fn plain(name: &str) -> String {
-    // `latency (min)` is in minutes, whereas `latency_min` may be a minimum. Folding would erase that difference.
-    let name = name.replace("(min)", "minutes").replace("(h)", "hours");
-    column_vocabulary::fold(&name)
+    column_vocabulary::fold(name)
 }
 
 impl StepField {
@@ -317,15 +287,13 @@ impl StepField {
 }
 
 /// Returns the field and the unit of a part of a mapping, such as `start` or `start:ms`.
-pub(super) fn field_of(part: &FieldPart) -> Option<(StepField, TimeUnit)> {
+pub(super) fn field_of(part: &FieldPart) -> Option<(StepField, TimeNotation)> {
     let (field, ..) = FIELDS.iter().find(|(_, field, _)| *field == fields::in_tables(&part.name))?;
-    let unit = match part.notation.as_str() {
-        "" => TimeUnit::Unknown,
-        notation => UNIT_NAMES.iter().find(|(name, _)| *name == notation).map(|(_, unit)| *unit)?,
-    };
+    let named = NOTATION_NAMES.iter().find(|(name, _)| *name == part.notation).map(|(_, notation)| *notation);
+    let unit = named.or_else(|| TimeUnit::from_word(&part.notation).map(TimeNotation::Unit))?;
     let applies = match unit {
-        TimeUnit::Unknown => true,
-        TimeUnit::Serial | TimeUnit::Date(_) => matches!(field, Start | End),
+        TimeNotation::Unknown => true,
+        TimeNotation::Serial | TimeNotation::Date(_) => matches!(field, Start | End),
         _ => field.is_time(),
     };
     applies.then_some((*field, unit))
@@ -334,33 +302,28 @@ pub(super) fn field_of(part: &FieldPart) -> Option<(StepField, TimeUnit)> {
 /// Smaller numbers of seconds, which would lie before 1973, are not taken to count from 1970.
 const MIN_EPOCH_SECONDS: f64 = 1e8;
 
-impl TimeUnit {
+impl TimeNotation {
+    pub(super) const SECONDS: TimeNotation = TimeNotation::Unit(TimeUnit::Second);
+
     /// Returns the number of microseconds in one unit.
     pub(super) fn micros(self) -> f64 {
         match self {
-            TimeUnit::Day | TimeUnit::Serial => 86_400e6,
-            TimeUnit::Hour => 3_600e6,
-            TimeUnit::Minute => 60e6,
-            TimeUnit::S | TimeUnit::Unknown | TimeUnit::Date(_) => 1e6,
-            TimeUnit::Ms => 1e3,
-            TimeUnit::Us => 1.0,
-            TimeUnit::Ns => 1e-3,
+            TimeNotation::Unit(unit) => unit.micros(),
+            TimeNotation::Serial => TimeUnit::Day.micros(),
+            TimeNotation::Unknown | TimeNotation::Date(_) => TimeUnit::Second.micros(),
         }
     }
 
     /// Guesses the unit of a time stamp that counts from 1970 by its size. Returns `None` if the number is too small.
-    pub(super) fn since_1970(number: f64) -> Option<TimeUnit> {
-        match EpochUnit::of(number) {
-            EpochUnit::Nanos => Some(TimeUnit::Ns),
-            EpochUnit::Micros => Some(TimeUnit::Us),
-            EpochUnit::Millis => Some(TimeUnit::Ms),
-            EpochUnit::Seconds if number >= MIN_EPOCH_SECONDS => Some(TimeUnit::S),
-            EpochUnit::Seconds => None,
-        }
+    pub(super) fn since_1970(number: f64) -> Option<TimeNotation> {
+        (number >= MIN_EPOCH_SECONDS).then(|| TimeNotation::Unit(epoch_unit(number)))
     }
 
     /// Returns the name of the unit in `--columns`, such as `ms` in `start:ms`.
     pub(super) fn name(self) -> &'static str {
-        UNIT_NAMES.iter().find(|(_, unit)| *unit == self).map_or("", |(name, _)| name)
+        match self {
+            TimeNotation::Unit(unit) => unit.symbol(),
+            _ => NOTATION_NAMES.iter().find(|(_, notation)| *notation == self).map_or("", |(name, _)| name),
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::cells::is_blank;
 use super::guesses::{Guesses, holds_answering_model, is_reusable, is_session};
-use super::map::{Map, MappedColumn, StepField, TimeUnit};
+use super::map::{Map, MappedColumn, StepField, TimeNotation};
 use crate::engine::SortedSet;
 use crate::table::{CellValue, DataTable};
 use crate::trace::import::spans::key_words::{has_any, words};
@@ -16,12 +16,12 @@ fn column_index(names: &[String], column: &MappedColumn) -> Option<usize> {
 
 /// Returns false if only one of two columns has a unit, or if `other` holds derived values.
 fn are_compatible(main: &MappedColumn, other: &MappedColumn) -> bool {
-    let are_units_comparable = (main.unit == TimeUnit::Unknown) == (other.unit == TimeUnit::Unknown);
+    let are_units_comparable = (main.unit == TimeNotation::Unknown) == (other.unit == TimeNotation::Unknown);
     are_units_comparable && !has_any(&words(&other.name), DERIVED_WORDS)
 }
 
 /// Converts a cell from one unit to another.
-fn convert_unit(cell: &CellValue, from: TimeUnit, to: TimeUnit) -> CellValue {
+fn convert_unit(cell: &CellValue, from: TimeNotation, to: TimeNotation) -> CellValue {
     match cell.number() {
         Some(number) if from != to => CellValue::from_number(number * from.micros() / to.micros()),
         _ => cell.clone(),

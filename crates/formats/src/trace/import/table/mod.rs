@@ -559,8 +559,9 @@ fn settle_numbers(
     let mut is_settled = true;
     for (column, inferred) in numeric.into_iter().zip(notations) {
         let holds_times = columns.iter().any(|(field, index)| *index == column && field.is_time());
+        let is_final = holds_times || context.decimal.is_some();
         let notation =
-            if holds_times { inferred } else { notation_of_counts(inferred, table, column, are_points_unclear) };
+            if is_final { inferred } else { notation_of_counts(inferred, table, column, are_points_unclear) };
 
         let name = names.get(column).map_or("", String::as_str);
         if !report_notation(file, name, notation, context) {
@@ -576,6 +577,7 @@ fn settle_numbers(
 
 /// Revises the inferred notation of a column of counts, using the fact that counts are whole numbers.
 fn notation_of_counts(inferred: Commas, table: &DataTable, column: usize, are_points_unclear: bool) -> Commas {
+    let inferred = inferred.of_counts(table.column(column));
     if inferred.is_unclear() {
         return inferred.of_whole_numbers(table.column(column), table.separator);
     }

@@ -4,7 +4,7 @@
 //! arrives. A column such as `direction` holds the *phase*, which tells the two apart.
 
 use super::cells::{MappedTable, whole_count};
-use super::map::{Map, MappedColumn, StepField, TimeUnit};
+use super::map::{Map, MappedColumn, StepField, TimeNotation};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::{CellValue, DataTable};
 use crate::trace::import::repeats::CallPhase;
@@ -38,7 +38,7 @@ pub(super) fn map_phase(table: &DataTable, names: &[String], map: &mut Map) {
         if phases.contains(&CallPhase::Sending) && phases.contains(&CallPhase::Reply) {
             map.insert(
                 StepField::Phase,
-                MappedColumn { name: name.clone(), unit: TimeUnit::Unknown, is_explicit: false },
+                MappedColumn { name: name.clone(), unit: TimeNotation::Unknown, is_explicit: false },
             );
             return;
         }

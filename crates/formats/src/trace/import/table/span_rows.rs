@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::map::{self, StepField, TablePreset};
 use super::nested;
-use crate::table::commas::DecimalMark;
+use crate::table::commas::Commas;
 use crate::table::{self, CellValue, ImportContext, MAX_CELL_TEXT, SourceFile, TableFormat};
 use crate::trace::import::literal::literal;
 use crate::trace::import::observations;
@@ -193,42 +193,27 @@ fn text_value(text: &str) -> Value {
     }
 }
 
-/// Returns true for a thousands separator, including no-break spaces and the typographic apostrophe.
-fn is_separator(letter: char) -> bool {
-    ".,' \u{a0}\u{202f}\u{2019}".contains(letter)
-}
-
-/// Returns true for digits in groups of three, such as `12,500`.
-fn has_digit_groups(text: &str) -> bool {
-    let mut groups = text.split(is_separator);
-    let has_only_digits = groups.clone().all(|group| group.bytes().all(|byte| byte.is_ascii_digit()));
-    let leading_group = groups.next().unwrap_or_default();
-    has_only_digits
-        && text.contains(is_separator)
-        && (1..=3).contains(&leading_group.len())
-        && groups.all(|group| group.len() == 3)
-}
-
 /// Removes the thousands separators from columns of tokens. Counts are whole, so `2.500` and `2,500` are both 2500.
 fn remove_thousands_separators(file: &SourceFile, names: &[String], rows: &mut [SpanRow], context: &mut ImportContext) {
     for (column_index, name) in names.iter().enumerate().filter(|(_, name)| counts_tokens(name)) {
-        let texts = || rows.iter().filter_map(|(_, row)| row[column_index].as_str());
-        // If every count ends in `.000`, the point is a decimal point, unless the file uses decimal commas.
-        let are_decimals = context.decimal != Some(DecimalMark::Comma) && texts().all(|text| text.ends_with(".000"));
-        if are_decimals || !texts().any(has_digit_groups) {
-            continue;
+        let cells: Vec<CellValue> = rows.iter().map(|(_, row)| number_cell(&row[column_index])).collect();
+        let notation = Commas::infer(&cells, None, context.decimal).of_counts(&cells).or_thousands();
+        if let Some(message) = notation.in_words(name) {
+            context.remark("number-notation", format!("{}: {message}", file.path));
         }
 
-        context.remark(
-            "number-notation",
-            format!("{}: the separators in {name} are read as thousands separators", file.path),
-        );
-        for (_, row) in rows.iter_mut() {
-            if let Some(text) = row[column_index].as_str().filter(|text| has_digit_groups(text)) {
-                row[column_index] = text.replace(is_separator, "").into();
+        for ((_, row), cell) in rows.iter_mut().zip(&cells) {
+            if let Some(text) = notation.plain(cell).text() {
+                row[column_index] = text.into();
             }
         }
     }
+}
+
+/// Returns a text that starts with a digit as a cell, and an empty cell for any other value.
+fn number_cell(value: &Value) -> CellValue {
+    let text = value.as_str().filter(|text| text.starts_with(|c: char| c.is_ascii_digit()));
+    text.map_or(CellValue::Nothing, CellValue::from_text)
 }
 
 /// Returns the key in a span for the field that a column is mapped to.
