@@ -43,7 +43,8 @@ pub(crate) fn narrate_run(py: Python<'_>, loaded: &Scenario, replication: u64, c
         Entry::End(ending, _) if ending != Ending::Completed => Some(witness::cause(&run.facts, &run.log, ending)),
         _ => None,
     });
-    Ok(story(&scenario, &run, run.log.protocol_violation().map(str::to_owned).or(incomplete), clocks))
+    let failure = run.log.protocol_violation().map(str::to_owned).or(incomplete);
+    Ok(story(&scenario, &run.for_drawing(&scenario, replication), failure, clocks))
 }
 
 fn property(name: &str) -> PyResult<Property> {

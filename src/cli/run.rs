@@ -54,7 +54,8 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
     if console.is_prose() {
         run.report.anomalies = anomaly_summary(&run.scenario, args, &run.logged.log);
     }
-    let RunAnswer { scenario, logged: LoggedRun { facts, log, .. }, report, .. } = &run;
+    let RunAnswer { scenario, logged, report, .. } = &run;
+    let LoggedRun { facts, log, .. } = run.drawn();
     diagram.write(console, Some(SpaceTime::new(scenario, facts, log)))?;
     if args.narrate {
         print_narrative(console, &narrate::narrate(facts, log));
@@ -79,7 +80,7 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
         console.write(path, timeline.as_bytes())?;
     }
     if let (Some(path), Some(format)) = (&args.trace_out, format) {
-        let run_facts = RunFacts::of(scenario, args.replication, log);
+        let run_facts = RunFacts { facts: facts.clone(), ..RunFacts::of(scenario, args.replication, &logged.log) };
         console.write(path, format.write_simulated(&run_facts, log).as_bytes())?;
     }
     if args.require_complete && report.run.ending != Ending::Completed {
@@ -100,7 +101,7 @@ fn audiences(console: &Console, args: &RunArgs) -> Vec<Audience> {
 
 /// Simulates one replication and lets the user step through it (`--step`).
 fn step_through(console: &Console, scenario: &Scenario, replication: u64, diagram: &DiagramOptions) -> CommandResult {
-    let LoggedRun { facts, log, .. } = LoggedRun::inspect(scenario, replication);
+    let LoggedRun { facts, log, .. } = LoggedRun::inspect(scenario, replication).for_drawing(scenario, replication);
     diagram.write(console, Some(SpaceTime::new(scenario, &facts, &log)))?;
     step::step(console, scenario, &facts, &log)
 }

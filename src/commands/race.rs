@@ -2,9 +2,9 @@
 //! teams' runs of it side by side.
 
 use crate::experiment::LoggedRun;
-use crate::record::{Ending, Metrics};
+use crate::record::{Ending, Metrics, Observer, Stats, WorkflowTotals};
 use crate::report::diagrams::race::{RacePicture, RacedTeam};
-use crate::simulation::{Scenario, simulate};
+use crate::simulation::{Scenario, Simulator, simulate};
 
 /// The maximum number of runs per team. More would hardly move a median.
 const MOST_RUNS: u64 = 60;
@@ -26,6 +26,35 @@ impl Entrant {
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
+
+    fn has_load(&self) -> bool {
+        self.scenario.graph.script().is_some_and(|script| script.requests.len() > 1)
+    }
+
+    /// Simulates one run. The tasks of a workflow are only parts of its requests, so under load the response time is
+    /// that of a whole request.
+    fn measure(&self, replication: u64) -> Metrics {
+        if !self.has_load() {
+            return simulate(&self.scenario, replication);
+        }
+
+        let scenario = self.scenario.of_replication(replication);
+        let mut observers = (&mut Stats::new(scenario.team_prices()), &mut MeanRequestTime::default());
+        Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut observers);
+        let (stats, request) = observers;
+        Metrics { response_s: request.seconds, ..stats.metrics() }
+    }
+}
+
+#[derive(Default)]
+struct MeanRequestTime {
+    seconds: f64,
+}
+
+impl Observer for MeanRequestTime {
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.seconds = totals.mean.as_secs();
+    }
 }
 
 /// The results of the first replications of each team in a race.
@@ -43,7 +72,7 @@ impl RaceRuns {
         let mut calls = 0;
         for replication in 0..replications.clamp(1, MOST_RUNS) {
             for (entrant, runs) in entrants.iter().zip(&mut runs) {
-                let run = simulate(&entrant.scenario, replication);
+                let run = entrant.measure(replication);
                 calls += u64::from(run.llm_calls);
                 runs.push(run);
             }
@@ -65,7 +94,7 @@ impl RaceRuns {
         self.entrants.iter().any(|entrant| {
             let tasks = entrant.scenario.graph.tasks();
             let late_tasks = tasks.iter().filter(|task| task.release.as_us() > 0).count();
-            2 * late_tasks > tasks.len()
+            entrant.has_load() || 2 * late_tasks > tasks.len()
         })
     }
 
@@ -85,7 +114,10 @@ impl RaceRuns {
         let replication = self.typical();
         let teams = self.teams().map(|(entrant, runs)| RacedTeam {
             label: entrant.label.clone(),
-            run: LoggedRun::simulate(&entrant.scenario, replication),
+            run: LoggedRun::simulate(&entrant.scenario, replication).for_drawing(&entrant.scenario, replication),
+            size: entrant.scenario.team.len() as u32,
+            is_workflow: entrant.scenario.graph.script().is_some(),
+            has_load: entrant.has_load(),
             metrics: runs[replication as usize],
         });
 

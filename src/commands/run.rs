@@ -1,5 +1,7 @@
 //! Simulates one run for `brooks run`, and builds its log and its report.
 
+use std::sync::OnceLock;
+
 use crate::architecture::TeachingProtocol;
 use crate::commands::answer::Answer;
 use crate::commands::grounds::Grounds;
@@ -26,6 +28,9 @@ pub struct RunAnswer<'a> {
     file: &'a ScenarioFile,
     pub(crate) scenario: Scenario,
     pub(crate) logged: LoggedRun,
+    replication: u64,
+    /// The run of a workflow by role or by request, once it has been asked for.
+    drawn: OnceLock<LoggedRun>,
     pub(crate) report: RunReport,
 }
 
@@ -46,7 +51,7 @@ impl<'a> RunAnswer<'a> {
         Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut (&mut stats, &mut log));
         let mut logged = LoggedRun::new(&scenario, log);
         if job.subject.is_workflow() {
-            name_agents_as_slots(&mut logged);
+            logged.name_agents_as_slots();
         }
 
         let baseline_metrics = solo_baseline::metrics(file, &scenario, replication);
@@ -62,12 +67,21 @@ impl<'a> RunAnswer<'a> {
             explain_protocol_stall(&mut report, file, &scenario, replication)?;
         }
 
-        Ok(RunAnswer { file, scenario, logged, report })
+        Ok(RunAnswer { file, scenario, logged, replication, drawn: OnceLock::new(), report })
     }
 
     /// Returns the scenario of this replication, and everything that happened in it.
     pub fn logged(&self) -> (&Scenario, &LoggedRun) {
         (&self.scenario, &self.logged)
+    }
+
+    /// Returns the run as it is narrated, drawn and exported.
+    #[doc(hidden)]
+    pub fn drawn(&self) -> &LoggedRun {
+        if self.file.workflow().is_none() {
+            return &self.logged;
+        }
+        self.drawn.get_or_init(|| self.logged.clone().for_drawing(&self.scenario, self.replication))
     }
 
     /// Returns the figures of the run and of its baseline.
@@ -107,13 +121,6 @@ impl<'a> RunAnswer<'a> {
         let has_timeline = false;
         let answer = job.run(self, &[Audience::Json], has_timeline)?;
         Ok(answer.with_grounds(Grounds::without_runs(self.file, input_notes)).to_json())
-    }
-}
-
-/// Renames the agents of a workflow to `slot 1`, `slot 2` and so on, because they stand for its slots of concurrency.
-fn name_agents_as_slots(logged: &mut LoggedRun) {
-    for (slot, number) in logged.facts.agents.iter_mut().zip(1..) {
-        slot.name = format!("slot {number}");
     }
 }
 
@@ -184,7 +191,7 @@ impl Job {
         let diagnosis = if needs_diagnosis { Subject::of(file, &[]).diagnose() } else { None };
 
         let title = self.timeline_title(&run.scenario, terms);
-        let timeline = has_timeline.then(|| Timeline::new(&title, &run.logged.facts, &run.logged.log, terms));
+        let timeline = has_timeline.then(|| Timeline::new(&title, &run.drawn().facts, &run.drawn().log, terms));
 
         let diagnosed = DiagnosedRun::of(report, diagnosis, terms.time);
         let diagnosed = diagnosed.with_classes(RunLanes::new(&run.logged.log).totals());

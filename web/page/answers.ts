@@ -236,6 +236,8 @@ export interface Flight extends Interval {
 export interface Scene {
   /** True if times only count events. */
   untimed: boolean;
+  /** True if the agents are the roles or the requests of a workflow. */
+  workflow: boolean;
   end: number;
   agents: { name: string; lead: boolean }[];
   tasks: { name: string; after: number[]; states: { at: number; stage: string; owner: number | null; overwritten: boolean }[] }[];

@@ -51,13 +51,20 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let report = run.report();
     let is_complete = report.run.ending == Ending::Completed;
     let advice = [vec![run.headline()], run.diagnosed().causes(), vec![report.limits()]].concat();
-    let title = format!("{}: {}", scenario.name, scenario.architecture_name);
+    let drawn = run.drawn();
+    let has_workflow_lanes = drawn.log.workflow_lanes().is_some();
+    let title = if has_workflow_lanes {
+        scenario.name.clone()
+    } else {
+        format!("{}: {}", scenario.name, scenario.architecture_name)
+    };
     let count = |is_counted: &dyn Fn(TaskEventKind) -> bool| {
         log.entries.iter().filter(|entry| matches!(entry, Entry::Task(event) if is_counted(event.kind))).count()
     };
     // Work that is still running when all tasks are done is a duplicate too, although it never loses its claim.
     let overtaken = log.steps().filter(|step| is_complete && step.is_cut && step.kind == StepKind::Work).count();
     let is_small = log.entries.len() + log.transmissions().len() <= MAX_ANIMATED;
+    let inspected = || LoggedRun::inspect(scenario, replication).for_drawing(scenario, replication);
 
     Ok(json!({
         "question": file.question(),
@@ -67,9 +74,9 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
         "fault": witness::broken_invariant(facts, log),
         "repeated": count(&|kind| kind == TaskEventKind::LostClaim) + overtaken,
         "overwritten": count(&|kind| matches!(kind, TaskEventKind::Overwritten { .. })),
-        "scene": is_small.then(|| scene(scenario, &LoggedRun::inspect(scenario, replication), None)),
-        "timeline": timeline::to_svg(&title, facts, log),
-        "diagram": is_small.then(|| SpaceTime::new(scenario, facts, log).with_clocks(question.clocks).to_svg()),
+        "scene": is_small.then(|| scene(scenario, &inspected(), None)),
+        "timeline": timeline::to_svg(&title, &drawn.facts, &drawn.log),
+        "diagram": is_small.then(|| SpaceTime::new(scenario, &drawn.facts, &drawn.log).with_clocks(question.clocks).to_svg()),
         "agents": scenario.team.len(),
         "architectures": architectures(&original, &original),
         "replication": replication,

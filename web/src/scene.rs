@@ -39,6 +39,7 @@ pub(crate) fn scene(scenario: &Scenario, run: &LoggedRun, events: Option<usize>)
     json!({
         "end": events.map_or(end, |count| count as f64),
         "untimed": events.is_some(),
+        "workflow": log.workflow_lanes().is_some(),
         "agents": agents.collect::<Value>(),
         "tasks": tasks.collect::<Value>(),
         "spans": log.entries.iter().filter_map(|entry| span(entry, unit)).collect::<Value>(),

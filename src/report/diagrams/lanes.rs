@@ -8,7 +8,7 @@ use crate::report::diagrams::lane_paint::{Paint, Palette, bar};
 use crate::report::render::chart::axis::{AxisScale, ChartAxis};
 use crate::report::render::chart::svg::{Svg, cut};
 use crate::report::render::xml::escaped;
-use crate::report::wording::time_uses::{SERVICE, UNKNOWN};
+use crate::report::wording::time_uses::{SERVICE, UNKNOWN, awaited_slot};
 use crate::team::AgentId;
 
 /// A run with more steps gets no tooltips, which keeps the file small.
@@ -18,6 +18,8 @@ pub(super) const QUOTA: &str = "waiting: quota";
 const TASK_CHARACTER: f64 = 5.4;
 /// Minimum width of a bar; thinner ones are invisible.
 const MIN_BAR: f64 = 0.1;
+/// Minimum width of a step of a workflow. A long load would otherwise hide its short calls.
+const THINNEST_CALL: f64 = 1.0;
 /// Minimum distance between two labels of the time axis.
 const TICK_DISTANCE: f64 = 54.0;
 const MAX_TICKS: f64 = 10.0;
@@ -38,7 +40,19 @@ pub(super) struct DrawnRun<'a> {
 
 impl<'a> DrawnRun<'a> {
     pub(super) fn new(facts: &'a Facts, log: &'a Log) -> DrawnRun<'a> {
-        DrawnRun { facts, log, lanes: RunLanes::new(log), stalls: QuotaStalls::of(&log.entries) }
+        let mut lanes = RunLanes::new(log);
+        if log.workflow_lanes().is_some() {
+            // A role or a request does not wait while it has nothing to do.
+            for lane in &mut lanes.lanes {
+                lane.retain(|span| span.class != SpanClass::Waiting || span.cause.is_some());
+            }
+        }
+        DrawnRun { facts, log, lanes, stalls: QuotaStalls::of(&log.entries) }
+    }
+
+    /// Returns true if the lanes are the roles or the requests of a workflow.
+    fn has_workflow_lanes(&self) -> bool {
+        self.log.workflow_lanes().is_some()
     }
 
     /// Draws all waiting in one colour, whatever its cause.
@@ -78,7 +92,10 @@ impl<'a> DrawnRun<'a> {
         let times = format!("{} to {}", span.start, span.end);
         if let Some(step) = span.step {
             let (step, _) = &self.lanes.steps[step];
-            let activity = activity(self.facts, step);
+            let activity = match step.task {
+                Some(task) if self.has_workflow_lanes() => self.facts.task(task).to_owned(),
+                _ => activity(self.facts, step),
+            };
             return match paint {
                 Paint::Use(_) => format!("{activity}: {times}"),
                 hatched => format!("{activity}: {times} ({})", hatched.label()),
@@ -86,6 +103,9 @@ impl<'a> DrawnRun<'a> {
         }
 
         let label = if self.is_for_quota(span) { QUOTA.to_owned() } else { paint.label() };
+        if let Some(slot) = span.cause.and_then(awaited_slot) {
+            return format!("waiting {slot}: {times}");
+        }
         match span.resource.and_then(|resource| self.facts.resource(resource)) {
             Some(resource) => format!("{label} {resource}: {times}"),
             None => format!("{label}: {times}"),
@@ -134,12 +154,17 @@ impl LaneArea {
             let (y, height) = self.lane(agent);
             svg.text("end", self.x.from - 8.0, y + height / 2.0 + 4.0, name);
             // The background of a lane shows waiting of unknown cause, so such spans need no bar of their own.
-            svg.path(&format!("p{UNKNOWN}"), &bar(self.x.from, self.x(run.lanes.end), y, height));
+            let has_background = !run.has_workflow_lanes();
+            if has_background {
+                svg.path(&format!("p{UNKNOWN}"), &bar(self.x.from, self.x(run.lanes.end), y, height));
+            } else {
+                svg.path("rule", &format!("M{:.1} {:.0}H{:.1}", self.x.from, y + height / 2.0, self.x(run.lanes.end)));
+            }
             svg.push("\n");
 
             for span in run.lanes.lane(agent) {
                 let paint = Paint::new(&run.lanes, span);
-                if paint != Paint::Use(UNKNOWN) {
+                if paint != Paint::Use(UNKNOWN) || !has_background {
                     self.draw_span(svg, run, span, paint, (y, height));
                 }
             }
@@ -156,7 +181,10 @@ impl LaneArea {
 
     fn draw_span(&self, svg: &mut Svg, run: &DrawnRun<'_>, span: &RunSpan, paint: Paint, (y, height): (f64, f64)) {
         let from = self.x(span.start);
-        let to = self.x(span.end);
+        let mut to = self.x(span.end);
+        if run.has_workflow_lanes() && span.step.is_some() {
+            to = to.max(from + THINNEST_CALL);
+        }
         if to - from < MIN_BAR {
             return;
         }

@@ -3,7 +3,7 @@
 
 use crate::engine::Time;
 use crate::experiment::LoggedRun;
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::record::{IncidentKind, Metrics, SpanClass};
 use crate::report::diagrams::lane_paint::Palette;
 use crate::report::diagrams::lanes::{DrawnRun, LaneArea};
@@ -44,6 +44,11 @@ pub(crate) struct RacedTeam {
     pub(crate) label: String,
     pub(crate) run: LoggedRun,
     pub(crate) metrics: Metrics,
+    /// The number of agents, or the concurrency of a workflow.
+    pub(crate) size: u32,
+    pub(crate) is_workflow: bool,
+    /// True for a workflow with many requests.
+    pub(crate) has_load: bool,
 }
 
 /// The same replication of several teams.
@@ -81,9 +86,11 @@ impl RacePicture {
         let mut top = LEGEND_TOP + legend.height();
         let bottom = top + CAPTION * runs.len() as f64 + pitch * lanes as f64;
 
-        let title = cut(&format!("{}: {} on one clock", self.scenario, plural(runs.len(), "team")), LINE_COLUMNS / 2);
-        let mut svg =
-            Svg::new(WIDTH, bottom + AXIS_HEIGHT, &title, "The lanes of each team, one for each agent", Some(STYLE));
+        let noun = self.noun();
+        let title = cut(&format!("{}: {} on one clock", self.scenario, plural(runs.len(), noun)), LINE_COLUMNS / 2);
+        let member = if self.has_only_workflows() { "role or request" } else { "agent" };
+        let description = format!("The lanes of each {noun}, one for each {member}");
+        let mut svg = Svg::new(WIDTH, bottom + AXIS_HEIGHT, &title, &description, Some(STYLE));
         svg.text("title", MARGIN, 28.0, &title);
         svg.text("faint", MARGIN, 47.0, &self.subtitle());
         legend.draw(&mut svg, PALETTE, LEGEND_TOP);
@@ -97,22 +104,42 @@ impl RacePicture {
         svg.finish()
     }
 
+    fn has_only_workflows(&self) -> bool {
+        self.teams.iter().all(|team| team.is_workflow)
+    }
+
+    fn noun(&self) -> &'static str {
+        if self.has_only_workflows() { "workflow" } else { "team" }
+    }
+
+    /// Names a team. The concurrency of a workflow is named only if it tells the workflows apart.
+    fn heading(&self, team: &RacedTeam) -> String {
+        if !team.is_workflow {
+            team_names::in_words(team.metrics.agents, &team.label)
+        } else if self.teams.iter().all(|other| other.size == team.size) {
+            one_line(&team.label).into_owned()
+        } else {
+            format!("{}, concurrency {}", one_line(&team.label), team.size)
+        }
+    }
+
     /// Draws the name and the figures of a team above its lanes.
     fn draw_caption(&self, svg: &mut Svg, team: &RacedTeam, run: &DrawnRun<'_>, top: f64) {
         // Hide the grid lines of the axis behind the caption.
         svg.path("paper", &format!("M0 {top:.0}h{WIDTH}v{CAPTION}H0z"));
-        let heading = team_names::in_words(team.metrics.agents, &team.label);
+        let heading = self.heading(team);
         svg.text("small", MARGIN, top + 26.0, &cut(&heading, LINE_COLUMNS));
         svg.text("", MARGIN, top + 44.0, &self.figures(team, run));
     }
 
     /// Returns the subtitle, which explains how the run was chosen.
     fn subtitle(&self) -> String {
+        let noun = self.noun();
         if self.runs <= 1 {
-            return "One run of each team, with the same random draws.".to_owned();
+            return format!("One run of each {noun}, with the same random draws.");
         }
         format!(
-            "Same random draws. Of {} runs, replication {} is closest to each team's median time and median waste.",
+            "Same random draws. Of {} runs, replication {} is closest to each {noun}'s median time and median waste.",
             self.runs, self.replication
         )
     }
@@ -121,7 +148,9 @@ impl RacePicture {
     fn figures(&self, team: &RacedTeam, run: &DrawnRun<'_>) -> String {
         let metrics = &team.metrics;
         let mut figures = vec![ending(run)];
-        if self.is_stream && metrics.response_s > 0.0 {
+        if team.has_load {
+            figures.push(format!("a request takes {} on average in this run", number::seconds(metrics.response_s)));
+        } else if self.is_stream && !team.is_workflow && metrics.response_s > 0.0 {
             figures.push(format!("mean response time {}", number::seconds(metrics.response_s)));
         }
         figures.push(format!("{} tokens", number::tokens((metrics.input_tokens + metrics.output_tokens) as f64)));
@@ -142,7 +171,8 @@ impl RacePicture {
             figures.push(format!("{} of the tasks done and right", number::percent(metrics.quality)));
         }
         if run.lanes.lanes.len() > MOST_LANES {
-            figures.push(format!("the first {MOST_LANES} agents are drawn"));
+            let lanes = if team.is_workflow { "lanes" } else { "agents" };
+            figures.push(format!("the first {MOST_LANES} {lanes} are drawn"));
         }
         figures.join(" · ")
     }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::problem::plural;
-use crate::record::{Ending, Entry, Facts, Log, Step};
+use crate::record::{Ending, Entry, Facts, LaneSubject, Log, Step};
 use crate::report::diagrams::lane_paint::{Palette, bar};
 use crate::report::diagrams::lanes::{DrawnRun, LaneArea, MAX_TITLES};
 use crate::report::diagrams::timeline_legend::{Legend, Meaning};
@@ -57,7 +57,7 @@ pub(crate) struct Timeline {
 }
 
 impl Timeline {
-    /// Draws a run. For a workflow, the heading counts slots instead of agents.
+    /// Draws a run. For a workflow, the heading counts roles, requests or slots instead of agents.
     pub(crate) fn new(title: &str, facts: &Facts, log: &Log, terms: Terms) -> Timeline {
         let run = DrawnRun::new(facts, log);
         Timeline { wide: draw(title, &run, terms, &WIDE), narrow: draw(title, &run, terms, &NARROW) }
@@ -75,7 +75,9 @@ impl Timeline {
 
 /// Describes the end of a run, such as `done in 14.0 s`.
 pub(super) fn ending(run: &DrawnRun<'_>) -> String {
+    let has_failed_request = run.log.workflow_lanes().is_some_and(|lanes| lanes.has_failed_request);
     let how = match run.log.entries.last() {
+        Some(Entry::End(Ending::Stalled, _)) if has_failed_request => "failed after",
         Some(Entry::End(Ending::Stalled, _)) => "stalled after",
         Some(Entry::End(Ending::OutOfTime, _)) => "stopped at a limit after",
         _ => "done in",
@@ -100,8 +102,12 @@ fn draw(title: &str, run: &DrawnRun<'_>, terms: Terms, format: &Format) -> Strin
     };
     let bottom = area.top + names.len() as f64 * area.pitch;
 
-    let member = if terms.is_workflow { "slot" } else { "agent" };
-    let heading = format!("{title}, {}: {}", plural(names.len(), member), ending(run));
+    let (count, member) = match run.log.workflow_lanes() {
+        Some(lanes) if lanes.subject == LaneSubject::Request => (lanes.subjects, "request"),
+        Some(lanes) => (lanes.subjects, "role"),
+        None => (names.len(), if terms.is_workflow { "slot" } else { "agent" }),
+    };
+    let heading = format!("{title}, {}: {}", plural(count, member), ending(run));
     let description = format!("One row for each {member} and one bar for each step, coloured by the use of the time");
     let mut svg = Svg::new(width, bottom + AXIS_HEIGHT, &heading, &description, Some(STYLE));
     if format.has_heading {
@@ -123,8 +129,13 @@ fn meanings(run: &DrawnRun<'_>) -> Vec<Meaning> {
     if log.entries.iter().any(|entry| matches!(entry, Entry::Round(_))) {
         meanings.push(Meaning::Barrier);
     }
-    // Every step of a single agent would be on the critical path.
-    if log.agents() > 1 && run.lanes.steps.len() <= MAX_TITLES && log.steps().any(|step| step.task.is_some()) {
+    // Every step of a single agent would be on the critical path, and a load ends whenever its last request arrives.
+    let has_load = log.workflow_lanes().is_some_and(|lanes| lanes.subject == LaneSubject::Request);
+    if log.agents() > 1
+        && !has_load
+        && run.lanes.steps.len() <= MAX_TITLES
+        && log.steps().any(|step| step.task.is_some())
+    {
         meanings.push(Meaning::CriticalPath);
     }
     if timeline_marks::has_incidents(log) {

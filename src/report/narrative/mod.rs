@@ -6,6 +6,7 @@ pub(crate) mod lesson;
 pub(super) mod message_lines;
 pub mod narrate;
 pub(super) mod phrases;
+mod request_lines;
 pub(super) mod split_view;
 pub mod steps;
 pub(crate) mod transcript;

@@ -17,6 +17,7 @@ use crate::record::{
 };
 use crate::report::narrative::message_lines::{MessageLine, message_lines};
 use crate::report::narrative::phrases::{activity, cause_of_wait};
+use crate::report::narrative::request_lines::{RequestLine, request_line};
 use crate::report::narrative::split_view::SplitView;
 use crate::report::render::number;
 use crate::report::wording::incidents;
@@ -193,6 +194,14 @@ impl Narrator<'_> {
         // The lines of the messages give the details of such an entry, so it gets no line of its own.
         if self.log.has_details_of(entry) {
             return;
+        }
+
+        let log = self.log;
+        match log.workflow_lanes().and_then(|lanes| request_line(self.facts, lanes, entry)) {
+            Some(RequestLine::Action(at, agent, phrase)) => return self.write_action(at, agent, &phrase),
+            Some(RequestLine::Ending(at, phrase)) => return self.text.push_str(&timed_line(at, phrase)),
+            Some(RequestLine::Silent) => return,
+            None => {}
         }
 
         match entry {

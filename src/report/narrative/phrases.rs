@@ -1,7 +1,7 @@
 //! Phrases for what an agent does or waits for, as parts of a sentence about that agent.
 
 use crate::record::{Facts, QuotaStalls, Start, StepKind, Wait, WaitCause};
-use crate::report::wording::time_uses::queue_name;
+use crate::report::wording::time_uses::{awaited_slot, queue_name};
 
 /// Returns the activity that begins with a step, after the name of its agent.
 pub(in crate::report) fn activity(facts: &Facts, start: &Start) -> String {
@@ -26,12 +26,14 @@ pub(in crate::report) fn activity(facts: &Facts, start: &Start) -> String {
 
 /// Returns the cause of a wait, after the verb.
 pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &QuotaStalls) -> String {
+    if let Some(slot) = awaited_slot(wait.cause) {
+        return slot.to_owned();
+    }
+
     match wait.cause {
         WaitCause::Dependencies => "for dependencies".to_owned(),
         WaitCause::Lead => "for the lead".to_owned(),
         WaitCause::Lock => "for a lock".to_owned(),
-        WaitCause::MODEL_SERVER => "for the model server".to_owned(),
-        WaitCause::TOOL_SLOT => "for a slot of the tool".to_owned(),
         WaitCause::Queue(resource) => {
             facts.resource(resource).map_or("in a queue".to_owned(), |name| format!("in the {}", queue_name(name)))
         }

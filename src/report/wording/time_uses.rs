@@ -101,6 +101,16 @@ pub(in crate::report) fn use_label(index: usize) -> String {
     if is_waiting(index) { format!("waiting: {short}") } else { short.to_owned() }
 }
 
+/// Names what a step of a workflow waits for, as in `waits for a free slot`, if that is one of its limits.
+pub(in crate::report) fn awaited_slot(cause: WaitCause) -> Option<&'static str> {
+    match cause {
+        WaitCause::MODEL_SERVER => Some("for the model server"),
+        WaitCause::TOOL_SLOT => Some("for a slot of the tool"),
+        WaitCause::FREE_SLOT => Some("for a free slot"),
+        _ => None,
+    }
+}
+
 /// Returns the index in [`USES`] of a cause of waiting.
 pub(in crate::report) fn of_cause(cause: WaitCause) -> usize {
     match cause {

@@ -13,6 +13,7 @@ mod check_upgrades;
 mod conventions;
 mod designs;
 mod diff;
+mod drawn_requests;
 mod explore;
 mod fit;
 mod fit_growth;

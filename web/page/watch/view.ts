@@ -12,6 +12,7 @@ import { headline } from './headline';
 import { Moves } from './moves';
 import { Player } from './player';
 
+const WORKFLOW_HINT = 'The circles are the roles or the requests of a workflow. To make calls fail, set api_errors.';
 const HINT = 'Click an agent to crash it, or a link to cut it. Click again later to bring it back.';
 
 /** What to look for besides the run of the current state. */
@@ -168,7 +169,9 @@ export class WatchView implements View {
     const { faults } = this.session.state;
     const time = rounded(this.player.time);
     const isOwn = faults.some((fault) => fault.agents.join() === agents.join() && covers(fault, time));
-    if (!isOwn && byId(`pick-${agents.join('-')}`).matches('.down, .cut')) {
+    if (this.scene!.workflow) {
+      byId('hint').textContent = WORKFLOW_HINT;
+    } else if (!isOwn && byId(`pick-${agents.join('-')}`).matches('.down, .cut')) {
       byId('hint').textContent = 'This fault is part of the scenario. Change it under “Scenario file”.';
     } else if (!isOwn && time >= this.scene!.end) {
       byId('hint').textContent = 'The run is over. Go back in time to add a fault.';
@@ -198,7 +201,8 @@ export class WatchView implements View {
     this.scene = run.scene;
     byId('story').textContent = run.scene?.story.map(({ text }) => text).join('') ?? '';
     byId('player').hidden = byId('events').hidden = !run.scene;
-    byId('hint').textContent = run.scene ? HINT : 'This run has too many events to animate. See its timeline below.';
+    const hint = run.scene?.workflow ? WORKFLOW_HINT : HINT;
+    byId('hint').textContent = run.scene ? hint : 'This run has too many events to animate. See its timeline below.';
     if (!run.scene) return this.player.pause();
     if (run.guided) {
       this.showGuided(run.scene, run.guided, before);

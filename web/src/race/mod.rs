@@ -53,7 +53,7 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
             Side::Simulated(file) => {
                 let Some((entrant, all)) = simulated.next() else { continue };
                 let run = LoggedRun::simulate(entrant.scenario(), replication);
-                let mut team = team::simulated(file, entrant.scenario(), &run)?;
+                let mut team = team::simulated(file, entrant.scenario(), run, replication)?;
                 team["runs"] = all.iter().map(dot).collect();
                 team
             }

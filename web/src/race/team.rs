@@ -15,12 +15,18 @@ use crate::scene::{classified_lanes, variant_name};
 /// Maximum log entries of a run that is animated.
 const MAX_ENTRIES: usize = 100_000;
 
-pub(super) fn simulated(file: &ScenarioFile, scenario: &Scenario, run: &LoggedRun) -> Result<Value, Failure> {
+pub(super) fn simulated(
+    file: &ScenarioFile,
+    scenario: &Scenario,
+    run: LoggedRun,
+    replication: u64,
+) -> Result<Value, Failure> {
     let mut stats = Stats::new(scenario.team_prices());
     run.log.replay(&mut stats);
     let metrics = stats.metrics();
 
     let root = file.root();
+    let run = run.for_drawing(scenario, replication);
     let mut team = describe(&run.facts, &run.log, &metrics)?;
     team["digest"] = metrics.digest().to_string().into();
     team["setup"] = json!({

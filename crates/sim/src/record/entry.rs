@@ -248,6 +248,10 @@ impl WaitCause {
     /// The agent waits for a free slot of a workflow's tool. The index is reserved: no shared resource has it.
     #[doc(hidden)]
     pub const TOOL_SLOT: WaitCause = WaitCause::Queue(254);
+    /// A ready step of a workflow waits for a worker, or for its turn within its request. Only a log that has been
+    /// rearranged by request has such waits.
+    #[doc(hidden)]
+    pub const FREE_SLOT: WaitCause = WaitCause::Queue(253);
 }
 
 /// An agent has waited, for one cause. Intervals of one agent do not overlap.

@@ -18,6 +18,7 @@ use crate::record::observer::Observer;
 use crate::record::outage::NetworkOutage;
 use crate::record::status::{AgentStatus, StatusChange};
 use crate::record::transmission::{MessageStage, Transmission};
+use crate::record::workflow_lanes::WorkflowLanes;
 use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, ProtocolMessage};
 
@@ -56,6 +57,8 @@ pub struct Log {
     loops: Vec<(usize, u32)>,
     /// The cost and the requests, if the run is that of a workflow.
     workflow: Option<WorkflowTotals>,
+    /// Set if the agents stand for the roles or the requests of a workflow.
+    lanes: Option<WorkflowLanes>,
 }
 
 /// A place in the log: `(number of entries before it, number of transmissions before it)`.
@@ -352,6 +355,19 @@ impl Log {
         self.is_untimed
     }
 
+    /// Returns what the agents and tasks stand for, if the log has been rearranged by role or by request.
+    #[doc(hidden)]
+    pub fn workflow_lanes(&self) -> Option<&WorkflowLanes> {
+        self.lanes.as_ref()
+    }
+
+    /// Returns the log of the same workflow with other entries, whose `agents` are lanes.
+    pub(super) fn on_lanes(&self, agents: usize, entries: Vec<Entry>, lanes: WorkflowLanes) -> Log {
+        let (_, tasks, artifacts) = self.shape;
+        let shape = (agents, tasks, artifacts);
+        Log { entries, shape, workflow: self.workflow, lanes: Some(lanes), ..Log::default() }
+    }
+
     /// Number of agents the team had.
     pub fn agents(&self) -> usize {
         let (agents, _, _) = self.shape;
@@ -376,6 +392,7 @@ impl Observer for Log {
         self.is_untimed = false;
         self.loops.clear();
         self.workflow = None;
+        self.lanes = None;
         self.shape = (agents, tasks, artifacts);
     }
 

@@ -2,6 +2,7 @@
 
 mod added_incident;
 pub mod budget;
+mod by_request;
 pub mod entry;
 pub mod facts;
 #[cfg(any(test, feature = "fixture"))]
@@ -21,11 +22,14 @@ mod spans;
 pub mod stats;
 mod status;
 mod transmission;
+mod workflow_lanes;
 mod workflow_totals;
 
 #[doc(hidden)]
 pub use added_incident::AddedIncident;
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
+#[doc(hidden)]
+pub use by_request::by_request;
 pub use entry::{
     Ending, Entry, InputParts, Message, Round, Service, Start, Step, StepKind, TaskEvent, TaskEventKind, TestRun,
     TimeSplit, Wait, WaitCause, Write,
@@ -53,6 +57,8 @@ pub use spans::{ClassTimes, RunLanes, RunSpan, SpanClass, StepOutcome, step_outc
 pub use stats::Stats;
 pub use status::{AgentStatus, StatusChange};
 pub use transmission::{MessageStage, Transmission};
+#[doc(hidden)]
+pub use workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
 #[doc(hidden)]
 pub use workflow_totals::WorkflowTotals;
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use crate::architecture::Architecture;
-use crate::record::Facts;
+use crate::record::{AgentFacts, Facts};
 use crate::team::{Agent, Consistency, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
@@ -59,6 +59,11 @@ impl Scenario {
     #[doc(hidden)]
     pub fn facts(&self, graph: &TaskGraph) -> Facts {
         let mut facts = Facts::new(&self.team, graph, &self.resources);
+        // Under load, a pool of equal agents takes the place of the team.
+        if let Some(pool) = self.architecture.attached().and_then(|(extensions, _)| extensions.rest.requests.as_ref()) {
+            let names = (1..=pool.agents.len()).map(|number| format!("agent {number}"));
+            facts.agents = names.map(|name| AgentFacts::new(&name, false)).collect();
+        }
         if self.architecture.attached().is_some_and(|(extensions, _)| extensions.rest.hard_tasks.person.is_some()) {
             let is_taken = facts.resources.iter().any(|name| name == "person");
             facts.resources.push(if is_taken { "person (escalation)" } else { "person" }.to_owned());

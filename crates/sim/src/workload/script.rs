@@ -68,6 +68,23 @@ impl ScriptStep {
     pub fn of_program() -> ScriptStep {
         ScriptStep { is_program: true, ..ScriptStep::default() }
     }
+
+    /// Returns the text that follows the role in the name of the step's task, as in `writer tool #12`.
+    pub fn name_suffix(&self) -> &'static str {
+        if self.is_call {
+            ""
+        } else if self.is_program {
+            " code"
+        } else {
+            " tool"
+        }
+    }
+
+    /// Returns the role in the name of the step's task. A join and the end of a request have none.
+    pub(crate) fn role_in<'a>(&self, task_name: &'a str) -> Option<&'a str> {
+        let (name, _number) = task_name.rsplit_once(" #")?;
+        name.strip_suffix(self.name_suffix())
+    }
 }
 
 /// One run of the workflow.

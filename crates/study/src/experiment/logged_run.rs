@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use crate::architecture::agreement::two_phase_commit::ABORTED;
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Log, NetworkOutage};
+use crate::record::{Entry, Facts, Log, NetworkOutage, by_request};
 use crate::simulation::explorer::{self, Choice, Disturbance, GuidedRun, Violation};
 use crate::simulation::{Scenario, Simulator, inspect};
 use crate::spec::Spec;
@@ -67,6 +67,33 @@ impl LoggedRun {
         log.set_outages(move_to_events(outages(scenario), &changes));
         log.mark_counterexample();
         LoggedRun::new(scenario, log)
+    }
+
+    /// Returns this replication of `scenario` as it is narrated and drawn. A workflow gets a lane for each role, or
+    /// under load for each request. Take figures from the original log, because the lanes are not the team's agents.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_drawing(mut self, scenario: &Scenario, replication: u64) -> LoggedRun {
+        if scenario.graph.script().is_none() {
+            return self;
+        }
+
+        // Under any other architecture, the agents themselves are the subject.
+        if scenario.architecture_name == "self_claim"
+            && let Some((facts, log)) = by_request(&scenario.of_replication(replication).graph, &self.facts, &self.log)
+        {
+            return LoggedRun { facts, log };
+        }
+        self.name_agents_as_slots();
+        self
+    }
+
+    /// Renames the agents to `slot 1`, `slot 2` and so on. In a workflow they stand for its slots of concurrency.
+    #[doc(hidden)]
+    pub fn name_agents_as_slots(&mut self) {
+        for (slot, number) in self.facts.agents.iter_mut().zip(1..) {
+            slot.name = format!("slot {number}");
+        }
     }
 
     /// Completes the log of a run of `scenario`.

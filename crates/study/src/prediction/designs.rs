@@ -236,7 +236,7 @@ impl DesignComparison {
             let file = reseeded.as_ref().unwrap_or(file);
             let mut scenario = file.scenario()?;
             if let Some(workflow) = file.workflow() {
-                workflow.share_draws(&mut scenario, &mut shared);
+                workflow.share_draws(&mut scenario, file.root(), &mut shared);
             }
             scenarios.push(scenario);
         }

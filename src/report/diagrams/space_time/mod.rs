@@ -88,7 +88,8 @@ impl<'a> SpaceTime<'a> {
 
         let pitch = (LANES_WIDTH / lane_count as f64).clamp(MIN_PITCH, MAX_PITCH);
         let layout = Layout { pitch, events: &events };
-        let title = format!("{}: {}", self.scenario.name, self.scenario.architecture_name);
+        let Scenario { name, architecture_name, .. } = self.scenario;
+        let title = if self.log.workflow_lanes().is_some() { name.clone() } else { format!("{name}: {architecture_name}") };
         let key = "Time runs down, one row per event. A cross is a lost message; a dashed stub is still in flight.";
         let notes = self.notes(&events);
         let history = HistoryPanel::new(self.log);
@@ -137,7 +138,9 @@ impl<'a> SpaceTime<'a> {
     fn lane_count(&self, events: &Events) -> usize {
         let actors = events.rows.iter().map(|row| row.agent);
         let recipients = events.arrows.iter().map(|arrow| arrow.flight.to);
-        actors.chain(recipients).map(|agent| agent.index() + 1).fold(self.log.agents().max(1), usize::max)
+        // Requests that arrive after the last row need no lane.
+        let fewest_lanes = if self.log.workflow_lanes().is_some() { 1 } else { self.log.agents().max(1) };
+        actors.chain(recipients).map(|agent| agent.index() + 1).fold(fewest_lanes, usize::max)
     }
 
     /// Returns the label of each row, preceded by the row's vector clock if clocks are shown.

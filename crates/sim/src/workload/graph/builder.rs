@@ -106,6 +106,13 @@ impl ScriptBuilder {
         id
     }
 
+    /// Returns the key of the random draws of each call and tool so far. A key follows from the step's name and
+    /// position, unless the caller changes it.
+    pub fn keys_of_calls_and_tools(&mut self) -> impl Iterator<Item = &mut u64> {
+        let steps = self.graph.tasks.iter_mut().zip(&self.script.steps);
+        steps.filter(|(_, step)| !step.is_program).map(|(task, _)| &mut task.key)
+    }
+
     /// Ends the current request.
     pub fn end_request(&mut self) {
         let tasks = self.request_first_task..self.script.steps.len() as u32;

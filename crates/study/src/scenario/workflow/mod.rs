@@ -14,11 +14,11 @@ mod source;
 mod totals;
 
 pub(crate) use changes::role_key;
-pub(crate) use design::SharedSteps;
 #[doc(hidden)]
 pub use names::NamedStep;
 #[doc(hidden)]
 pub use reader::ResolvedWorkflow;
+pub(crate) use reader::SharedSteps;
 pub(super) use reader::{add_defaults, known_runs};
 #[doc(hidden)]
 pub use runs::RecordedRuns;

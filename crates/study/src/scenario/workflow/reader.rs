@@ -21,7 +21,7 @@ use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::TEAM_SIZE;
 use crate::scenario::syntax::read::read_generated;
 use crate::scenario::workflow::changes::{StepChanges, role_key};
-use crate::scenario::workflow::design::{self, Counts, Design, Per, SharedSteps};
+use crate::scenario::workflow::design::{self, Counts, Design, KnownDraws, Per};
 use crate::scenario::workflow::names::{NamedStep, StepNames};
 use crate::scenario::workflow::roles;
 use crate::scenario::workflow::runs::RecordedRuns;
@@ -73,6 +73,8 @@ const DETERMINISTIC_KEYS: [&str; 17] = [
     "assert",
     "check",
 ];
+/// Further top-level keys that make the simulator draw nothing.
+const KEYS_WITHOUT_DRAWS: [&str; 2] = ["diagnosis", "replications"];
 const DEFAULT_REQUESTS: usize = 100;
 /// The limit on the expected number of steps in all requests of a run together.
 const MAX_LOAD_STEPS: u64 = 500_000;
@@ -100,6 +102,14 @@ pub struct ResolvedWorkflow {
     /// True if times, paths or arrivals are drawn.
     is_drawn: bool,
     prices: Option<Prices>,
+}
+
+/// The random numbers that the handwritten workflows of a comparison share. The first workflow keeps the numbers that
+/// it has without a comparison.
+#[derive(Default)]
+pub(crate) struct SharedSteps {
+    draws: KnownDraws,
+    first: Option<Arc<WorkflowSource>>,
 }
 
 /// Returns the recording that a document names, prepared for the document's servers. `known` is a recording that was
@@ -170,11 +180,21 @@ impl ResolvedWorkflow {
     }
 
     /// Makes the steps of a handwritten workflow draw the same random numbers as the matching steps of the workflows
-    /// that it is compared with, which `shared` records. `scenario` must be a scenario of this workflow.
-    pub(crate) fn share_draws(&self, scenario: &mut Scenario, shared: &mut SharedSteps) {
+    /// that it is compared with, which `shared` records. `scenario` must be a scenario of this workflow, and
+    /// `root` its document.
+    pub(crate) fn share_draws(&self, scenario: &mut Scenario, root: &Node, shared: &mut SharedSteps) {
         let mut source = WorkflowSource::clone(&self.source);
         let Runs::Listed(design) = &mut source.runs else { return };
-        design.share_draws(shared);
+        shared.draws.align(design);
+        let Some(first) = &shared.first else {
+            shared.first = Some(Arc::clone(&self.source));
+            return;
+        };
+
+        // Borrowing keys doubles the work of building a graph, and matters only if the simulator draws from them.
+        if !has_only_deterministic_settings(root, &KEYS_WITHOUT_DRAWS) {
+            source.key_lender = Some(Arc::clone(first));
+        }
         let aligned = ResolvedWorkflow { source: Arc::new(source), ..self.clone() };
         (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed);
     }
@@ -310,7 +330,7 @@ impl ResolvedWorkflow {
     /// Returns the default number of replications. If nothing is random, there is one for each recorded run. Otherwise
     /// the number falls as the number of `steps` in a replication rises.
     pub(in crate::scenario) fn replications(&self, root: &Node, steps: usize) -> u64 {
-        let is_deterministic = !self.is_drawn && has_only_deterministic_settings(root);
+        let is_deterministic = !self.is_drawn && has_only_deterministic_settings(root, &[]);
 
         // `steps` comes from the first replication, which may have taken a short path. The mean is a lower bound.
         let counts = Counts::new(self.source.items, self.source.speakers);
@@ -430,6 +450,7 @@ impl Resolver<'_> {
             prices,
             model_prices: SortedMap::new(),
             identity: settings_as_text(root),
+            key_lender: None,
         };
         self.add_changes(&mut source, count_at(root, "workload.items"), count_at(root, "workload.speakers"))?;
         Some(source)
@@ -638,13 +659,18 @@ fn count_at(node: &Node, path: &str) -> Option<usize> {
     node.get(path).and_then(Node::whole).map(|count| count as usize)
 }
 
-/// Returns true if neither the team nor any other setting or axis of a document adds randomness to its workflow.
-fn has_only_deterministic_settings(root: &Node) -> bool {
+/// Returns true if neither the team nor any other setting or axis of a document adds randomness to its workflow. The
+/// keys in `ignored` do not count.
+fn has_only_deterministic_settings(root: &Node, ignored: &[&str]) -> bool {
     let has_default_team =
         DEFAULTS.iter().all(|(path, text)| has_value(root, path, text)) && root.get("team.members").is_none();
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
     has_default_team
-        && root.entries().iter().all(|(key, _)| DETERMINISTIC_KEYS.contains(&key.name.as_str()))
+        && root
+            .entries()
+            .iter()
+            .map(|(key, _)| key.name.as_str())
+            .all(|key| DETERMINISTIC_KEYS.contains(&key) || ignored.contains(&key))
         && axes.iter().all(|(axis, _)| is_deterministic_axis(&axis.name))
 }
 

@@ -56,6 +56,9 @@ pub(super) struct WorkflowSource {
     pub(super) model_prices: SortedMap<String, ModelPrices>,
     /// The settings that shape the workflow, as text. They identify its graphs.
     pub(super) identity: String,
+    /// The workflow whose steps lend their keys to the matching steps of this one. The simulator draws errors, delays
+    /// and other faults from these keys.
+    pub(super) key_lender: Option<Arc<WorkflowSource>>,
 }
 
 impl WorkflowSource {
@@ -210,7 +213,8 @@ impl WorkflowSource {
 
                 // The first step of a task waits for other tasks, and every later step for the step before it.
                 let waits_for = if previous_step.is_some() { previous_step.as_slice() } else { &dependencies };
-                previous_step = Some(graph.push([&run.roles[step.role], name_suffix(step)], waits_for, cost, scripted));
+                previous_step =
+                    Some(graph.push([&run.roles[step.role], scripted.name_suffix()], waits_for, cost, scripted));
             }
 
             let last_step = match previous_step {
@@ -269,6 +273,48 @@ impl WorkflowSource {
 
     /// Builds the work of a replication. Without load, the replications take the recorded runs in turn.
     fn build(&self, seed: u64, replication: u64, mut graph: ScriptBuilder) -> Arc<TaskGraph> {
+        self.add_requests(seed, replication, &mut graph);
+        if let Some(lender) = &self.key_lender {
+            self.borrow_keys(lender, seed, replication, &mut graph);
+        }
+        Arc::new(graph.finish())
+    }
+
+    /// Gives each step of `graph` the key of the matching step in the same replication of `lender`.
+    fn borrow_keys(&self, lender: &WorkflowSource, seed: u64, replication: u64, graph: &mut ScriptBuilder) {
+        let mut lent = ScriptBuilder::new(Arc::default(), None);
+        lender.add_requests(seed, replication, &mut lent);
+        let lent_keys = lent.keys_of_calls_and_tools().map(|key| *key);
+        let keys: SortedMap<u64, u64> = lender.step_marks(seed, replication).into_iter().zip(lent_keys).collect();
+
+        for (mark, key) in self.step_marks(seed, replication).into_iter().zip(graph.keys_of_calls_and_tools()) {
+            // The key that follows from a new step's position may have been lent to another step.
+            *key = keys.get(&mark).copied().unwrap_or(mark);
+        }
+    }
+
+    /// Returns the marks of the calls and tools in a replication of a handwritten workflow, in the order of its graph.
+    fn step_marks(&self, seed: u64, replication: u64) -> Vec<u64> {
+        let Some(design) = self.design() else { return Vec::new() };
+        let keys = Keys::new(seed, replication);
+        let counts = Counts::new(self.items, self.speakers);
+        let seeds = (0..self.request_count()).map(|request| self.draw_request(keys, request, 1).time_seed);
+        seeds.flat_map(|seed| design.step_marks(counts, seed)).collect()
+    }
+
+    fn request_count(&self) -> usize {
+        self.load.as_ref().map_or(1, |load| load.count)
+    }
+
+    fn draw_request(&self, keys: Keys, request: usize, run_count: usize) -> DrawnRequest {
+        let mut draws = keys.stream_nth(Purpose::Workload, const { key_of("request") }, request as u64);
+        let run = draws.below(run_count as u32) as usize;
+        let time_seed = draws.bits();
+        let gap = Time::from_secs(self.load.as_ref().map_or(0.0, |load| load.interarrival.draw(&mut draws)));
+        DrawnRequest { run, time_seed, gap }
+    }
+
+    fn add_requests(&self, seed: u64, replication: u64, graph: &mut ScriptBuilder) {
         let keys = Keys::new(seed, replication);
         let run_count = self.run_count();
         let mut arrival = Time::ZERO;
@@ -277,21 +323,28 @@ impl WorkflowSource {
         let mut requests_by_run = SortedMap::new();
         graph.set_slots(self.slots.clone());
 
-        for request in 0..self.load.as_ref().map_or(1, |load| load.count) {
-            let mut draws = keys.stream_nth(Purpose::Workload, const { key_of("request") }, request as u64);
-            let drawn_index = draws.below(run_count as u32) as usize;
-            let time_seed = draws.bits();
+        for request in 0..self.request_count() {
+            let DrawnRequest { run: drawn_index, time_seed, gap } = self.draw_request(keys, request, run_count);
             let index = if self.load.is_some() { drawn_index } else { (replication % run_count as u64) as usize };
             if !can_reuse_requests {
                 // Forget the previous request, so that this request is built with its own draws.
                 requests_by_run.clear();
             }
             let (run, is_cut_off) = requests_by_run.entry(index).or_insert_with(|| self.request(index, time_seed));
-            self.add_request(run, *is_cut_off, arrival, &mut graph);
-            arrival += Time::from_secs(self.load.as_ref().map_or(0.0, |load| load.interarrival.draw(&mut draws)));
+            self.add_request(run, *is_cut_off, arrival, graph);
+            arrival += gap;
         }
-        Arc::new(graph.finish())
     }
+}
+
+/// The random draws of one request.
+struct DrawnRequest {
+    /// The index of the recorded run that the request follows under load.
+    run: usize,
+    /// Draws the path and the times.
+    time_seed: u64,
+    /// The time until the next request arrives.
+    gap: Time,
 }
 
 /// The end of a task of a run, in the graph that is being built.
@@ -309,17 +362,6 @@ fn take_embedding_surcharge(step: &WorkflowStep, unbilled: &mut f64) -> f64 {
         return 0.0;
     }
     1e6 * std::mem::take(unbilled) / f64::from(input_tokens)
-}
-
-/// Returns the text that follows the role in the name of a step's task.
-fn name_suffix(step: &WorkflowStep) -> &'static str {
-    if step.is_call {
-        ""
-    } else if step.tools == 0 {
-        " code"
-    } else {
-        " tool"
-    }
 }
 
 /// The graphs of a workflow. The graph of the first replication is built once, because every scenario holds it anyway.

@@ -6,15 +6,17 @@
 //! | `read` | from the document to the tree, with its checks |
 //! | `size` | how many steps a request has, and how many run at once |
 //! | `unroll` | from the tree to the tasks of one request |
+//! | `align` | the same random numbers for the parts that two designs share |
 //! | `notes` | settings that do less than they seem to |
 
+mod align;
 mod notes;
 mod read;
 mod size;
 mod tree;
 mod unroll;
 
+pub(super) use align::KnownDraws;
 pub(super) use notes::notes;
 pub(super) use size::Counts;
-pub(crate) use tree::SharedSteps;
 pub(super) use tree::{Design, Per};

@@ -9,7 +9,9 @@ use crate::scenario::keys::{GROUPS, MOST_NESTED_GROUPS};
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
 use crate::scenario::workflow::changes::{names_role, role_key};
-use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Repeats, Step};
+use crate::scenario::workflow::design::tree::{
+    Body, Chance, Decision, Design, Dice, Entry, History, Per, Repeats, Step,
+};
 
 const PATH: &str = "workload.workflow";
 /// Keys that a group cannot have.
@@ -19,18 +21,7 @@ const DEFAULT_ROUNDS: usize = 10;
 /// How far the probabilities of a `one_of` may be from a sum of 1, so that three times 0.333333 is accepted.
 const SUM_TOLERANCE: f64 = 1e-5;
 
-/// The kinds of random decisions. A decision on an entry draws from the random stream of the entry's last step. Each
-/// kind has its own places in that stream.
-#[derive(Clone, Copy)]
-enum Decision {
-    /// Whether an optional entry runs.
-    Run,
-    /// Whether a loop has another round.
-    Repeat,
-    /// Which alternative of a `one_of` is taken.
-    Route,
-}
-
+/// The number of variants of `Decision`.
 const DECISION_KINDS: usize = 3;
 
 /// Where an entry stands.
@@ -147,7 +138,7 @@ impl Reader<'_, '_> {
         let earlier = self.decisions[decision as usize];
         self.decisions[decision as usize] += 1;
         // Place 0 of the stream draws the step's time. The kinds of decisions take the later places in turn.
-        Dice { step: self.steps.len() - 1, place: 1 + earlier * DECISION_KINDS as u64 + decision as u64 }
+        Dice { key: self.steps.len() as u64 - 1, place: 1 + earlier * DECISION_KINDS as u64 + decision as u64 }
     }
 
     fn repeats(&mut self, node: &Node) -> Repeats {
@@ -170,6 +161,7 @@ impl Reader<'_, '_> {
             role: node.key("role")?.text()?.to_owned(),
             key: self.steps.len() as u64,
             seconds: Sampler::new(&seconds),
+            written_time: time.to_string(),
             is_random: !seconds.is_constant(),
             input: tokens("input").unwrap_or(0),
             output: tokens("output").unwrap_or(0),

@@ -28,9 +28,11 @@ pub(super) enum History {
 #[derive(Clone)]
 pub(super) struct Step {
     pub(super) role: String,
-    /// Selects the step's random stream. It is the index of the step, until `Design::share_draws` changes it.
+    /// Selects the step's random stream. It is the index of the step, until the design is aligned with another.
     pub(super) key: u64,
     pub(super) seconds: Sampler,
+    /// The value of `time`, by which the step is recognised in another design.
+    pub(super) written_time: String,
     /// True unless `seconds` is constant.
     pub(super) is_random: bool,
     /// The tokens of the step's own prompt, without the history.
@@ -49,13 +51,24 @@ impl Step {
 }
 
 /// Says where the random numbers of a decision come from. Each step has a stream of random numbers, and a decision on
-/// an entry uses the stream of the entry's last step. It thus keeps its numbers when other entries change.
-#[derive(Clone, Copy)]
+/// an entry uses the stream of the entry's last step.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Dice {
-    /// An index into [`Design::steps`].
-    pub(super) step: usize,
+    /// The key of a step.
+    pub(super) key: u64,
     /// The place in that step's stream. Place 0 is the step's time.
     pub(super) place: u64,
+}
+
+/// The kinds of random decisions. Each kind has its own places in a step's stream.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Decision {
+    /// Whether an optional entry runs.
+    Run,
+    /// Whether a loop has another round.
+    Repeat,
+    /// Which alternative of a `one_of` is taken.
+    Route,
 }
 
 /// A random yes-or-no decision.
@@ -204,25 +217,4 @@ impl Design {
             pending.extend(entry.children().iter().map(|child| (child, rounds)));
         }
     }
-
-    /// Gives each step the random stream of its matching step in an earlier design, or else a new stream. Compared
-    /// designs then draw the same times for the steps that they have in common.
-    pub(in crate::scenario::workflow) fn share_draws(&mut self, shared: &mut SharedSteps) {
-        let mut occurrences: SortedMap<String, usize> = SortedMap::new();
-        for step in &mut self.steps {
-            let role = role_key(&step.role);
-            let occurrence = occurrences.entry(role.clone()).or_default();
-            let next_key = shared.keys.len() as u64;
-            step.key = *shared.keys.entry((role, *occurrence)).or_insert(next_key);
-            *occurrence += 1;
-        }
-    }
-}
-
-/// The steps of several designs. The nth step with a role in one design matches the nth step with that role in another.
-/// The steps of the first design keep the keys that they would have without a comparison.
-#[derive(Default)]
-pub(crate) struct SharedSteps {
-    /// The key of the random stream, by role and by the number of earlier steps with that role.
-    keys: SortedMap<(String, usize), u64>,
 }

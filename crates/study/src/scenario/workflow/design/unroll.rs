@@ -4,7 +4,7 @@
 //! a branch form one task. Each branch also tracks the tokens that its later calls read as context.
 
 use crate::engine::rng::unit;
-use crate::engine::{Keys, Purpose, SortedMap, Time, key_of};
+use crate::engine::{Keys, OrderBy, Purpose, SortedMap, Time, key_of};
 use crate::scenario::workflow::design::size::Counts;
 use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Step};
 use crate::trace::Usage;
@@ -70,22 +70,26 @@ struct Unroller<'a> {
     /// True among the speakers of a chat, who read all earlier turns.
     is_chat: bool,
     is_cut_off: bool,
+    /// If asked for, each step's task and the random bits of its time, in the order in which the steps were added.
+    marks: Option<Vec<(usize, u64)>>,
 }
 
 impl Design {
     /// Returns one request, with its path and its times drawn from `seed`.
     pub(in crate::scenario::workflow) fn unrolled(&self, counts: Counts, seed: u64) -> Unrolled {
         let mut unroller = Unroller::new(self, seed);
-        let mut branch = Branch::default();
-        // A stage is a run of consecutive entries with the same `per`.
-        for stage in self.entries.chunk_by(|one, next| one.per == next.per) {
-            match stage[0].per {
-                Per::Request => unroller.sequence(stage, Instance::OUTERMOST, &mut branch),
-                Per::Item => unroller.items(stage, counts.items, &mut branch),
-                Per::Speaker => unroller.chat(stage, counts.speakers, &mut branch),
-            }
-        }
+        unroller.request(counts);
         unroller.finish()
+    }
+
+    /// Returns a mark for each step of the request that [`Design::unrolled`] gives, task by task. Matching executions
+    /// of a step in two aligned designs have the same mark.
+    pub(in crate::scenario::workflow) fn step_marks(&self, counts: Counts, seed: u64) -> Vec<u64> {
+        let mut unroller = Unroller { marks: Some(Vec::new()), ..Unroller::new(self, seed) };
+        unroller.request(counts);
+        let mut marks = unroller.marks.unwrap_or_default();
+        marks.order_by_key(|&(task, _)| task);
+        marks.into_iter().map(|(_, mark)| mark).collect()
     }
 
     /// Returns a run with every step once. Names and prices come from here, because a drawn request can miss a branch.
@@ -108,6 +112,20 @@ impl<'a> Unroller<'a> {
             roles: SortedMap::new(),
             is_chat: false,
             is_cut_off: false,
+            marks: None,
+        }
+    }
+
+    fn request(&mut self, counts: Counts) {
+        let design = self.design;
+        let mut branch = Branch::default();
+        // A stage is a run of consecutive entries with the same `per`.
+        for stage in design.entries.chunk_by(|one, next| one.per == next.per) {
+            match stage[0].per {
+                Per::Request => self.sequence(stage, Instance::OUTERMOST, &mut branch),
+                Per::Item => self.items(stage, counts.items, &mut branch),
+                Per::Speaker => self.chat(stage, counts.speakers, &mut branch),
+            }
         }
     }
 
@@ -119,7 +137,7 @@ impl<'a> Unroller<'a> {
 
     /// Returns the random bits of a decision or a step time. They depend only on the seed, the dice and the instance.
     fn roll(&self, dice: Dice, instance: Instance) -> u64 {
-        let key = const { key_of("step") } ^ self.design.steps[dice.step].key;
+        let key = const { key_of("step") } ^ dice.key;
         self.keys.stream_nth(Purpose::Workload, key, instance.number).nth(dice.place)
     }
 
@@ -284,10 +302,13 @@ impl<'a> Unroller<'a> {
         if !branch.is_open {
             self.open_task(branch);
         }
-        let draw = self.roll(Dice { step: index, place: 0 }, instance);
+        let draw = self.roll(Dice { key: step.key, place: 0 }, instance);
         let time = Time::from_secs(step.seconds.at(draw));
         // An open branch ends in exactly one task.
         let open_task = branch.after[0];
+        if let Some(marks) = &mut self.marks {
+            marks.push((open_task, draw));
+        }
         self.run.tasks[open_task].steps.push(WorkflowStep {
             role,
             is_call,

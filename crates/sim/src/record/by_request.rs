@@ -1,0 +1,350 @@
+//! Rearranges the log of a workflow, so that its agents are roles or requests.
+//!
+//! The agents that simulate a workflow are anonymous slots, which take whichever step is ready. A reader wants to
+//! follow a request instead. A single request therefore gets a lane for each role, and a load gets a lane for each
+//! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and the
+//! time for which a ready step found no free slot is added as a wait.
+
+use crate::engine::{SortedSet, Time};
+use crate::record::entry::{Entry, Start, TaskEventKind, Wait, WaitCause};
+use crate::record::facts::{AgentFacts, Facts};
+use crate::record::incident::IncidentKind;
+use crate::record::log::Log;
+use crate::record::workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
+use crate::team::AgentId;
+use crate::workload::{Script, TaskGraph, TaskId};
+
+/// The name of the lane for the time that a request spends outside all roles.
+const PROGRAM: &str = "program";
+
+/// Returns the names and the log of a workflow's run with a lane for each role or request.
+///
+/// Returns `None` if the graph is not a workflow, or if its slots act as agents: they send messages, crash, work in
+/// rounds or leave a step to a reviewer. Such events belong to no request.
+#[doc(hidden)]
+pub fn by_request(graph: &TaskGraph, facts: &Facts, log: &Log) -> Option<(Facts, Log)> {
+    let script = graph.script()?;
+    if has_team_events(log) {
+        return None;
+    }
+
+    let mut layout = Layout::new(graph, script, facts, log.agents());
+    for entry in &log.entries {
+        layout.read(entry)?;
+    }
+    if layout.attempts.is_empty() {
+        return None;
+    }
+
+    let agents = layout.lane_names();
+    let entries = Mover::new(&layout, log.agents()).moved_entries(log);
+    let log = log.on_lanes(agents.len(), entries, layout.meanings());
+    Some((Facts { agents, ..facts.clone() }, log))
+}
+
+fn has_team_events(log: &Log) -> bool {
+    log.is_untimed()
+        || !log.transmissions().is_empty()
+        || !log.injected_faults().is_empty()
+        || !log.outages().is_empty()
+        || log.entries.iter().any(|entry| matches!(entry, Entry::Message(_) | Entry::Round(_)))
+}
+
+/// A role or a request.
+struct Group {
+    name: String,
+    /// For each of the group's lanes, the time since which it has been free; `None` while a step runs on it.
+    free_since: Vec<Option<Time>>,
+}
+
+/// One attempt on a step, and its place.
+#[derive(Clone, Copy)]
+struct Attempt {
+    task: TaskId,
+    group: usize,
+    /// The index among the lanes of the group.
+    lane: usize,
+    /// The time from which the attempt waited for a slot. This is its start if it did not wait.
+    ready: Time,
+    start: Time,
+}
+
+/// Reads a log in order, and gives each attempt the first free lane of its group.
+struct Layout<'a> {
+    graph: &'a TaskGraph,
+    script: &'a Script,
+    facts: &'a Facts,
+    subject: LaneSubject,
+    groups: Vec<Group>,
+    /// In the order of their starts.
+    attempts: Vec<Attempt>,
+    /// For each slot, the index of its running attempt.
+    running: Vec<Option<usize>>,
+    /// For each task, the group and the end of its latest attempt.
+    ended: Vec<Option<(usize, Time)>>,
+    /// For each request, the time at which it failed.
+    failures: Vec<Option<Time>>,
+    /// For each task, true if it began after its request had failed.
+    is_skipped: Vec<bool>,
+}
+
+impl<'a> Layout<'a> {
+    fn new(graph: &'a TaskGraph, script: &'a Script, facts: &'a Facts, slots: usize) -> Layout<'a> {
+        let requests = script.requests.len();
+        let subject = if requests > 1 { LaneSubject::Request } else { LaneSubject::Role };
+        let mut groups = Vec::new();
+        if subject == LaneSubject::Request {
+            for number in 1..=requests {
+                groups.push(Group { name: format!("request {number}"), free_since: vec![Some(Time::ZERO)] });
+            }
+        }
+
+        Layout {
+            graph,
+            script,
+            facts,
+            subject,
+            groups,
+            attempts: Vec::new(),
+            running: vec![None; slots],
+            ended: vec![None; graph.len()],
+            failures: vec![None; requests],
+            is_skipped: vec![false; graph.len()],
+        }
+    }
+
+    /// Returns `None` for a step without a task, and if a slot has several attempts at once.
+    fn read(&mut self, entry: &Entry) -> Option<()> {
+        match entry {
+            Entry::Start(start) => self.begin(start)?,
+            Entry::Step(step) => {
+                let attempt = self.attempts[self.running.get_mut(step.agent.index())?.take()?];
+                self.groups[attempt.group].free_since[attempt.lane] = Some(step.end);
+                self.ended[attempt.task.index()] = Some((attempt.group, step.end));
+            }
+            Entry::Incident(incident) if incident.kind == IncidentKind::RetriesExhausted => {
+                let request = self.request_of(incident.task?);
+                self.failures[request].get_or_insert(incident.at);
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn begin(&mut self, start: &Start) -> Option<()> {
+        let task = start.task?;
+        let earlier_attempt = self.running.get_mut(start.agent.index())?.replace(self.attempts.len());
+        if earlier_attempt.is_some() {
+            return None;
+        }
+        let has_failed = self.failures[self.request_of(task)].is_some();
+        self.is_skipped[task.index()] = has_failed;
+
+        let group = self.group_of(task);
+        let lanes = &mut self.groups[group].free_since;
+        let lane = lanes.iter().position(Option::is_some).unwrap_or(lanes.len());
+        if lane == lanes.len() {
+            lanes.push(Some(Time::ZERO));
+        }
+        let free_since = lanes[lane].take()?;
+
+        let ready = if has_failed { start.at } else { self.ready_at(task).max(free_since).min(start.at) };
+        self.attempts.push(Attempt { task, group, lane, ready, start: start.at });
+        Some(())
+    }
+
+    fn request_of(&self, task: TaskId) -> usize {
+        self.script.steps[task.index()].request as usize
+    }
+
+    /// Returns the group and the end of the attempt that a task waited for last: on a dependency, or on itself.
+    fn predecessor(&self, task: TaskId) -> Option<(usize, Time)> {
+        let awaited = self.graph[task].depends_on.iter().chain([&task]);
+        awaited.filter_map(|other| self.ended[other.index()]).max_by_key(|&(_, end)| end)
+    }
+
+    fn ready_at(&self, task: TaskId) -> Time {
+        self.predecessor(task).map_or(self.graph[task].release, |(_, end)| end)
+    }
+
+    fn group_of(&mut self, task: TaskId) -> usize {
+        if self.subject == LaneSubject::Request {
+            return self.request_of(task);
+        }
+
+        // A join or an end that takes no time needs no lane of its own.
+        let role = self.role_of(task);
+        let takes_time = self.graph[task].recorded.is_some_and(|cost| cost.time > Time::ZERO);
+        if role.is_none()
+            && !takes_time
+            && let Some((group, _)) = self.predecessor(task)
+        {
+            return group;
+        }
+
+        let name = role.unwrap_or(PROGRAM);
+        if let Some(group) = self.groups.iter().position(|group| group.name == name) {
+            return group;
+        }
+        self.groups.push(Group { name: name.to_owned(), free_since: Vec::new() });
+        self.groups.len() - 1
+    }
+
+    fn role_of(&self, task: TaskId) -> Option<&'a str> {
+        self.script.steps[task.index()].role_in(self.facts.task(task))
+    }
+
+    /// Names the lanes: `search`, `search (2)` and so on. Traces refer to an agent by name, so no name is used twice.
+    fn lane_names(&self) -> Vec<AgentFacts> {
+        let mut taken: SortedSet<String> = self.groups.iter().map(|group| group.name.clone()).collect();
+        let mut lanes = Vec::new();
+        for Group { name, free_since } in &self.groups {
+            lanes.push(AgentFacts::new(name, false));
+            let numbered = (2_u32..).map(|number| format!("{name} ({number})"));
+            let unused = numbered.filter(|candidate| taken.insert(candidate.clone()));
+            lanes.extend(unused.take(free_since.len() - 1).map(|name| AgentFacts::new(&name, false)));
+        }
+        lanes
+    }
+
+    fn meanings(&self) -> WorkflowLanes {
+        WorkflowLanes {
+            subject: self.subject,
+            subjects: self.groups.len(),
+            has_failed_request: self.failures.iter().any(Option::is_some),
+            tasks: TaskId::all(self.graph.len()).map(|task| self.meaning(task)).collect(),
+        }
+    }
+
+    fn meaning(&self, task: TaskId) -> TaskMeaning {
+        let index = self.request_of(task);
+        let request = &self.script.requests[index];
+        if task.get() + 1 < request.tasks.end {
+            let is_hidden = self.is_skipped[task.index()] || self.role_of(task).is_none();
+            return if is_hidden { TaskMeaning::Bookkeeping } else { TaskMeaning::Step };
+        }
+
+        let is_capped = self.script.steps[task.index()].is_cut_off;
+        match (self.failures[index], self.ended[task.index()]) {
+            (Some(at), _) => TaskMeaning::End(RequestEnding::Failed, at - request.arrival),
+            (None, Some((_, at))) if is_capped => TaskMeaning::End(RequestEnding::Capped, at - request.arrival),
+            (None, Some((_, at))) => TaskMeaning::End(RequestEnding::Answered, at - request.arrival),
+            (None, None) => TaskMeaning::Bookkeeping,
+        }
+    }
+}
+
+/// Moves the entries of a log from the slots to the lanes of a [`Layout`].
+struct Mover<'a> {
+    layout: &'a Layout<'a>,
+    /// The first lane of each group, followed by the number of lanes.
+    first_lanes: Vec<usize>,
+    /// The number of attempts that have started.
+    started: usize,
+    /// For each slot, its latest attempt.
+    latest: Vec<Option<Attempt>>,
+    /// For each slot, true until its latest attempt has ended.
+    is_running: Vec<bool>,
+    /// For each task, the lane of its latest attempt.
+    task_lanes: Vec<Option<AgentId>>,
+}
+
+impl<'a> Mover<'a> {
+    fn new(layout: &'a Layout<'a>, slots: usize) -> Mover<'a> {
+        let mut first_lanes = vec![0];
+        let mut lanes = 0;
+        for group in &layout.groups {
+            lanes += group.free_since.len();
+            first_lanes.push(lanes);
+        }
+        Mover {
+            layout,
+            first_lanes,
+            started: 0,
+            latest: vec![None; slots],
+            is_running: vec![false; slots],
+            task_lanes: vec![None; layout.graph.len()],
+        }
+    }
+
+    fn moved_entries(mut self, log: &Log) -> Vec<Entry> {
+        let mut entries = Vec::with_capacity(log.entries.len());
+        // A slot claims a task before it starts the attempt, and only the attempt has a lane.
+        let mut claims = Vec::new();
+
+        for &entry in &log.entries {
+            match entry {
+                Entry::Task(event) if event.kind == TaskEventKind::Claimed => claims.push(event),
+                Entry::Start(start) => {
+                    let attempt = self.layout.attempts[self.started];
+                    let agent = self.lane_of(attempt);
+                    self.started += 1;
+                    self.latest[start.agent.index()] = Some(attempt);
+                    self.is_running[start.agent.index()] = true;
+                    self.task_lanes[attempt.task.index()] = Some(agent);
+
+                    if attempt.ready < start.at {
+                        let cause = WaitCause::FREE_SLOT;
+                        entries.push(Entry::Wait(Wait { agent, cause, start: attempt.ready, end: start.at }));
+                    }
+                    for mut claim in claims.extract_if(.., |claim| claim.agent == start.agent) {
+                        claim.agent = agent;
+                        entries.push(Entry::Task(claim));
+                    }
+                    entries.push(Entry::Start(Start { agent, ..start }));
+                }
+                Entry::Step(mut step) => {
+                    self.is_running[step.agent.index()] = false;
+                    // The simulator logs a tool without its task.
+                    step.task = self.latest[step.agent.index()].map(|attempt| attempt.task);
+                    step.tasks = step.tasks.max(1);
+                    entries.push(self.moved(Entry::Step(step)));
+                }
+                Entry::Wait(wait) if !self.holds_up_step(&wait) => {}
+                other => entries.push(self.moved(other)),
+            }
+        }
+        entries
+    }
+
+    /// Returns true for a wait within a step, as opposed to the idle time of a slot.
+    fn holds_up_step(&self, wait: &Wait) -> bool {
+        let slot = wait.agent.index();
+        self.is_running.get(slot) == Some(&true) && self.latest[slot].is_some_and(|attempt| wait.start >= attempt.start)
+    }
+
+    fn lane_of(&self, attempt: Attempt) -> AgentId {
+        AgentId::at(self.first_lanes[attempt.group] + attempt.lane)
+    }
+
+    /// Returns the lane of a slot's latest attempt. The harness keeps its place after the last agent.
+    fn lane_of_slot(&self, slot: AgentId) -> AgentId {
+        match self.latest.get(slot.index()) {
+            Some(attempt) => attempt.map_or(AgentId::default(), |attempt| self.lane_of(attempt)),
+            None => AgentId::at(self.first_lanes[self.layout.groups.len()]),
+        }
+    }
+
+    /// Returns the lane of an event about a task. Some of these events come long after the slot has moved on.
+    fn lane_of_task(&self, task: Option<TaskId>, slot: AgentId) -> AgentId {
+        task.and_then(|task| self.task_lanes[task.index()]).unwrap_or_else(|| self.lane_of_slot(slot))
+    }
+
+    fn moved(&self, mut entry: Entry) -> Entry {
+        match &mut entry {
+            Entry::Task(event) => event.agent = self.lane_of_task(Some(event.task), event.agent),
+            Entry::Incident(incident) => {
+                incident.agent = self.lane_of_task(incident.task, incident.agent);
+                incident.other = incident.other.map(|other| self.lane_of_slot(other));
+            }
+            Entry::Write(write) => write.agent = self.lane_of_slot(write.agent),
+            Entry::Test(test) => test.agent = self.lane_of_slot(test.agent),
+            Entry::Wait(wait) => wait.agent = self.lane_of_slot(wait.agent),
+            Entry::Service(service) => service.agent = self.lane_of_slot(service.agent),
+            Entry::Input(agent, _) => *agent = self.lane_of_slot(*agent),
+            Entry::Step(step) => step.agent = self.lane_of_slot(step.agent),
+            Entry::Start(_) | Entry::Message(_) | Entry::Round(_) | Entry::End(..) => {}
+        }
+        entry
+    }
+}

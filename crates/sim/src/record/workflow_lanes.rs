@@ -1,0 +1,54 @@
+//! What narration and pictures need to know about a log whose agents are the roles or the requests of a workflow.
+
+use crate::engine::Time;
+use crate::workload::TaskId;
+
+/// What an agent of the log stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum LaneSubject {
+    /// A role of the only request.
+    Role,
+    /// One of many requests.
+    Request,
+}
+
+/// How a request ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum RequestEnding {
+    Answered,
+    /// Answered, but a loop reached its cap.
+    Capped,
+    Failed,
+}
+
+/// What a task of the workflow's graph means to a reader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum TaskMeaning {
+    /// A call, a tool or program code.
+    Step,
+    /// A join of branches, or a step that was skipped because its request had failed.
+    Bookkeeping,
+    /// The end of a request, with the time since the request arrived.
+    End(RequestEnding, Time),
+}
+
+/// The meaning of the agents and tasks in the log of a workflow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct WorkflowLanes {
+    pub subject: LaneSubject,
+    /// The number of roles or requests. Each has several lanes if its steps overlap.
+    pub subjects: usize,
+    pub has_failed_request: bool,
+    /// By the index of the task.
+    pub(super) tasks: Vec<TaskMeaning>,
+}
+
+impl WorkflowLanes {
+    pub fn meaning(&self, task: TaskId) -> TaskMeaning {
+        self.tasks.get(task.index()).copied().unwrap_or(TaskMeaning::Step)
+    }
+}
