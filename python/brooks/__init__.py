@@ -6,8 +6,9 @@
     ('completed', 2.37)
 
 `advise` gives the advice on a scenario, a plan, a trace or a pilot. `simulate` runs one simulation, `sweep` every point
-of a scenario many times, `fit` fits scaling laws to measurements, and `brooks.ray.sweep` distributes a sweep over a Ray
-cluster. The same scenario, seed and version give the same numbers on every machine and for any split.
+of a scenario many times, `compare` compares designs, `fit` fits scaling laws to measurements, and `brooks.ray.sweep`
+distributes a sweep over a Ray cluster. The same scenario, seed and version give the same numbers on every machine and
+for any split.
 
 Every result has `notes`, each with `level`, `code`, `key` and `text`. Those of the level `warning` are also raised, as
 `BrooksWarning`.
@@ -24,6 +25,7 @@ from typing import Any, Union
 
 from brooks._brooks import SCENARIOS, Scenario, Sweep, Table, __version__, merge
 from brooks._brooks import agent_states as _agent_states
+from brooks._brooks import compare as _compare
 from brooks._brooks import explore as _explore
 from brooks._brooks import fit as _fit
 from brooks._brooks import narrate_run as _narrate
@@ -34,14 +36,18 @@ from brooks._host import protocols_in, with_names
 from brooks._notes import BrooksWarning, raise_warnings
 from brooks._protocol import Context, Protocol, ProtocolError
 from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
+from brooks._results import ComparedDesign, Comparison, Note
 from brooks._story import Exploration, Story
 
 __all__ = [
     "SCENARIOS",
     "BrooksWarning",
+    "ComparedDesign",
+    "Comparison",
     "Context",
     "Exploration",
     "InputError",
+    "Note",
     "Problem",
     "Protocol",
     "ProtocolError",
@@ -53,6 +59,7 @@ __all__ = [
     "TableError",
     "__version__",
     "advise",
+    "compare",
     "explore",
     "fit",
     "forecast",
@@ -166,12 +173,24 @@ def sweep(
     shard: tuple[int, int] | None = None,
     threads: int | None = None,
     progress: Callable[[int, int], object] | None = None,
+    agents: int | str | Iterable[int] | None = None,
+    architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
+    axes: Mapping[str, Iterable[Any]] | None = None,
+    measured: Any = None,
+    precision: float | str | None = None,
+    max_reps: int = 100_000,
+    design: str = "grid",
+    independent: bool = False,
+    adaptive: bool | None = None,
+    seed: int | None = None,
+    columns: Columns | None = None,
+    set: Mapping[str, Any] | None = None,
     **options: Any,
 ) -> Table:
     """Runs every point of a sweep `reps` times. Returns one row per point, with the columns of `brooks sweep`.
 
-    `options` are those of `prepare`: `agents`, `architecture` and `axes` choose the points; `adaptive`, `precision`,
-    `design` and `independent` choose the replications; `seed`, `set` and any path set single values. `reps` and `seed`
+    As in `prepare`, `agents`, `architecture` and `axes` choose the points; `adaptive`, `precision`, `design` and
+    `independent` choose the replications; `seed`, `set` and `options` set single values by path. `reps` and `seed`
     default to those of the scenario. A pilot is simulated here; `advise` computes its answer.
 
     `shard=(i, n)` runs only shard `i` of `n`, counted from 0; `merge` combines shards. Rows are the same for any number
@@ -180,7 +199,23 @@ def sweep(
 
     Any reader of Arrow accepts the table: `pyarrow.table(t)`, `polars.DataFrame(t)`, DuckDB; or `t.to_pandas()`.
     """
-    prepared = prepare(scenario, reps=reps, **options)
+    prepared = prepare(
+        scenario,
+        reps=reps,
+        agents=agents,
+        architecture=architecture,
+        axes=axes,
+        measured=measured,
+        precision=precision,
+        max_reps=max_reps,
+        design=design,
+        independent=independent,
+        adaptive=adaptive,
+        seed=seed,
+        columns=columns,
+        set=set,
+        **options,
+    )
     part = None if shard is None else _shard(shard)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     if progress is None:
@@ -232,6 +267,42 @@ def prepare(
     loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes, columns), measured)
     raise_warnings(loaded.early_notes())
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
+
+
+def compare(
+    *designs: ScenarioLike,
+    names: Sequence[str] | None = None,
+    reps: int | None = None,
+    agents: int | None = None,
+    seed: int | None = None,
+    threads: int | None = None,
+    set: Mapping[str, Any] | None = None,
+    **overrides: Any,
+) -> Comparison:
+    """Compares two or more scenarios or recordings by time, cost and success, on the same random numbers.
+
+    Returns the document of `brooks compare A B --format json`, with the printed answer under `text`. `names` label the
+    designs; by default their own names or paths do. `agents`, `seed`, `set` and `overrides` change every design, as in
+    `load`. An unchanged recording is shown as recorded.
+    """
+    if len(designs) < 2:
+        raise TypeError(f"compare: {len(designs)} given; expected at least two designs, as in compare(a, b)")
+    given = {path: value for path, value in {"team.agents": agents, "seed": seed}.items() if value is not None}
+    steps = _set_steps({**(set or {}), **overrides, **given})
+    loaded = [_changed(_open(design, set), steps) for design in designs]
+    labels = _labels(loaded) if names is None else list(names)
+    if len(labels) != len(loaded) or len({*labels}) < len(labels):
+        raise ValueError(f"names={names!r}: expected {len(loaded)} different names")
+
+    times = None if reps is None else _whole("reps", reps, 1)
+    workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
+    words = shlex.split(_command("compare", loaded[0]))
+    words[3:3] = ["-" if design.source.startswith("<") else design.source for design in loaded[1:]]
+    words += [] if times is None else ["--reps", str(times)]
+    text = _compare(list(zip(labels, loaded, strict=True)), times, workers, shlex.join(words))
+    document: Comparison = json.loads(text)
+    raise_warnings(document["notes"])
+    return document
 
 
 def narrate(scenario: ScenarioLike, *, replication: int = 0, clocks: bool = False, **options: Any) -> Story:
@@ -348,6 +419,14 @@ def _open(scenario: ScenarioLike, *settings: Any, columns: Columns | None = None
         expected = "a built-in name, a path, the text of a scenario file, a dict, or a brooks.Scenario"
         raise TypeError(f"scenario: {type(scenario).__name__} given; expected {expected}")
     return opened
+
+
+def _labels(designs: Sequence[Scenario]) -> list[str]:
+    """Labels designs by their names, or else by their paths, or else by their positions."""
+    for labels in [design.name for design in designs], [design.source for design in designs]:
+        if len({*labels}) == len(labels) and not any(label.startswith("<") for label in labels):
+            return labels
+    return [f"design {position}" for position in range(1, len(designs) + 1)]
 
 
 def _with_axes(

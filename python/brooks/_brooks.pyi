@@ -4,6 +4,8 @@ import os
 from collections.abc import Callable
 from typing import Any, final
 
+from brooks._results import Note
+
 __version__: str
 SCENARIOS: list[str]
 """Names of the built-in scenarios."""
@@ -54,7 +56,7 @@ class Scenario:
     @property
     def axes(self) -> list[tuple[str, list[str]]]:
         """Axes of the sweep by path, with their values as text; the last axis varies fastest."""
-    def early_notes(self) -> list[dict[str, Any]]: ...
+    def early_notes(self) -> list[Note]: ...
     def check_measurements(self) -> list[str]: ...
     def run(self, replication: int, command: str) -> str: ...
     def advise(self, threads: int, command: str) -> str: ...
@@ -119,8 +121,8 @@ class Table:
     def rows(self) -> list[dict[str, Any]]:
         """Rows as dicts."""
     @property
-    def notes(self) -> list[dict[str, Any]]:
-        """Notes on the input and the scenario, each with `level`, `code`, `key` and `text`."""
+    def notes(self) -> list[Note]:
+        """Notes on the input, the scenario and overloaded points, each with `level`, `code`, `key` and `text`."""
     def summary(self) -> dict[str, Any]:
         """The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
 
@@ -135,10 +137,14 @@ class Table:
     def to_pandas(self) -> Any:
         """Converts to a `pandas.DataFrame`; missing values are NaN."""
     def to_points(self) -> Any:
-        """The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers."""
+        """The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers.
+
+        A workflow or a stream also has the figures of a request, such as `request_p95_s` with `_low` and `_high`.
+        """
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object: ...
 
 def run_command(arguments: list[str]) -> int: ...
+def compare(designs: list[tuple[str, Scenario]], reps: int | None, threads: int, command: str) -> str: ...
 def fit(
     name: str,
     rows: bytes | None,

@@ -32,7 +32,7 @@ mod _brooks {
     #[pymodule_export]
     use crate::replay::replay;
     #[pymodule_export]
-    use crate::scenario::Scenario;
+    use crate::scenario::{Scenario, compare};
     #[pymodule_export]
     use crate::story::{agent_states, explore, narrate_run};
     #[pymodule_export]

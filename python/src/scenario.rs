@@ -4,9 +4,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use brooks::Job;
-use brooks::commands::{Changes, RunAnswer};
+use brooks::commands::{Changes, ComparedJob, RunAnswer, compare_designs};
 use brooks::problem::{Note, Problem, Problems};
 use brooks::scenario::ScenarioFile;
+use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
@@ -32,6 +33,8 @@ pub(crate) struct Scenario {
     protocols: Arc<Protocols>,
     /// Notes on the recording that the scenario was made from.
     notes: Vec<Note>,
+    /// True if the source is a recording, rather than a scenario.
+    is_recording: bool,
 }
 
 impl Scenario {
@@ -64,8 +67,10 @@ impl Scenario {
         let protocols = Protocols::new(classes);
         let registry = protocols.registry(py)?;
 
-        let open = || -> Result<(Job, Vec<Note>), Problems> {
-            let (job, mut notes): (Job, Vec<Note>) = match shelf.recording()? {
+        let open = || -> Result<(Job, Vec<Note>, bool), Problems> {
+            let recording = shelf.recording()?;
+            let is_recording = recording.is_some();
+            let (job, mut notes): (Job, Vec<Note>) = match recording {
                 Some((runs, import_notes)) => (Job::from_recording(&source, runs, shelf.files())?, import_notes),
                 None if shelf.columns.is_some() => {
                     let message = "columns= applies only to a recording; a scenario has the key workload.columns";
@@ -78,11 +83,12 @@ impl Scenario {
             let new_notes: Vec<Note> =
                 job.recording_notes().iter().filter(|note| !notes.contains(note)).cloned().collect();
             notes.extend(new_notes);
-            Ok((changed(&job.with_notes(notes.clone()), &steps)?, notes))
+            Ok((changed(&job.with_notes(notes.clone()), &steps)?, notes, is_recording))
         };
 
-        let (job, notes) = py.detach(open).map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
-        Ok(Scenario { job, source, shelf, lines, steps, protocols, notes })
+        let (job, notes, is_recording) =
+            py.detach(open).map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
+        Ok(Scenario { job, source, shelf, lines, steps, protocols, notes, is_recording })
     }
 
     /// Returns the files named so far, with the SHA-256 of their contents.
@@ -108,6 +114,37 @@ fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
         Some((_, name, text)) => job.with_measurements(name, text.clone().into_bytes()),
         None => Ok(job),
     }
+}
+
+/// Compares designs, each with its label; returns the JSON document of `brooks compare A B` with the printed text.
+#[pyfunction]
+pub(crate) fn compare(
+    py: Python<'_>,
+    designs: Vec<(String, Py<Scenario>)>,
+    reps: Option<u64>,
+    threads: usize,
+    command: &str,
+) -> PyResult<String> {
+    let scenarios: Vec<&Scenario> = designs.iter().map(|(_, scenario)| scenario.get()).collect();
+    let Some(first) = scenarios.first() else { return Err(PyValueError::new_err("designs: expected at least two")) };
+
+    let mut jobs = Vec::new();
+    for ((label, _), scenario) in designs.iter().zip(&scenarios) {
+        let is_changed = scenario.steps.iter().any(|(_, path, _)| path != "seed");
+        jobs.push(ComparedJob {
+            label: label.clone(),
+            job: &scenario.job,
+            is_recording: scenario.is_recording,
+            is_changed,
+        });
+    }
+
+    let threads = scenarios.iter().fold(threads, |threads, scenario| scenario.threads(threads));
+    let document = work::run(py, threads, None, |_| compare_designs(&jobs, reps, command));
+    for scenario in &scenarios {
+        scenario.protocols.raise_failure(py)?;
+    }
+    Ok(document?.map_err(|problems| first.problem(py, &problems))?.to_string())
 }
 
 #[pymethods]
@@ -149,6 +186,7 @@ impl Scenario {
             steps,
             protocols: self.protocols.clone(),
             notes: self.notes.clone(),
+            is_recording: self.is_recording,
         })
     }
 

@@ -17,7 +17,7 @@ use brooks::experiment::{Sweep, SweepResult};
 use brooks::report::parquet::{self, GROUP};
 use brooks::report::rows::{Series, Values, csv_head, csv_rows, series};
 use brooks::report::sweep_answer::SweepAnswer;
-use brooks::report::{PointTable, VERSION};
+use brooks::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyCapsule, PyTuple};
@@ -331,7 +331,9 @@ impl Table {
     #[getter]
     fn notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let of_sweep = |source: &sweep::Sweep| source.job().notes_on(&source.sweep());
-        let found = work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map(of_sweep).unwrap_or_default())?;
+        let mut found =
+            work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map(of_sweep).unwrap_or_default())?;
+        found.extend(overload_note(&self.columns));
         crate::notes::to_dicts(py, &found)
     }
 

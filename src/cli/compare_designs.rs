@@ -7,13 +7,11 @@ use crate::cli::compare_timeline::{self, TimelineOption};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::threads;
-use crate::experiment::assumptions::StudiedTeams;
+use crate::commands::{design_assumptions, design_notes};
 use crate::prediction::designs::{Contender, DesignComparison};
 use crate::prediction::what_if::RecordedSession;
-use crate::problem::Note;
 use crate::report::selection::designs;
-use crate::scenario::{ScenarioFile, TEAM_SIZE};
-use crate::spec::Spec;
+use crate::scenario::ScenarioFile;
 
 /// One of the scenarios or recordings that are compared.
 struct Design<'a> {
@@ -42,8 +40,8 @@ pub(super) fn compare(
 
     let contenders: Vec<Contender<'_>> = opened.iter().map(|design| contender(design, &opened, is_changed)).collect();
     for (contender, design) in contenders.iter().zip(&opened) {
-        for note in notes(design, opened[0].file.seed())? {
-            console.tell(with_design_label(&contender.label, &note));
+        for note in design_notes(contender, design.input.recording.is_some(), opened[0].file.seed())? {
+            console.tell(note);
         }
     }
 
@@ -54,9 +52,7 @@ pub(super) fn compare(
         timeline.tell_simulated(console);
     }
 
-    let simulated = contenders.iter().filter(|contender| !contender.is_as_recorded);
-    let teams: Vec<_> = simulated.map(|team| (team.label.clone(), StudiedTeams::of_team(team.file))).collect();
-    let assumed = StudiedTeams::assumptions_of_each(&teams);
+    let assumed = design_assumptions(&contenders);
     let report = designs::report(&comparison);
     console.emit_assuming(&report, assumed.as_deref(), Some(comparison.seed), args.page.html.as_deref())
 }
@@ -124,40 +120,4 @@ fn contender<'a>(design: &'a Design<'_>, all: &[Design<'_>], is_changed: bool) -
         is_as_recorded: recording.is_some() && !is_changed,
         session: design.session.as_deref(),
     }
-}
-
-/// Returns the notes on a design's keys, and on what the comparison ignores: its sweep, and a seed other than `seed`.
-fn notes(design: &Design<'_>, seed: u64) -> Result<Vec<Note>, Failure> {
-    let file = &design.file;
-    let scenario = file.scenario()?;
-    let mut notes = file.key_notes(&[Spec::of(&scenario)]);
-    if design.input.recording.is_some() {
-        return Ok(notes);
-    }
-
-    let mut axes = Vec::new();
-    for axis in file.axes() {
-        if axis.path == TEAM_SIZE {
-            axes.push(format!("agents = {}", scenario.team.len()));
-        } else if let Some(value) = file.value_at(&axis.path) {
-            axes.push(format!("{} = {value}", axis.label));
-        } else {
-            axes.push(format!("{} at its default", axis.label));
-        }
-    }
-    if !axes.is_empty() {
-        let text = format!("its sweep is not run; it is compared with {}", axes.join(", "));
-        notes.push(Note::new("fixed-axes", text).with_key("sweep"));
-    }
-    if file.seed() != seed {
-        notes.push(Note::new("no-effect", format!("it uses seed {seed}, like the first design")).with_key("seed"));
-    }
-    Ok(notes)
-}
-
-/// Returns the note with the label of its design in front.
-fn with_design_label(label: &str, note: &Note) -> Note {
-    let mut values = note.to_json();
-    values["text"] = format!("{label}: {}", note.text()).into();
-    Note::from_json(&values).unwrap_or_else(|| note.clone())
 }

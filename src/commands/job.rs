@@ -241,6 +241,10 @@ impl Job {
         self.session.is_some() || self.file.workflow().is_some_and(|workflow| workflow.recording().is_some())
     }
 
+    pub(super) fn session(&self) -> Option<&RecordedSession> {
+        self.session.as_deref()
+    }
+
     /// Returns the scenario that is simulated.
     pub fn scenario(&self) -> &ScenarioFile {
         &self.file

@@ -6,6 +6,7 @@
 mod answer;
 mod causes;
 mod changes;
+mod designs;
 mod dropped_files;
 mod grounds;
 mod input_kind;
@@ -19,6 +20,10 @@ mod selection;
 
 pub use answer::Answer;
 pub use changes::Changes;
+#[doc(hidden)]
+pub use designs::{ComparedJob, compare_designs};
+#[cfg(feature = "cli")]
+pub(crate) use designs::{design_assumptions, design_notes};
 pub use dropped_files::SortedFiles;
 #[cfg(feature = "cli")]
 pub(crate) use input_kind::InputKind;

@@ -47,6 +47,8 @@ pub use narrative::lesson::{Lesson, LessonVersion};
 pub use runs::diagnosed_run::DiagnosedRun;
 #[doc(hidden)]
 pub use sweeps::point_table::PointTable;
+#[doc(hidden)]
+pub use sweeps::request_table::overload_note;
 
 use serde_json::json;
 

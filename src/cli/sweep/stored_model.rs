@@ -2,10 +2,11 @@
 //! labelled with that version, and has only the columns that the version recorded.
 
 use crate::cli::sweep::plan::PlanFile;
+use crate::experiment::requests::LOAD_COLUMNS;
 use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
 use crate::experiment::sweep::{QueueNames, model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{Metrics, is_appended, is_of_requests, is_of_stream_tail};
+use crate::record::{Metrics, is_appended, is_of_later_request_metric, is_of_requests, is_of_stream_tail};
 use crate::report::parquet;
 use crate::report::rows::{self, Series};
 
@@ -15,6 +16,9 @@ const FIRST_WITH_APPENDED_METRICS: u32 = 4;
 const FIRST_WITH_PAIRING_AND_REQUESTS: u32 = 5;
 /// The first model version that recorded `response_p95_s`, the tail latency of a stream of tasks.
 const FIRST_WITH_TAIL_LATENCY: u32 = 8;
+/// The first model version that recorded all figures of a request, and the load on the tightest resource.
+const FIRST_WITH_POOLED_REQUESTS: u32 = 10;
+
 /// Returns the columns of the table of points.
 pub(super) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
     adapt_to_model(rows::series_with_queues(sweep, queues), sweep, model)
@@ -39,7 +43,11 @@ pub(in crate::cli) fn to_json(mut document: serde_json::Value, sweep: &SweepResu
     document["model_version"] = model.into();
     let Some(rows) = document["rows"].as_array_mut() else { return document };
     for row in rows.iter_mut().filter_map(serde_json::Value::as_object_mut) {
-        row.retain(|column, _| is_recorded(column, sweep, model));
+        // The answer for a workflow computes the load from the scenario, whatever the model.
+        let is_workflow = row.contains_key("failed_share");
+        row.retain(|column, _| {
+            is_recorded(column, sweep, model) || (is_workflow && LOAD_COLUMNS.contains(&column.as_str()))
+        });
         row.insert("model_version".to_owned(), model.into());
     }
     document
@@ -58,6 +66,8 @@ fn model_predates_column(model: u32, column: &str) -> bool {
         || (model < FIRST_WITH_APPENDED_METRICS && is_appended(column))
         || (model < FIRST_WITH_PAIRING_AND_REQUESTS && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column)))
         || (model < FIRST_WITH_TAIL_LATENCY && is_of_stream_tail(column))
+        || (model < FIRST_WITH_POOLED_REQUESTS
+            && (is_of_later_request_metric(column) || LOAD_COLUMNS.contains(&column)))
 }
 
 /// Returns the metadata of the Parquet files.

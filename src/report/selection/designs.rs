@@ -5,12 +5,14 @@
 
 use serde_json::json;
 
+use crate::experiment::requests::RequestFigure;
 use crate::prediction::designs::{DesignComparison, DesignRow, Lead, Measure, Ranking, Timed};
 use crate::problem::{one_line, plural};
 use crate::report::document::TableReport;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::wording::streams::rare_step_warning;
 
 /// The verdict mentions a difference between two success rates only if it is at least this large.
 const NOTABLE_SUCCESS: f64 = 0.02;
@@ -65,6 +67,10 @@ fn verdict(comparison: &DesignComparison) -> Vec<String> {
     lines.extend(longer_tail_warning(comparison));
     lines.extend(winners.into_iter().filter_map(|winner| lower_success_warning(&comparison.rows, winner)));
     lines.extend(timing_mismatch_warning(&comparison.rows));
+    for row in &comparison.rows {
+        let Some(step) = &row.rare_step else { continue };
+        lines.push(format!("{}: {}", one_line(&row.label), rare_step_warning(step)));
+    }
     lines
 }
 
@@ -83,7 +89,8 @@ fn longer_tail_warning(comparison: &DesignComparison) -> Option<String> {
     let ranking = comparison.ranking(Measure::Time).filter(|ranking| ranking.lead == Lead::Clear)?;
     let fastest = &comparison.rows[ranking.first];
     let fastest_p95 = fastest.p95()?;
-    let tails = comparison.rows.iter().filter_map(|row| row.p95().map(|p95| (row, p95)));
+    let stable_rows = comparison.rows.iter().filter(|row| row.has_figure(Measure::Time));
+    let tails = stable_rows.filter_map(|row| row.p95().map(|p95| (row, p95)));
     let (other, lowest_p95) = tails.min_by(|(_, a), (_, b)| a.total_cmp(b))?;
     if fastest_p95 < NOTABLE_TAIL * lowest_p95 {
         return None;
@@ -134,6 +141,7 @@ fn ranking_sentence(rows: &[DesignRow], ranking: Ranking, measure: Measure) -> S
     let is_pair = rows.len() == 2;
 
     match ranking.lead {
+        _ if !rows[ranking.second].has_figure(measure) => format!("Only {first} keeps up: {first_text} on average."),
         // Rounding can hide a clear lead.
         Lead::Clear if first_text == second_text => {
             let lead = number::percent_of(1.0 - first_value / second_value);
@@ -211,13 +219,16 @@ fn table(comparison: &DesignComparison) -> Table {
 
     let mut table = Table::new(columns);
     for (index, row) in rows.iter().enumerate() {
-        let difference = if index > 0 { row.excess_over(&rows[0], Measure::Time) } else { None };
+        let has_time = row.has_figure(Measure::Time);
+        let time = row.mean(Measure::Time).map(|mean| mean.estimate);
+        let is_comparable = index > 0 && has_time && rows[0].has_figure(Measure::Time);
+        let difference = if is_comparable { row.excess_over(&rows[0], Measure::Time) } else { None };
         table.push(vec![
             Cell::text(one_line(&row.label)),
             Cell::text(basis(row)),
             Cell::count(row.agents.into()),
-            Cell::shown(row.mean(Measure::Time).map(|mean| mean.estimate), number::seconds),
-            Cell::shown(row.p95(), number::seconds),
+            if has_time { Cell::shown(time, number::seconds) } else { Cell::text("overloaded") },
+            if has_time { Cell::shown(row.p95(), number::seconds) } else { Cell::none() },
             Cell::shown(row.mean(Measure::Cost).map(|mean| mean.estimate), number::money),
             Cell::shown(row.success, number::percent),
             Cell::shown(row.calls(), number::mean_count),
@@ -246,6 +257,9 @@ fn full_table(comparison: &DesignComparison) -> Table {
     }
 
     columns.push(Column::number("overloaded_capacity_per_minute", "capacity if overloaded"));
+    for name in RequestFigure::ALL.map(RequestFigure::name) {
+        columns.extend(["mean", "ci95_low", "ci95_high"].map(|part| Column::number(&format!("{name}.{part}"), name)));
+    }
 
     let mut table = Table::new(columns);
     for row in &comparison.rows {
@@ -269,6 +283,10 @@ fn full_table(comparison: &DesignComparison) -> Table {
             cells.extend([estimate, half_width].map(|value| Cell::shown(value, number::plain)));
         }
         cells.push(Cell::shown(row.overload.map(|overload| overload.sustained), number::plain));
+        for estimate in RequestFigure::ALL.map(|figure| row.request_figure(figure)) {
+            let parts = estimate.map_or([f64::NAN; 3], |estimate| [estimate.value, estimate.low, estimate.high]);
+            cells.extend(parts.map(|value| Cell::shown(value.is_finite().then_some(value), number::plain)));
+        }
         table.push(cells);
     }
     table

@@ -4,12 +4,14 @@ use std::borrow::Cow;
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, TimeMetric};
+use crate::experiment::requests::{LOAD_COLUMNS, RequestFigure};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
-use crate::report::sweeps::rows::{Series, Values, move_to_end};
+use crate::report::sweeps::rows::{Series, Values, load_columns, move_to_end};
 use crate::scenario::MODEL_AXIS;
 use crate::scenario::keys::{Expects, expected_at};
 
+/// The most columns before those of requests.
 const MAX_COLUMNS: usize = 25;
 /// At most this many axes get a separate column. Any others share the column [`OTHER_AXES`].
 const MAX_AXES: usize = 16;
@@ -47,6 +49,8 @@ const FIGURES: [(&str, &str); 20] = [
 /// The layout of the short table of a sweep.
 pub struct PointTable {
     axes: Vec<AxisColumn>,
+    /// True for a workflow or a stream.
+    has_requests: bool,
 }
 
 struct AxisColumn {
@@ -74,7 +78,9 @@ impl PointTable {
             let name = if is_taken { column_name(path, unit) } else { short };
             columns.push(AxisColumn { path: path.clone(), name, unit });
         }
-        PointTable { axes: columns }
+
+        let mean_times = reals(full, &format!("{}.mean", RequestFigure::Mean.name()));
+        PointTable { axes: columns, has_requests: mean_times.iter().flatten().any(|seconds| *seconds > 0.0) }
     }
 
     /// Returns the short table of some rows of the full one.
@@ -103,6 +109,9 @@ impl PointTable {
         if let Some(models) = separate.iter().find(|axis| axis.path == MODEL_AXIS) {
             move_to_end(&mut columns, &models.name);
         }
+        if self.has_requests {
+            columns.extend(request_columns(full));
+        }
         columns
     }
 
@@ -123,7 +132,11 @@ impl PointTable {
         let mut full = Cow::Borrowed(full);
         if focus.time() == TimeMetric::Response {
             let sweep = rows()?;
-            full.to_mut().extend(PointTable::overloads(&sweep, &focus.with_overloads(&sweep)));
+            let focus = focus.with_overloads(&sweep);
+            let full = full.to_mut();
+            full.retain(|series| !LOAD_COLUMNS.contains(&series.name.as_str()));
+            full.extend(load_columns(&sweep.rows.iter().map(|row| focus.load(row)).collect::<Vec<_>>()));
+            full.extend(PointTable::overloads(&sweep, &focus));
         }
         Ok(PointTable::new(axes, &full).select(&full))
     }
@@ -154,6 +167,33 @@ impl AxisColumn {
             }
         };
         Series { name: self.name.clone(), values }
+    }
+}
+
+/// Returns each figure of a request with the ends of its interval, and then the load on the tightest resource.
+fn request_columns(full: &[Series]) -> Vec<Series> {
+    let mut columns = Vec::new();
+    for figure in RequestFigure::ALL {
+        let name = figure.name();
+        let means = reals(full, &format!("{name}.mean"));
+        for (suffix, part) in [("", "mean"), ("_low", "ci95_low"), ("_high", "ci95_high")] {
+            let values = reals(full, &format!("{name}.{part}")).iter().zip(means).map(|(value, mean)| {
+                let has_no_prices = figure == RequestFigure::Cost && mean.is_none_or(|cost| cost <= 0.0);
+                if has_no_prices { None } else { *value }
+            });
+            columns.push(Series { name: format!("{name}{suffix}"), values: Values::Real(values.collect()) });
+        }
+    }
+
+    columns.extend(full.iter().filter(|series| LOAD_COLUMNS.contains(&series.name.as_str())).cloned());
+    columns
+}
+
+/// Returns the values of the numeric column `name`, or nothing if there is no such column.
+fn reals<'a>(full: &'a [Series], name: &str) -> &'a [Option<f64>] {
+    match full.iter().find(|series| series.name == name) {
+        Some(Series { values: Values::Real(values), .. }) => values,
+        _ => &[],
     }
 }
 

@@ -5,13 +5,16 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
+use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget, is_of_stream_tail};
+use crate::record::{
+    INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget, is_of_later_request_metric, is_of_stream_tail,
+};
 use crate::report::json_number;
 use crate::report::render::table;
 use crate::scaling::{Interval, Summary};
@@ -19,6 +22,9 @@ use crate::scenario::MODEL_AXIS;
 use crate::table::csv_cell;
 
 pub use crate::compat::answers::{json_with, to_json};
+
+/// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
+const OVERLOADED: &str = LOAD_COLUMNS[2];
 
 /// A column of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -73,6 +79,7 @@ impl Series {
 
     fn json(&self, row: usize) -> Value {
         match &self.values {
+            Values::Whole(flags) if self.name == OVERLOADED => (flags[row] > 0).into(),
             Values::Text(values) => values[row].as_str().into(),
             Values::Whole(values) => values[row].into(),
             Values::Real(values) => values[row].map_or(Value::Null, json_number),
@@ -130,7 +137,9 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
     columns.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
     columns.extend((INNER_METRICS..METRICS.len()).flat_map(|index| summary_columns(sweep, index)));
     columns.extend(pairing_columns(sweep));
-    newest_last(columns)
+    let mut columns = newest_last(columns);
+    columns.extend(load_columns(&rows().map(PointResult::load).collect::<Vec<_>>()));
+    columns
 }
 
 /// Returns the columns that identify a point: its axes, its architecture and its team size.
@@ -196,20 +205,45 @@ fn pairing_columns(sweep: &SweepResult) -> [Series; 2] {
 
 /// Returns one column for each part of the summary of the metric at `index`.
 fn summary_columns(sweep: &SweepResult, index: usize) -> [Series; 7] {
+    let figure = RequestFigure::named(METRICS[index].name);
     SUMMARY.map(|(part, read)| {
-        let values = sweep.rows.iter().map(|row| row.metrics.get(index)?.as_ref().map(read));
+        let values = sweep.rows.iter().map(|row| {
+            // The interval of a figure of requests need not be symmetric.
+            match (part, figure.and_then(|figure| row.request_figure(figure))) {
+                ("ci95_low", Some(Estimate { low, .. })) => Some(low),
+                ("ci95_high", Some(Estimate { high, .. })) => Some(high),
+                _ => row.metrics.get(index)?.as_ref().map(read),
+            }
+        });
         Series::real(format!("{}.{part}", METRICS[index].name), values)
     })
 }
 
+/// Returns the columns of the load on each row's tightest resource.
+pub(crate) fn load_columns(loads: &[Option<Load>]) -> [Series; 3] {
+    let [utilisation, sustained, overloaded] = LOAD_COLUMNS;
+    let is_overloaded = loads.iter().map(|load| load.is_some_and(|load| load.is_overloaded));
+    [
+        Series::real(utilisation.to_owned(), loads.iter().map(|load| load.as_ref()?.utilisation)),
+        Series::real(sustained.to_owned(), loads.iter().map(|load| load.map(|load| load.sustained))),
+        Series::whole(overloaded, is_overloaded.map(usize::from)),
+    ]
+}
+
 /// Moves the newest columns to the end, because programs rely on the positions of the older ones. The newest columns
-/// are the tail latency of a stream of tasks (`response_p95_s`) and the model axis.
+/// are the tail latency of a stream of tasks (`response_p95_s`), the model axis, and the later figures of requests.
 pub(crate) fn newest_last(columns: Vec<Series>) -> Vec<Series> {
     let (tail_latency, mut reordered): (Vec<_>, Vec<_>) =
         columns.into_iter().partition(|series| is_of_stream_tail(&series.name));
     reordered.extend(tail_latency);
     move_to_end(&mut reordered, MODEL_AXIS);
-    reordered
+    later_request_metrics_last(reordered)
+}
+
+fn later_request_metrics_last(mut columns: Vec<Series>) -> Vec<Series> {
+    // The sort is stable.
+    columns.sort_by_key(|series| is_of_later_request_metric(&series.name));
+    columns
 }
 
 /// Returns the columns of the team's time: the parts of the budget, the causes of waiting, the named queues.
@@ -243,7 +277,8 @@ fn point_column(name: &str, points: &[(&PointResult, &[Metrics])], read: impl Fn
 }
 
 /// Returns the columns of single runs in the order of the files: axes, architecture, agents, replication, ending,
-/// older metrics, incidents, digest, model version, newer metrics. The model axis, if there is one, comes last.
+/// older metrics, incidents, digest, model version, newer metrics, the model axis if there is one, and the later
+/// figures of requests.
 pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) -> Vec<Series> {
     let mut columns = Vec::new();
     for (index, path) in sweep.axes.iter().enumerate().filter(|(_, path)| !is_agents(path)) {
@@ -269,7 +304,7 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     columns.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
     columns.extend(METRICS[INNER_METRICS..].iter().map(column));
     move_to_end(&mut columns, MODEL_AXIS);
-    columns
+    later_request_metrics_last(columns)
 }
 
 /// Moves the named column, if there is one, to the end. This keeps a new column from shifting the older columns.

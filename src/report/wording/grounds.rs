@@ -232,6 +232,9 @@ fn describe_change(point: &WeakPoint) -> String {
 
 /// Says what the better team would gain over the advised team after the change.
 fn describe_gain(point: &WeakPoint, time: ComparedTime) -> String {
+    if point.overloads_advised {
+        return "the advised team would be overloaded".to_owned();
+    }
     if point.time_lost.is_infinite() {
         return "the advised team would often not finish".to_owned();
     }

@@ -1,8 +1,9 @@
-//! Warnings on a stream of tasks: a team that cannot keep up, and runs that end too early.
+//! Warnings on streams and requests: a team that cannot keep up, runs that end too early, and too few runs.
 
 use crate::experiment::causes::{STREAM_TASKS, StreamWarning};
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::report::render::number;
+use crate::scenario::RareStep;
 
 /// Formats a measured load. It is rounded to a multiple of 5 %, because finer digits would be noise.
 pub(crate) fn load(load: f64) -> String {
@@ -35,4 +36,15 @@ pub(crate) fn warning(warning: StreamWarning) -> String {
             number::percent(bias)
         ),
     }
+}
+
+/// Warns that the runs of a workflow drew a step too rarely, although it matters.
+pub(crate) fn rare_step_warning(step: &RareStep) -> String {
+    let draws = if step.draws < 1.0 { "Less than 1".to_owned() } else { format!("Only about {:.0}", step.draws) };
+    format!(
+        "{draws} of the simulated requests can be expected to take the step {}, so the sampled figures are rough; \
+         --reps {} is enough.",
+        one_line(&step.role),
+        step.wanted_runs
+    )
 }

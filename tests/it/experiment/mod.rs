@@ -15,6 +15,7 @@ mod paper;
 mod pilots;
 mod recorded_sizes;
 mod remedies;
+mod requests;
 mod response_time;
 mod retries;
 mod sensitivity_and_crossover;

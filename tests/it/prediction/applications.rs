@@ -199,7 +199,7 @@ fn sweep_omits_advice_and_figures_for_overloaded_workflow() {
         "diagnosis.runs=0",
     ];
     let text = prose(run(&folder, "sweep desk.jsonl -r 2", &settings));
-    assert!(text.starts_with("The request limit of gpt-4.1 sustains at most"), "{text}");
+    assert!(text.starts_with("Overload: the request limit of gpt-4.1 can serve at most"), "{text}");
     assert!(text.contains("of the requests fail") && !text.contains("p95") && !text.contains('$'), "{text}");
     let sweep = run(&folder, "sweep desk.jsonl -r 2 --format json", &settings).json();
     assert_eq!((&sweep["rows"][0]["overloaded"], &sweep["answer"]["advised"]), (&json!(true), &json!([])));

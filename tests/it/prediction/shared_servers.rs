@@ -178,7 +178,7 @@ fn requests_that_overlap_share_the_server() {
     assert_rows(&answer(&requests, &["-n", "1"]), "makespan_s.mean", &[WORK / 8.0]);
     assert!(words(&requests, &[]).starts_with("The recorded requests waited for each other"));
     let text = words(&requests, &["--set", "workload.requests={count: 40, interarrival: 0.5s}"]);
-    assert!(text.contains("its queue keeps growing"), "{text}");
+    assert!(text.contains("The queue keeps growing"), "{text}");
 }
 
 /// Returns 60 requests of one call from four callers, each of whom sends the next at once. Nothing slows a call down.

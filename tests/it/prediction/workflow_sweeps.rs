@@ -331,5 +331,5 @@ fn workflow_sweep_reports_overload_first() {
         b"workload: { workflow: [{ role: a, time: 1s, output: 1 }], requests: { count: 9, interarrival: 1s } }\n\
         rate_limits: [{ requests_per_minute: 30, burst: 1, when_limited: wait }]\nreplications: 2";
     let text = brooks("sweep -").stdin(scenario).run().done();
-    assert!(text.starts_with("The rate limit sustains at most 30 requests a minute, so it cannot"), "{text}");
+    assert!(text.starts_with("Overload: the rate limit can serve at most 30 requests a minute"), "{text}");
 }

@@ -353,6 +353,16 @@ pub enum AddedFigure {
     RequestP95Ms,
     /// The 95th percentile of the response times of the tasks.
     ResponseP95Ms,
+    /// The mean duration of a workflow's requests.
+    RequestMeanMs,
+    /// The 99th percentile of the duration of a workflow's requests, or of the response times of a stream's tasks.
+    RequestP99Ms,
+    /// The number of requests to a workflow that were answered correctly.
+    SuccessfulRequests,
+    /// The number of tasks of a completed stream.
+    StreamTasks,
+    /// The median response time of the tasks of a stream.
+    StreamP50Ms,
 }
 
 impl AddedFigure {
@@ -439,7 +449,7 @@ mod tests {
 
     #[test]
     fn table_rows_are_in_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() + (AddedFigure::ResponseP95Ms as usize) < MAX_INCIDENTS);
+        assert!(INCIDENTS.len() + (AddedFigure::StreamP50Ms as usize) < MAX_INCIDENTS);
         for (index, row) in INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }

@@ -339,23 +339,20 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "request_p50_s",
         unit: "s",
-        about: "median time from the arrival of a workflow's request to its answer or failure",
-        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP50Ms)) / 1e3,
+        about: "median time from the arrival of a request, or of a stream's task, to its answer or failure; the mean of a point is the median of all its requests",
+        of: |m| m.added_seconds(if m.is_stream() { AddedFigure::StreamP50Ms } else { AddedFigure::RequestP50Ms }),
     },
     Metric {
         name: "request_p95_s",
         unit: "s",
-        about: "95th percentile of the same time",
-        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
+        about: "95th percentile of the times of requests; the mean of a point is the percentile of all its requests",
+        of: |m| m.added_seconds(if m.is_stream() { AddedFigure::ResponseP95Ms } else { AddedFigure::RequestP95Ms }),
     },
     Metric {
         name: "request_cost",
         unit: "$",
-        about: "mean cost of a workflow's request, failed ones included",
-        of: |m| match m.incidents.added(AddedFigure::Requests) {
-            0 => 0.0,
-            requests => m.cost / f64::from(requests),
-        },
+        about: "mean cost of a request, failed ones included",
+        of: |m| m.per_request(m.cost),
     },
     Metric {
         name: "failed_requests",
@@ -368,6 +365,36 @@ pub static METRICS: &[Metric] = &[
         unit: "s",
         about: "95th percentile of the response times of a run's tasks, each from its arrival or the start of the run; 0 unless the run is completed",
         of: Metrics::response_p95_s,
+    },
+    Metric {
+        name: "request_mean_s",
+        unit: "s",
+        about: "mean time from the arrival of a request, or of a stream's task, to its answer or failure",
+        of: |m| if m.is_stream() { m.response_s } else { m.added_seconds(AddedFigure::RequestMeanMs) },
+    },
+    Metric {
+        name: "request_p99_s",
+        unit: "s",
+        about: "99th percentile of the times of requests; the mean of a point is the percentile of all its requests",
+        of: |m| m.added_seconds(AddedFigure::RequestP99Ms),
+    },
+    Metric {
+        name: "request_calls",
+        unit: "",
+        about: "mean number of model calls of a request",
+        of: |m| m.per_request(f64::from(m.llm_calls)),
+    },
+    Metric {
+        name: "request_tokens",
+        unit: "tokens",
+        about: "mean number of input and output tokens of a request",
+        of: |m| m.per_request((m.input_tokens + m.output_tokens) as f64),
+    },
+    Metric {
+        name: "request_success",
+        unit: "",
+        about: "share of the requests that are answered correctly, with no loop stopped by its cap",
+        of: Metrics::request_success,
     },
 ];
 
@@ -397,6 +424,13 @@ pub fn is_of_stream_tail(column: &str) -> bool {
     column.split('.').next() == Some("response_p95_s")
 }
 
+/// Returns true if a column belongs to one of the metrics of requests that model versions before 10 did not record.
+#[doc(hidden)]
+pub fn is_of_later_request_metric(column: &str) -> bool {
+    const NAMES: [&str; 5] = ["request_mean_s", "request_p99_s", "request_calls", "request_tokens", "request_success"];
+    column.split('.').next().is_some_and(|metric| NAMES.contains(&metric))
+}
+
 /// Packs two counts into one word of a digest.
 #[inline]
 fn pack_counts(high: u32, low: u32) -> u64 {
@@ -406,7 +440,32 @@ fn pack_counts(high: u32, low: u32) -> u64 {
 impl Metrics {
     /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
-        f64::from(self.incidents.added(AddedFigure::ResponseP95Ms)) / 1e3
+        self.added_seconds(AddedFigure::ResponseP95Ms)
+    }
+
+    /// Returns a figure that is stored in milliseconds.
+    fn added_seconds(&self, figure: AddedFigure) -> f64 {
+        f64::from(self.incidents.added(figure)) / 1e3
+    }
+
+    /// Returns true for a completed run in which most tasks arrived after the start. Each of its tasks is a request.
+    fn is_stream(&self) -> bool {
+        self.incidents.added(AddedFigure::StreamTasks) > 0
+    }
+
+    /// Divides a total by the number of requests. Returns 0 for a job without requests.
+    fn per_request(&self, total: f64) -> f64 {
+        let requests = self.incidents.added(AddedFigure::Requests) + self.incidents.added(AddedFigure::StreamTasks);
+        if requests == 0 { 0.0 } else { total / f64::from(requests) }
+    }
+
+    /// Returns the share of the requests that succeeded.
+    #[doc(hidden)]
+    pub fn request_success(&self) -> f64 {
+        if self.is_stream() {
+            return self.quality;
+        }
+        self.per_request(f64::from(self.incidents.added(AddedFigure::SuccessfulRequests)))
     }
 
     /// Returns the number of wrong final outputs per output in which an error originated. If no final output is the
@@ -418,7 +477,8 @@ impl Metrics {
     }
 
     /// Returns a fingerprint of the figures: equal runs have equal digests on every platform. `cut_steps` is left out.
-    /// So are response times, because stored baselines contain digests from before response times were measured.
+    /// So are response times and the later figures of requests, because stored baselines contain digests from before
+    /// these were measured.
     pub fn digest(&self) -> Digest {
         let mut digest = Digest::default();
         let budget = &self.budget;
@@ -472,8 +532,8 @@ impl Metrics {
 
         // The remaining slots hold the added figures, which are numbered from the end of the array.
         for (figure_number, &value) in (0..).zip(self.incidents.rest().iter().rev()) {
-            let is_response_time = figure_number == AddedFigure::ResponseP95Ms as u32;
-            if value > 0 && !is_response_time {
+            let is_in_stored_digests = figure_number < AddedFigure::ResponseP95Ms as u32;
+            if value > 0 && is_in_stored_digests {
                 digest.add(pack_counts(figure_number, value));
             }
         }

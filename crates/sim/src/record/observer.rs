@@ -56,6 +56,9 @@ pub trait Observer {
     /// A run of a workflow is about to end.
     #[doc(hidden)]
     fn workflow(&mut self, _totals: &WorkflowTotals) {}
+    /// Follows [`workflow`](Self::workflow), with the duration of each request that was answered or has failed.
+    #[doc(hidden)]
+    fn request_times(&mut self, _times: &[Time]) {}
     /// A rate limit refuses or holds back a call. The arguments are the indices of the limit and of the allowance
     /// within it.
     #[doc(hidden)]
@@ -148,6 +151,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn workflow(&mut self, totals: &WorkflowTotals) {
         self.0.workflow(totals);
         self.1.workflow(totals);
+    }
+    fn request_times(&mut self, times: &[Time]) {
+        self.0.request_times(times);
+        self.1.request_times(times);
     }
     fn rate_limited(&mut self, limit: usize, allowance: usize) {
         self.0.rate_limited(limit, allowance);

@@ -56,9 +56,28 @@ impl ResponseTimes {
         Some(*percentile)
     }
 
+    /// Returns true if most tasks arrived after the start.
+    #[inline]
+    pub(super) fn is_stream(&self) -> bool {
+        2 * self.arrivals.len() > self.times.len()
+    }
+
+    /// Returns a percentile by nearest rank. `finish` must have found a task.
+    #[cold]
+    pub(super) fn percentile(&mut self, percent: usize) -> Time {
+        let index = (self.times.len() * percent).div_ceil(100) - 1;
+        let (_, percentile, _) = self.times.select_nth_unstable(index);
+        *percentile
+    }
+
+    /// Returns the response times in no particular order; none before `finish` has been called.
+    pub(super) fn all(&self) -> &[Time] {
+        if self.is_finished { &self.times } else { &[] }
+    }
+
     /// Returns the number of response times up to `limit`; 0 before `finish` has been called.
     pub(super) fn count_within(&self, limit: Time) -> usize {
-        if self.is_finished { self.times.iter().filter(|&&time| time <= limit).count() } else { 0 }
+        self.all().iter().filter(|&&time| time <= limit).count()
     }
 }
 

@@ -56,6 +56,8 @@ pub struct Stats {
     /// is subtracted, and the time of its completion is added. The sum may therefore wrap during the run.
     open: u64,
     responses: ResponseTimes,
+    /// The duration of each request of a workflow.
+    request_times: Vec<Time>,
     round: RoundSums,
     /// How far the slowest replies lagged behind in the finished rounds.
     gaps: StragglerSums,
@@ -169,6 +171,25 @@ impl Stats {
     #[doc(hidden)]
     pub fn tasks_within(&self, limit: Time) -> usize {
         self.responses.count_within(limit)
+    }
+
+    /// Returns the duration of each request of a completed run: of a workflow's requests, or else of the tasks.
+    #[doc(hidden)]
+    pub fn durations(&self) -> &[Time] {
+        if self.is_workflow() { &self.request_times } else { self.responses.all() }
+    }
+
+    fn is_workflow(&self) -> bool {
+        self.workflow_cost.is_some()
+    }
+
+    /// Adds the figures of a completed stream, whose tasks count as requests.
+    #[cold]
+    fn count_stream(&mut self) {
+        let counts = &mut self.metrics.incidents;
+        counts.increase(AddedFigure::StreamTasks, self.tasks);
+        counts.increase(AddedFigure::StreamP50Ms, milliseconds(self.responses.percentile(50)));
+        counts.increase(AddedFigure::RequestP99Ms, milliseconds(self.responses.percentile(99)));
     }
 
     /// Returns the share of tasks whose output is right, reduced by the share of requests that were cut off.
@@ -486,6 +507,14 @@ impl Observer for Stats {
         counts.increase(AddedFigure::FailedRequests, totals.failed);
         counts.increase(AddedFigure::RequestP50Ms, milliseconds(totals.p50));
         counts.increase(AddedFigure::RequestP95Ms, milliseconds(totals.p95));
+        counts.increase(AddedFigure::RequestP99Ms, milliseconds(totals.p99));
+        counts.increase(AddedFigure::RequestMeanMs, milliseconds(totals.mean));
+        counts.increase(AddedFigure::SuccessfulRequests, totals.successful);
+    }
+
+    fn request_times(&mut self, times: &[Time]) {
+        self.request_times.clear();
+        self.request_times.extend_from_slice(times);
     }
 
     fn end(&mut self, ending: Ending, at: Time) {
@@ -495,6 +524,9 @@ impl Observer for Stats {
             && let Some(p95) = self.responses.finish()
         {
             self.metrics.incidents.increase(AddedFigure::ResponseP95Ms, milliseconds(p95));
+            if self.responses.is_stream() && !self.is_workflow() {
+                self.count_stream();
+            }
         }
     }
 }

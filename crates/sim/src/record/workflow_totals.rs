@@ -31,4 +31,6 @@ pub struct WorkflowTotals {
     /// The 95th percentile of the duration of a request.
     #[doc(hidden)]
     pub p95: Time,
+    /// The 99th percentile of the duration of a request.
+    pub(crate) p99: Time,
 }

@@ -22,6 +22,12 @@ pub trait GraphSource: Send + Sync {
     fn redraw(&self, seed: u64, replication: u64, graph: &mut Arc<TaskGraph>) {
         *graph = self.graph(seed, replication);
     }
+
+    /// Returns the mean seconds between two arrivals, if the source draws a stream of tasks.
+    #[doc(hidden)]
+    fn mean_interarrival(&self) -> Option<f64> {
+        None
+    }
 }
 
 impl GraphSource for DrawnWork {
@@ -31,6 +37,10 @@ impl GraphSource for DrawnWork {
 
     fn redraw(&self, seed: u64, replication: u64, graph: &mut Arc<TaskGraph>) {
         DrawnWork::redraw(self, seed, replication, graph);
+    }
+
+    fn mean_interarrival(&self) -> Option<f64> {
+        DrawnWork::mean_interarrival(self)
     }
 }
 

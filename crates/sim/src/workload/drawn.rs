@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::engine::{Keys, Sampler, Time};
-use crate::workload::generate::CompiledGenerator;
+use crate::workload::generate::{CompiledGenerator, Generator};
 use crate::workload::graph::TaskGraph;
 use crate::workload::order::TaskOrder;
 use crate::workload::shapes::{drawn_interarrival, drawn_size};
@@ -24,7 +24,7 @@ enum Draws {
     /// Only the sizes. There is one sampler for each task.
     Sizes(Vec<Sampler>),
     /// Sizes and release times of a stream. Its tasks are alike, so no `TaskOrder` rearranges them.
-    Stream { size: Sampler, interarrival: Sampler },
+    Stream { size: Sampler, interarrival: Sampler, mean_interarrival: f64 },
     /// Sizes and dependencies. The tasks are then arranged in this order.
     All(CompiledGenerator, TaskOrder),
 }
@@ -35,8 +35,10 @@ impl DrawnWork {
     pub fn generated(nominal: Arc<TaskGraph>, generator: CompiledGenerator, order: TaskOrder) -> DrawnWork {
         let draws = if generator.has_fixed_structure() {
             Draws::Sizes(nominal.tasks().iter().map(|task| generator.size_of(&task.id).clone()).collect())
-        } else if let Some((size, interarrival)) = generator.stream_samplers() {
-            Draws::Stream { size: size.clone(), interarrival: interarrival.clone() }
+        } else if let Some((size, interarrival)) = generator.stream_samplers()
+            && let Generator::Stream { interarrival: gaps, .. } = generator.generator()
+        {
+            Draws::Stream { size: size.clone(), interarrival: interarrival.clone(), mean_interarrival: gaps.mean() }
         } else {
             Draws::All(generator, order)
         };
@@ -57,7 +59,7 @@ impl DrawnWork {
                 let keys = Keys::new(seed, replication);
                 Arc::make_mut(graph).set_sizes(|id, task| drawn_size(&keys, task.key, &sizes[id.index()]));
             }
-            Draws::Stream { size, interarrival } => {
+            Draws::Stream { size, interarrival, .. } => {
                 let keys = Keys::new(seed, replication);
                 let graph = Arc::make_mut(graph);
                 let mut now = Time::ZERO;
@@ -69,6 +71,11 @@ impl DrawnWork {
             }
             Draws::All(..) => *graph = Arc::new(self.graph(seed, replication)),
         }
+    }
+
+    /// Returns the mean seconds between two arrivals, if the work is a stream with random arrivals.
+    pub(crate) fn mean_interarrival(&self) -> Option<f64> {
+        if let Draws::Stream { mean_interarrival, .. } = self.draws { Some(mean_interarrival) } else { None }
     }
 
     /// Returns the work of a replication.

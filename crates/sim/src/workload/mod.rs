@@ -30,7 +30,7 @@ pub use order::{TaskOrder, upward_ranks};
 pub use potential::{ListedTask, PotentialWork, Repetition, Split};
 pub(crate) use script::ScriptRequest;
 #[doc(hidden)]
-pub use script::{Script, ScriptSlots, ScriptStep};
+pub use script::{ExpectedRequest, ExpectedStep, Script, ScriptOrigin, ScriptSlots, ScriptStep};
 pub use shapes::{Direction, Free, drawn_size};
 pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};
 pub use unfolding::{BaseWork, Unfolding, UnfoldingWork};

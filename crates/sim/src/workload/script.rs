@@ -18,6 +18,78 @@ pub struct Script {
     /// The models of all calls that any replication can make, sorted.
     pub models: Arc<[String]>,
     pub slots: ScriptSlots,
+    pub origin: ScriptOrigin,
+}
+
+/// Where the requests of a workflow come from. It is the same in all replications.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub enum ScriptOrigin {
+    #[default]
+    Unknown,
+    Handwritten(Arc<ExpectedRequest>),
+    Recorded {
+        /// The number of recorded runs that a request can follow.
+        runs: usize,
+        /// The share of the recorded runs that did not end in an error.
+        answered: f64,
+    },
+}
+
+/// The mean request of a handwritten workflow, computed from its probabilities. It assumes that no step fails.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct ExpectedRequest {
+    /// In the order of the file.
+    pub steps: Vec<ExpectedStep>,
+    /// The probability that no loop is stopped by its cap.
+    pub success: f64,
+    /// The most steps that can run at once.
+    pub widest: usize,
+    /// True if requests differ in their paths or their times.
+    pub is_random: bool,
+    /// False if a price may depend on the length of the prompt, so that the costs of the steps are approximate.
+    pub has_flat_prices: bool,
+}
+
+/// One step of a handwritten workflow. Its figures are means per request, over all its executions together.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct ExpectedStep {
+    pub role: String,
+    pub step: ScriptStep,
+    /// The probability that a request has this step. For a rare step inside a loop or a fan-out it is slightly high.
+    pub chance: f64,
+    /// The number of executions.
+    pub uses: f64,
+    pub seconds: f64,
+    pub input: f64,
+    pub output: f64,
+    pub cost: f64,
+}
+
+impl ExpectedRequest {
+    /// Returns the seconds of all steps together.
+    pub fn work(&self) -> f64 {
+        self.total(|step| step.seconds)
+    }
+
+    pub fn cost(&self) -> f64 {
+        self.total(|step| step.cost)
+    }
+
+    pub fn calls(&self) -> f64 {
+        self.total(|step| if step.step.is_call { step.uses } else { 0.0 })
+    }
+
+    pub fn tokens(&self) -> f64 {
+        self.total(|step| step.input + step.output)
+    }
+
+    /// Adds up a figure of the steps.
+    pub fn total(&self, figure: impl Fn(&ExpectedStep) -> f64) -> f64 {
+        self.steps.iter().map(figure).sum()
+    }
 }
 
 /// The capacity that all requests of a workflow share.
@@ -97,6 +169,11 @@ pub struct ScriptRequest {
 }
 
 impl Script {
+    /// Returns the mean request, if the workflow is handwritten.
+    pub fn expected(&self) -> Option<&ExpectedRequest> {
+        if let ScriptOrigin::Handwritten(expected) = &self.origin { Some(expected) } else { None }
+    }
+
     /// Returns the text that identifies the script in saved results (baselines), so its form must not change. The text
     /// has the prices of each call, but not the call's model or `max_tokens`.
     pub fn identity(&self) -> String {

@@ -1,18 +1,23 @@
 //! Numbers of incidents over many runs, by kind.
 
+use crate::experiment::requests::RequestSample;
 use crate::record::{INCIDENTS, IncidentCounts};
 
 /// Numbers of incidents summed over runs, in the order of [`INCIDENTS`]. Empty as long as there are none, so that teams
 /// without incidents allocate nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct IncidentSums(Vec<u64>);
+pub struct IncidentSums {
+    counts: Vec<u64>,
+    /// The requests of the same runs. They are kept here, because `Replications` cannot gain a field.
+    pub(crate) requests: RequestSample,
+}
 
 impl IncidentSums {
     /// Adds the incidents of a run.
     pub fn add(&mut self, run: &IncidentCounts) {
         if *run != IncidentCounts::default() {
-            self.0.resize(INCIDENTS.len(), 0);
-            for (sum, count) in self.0.iter_mut().zip(run.all()) {
+            self.counts.resize(INCIDENTS.len(), 0);
+            for (sum, count) in self.counts.iter_mut().zip(run.all()) {
                 *sum += u64::from(*count);
             }
         }
@@ -20,15 +25,18 @@ impl IncidentSums {
 
     /// Adds the sums over other runs.
     pub fn append(&mut self, other: &IncidentSums) {
-        self.0.resize(self.0.len().max(other.0.len()), 0);
-        for (sum, more) in self.0.iter_mut().zip(&other.0) {
+        self.counts.resize(self.counts.len().max(other.counts.len()), 0);
+        for (sum, more) in self.counts.iter_mut().zip(&other.counts) {
             *sum += more;
         }
+        self.requests.append(&other.requests);
     }
 
     /// Returns the mean number of incidents per run, for each kind.
     pub fn means(&self, runs: usize) -> Vec<f64> {
-        (0..INCIDENTS.len()).map(|kind| self.0.get(kind).map_or(0.0, |&sum| sum as f64 / runs.max(1) as f64)).collect()
+        (0..INCIDENTS.len())
+            .map(|kind| self.counts.get(kind).map_or(0.0, |&sum| sum as f64 / runs.max(1) as f64))
+            .collect()
     }
 }
 

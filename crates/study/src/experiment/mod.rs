@@ -4,6 +4,7 @@
 //! |---|---|
 //! | run one scenario many times, on all cores | [`replication`] |
 //! | run every point of a scenario's axes | [`sweep`] |
+//! | pool the requests of many runs, and find the load on each resource | `requests` |
 //! | compare architectures on common random numbers | [`compare`] |
 //! | select the best team | [`optimal`] |
 //! | advise a team size from the points of a sweep or a selection | [`advice`] |
@@ -49,6 +50,8 @@ pub mod oversized_calls;
 pub mod pilot;
 pub mod refused;
 pub mod replication;
+#[doc(hidden)]
+pub mod requests;
 pub mod result;
 #[doc(hidden)]
 pub mod scenario_notes;

@@ -7,7 +7,7 @@ use crate::spec::{Limits, Spec};
 use crate::team::provider::CountedTokens;
 use crate::team::tool_loop::LoopContext;
 use crate::team::{AgentId, CountedUse, RateLimit};
-use crate::workload::{ScriptStep, TaskGraph};
+use crate::workload::{Script, ScriptStep};
 
 /// The trial run that measures the sizes of calls is limited to this many calls.
 const SAMPLED_CALLS: u64 = 2_000;
@@ -83,8 +83,14 @@ pub fn note(spec: &Spec<'_>) -> Option<String> {
 
 /// Returns the tokens of the largest call in a workflow's script that the limit applies to.
 fn largest_scripted_call(spec: &Spec<'_>, limit: &RateLimit, counted: CountedTokens) -> Option<u64> {
-    let profile = &spec.team[0].profile.name;
-    counted_calls(spec.graph, (limit, profile), counted).map(|(_request, tokens)| tokens).max()
+    let script = spec.graph.script()?;
+    let applies = calls_under(script, limit, &spec.team[0].profile.name);
+    let calls = script.steps.iter().zip(spec.graph.tasks()).filter(|(step, _)| applies(step));
+    let sizes = calls.map(|(step, task)| {
+        let cost = task.recorded.unwrap_or_default();
+        counted.count(cost.input_tokens, step.cache_read, cost.output_tokens).max(counted.reserved(step))
+    });
+    sizes.max()
 }
 
 /// Returns the tokens of the largest of these calls that the limit applies to.
@@ -93,29 +99,14 @@ fn largest_trial_call(spec: &Spec<'_>, calls: &[CallSize], limit: &RateLimit, co
     covered.map(|call| counted.count(call.input, call.cached, call.output)).max()
 }
 
-/// Returns each call of a workflow that a limit applies to, as the number of the request that makes the call and the
-/// tokens that the limit counts for it. `profile` names the profile of the agents that run the workflow.
-pub(crate) fn counted_calls<'a>(
-    graph: &'a TaskGraph,
-    (limit, profile): (&RateLimit, &str),
-    counted: CountedTokens,
-) -> impl Iterator<Item = (u32, u64)> + use<'a> {
+/// Returns a test for the steps of a workflow that a limit counts. `profile` names the profile of the agents that run
+/// the workflow.
+pub(crate) fn calls_under(script: &Script, limit: &RateLimit, profile: &str) -> impl Fn(&ScriptStep) -> bool + use<> {
     // A limit that names models applies to the calls of those models. Any other limit applies to all calls or to none,
     // depending on the profile.
-    let named_models = graph.script().and_then(|script| limit.models_in(script));
+    let named_models = limit.models_in(script);
     let covers_profile = limit.covers(profile);
-    let applies = move |step: &ScriptStep| match &named_models {
-        Some(models) => models.include(step),
-        None => covers_profile,
-    };
-
-    let steps = graph.script().into_iter().flat_map(|script| &script.steps).zip(graph.tasks());
-    steps.filter(move |(step, _)| step.is_call && applies(step)).map(move |(step, task)| {
-        let cost = task.recorded.unwrap_or_default();
-        let tokens = counted.count(cost.input_tokens, step.cache_read, cost.output_tokens);
-        let minimum_tokens = counted.reserved(step);
-        (step.request, tokens.max(minimum_tokens))
-    })
+    move |step| step.is_call && named_models.as_ref().map_or(covers_profile, |models| models.include(step))
 }
 
 /// Simulates the start of the first replication and returns the sizes of its calls.

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::{Digest, OrderBy, SortedMap, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
+use crate::experiment::requests::{Estimate, Load, RequestFigure};
 use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
@@ -50,7 +51,7 @@ pub struct PointResult {
     /// Summary by metric, in the order of [`METRICS`]; `None` if no run completed.
     pub metrics: Vec<Option<Summary>>,
     /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`]. A sweep that compares teams stores
-    /// its batch means after these numbers, so read only as many as that table has, or use [`PointResult::incident`].
+    /// further data after these numbers, so read only as many as that table has, or use [`PointResult::incident`].
     pub incidents: Vec<f64>,
     /// Mean fractions of the team's time.
     pub shares: TimeShares,
@@ -209,6 +210,20 @@ impl PointResult {
         self.metrics.get(index)?.as_ref()
     }
 
+    /// Returns true if the row has the figures of requests: its work is a workflow or a stream, a run completed, and it
+    /// was not stored by a model before 10.
+    #[doc(hidden)]
+    pub fn has_requests(&self) -> bool {
+        self.metric(RequestFigure::Mean.name()).is_some_and(|time| time.mean > 0.0)
+    }
+
+    /// Returns a figure of all requests of the row's runs, if it [has them](Self::has_requests).
+    #[doc(hidden)]
+    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
+        let summary = self.metric(figure.name())?;
+        self.has_requests().then(|| Estimate::stored_in(summary, figure))
+    }
+
     /// Returns the mean number of incidents of a kind, by its index in the table; `None` if no run completed.
     pub fn incident(&self, kind: usize) -> Option<f64> {
         if self.completed > 0 && kind < INCIDENTS.len() { self.incidents.get(kind).copied() } else { None }
@@ -218,12 +233,32 @@ impl PointResult {
     /// this struct cannot gain a field.
     #[doc(hidden)]
     pub fn batch_means(&self) -> Option<BatchMeans> {
-        BatchMeans::from_numbers(self.incidents.get(INCIDENTS.len()..)?)
+        let (batches, _) = split_appended(self.incidents.get(INCIDENTS.len()..)?);
+        batches
     }
 
-    pub(crate) fn set_batch_means(&mut self, batches: BatchMeans) {
+    /// Returns the load on the tightest resource, which a sweep with ties stores after the batch means.
+    #[doc(hidden)]
+    pub fn load(&self) -> Option<Load> {
+        let (_, load) = split_appended(self.incidents.get(INCIDENTS.len()..)?);
+        load
+    }
+
+    /// Stores the batch means and the load after the incidents.
+    pub(crate) fn set_appended(&mut self, batches: Option<BatchMeans>, load: Option<Load>) {
+        if batches.is_none() && load.is_none() {
+            return;
+        }
         self.incidents.resize(INCIDENTS.len(), 0.0);
-        self.incidents.extend(batches.to_numbers());
+        self.incidents.extend(batches.into_iter().flat_map(BatchMeans::to_numbers));
+        self.incidents.extend(load.into_iter().flat_map(Load::to_numbers));
+    }
+
+    /// Returns the share of the requests in which a call ran out of retries, or whose run did not complete.
+    pub(crate) fn failed_share(&self, requests_per_run: usize) -> f64 {
+        let completed_share = self.completed as f64 / self.runs.max(1) as f64;
+        let failed = self.metric("failed_requests").map_or(0.0, |failed| failed.mean);
+        1.0 - completed_share * (1.0 - failed / requests_per_run as f64)
     }
 
     /// Returns the cost of all runs, completed or not, divided by the number of completed runs.
@@ -234,6 +269,17 @@ impl PointResult {
     /// Fraction of the Amdahl speedup that is reached.
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }
+    }
+}
+
+/// Reads the numbers that follow the incidents of a row. Either part may be missing, which their lengths reveal.
+pub(crate) fn split_appended(numbers: &[f64]) -> (Option<BatchMeans>, Option<Load>) {
+    if let Some(batches) = BatchMeans::from_numbers(numbers) {
+        return (Some(batches), None);
+    }
+    match numbers.split_last_chunk() {
+        Some((batches, load)) => (BatchMeans::from_numbers(batches), Some(Load::from_numbers(*load))),
+        None => (None, None),
     }
 }
 

@@ -1,15 +1,16 @@
 //! Compares several designs by time, cost and success, for `brooks compare A B`. A design is a scenario or a recording.
 
-use crate::engine::Samplers;
+use crate::experiment::Replications;
 use crate::experiment::optimal::is_stream;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::{Estimate, RequestFigure, undersampled_step};
 use crate::prediction::what_if::{Overload, RecordedSession};
 use crate::problem::Problems;
-use crate::record::{AddedFigure, Ending, Metrics, Observer, Stats, WorkflowTotals};
+use crate::record::{Ending, Metrics};
 use crate::scaling::Interval;
 use crate::scaling::stats::{Welford, paired_difference, quantile, t95};
-use crate::scenario::{RecordedRuns, ScenarioFile, SharedSteps};
-use crate::simulation::{Scenario, Simulator};
+use crate::scenario::{RareStep, RecordedRuns, ScenarioFile, SharedSteps};
+use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::trace::replay::replay;
 
@@ -45,8 +46,6 @@ pub enum Timed {
 #[derive(Clone, Copy)]
 struct RunFigures {
     seconds: f64,
-    /// The 95th percentile within the run, if it has many requests or tasks.
-    p95: Option<f64>,
     cost: f64,
     calls: f64,
     tokens: f64,
@@ -62,6 +61,13 @@ pub enum Measure {
 }
 
 impl Measure {
+    fn request_figure(self) -> RequestFigure {
+        match self {
+            Measure::Time => RequestFigure::Mean,
+            Measure::Cost => RequestFigure::Cost,
+        }
+    }
+
     fn value_in(self, run: &RunFigures) -> f64 {
         match self {
             Measure::Time => run.seconds,
@@ -82,6 +88,10 @@ pub struct DesignRow {
     /// The share of the runs or requests that finish with a right result.
     pub success: Option<f64>,
     pub overload: Option<Overload>,
+    /// A step that matters, and that the runs drew too rarely.
+    pub rare_step: Option<RareStep>,
+    /// The figures of the simulated requests, in the order of [`RequestFigure::ALL`].
+    requests: [Option<Estimate>; RequestFigure::ALL.len()],
     has_prices: bool,
     /// By replication; `None` if it did not complete.
     runs: Vec<Option<RunFigures>>,
@@ -93,13 +103,13 @@ impl DesignRow {
     fn with_recorded_requests(mut self, scenario: &Scenario, recording: &RecordedRuns) -> DesignRow {
         // These are the requests that did not fail, each with the most likely dependencies between its steps.
         let requests = recording.likely();
-        self.runs = simulate_all(scenario, self.timed, requests.len() as u64);
+        self.runs = figures_by_run(&simulate(scenario, requests.len() as u64), self.timed);
         for (run, request) in self.runs.iter_mut().zip(requests) {
             if let Some(figures) = run {
                 figures.seconds = request.recorded.as_secs();
             }
         }
-        self.success = Some(answered_share(recording));
+        self.success = Some(recording.answered_share());
         self.is_recorded = true;
         self
     }
@@ -128,6 +138,25 @@ impl DesignRow {
             .then(|| Interval { estimate: moments.mean(), half_width: moments.half_width(t95(moments.n())) })
     }
 
+    /// Returns the mean of a workflow's requests, which may be exact, or else the mean over the completed runs.
+    fn mean_of_requests(&self, figure: RequestFigure, of_run: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
+        match self.request_figure(figure) {
+            Some(estimate) if self.is_workflow => Some(estimate.interval()),
+            _ => self.mean_of(of_run),
+        }
+    }
+
+    /// Returns a figure of the simulated requests of a workflow or a stream.
+    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
+        let is_unknown = figure == RequestFigure::Cost && !self.has_prices;
+        if is_unknown { None } else { self.requests[figure as usize] }
+    }
+
+    /// Returns false for the time of an overloaded design, which depends on the length of the run.
+    pub fn has_figure(&self, measure: Measure) -> bool {
+        measure != Measure::Time || self.overload.is_none()
+    }
+
     pub fn runs(&self) -> usize {
         self.runs.len()
     }
@@ -137,14 +166,13 @@ impl DesignRow {
         if measure == Measure::Cost && !self.has_prices {
             return None;
         }
-        self.mean_of(|run| measure.value_in(run))
+        self.mean_of_requests(measure.request_figure(), |run| measure.value_in(run))
     }
 
     /// Returns the 95th percentile of the time. One run alone has none.
     pub fn p95(&self) -> Option<f64> {
-        // A run with many requests or tasks has a percentile of its own. Those percentiles are averaged.
-        if self.timed != Timed::Run {
-            return Some(self.mean_of(|run| run.p95.unwrap_or(run.seconds))?.estimate);
+        if let Some(p95) = self.request_figure(RequestFigure::P95) {
+            return (self.timed != Timed::Run || self.runs() > 1).then_some(p95.value);
         }
         let mut times: Vec<f64> = self.completed().map(|run| run.seconds).collect();
         times.sort_unstable_by(f64::total_cmp);
@@ -152,19 +180,21 @@ impl DesignRow {
     }
 
     pub fn calls(&self) -> Option<f64> {
-        Some(self.mean_of(|run| run.calls)?.estimate)
+        Some(self.mean_of_requests(RequestFigure::Calls, |run| run.calls)?.estimate)
     }
 
     pub fn tokens(&self) -> Option<f64> {
-        Some(self.mean_of(|run| run.tokens)?.estimate)
+        Some(self.mean_of_requests(RequestFigure::Tokens, |run| run.tokens)?.estimate)
     }
 
     /// Returns by how much this design exceeds another. If both are simulated and all runs completed, the runs are
-    /// compared in pairs. Otherwise the two means are treated as independent.
+    /// compared in pairs, unless both means are exact. Otherwise the two means are treated as independent.
     pub fn excess_over(&self, other: &DesignRow, measure: Measure) -> Option<Interval> {
         let mean = self.mean(measure)?;
         let base = other.mean(measure)?;
-        if self.has_only_completed_simulations() && other.has_only_completed_simulations() {
+        let is_exact = |row: &DesignRow| row.request_figure(measure.request_figure()).is_some_and(Estimate::is_exact);
+        let are_exact = self.is_workflow && other.is_workflow && is_exact(self) && is_exact(other);
+        if !are_exact && self.has_only_completed_simulations() && other.has_only_completed_simulations() {
             let pairs = self.completed().zip(other.completed());
             return paired_difference(pairs.map(|(a, b)| (measure.value_in(a), measure.value_in(b))));
         }
@@ -243,20 +273,23 @@ impl DesignComparison {
         Ok(scenarios)
     }
 
-    /// Ranks the designs. Returns `None` unless all of them have the measure.
+    /// Ranks the designs. An overloaded design is the slowest. Returns `None` unless all of them have the measure, or
+    /// if all are overloaded.
     pub fn ranking(&self, measure: Measure) -> Option<Ranking> {
         let mut means = Vec::new();
         for row in &self.rows {
-            means.push(row.mean(measure)?.estimate);
+            let mean = row.mean(measure)?.estimate;
+            means.push(if row.has_figure(measure) { mean } else { f64::INFINITY });
         }
         let by_mean = |a: &usize, b: &usize| means[*a].total_cmp(&means[*b]);
-        let first = (0..means.len()).min_by(by_mean)?;
+        let first = (0..means.len()).min_by(by_mean).filter(|&row| means[row].is_finite())?;
         let others = || (0..means.len()).filter(|&row| row != first);
         let excess = |row: usize| self.rows[row].excess_over(&self.rows[first], measure);
 
         // The lead is clear only if it is clear over every other design.
         let rounding = ROUNDING_ERROR * means[first];
-        let is_clearly_behind = |row: usize| excess(row).is_some_and(|gap| gap.low() > rounding);
+        let is_clearly_behind =
+            |row: usize| means[row].is_infinite() || excess(row).is_some_and(|gap| gap.low() > rounding);
         let closest_rival = others().filter(|&row| !is_clearly_behind(row)).min_by(by_mean);
         let Some(second) = closest_rival else {
             return Some(Ranking { first, second: others().min_by(by_mean)?, lead: Lead::Clear });
@@ -266,22 +299,9 @@ impl DesignComparison {
     }
 }
 
-/// Keeps the totals that a workflow reports.
-#[derive(Default)]
-struct WorkflowObserver {
-    totals: Option<WorkflowTotals>,
-}
-
-impl Observer for WorkflowObserver {
-    fn workflow(&mut self, totals: &WorkflowTotals) {
-        self.totals = Some(*totals);
-    }
-}
-
 fn figures_of(metrics: &Metrics) -> RunFigures {
     RunFigures {
         seconds: metrics.makespan.as_secs(),
-        p95: None,
         cost: metrics.cost,
         calls: f64::from(metrics.llm_calls),
         tokens: (metrics.input_tokens + metrics.output_tokens) as f64,
@@ -289,52 +309,31 @@ fn figures_of(metrics: &Metrics) -> RunFigures {
     }
 }
 
-/// Simulates one replication. Returns `None` if it does not complete.
-fn simulate(scenario: &Scenario, timed: Timed, replication: u64, samplers: &Samplers) -> Option<RunFigures> {
-    let scenario = scenario.of_replication(replication);
-    let spec = Spec::of(&scenario);
-    let mut stats = Stats::new(spec.team_prices());
-    let mut workflow = WorkflowObserver::default();
-    let ending = Simulator::compile(spec.clone(), samplers).run(
-        spec.architecture,
-        replication,
-        &mut (&mut stats, &mut workflow),
-    );
-    if ending != Ending::Completed {
-        return None;
+/// Returns the figures of each replication; `None` if it did not complete.
+fn figures_by_run(sample: &Replications, timed: Timed) -> Vec<Option<RunFigures>> {
+    let [seconds, cost, calls, success] = match timed {
+        Timed::Run => ["makespan_s", "cost", "llm_calls", "all_right"],
+        Timed::RequestUnderLoad => ["request_mean_s", "request_cost", "request_calls", "request_success"],
+        Timed::TaskOfStream => ["response_s", "cost", "llm_calls", "quality"],
     }
+    .map(|metric| sample.all(metric));
+    let token_metrics: &[&str] =
+        if timed == Timed::RequestUnderLoad { &["request_tokens"] } else { &["input_tokens", "output_tokens"] };
 
-    let metrics = stats.metrics();
-    let whole_run = figures_of(&metrics);
-    Some(match (timed, workflow.totals) {
-        (Timed::RequestUnderLoad, Some(totals)) => {
-            let requests = f64::from(totals.requests);
-            RunFigures {
-                seconds: totals.mean.as_secs(),
-                p95: Some(totals.p95.as_secs()),
-                cost: whole_run.cost / requests,
-                calls: whole_run.calls / requests,
-                tokens: whole_run.tokens / requests,
-                success: f64::from(totals.successful) / requests,
-            }
-        }
-        (Timed::TaskOfStream, _) => {
-            let p95 = f64::from(metrics.incidents.added(AddedFigure::ResponseP95Ms)) / 1e3;
-            RunFigures { seconds: metrics.response_s, p95: Some(p95), success: metrics.quality, ..whole_run }
-        }
-        _ => whole_run,
-    })
+    let runs = sample.endings.iter().enumerate().map(|(run, &ending)| {
+        (ending == Ending::Completed).then(|| RunFigures {
+            seconds: seconds[run],
+            cost: cost[run],
+            calls: calls[run],
+            tokens: token_metrics.iter().map(|metric| sample.all(metric)[run]).sum(),
+            success: success[run],
+        })
+    });
+    runs.collect()
 }
 
-fn simulate_all(scenario: &Scenario, timed: Timed, replications: u64) -> Vec<Option<RunFigures>> {
-    let samplers = Samplers::default();
-    let numbers: Vec<u64> = (0..replications).collect();
-    runner::map(&numbers, |&replication| simulate(scenario, timed, replication, &samplers))
-}
-
-/// Returns the share of the recorded requests that did not end in an error.
-fn answered_share(runs: &RecordedRuns) -> f64 {
-    runs.all().filter(|run| !run.failed).count() as f64 / runs.all().count() as f64
+fn simulate(scenario: &Scenario, replications: u64) -> Replications {
+    runner::more(&[scenario], 0..replications, &|_| ()).pop().unwrap_or_default()
 }
 
 /// Returns the figures of one design: recorded if it is an unchanged recording, and simulated otherwise.
@@ -356,6 +355,8 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         success: None,
         overload: Overload::of(scenario),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
+        rare_step: None,
+        requests: [None; RequestFigure::ALL.len()],
         runs: Vec::new(),
     };
 
@@ -373,11 +374,13 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         }
     }
 
-    row.runs = simulate_all(scenario, timed, replications);
-    // A simulation does not repeat the errors of a recording, so their share is applied here.
-    let answered = recording.map_or(1.0, |runs| answered_share(runs));
+    let sample = simulate(scenario, replications);
+    row.runs = figures_by_run(&sample, timed);
+    row.requests = RequestFigure::ALL.map(|figure| sample.request_figure(figure));
+    row.rare_step = undersampled_step(scenario, replications);
     // The `sum` of no runs would be -0.0.
     let successes = row.completed().fold(0.0, |sum, run| sum + run.success);
-    row.success = Some(answered * successes / replications.max(1) as f64);
+    let pooled_success = row.request_figure(RequestFigure::Success).map(|success| success.value);
+    row.success = Some(pooled_success.unwrap_or(successes / replications.max(1) as f64));
     row
 }

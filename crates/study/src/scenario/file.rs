@@ -43,7 +43,7 @@ use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, cano
 use crate::scenario::syntax::step_paths;
 use crate::scenario::syntax::{commas, read, short_paths, shorthands, typed_numbers};
 use crate::scenario::work::{stated_times, task_times};
-use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
+use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::table::SourceFile;
@@ -642,9 +642,38 @@ impl ScenarioFile {
         if let Some(stated) = self.root.key("replications").and_then(Node::whole) {
             return stated as u64;
         }
-        self.parts
-            .workflow()
-            .map_or(DEFAULT_REPLICATIONS, |workflow| workflow.replications(&self.root, self.parts.tasks()))
+        let Some(workflow) = self.workflow() else { return DEFAULT_REPLICATIONS };
+        let fewest = workflow.replications(&self.root, self.parts.tasks());
+
+        let varies_load_or_paths = self.axes.iter().any(|axis| {
+            axis.path.starts_with("workload.requests") || (is_workload_axis(axis) && axis.path.ends_with("probability"))
+        });
+        let is_sampled = workflow.is_sampled(&self.root) || (varies_load_or_paths && workflow.recording().is_none());
+        let size = if is_sampled { self.sample_size() } else { None };
+        size.map_or(fewest, |size| size.runs().max(fewest))
+    }
+
+    /// Returns the sample size that suits the points of a handwritten workflow. It looks at the first point, and at the
+    /// last value of each axis that can change the steps of a run.
+    fn sample_size(&self) -> Option<SampleSize> {
+        let point_count = self.axes.iter().map(|axis| axis.values.len()).product();
+        let axes: Vec<&Axis> = self.axes.iter().filter(|axis| is_workload_axis(axis)).collect();
+        let first: Vec<(&str, &Node)> =
+            axes.iter().filter_map(|axis| Some((axis.path.as_str(), axis.values.first()?))).collect();
+
+        let mut points = vec![first.clone()];
+        for (index, axis) in axes.iter().enumerate() {
+            let changes_steps = !axis.path.ends_with(".slots") && !axis.path.contains(".interarrival");
+            if changes_steps && let [_, .., last] = &axis.values[..] {
+                let mut point = first.clone();
+                point[index] = (&axis.path, last);
+                points.push(point);
+            }
+        }
+
+        let scenarios = points.iter().filter_map(|point| self.at(point).ok());
+        let sizes = scenarios.filter_map(|scenario| SampleSize::new(scenario.graph.script()?, point_count));
+        sizes.reduce(SampleSize::shared_with)
     }
 
     /// Returns true if the scenario asks for adaptive runs in a sweep.
@@ -968,4 +997,8 @@ pub fn given_by(argument: &str, path: Option<&str>, mut errors: Problems) -> Pro
 pub fn about(built_in: &BuiltIn) -> String {
     let tree = read::read(built_in.path, built_in.text.as_bytes());
     tree.ok().and_then(|root| Some(root.key("about")?.text()?.trim().to_owned())).unwrap_or_default()
+}
+
+fn is_workload_axis(axis: &Axis) -> bool {
+    axis.path.starts_with("workload")
 }

@@ -64,5 +64,7 @@ pub use syntax::write::to_yaml;
 #[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
 #[doc(hidden)]
-pub use workflow::{ModelSharing, NamedStep, PromptJump, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals};
-pub(crate) use workflow::{SharedSteps, role_key};
+pub use workflow::{
+    ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,
+};
+pub(crate) use workflow::{SampleSize, SharedSteps, role_key};

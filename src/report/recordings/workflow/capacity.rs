@@ -9,13 +9,15 @@
 use serde_json::{Value, json};
 
 use crate::experiment::doubts::{FigureDoubt, sentences};
-use crate::prediction::what_if::{Capacity, FEWEST_FOR_INTERVAL, LimitUse, LoadTrial, NARROW, TOLERATED_FAILURES};
+use crate::experiment::requests::LimitUse;
+use crate::prediction::what_if::{Capacity, FEWEST_FOR_INTERVAL, LoadTrial, NARROW, TOLERATED_FAILURES};
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::recordings::workflow::load::{limit_name, max_tokens_warning, per_minute, rate_number};
-use crate::report::recordings::workflow::{doubt, servers, slots};
+use crate::report::recordings::workflow::load::{bottleneck_name, limit_name, max_tokens_warning, per_minute};
+use crate::report::recordings::workflow::{doubt, servers};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, csv};
+use crate::report::sweeps::request_table::rate_number;
 use crate::report::{footer, listed, with_header};
 use crate::scenario::servers_text;
 
@@ -67,7 +69,7 @@ impl CapacityReport {
         if let Some(owner) = &self.capacity.tightest_slots
             && is_at_server_limit
         {
-            return slots::owner_name(owner);
+            return bottleneck_name(owner);
         }
         match self.capacity.binding() {
             Some(limit) => limit_name(limit),

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::experiment::requests::LOAD_COLUMNS;
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowAnswer, WorkflowRow};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::{application, servers, suggestions};
@@ -23,6 +24,10 @@ fn workflow_columns(answer: &WorkflowAnswer) -> Vec<Series> {
 /// these columns follow the flags `order_unknown` and `unreliable`.
 fn bound_columns(answer: &WorkflowAnswer) -> Vec<Series> {
     range_columns(answer, ["range_low", "range_high"], |row| row.bounds)
+}
+
+fn utilisation_column(answer: &WorkflowAnswer) -> Series {
+    column(answer, "utilisation".to_owned(), &|row| row.tightest()?.utilisation)
 }
 
 fn column(answer: &WorkflowAnswer, name: String, read: &dyn Fn(&WorkflowRow) -> Option<f64>) -> Series {
@@ -59,6 +64,8 @@ fn is_cost(column: &str) -> bool {
 /// Returns the columns of any sweep, and then those of a workflow.
 pub(super) fn csv(answer: &WorkflowAnswer) -> String {
     let mut series = rows::series(&answer.result);
+    // Two of the columns on the load have older places in this table.
+    series.retain(|series| !LOAD_COLUMNS.contains(&series.name.as_str()));
     for Series { values, .. } in series.iter_mut().filter(|series| is_cost(&series.name)) {
         let rows::Values::Real(values) = values else { continue };
         for (value, &is_unpriced) in values.iter_mut().zip(&answer.is_unpriced) {
@@ -75,7 +82,8 @@ pub(super) fn csv(answer: &WorkflowAnswer) -> String {
     series.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
 
     // Programs rely on the positions of the columns, so columns that were added to the format later go to the end.
-    let series = rows::newest_last(series);
+    let mut series = rows::newest_last(series);
+    series.push(utilisation_column(answer));
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }
 
@@ -122,7 +130,9 @@ fn extend_rows(document: &mut Value, answer: &WorkflowAnswer) {
         }
     }
 
-    for Series { name, values } in workflow_columns(answer).into_iter().chain(bound_columns(answer)) {
+    for Series { name, values } in
+        workflow_columns(answer).into_iter().chain(bound_columns(answer)).chain([utilisation_column(answer)])
+    {
         let rows::Values::Real(values) = values else { continue };
         for (row, value) in json_rows(document).zip(values) {
             row[&name] = value.into();

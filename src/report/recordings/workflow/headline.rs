@@ -14,7 +14,7 @@ use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
 use crate::report::recordings::workflow::{application, doubt, load, reading, remarks};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
-use crate::report::wording::conditions::tied_points;
+use crate::report::wording::conditions::{capitalised, tied_points};
 
 /// Turns the answer to a sweep of a workflow into sentences.
 pub(super) struct WorkflowWording<'a> {
@@ -97,8 +97,9 @@ impl WorkflowWording<'_> {
             Some(text) => vec![text],
             None => self.concurrency_advice(),
         };
-        let (lines, current_state) =
+        let (lines, mut current_state) =
             if self.leads_with_advice() { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
+        current_state.extend(load::describe_capacity(answer));
 
         // The first line states the cost, so warnings about the bill follow that line directly.
         let (first_line, other_lines) = lines.split_at(lines.len().min(1));
@@ -167,7 +168,8 @@ impl WorkflowWording<'_> {
 
     /// Explains why the advised row is not the fastest of its curve, or why the lowest concurrency is enough.
     fn why_not_faster(&self, curve: &[usize], row: usize) -> Option<String> {
-        let timed_rows = curve.iter().filter_map(|&row| Some((row, self.answer.rows[row].seconds?)));
+        let stable_rows = curve.iter().filter(|&&row| !self.answer.rows[row].has_growing_queue());
+        let timed_rows = stable_rows.filter_map(|&row| Some((row, self.answer.rows[row].seconds?)));
         let (fastest, fastest_seconds) = timed_rows.min_by(|(_, a), (_, b)| a.total_cmp(b))?;
         let seconds = self.answer.rows[row].seconds?;
         if is_same(seconds, fastest_seconds) {
@@ -248,6 +250,10 @@ impl WorkflowWording<'_> {
         {
             return format!("{if_clause}, a concurrency of {concurrency} would take {figures}.");
         }
+        // Under load, the concurrency of a chain of steps is beside the point.
+        if self.is_chain() && curve.len() == 1 && self.answer.rows[row].rate.is_some() {
+            return format!("{}.", capitalised(&figures));
+        }
         format!("{}: {figures}.", self.advice_opening(curve, row))
     }
 
@@ -257,6 +263,8 @@ impl WorkflowWording<'_> {
             curve.iter().map(|&row| &self.answer.rows[row]).filter(|row| row.seconds.is_some()).collect();
         if timed_rows.is_empty() {
             "No run completed: a call ran out of retries, or the run reached a limit."
+        } else if timed_rows.iter().all(|row| row.has_growing_queue()) {
+            "No time is shown, because it would depend on the number of requests."
         } else if timed_rows.into_iter().any(WorkflowRow::is_overloaded) {
             "No concurrency is advised, and times and costs are not shown, because failed requests end early."
         } else {

@@ -1,26 +1,144 @@
-//! What rate limits and failed calls do to the requests of a workflow.
+//! The load of a workflow, its capacity, and what overload and failed calls do to its requests.
 //!
-//! The "load" is the number of requests that arrive per minute. A limit "sustains" the highest load that it can serve
-//! in the long run.
+//! The "load" is the number of requests that arrive per minute. A resource "sustains" the highest load that it can
+//! serve in the long run.
 
+use crate::experiment::PointResult;
+use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestFigure};
 use crate::experiment::result::is_agents;
-use crate::prediction::what_if::{LimitUse, WorkflowAnswer, WorkflowRow, is_same};
+use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
 use crate::problem::{one_line, plural};
 use crate::record::IncidentKind;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
+use crate::report::sweeps::request_table::{self, RequestRow, rate_number};
+use crate::report::wording::conditions::capitalised;
 
 /// Failures raise an alarm if each of the best rows is overloaded, or has more than this share of failed requests.
 const FATAL_FAILURES: f64 = 0.5;
-
-/// Formats a rate, rounded to one decimal if it is at least 1.
-pub(super) fn rate_number(rate: f64) -> String {
-    if rate < 1.0 { number::plain(rate) } else { number::plain((rate * 10.0).round() / 10.0) }
-}
+/// An overload with a lower utilisation is marginal: the load is about equal to the capacity.
+const CLEAR_OVERLOAD: f64 = 1.03;
 
 pub(super) fn per_minute(rate: f64) -> String {
-    let rate = rate_number(rate);
-    format!("{rate} {} a minute", if rate == "1" { "request" } else { "requests" })
+    request_table::per_minute(rate, "request")
+}
+
+/// Describes the requests of each row for the table and the sentences that streams have too.
+pub(super) fn request_rows(answer: &WorkflowAnswer) -> Vec<RequestRow> {
+    answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| request_row(answer, row, point)).collect()
+}
+
+fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) -> RequestRow {
+    let judged = if row.has_percentiles { RequestFigure::P95 } else { RequestFigure::Mean };
+    let mut requests = RequestRow::new(point, judged);
+
+    // Rows of earlier models lack the pooled figures.
+    if !point.has_requests() {
+        let mean = if row.rate.is_none() { row.figures.mean() } else { None };
+        requests.times = [mean, row.figures.p50(), row.figures.p95(), None];
+        requests.success = if row.rate.is_none() { point.metric("all_right").map(|share| share.mean) } else { None };
+    }
+    // A recording has too few requests for a p99, and the summary states its failures.
+    if answer.recorded.is_some() {
+        requests.success = None;
+        if row.rate.is_none() {
+            requests.times[RequestFigure::P99 as usize] = None;
+        }
+    }
+
+    // Without load, only a rate limit makes the capacity worth a mention.
+    let tightest = row.tightest().filter(|demand| row.rate.is_some() || demand.bottleneck.limit().is_some());
+    RequestRow {
+        rate: row.rate.filter(|rate| rate.is_finite()),
+        load: tightest.and_then(|_| Load::on_tightest(&row.demands)),
+        resource: tightest.map(|demand| capitalised(&name_resource(row, demand))).unwrap_or_default(),
+        is_overloaded: row.is_overloaded(),
+        ..requests
+    }
+}
+
+/// Names a resource with its size, as the subject of a sentence: `8 workers`, or `the rate limit`.
+fn name_resource(row: &WorkflowRow, demand: &Demand) -> String {
+    match (&demand.bottleneck, demand.slots) {
+        (Bottleneck::Limit(limit), _) if limit.model.is_none() && row.limits().len() == 1 => {
+            "the rate limit".to_owned()
+        }
+        (bottleneck, Some(slots)) => name_slots(bottleneck, slots),
+        (bottleneck, None) => format!("the {}", bottleneck_name(bottleneck)),
+    }
+}
+
+/// Returns `8 workers` or `2 slots for approve`.
+pub(super) fn name_slots(bottleneck: &Bottleneck, count: u32) -> String {
+    match bottleneck {
+        Bottleneck::Pool => plural(count, "worker"),
+        Bottleneck::Tool(name) => format!("{} for {}", plural(count, "slot"), one_line(name)),
+        Bottleneck::Server(_) | Bottleneck::Limit(_) => plural(count, "server slot"),
+    }
+}
+
+/// Names a bottleneck without an article.
+pub(super) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
+    match bottleneck {
+        Bottleneck::Pool => "pool of workers".to_owned(),
+        Bottleneck::Tool(name) => format!("tool {}", one_line(name)),
+        Bottleneck::Server(_) => "model server".to_owned(),
+        Bottleneck::Limit(limit) => limit_name(limit),
+    }
+}
+
+/// States the load and the capacity, as far as all rows share them and the warning of an overload does not.
+pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
+    if are_all_beyond_capacity(answer) { None } else { request_table::describe_load(&request_rows(answer), "request") }
+}
+
+pub(super) fn are_all_beyond_capacity(answer: &WorkflowAnswer) -> bool {
+    answer.rows.iter().all(WorkflowRow::exceeds_capacity)
+}
+
+/// Describes the mildest overload, which tells how much is still too little.
+pub(super) fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {
+    let overloaded = answer.rows.iter().enumerate().filter(|(_, row)| row.exceeds_capacity());
+    let overloads: Vec<(usize, &Demand, f64)> =
+        overloaded.filter_map(|(index, row)| Some((index, row.tightest()?, row.tightest()?.utilisation?))).collect();
+    let &(index, demand, utilisation) = overloads.iter().min_by(|(.., a), (.., b)| a.total_cmp(b))?;
+    let row = &answer.rows[index];
+
+    let capacity = per_minute(demand.sustained);
+    let rate = rate_number(row.rate?);
+    let diagnosis = if utilisation < CLEAR_OVERLOAD {
+        format!("can serve about {capacity}, which leaves no room at a load of {rate}")
+    } else {
+        let used = number::whole_percent(utilisation);
+        format!("can serve at most {capacity}, but the load is {rate}, or {used} of that")
+    };
+    let effect = if !row.has_growing_queue() {
+        ""
+    } else if utilisation < CLEAR_OVERLOAD {
+        " The queue may never settle."
+    } else {
+        " The queue keeps growing."
+    };
+    let others = match overloads.len() - 1 {
+        0 => String::new(),
+        1 => " One more row is overloaded.".to_owned(),
+        count => format!(" {count} more rows are overloaded."),
+    };
+    let condition = condition_clause(answer, index);
+    Some(format!("Overload{condition}: {} {diagnosis}.{effect}{others}", name_resource(row, demand)))
+}
+
+/// Returns ` with KEY = VALUE` for the axes that vary, other than slots and the concurrency; or nothing.
+pub(super) fn condition_clause(answer: &WorkflowAnswer, row: usize) -> String {
+    let result = &answer.result;
+    let mut parts = Vec::new();
+    for axis in answer.slots.conditions(result) {
+        let value = &result.rows[row].axes[axis];
+        if result.rows.iter().any(|other| other.axes[axis] != *value) {
+            parts.push(format!("{} = {value}", short_axis_path(&result.axes[axis])));
+        }
+    }
+    if parts.is_empty() { String::new() } else { format!(" with {}", one_line(&parts.join(", "))) }
 }
 
 /// Names the values of a row on the axes other than the concurrency, as in `items = 8, rounds = 2`.
@@ -71,8 +189,10 @@ pub(super) fn max_tokens_warning(limits: &[LimitUse]) -> Option<String> {
 }
 
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    let max_tokens_caveat = answer.rows.iter().find_map(|row| max_tokens_warning(&row.limits)).map(Remark::Caveat);
-    [sustained_load_remark(answer), failure_remark(answer), max_tokens_caveat].into_iter().flatten().collect()
+    let max_tokens_caveat = answer.rows.iter().find_map(|row| max_tokens_warning(&row.limits())).map(Remark::Caveat);
+    let overload = describe_overload(answer)
+        .map(|text| if are_all_beyond_capacity(answer) { Remark::Alarm(text) } else { Remark::Caveat(text) });
+    [overload, failure_remark(answer), max_tokens_caveat].into_iter().flatten().collect()
 }
 
 /// Reports the highest share of failed requests among the best rows. For example:
@@ -106,37 +226,4 @@ fn failure_remark(answer: &WorkflowAnswer) -> Option<Remark> {
 
     let is_fatal = answer.best_rows().all(|row| answer.rows[row].is_overloaded() || failed_share(row) > FATAL_FAILURES);
     Some(if is_fatal { Remark::Alarm(text) } else { Remark::Caveat(text) })
-}
-
-/// Returns true if the rate limits sustain the same load in all rows.
-pub(super) fn has_one_capacity(answer: &WorkflowAnswer) -> bool {
-    let first = answer.rows.first().and_then(WorkflowRow::sustained);
-    answer.rows.iter().all(|row| row.sustained().zip(first).is_some_and(|(rate, first)| is_same(rate, first)))
-}
-
-/// Reports the load that the tightest limit sustains, if that is the same in all rows.
-fn sustained_load_remark(answer: &WorkflowAnswer) -> Option<Remark> {
-    if !has_one_capacity(answer) {
-        return None;
-    }
-
-    let first_row = answer.rows.first()?;
-    let limit = LimitUse::tightest(&first_row.limits)?;
-    let name =
-        if first_row.limits.len() == 1 && limit.model.is_none() { "rate limit".to_owned() } else { limit_name(limit) };
-    let max_rate = limit.sustained();
-    let text = format!("The {name} sustains at most {}", per_minute(max_rate));
-
-    Some(match common_rate(answer) {
-        Some(rate) if rate > max_rate => Remark::Alarm(format!("{text}, so it cannot carry {}.", rate_number(rate))),
-        Some(rate) => Remark::Caveat(format!("{text}; this load uses {} of that.", number::percent(rate / max_rate))),
-        None => Remark::Caveat(format!("{text}.")),
-    })
-}
-
-/// Returns the number of requests per minute, if it is finite and the same in all rows.
-fn common_rate(answer: &WorkflowAnswer) -> Option<f64> {
-    let rate = answer.rows.first()?.rate?;
-    let is_common = answer.rows.iter().all(|row| row.rate.is_some_and(|other| is_same(other, rate)));
-    (rate.is_finite() && is_common).then_some(rate)
 }

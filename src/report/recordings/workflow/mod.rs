@@ -35,6 +35,7 @@ use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::result::{axis_name, axis_number};
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::WorkflowAnswer;
+use crate::problem::plural;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
@@ -106,7 +107,8 @@ impl WorkflowReport {
         let candidates = [
             ("unreproduced", doubt::unreproduced_sentence(answer)),
             ("shared_server", servers::unknown_sharing_sentence(answer)),
-            ("overloaded_slots", slots::describe_overload(answer)),
+            ("overloaded_slots", load::describe_overload(answer)),
+            ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
             ("unknown_speed", doubt::unknown_speeds(&answer.unknown_speeds)),
@@ -155,7 +157,11 @@ impl WorkflowReport {
         };
 
         let title = format!("{time} by {}", x.title);
-        Chart { title, x, y: ChartAxis::time(time), series, ..Chart::default() }.to_svg(frame)
+        let subtitle = match answer.rows.iter().filter(|row| row.is_overloaded()).count() {
+            0 => String::new(),
+            count => format!("{} left out", plural(count, "overloaded point")),
+        };
+        Chart { title, subtitle, x, y: ChartAxis::time(time), series, ..Chart::default() }.to_svg(frame)
     }
 
     fn series_by_concurrency(&self) -> Vec<ChartSeries> {

@@ -1,38 +1,52 @@
 //! Sentences on a handwritten workflow whose requests take different paths, through routes and loops.
 
+use crate::experiment::requests::RequestFigure;
 use crate::prediction::what_if::{WorkflowAnswer, is_same};
 use crate::report::recordings::workflow::load;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
+use crate::report::wording::streams::rare_step_warning;
 
-/// The relative error of a mean above which it is pointed out.
-const NOTABLE_ERROR: f64 = 0.05;
+/// The relative error of a time above which it is pointed out.
+const NOTABLE_ERROR: f64 = 0.1;
 
 /// Returns the remarks on paths. The mean time and cost, if they are reported, take the place of the usual advice.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    let cap_caveat = describe_capped_loops(answer).map(Remark::Caveat);
-    let Some(means) = describe_means(answer) else { return cap_caveat.into_iter().collect() };
-
-    let mut remarks = vec![Remark::Advice(means)];
-    remarks.extend(cap_caveat);
-    remarks.extend(describe_noise(answer).map(Remark::Caveat));
+    let caveats = [describe_capped_loops(answer), describe_rare_step(answer).or_else(|| describe_noise(answer))];
+    let mut remarks = Vec::from_iter(describe_means(answer).map(Remark::Advice));
+    remarks.extend(caveats.into_iter().flatten().map(Remark::Caveat));
     remarks
 }
 
-/// Reports how far the least precise mean may be off, if that is notable.
+/// Warns that the runs drew a step too rarely, although it matters.
+pub(super) fn describe_rare_step(answer: &WorkflowAnswer) -> Option<String> {
+    let stable_rows = answer.rows.iter().filter(|row| !row.is_overloaded());
+    let step = stable_rows.filter_map(|row| row.rare_step.as_ref()).min_by(|a, b| a.draws.total_cmp(&b.draws))?;
+    Some(rare_step_warning(step))
+}
+
+/// Reports how far the least precise mean or p95 of a handwritten workflow may be off, if that is notable.
 fn describe_noise(answer: &WorkflowAnswer) -> Option<String> {
-    let times = answer.result.rows.iter().filter_map(|row| row.metric("makespan_s"));
-    let errors_and_runs = times.map(|time| (time.half_width / time.mean, time.n));
-    let finite_errors = errors_and_runs.filter(|(error, _)| error.is_finite());
-    let (error, runs) = finite_errors.max_by(|(a, _), (b, _)| a.total_cmp(b))?;
-    if error <= NOTABLE_ERROR {
+    if answer.recorded.is_some() {
         return None;
     }
-    Some(format!(
-        "With {} runs, a mean time may be off by {} (95 % interval); --reps sets more.",
-        number::count(runs as u64),
-        number::percent(error)
-    ))
+
+    let stable_points = answer.result.rows.iter().zip(&answer.rows).filter(|(_, row)| !row.is_overloaded());
+    let mut errors = Vec::new();
+    for (point, _) in stable_points {
+        for (figure, name) in [(RequestFigure::Mean, "a mean time"), (RequestFigure::P95, "a p95")] {
+            if let Some(time) = point.request_figure(figure).filter(|time| time.high.is_finite()) {
+                errors.push((time.interval().half_width / time.value, name, time, point.runs));
+            }
+        }
+    }
+
+    let (error, name, time, runs) = errors.into_iter().max_by(|(a, ..), (b, ..)| a.total_cmp(b))?;
+    let [value, low, high] = [time.value, time.low.max(0.0), time.high].map(number::seconds);
+    let runs = number::count(runs as u64);
+    (error > NOTABLE_ERROR).then(|| {
+        format!("With {runs} runs, {name} of {value} may be {low} to {high} (95 % interval); --reps sets more.")
+    })
 }
 
 /// Describes the mean time and cost if only one concurrency was tried. A p95 alone would cover only the slowest path.

@@ -9,7 +9,6 @@ use crate::prediction::what_if::WorkflowAnswer;
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::doubt;
 use crate::report::recordings::workflow::remark::Remark;
-use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::scenario::{ModelSharing, servers_text};
 use crate::spec::ServerSpec;
@@ -26,7 +25,7 @@ pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
     for model in answer.servers.fitted.iter().take(MAX_SERVERS) {
         remarks.push(Remark::Caveat(describe_slowdown(answer, model)));
     }
-    remarks.extend(describe_overload(answer).or_else(|| describe_missing_load(answer)).map(Remark::Alarm));
+    remarks.extend(describe_missing_load(answer).map(Remark::Alarm));
     remarks.extend(unknown_sharing_sentence(answer).map(Remark::Advice));
     remarks.extend(server_assumption(answer));
     remarks
@@ -139,31 +138,6 @@ fn describe_better_recording(models: &[ModelSharing]) -> String {
     } else {
         "more requests, with their token counts".to_owned()
     }
-}
-
-/// Warns if requests arrive at least as fast as the model server can serve them.
-fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {
-    let (rate, max_rate) = find_excessive_rate(answer)?;
-    Some(format!(
-        "The model server sustains at most {} requests a minute, so at {} its queue keeps growing, and the times depend \
-         on the number of requests.",
-        number::significant(max_rate),
-        number::significant(rate)
-    ))
-}
-
-/// Finds the first of the best rows whose servers cannot keep up. Returns the rate at which requests arrive and the
-/// rate that the servers sustain, both per minute.
-fn find_excessive_rate(answer: &WorkflowAnswer) -> Option<(f64, f64)> {
-    for row in answer.best_rows() {
-        let Some(rate) = answer.rows[row].rate else { continue };
-        let Some(max_rate) = answer.servers.sustained[row] else { continue };
-        // An infinite rate exceeds every limit, so it says nothing about the servers.
-        if rate.is_finite() && rate >= max_rate {
-            return Some((rate, max_rate));
-        }
-    }
-    None
 }
 
 /// Explains why the times are below the recorded ones, if requests waited for each other in the recording but do not

@@ -127,7 +127,7 @@ fn cells(Suggestion { change, figures, has_unknown_speed }: &Suggestion, base: &
 
     // Failed requests end early, so times and costs mislead if too many fail.
     let has_few_failures = !(base.has_percentiles && figures.fails_too_often());
-    let compares_cost = has_few_failures && !base.is_overloaded();
+    let compares_cost = has_few_failures && !base.fails_too_often();
     let compares_time = compares_cost && !has_unknown_speed;
     let time_cell = if *has_unknown_speed {
         Cell::text("unknown")

@@ -3,23 +3,26 @@
 //! A point is one simulated setting of the sweep, and gets one row. A column's role (`Main`, `Kept` or `Spare`) decides
 //! whether it may be left out when the table is too wide.
 
-use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
+use crate::experiment::requests::RequestFigure;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
 use crate::report::measured;
 use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
-use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, Spare};
+use crate::report::sweeps::point_grid::ColumnRole::{Kept, Spare};
 use crate::report::sweeps::point_grid::{
     FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
 };
+use crate::report::sweeps::request_table;
 use crate::report::wording::terms::Terms;
 
 /// Builds the columns of the table, which has a row for each simulated point of the sweep.
 pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> PointFigures<'a> {
-    let mut columns = time_columns(answer);
+    let requests = load::request_rows(answer);
+    let mut columns = request_table::time_columns(&requests);
+    columns.push(range_column(answer));
     columns.extend(measured::columns::of(&answer.result, findings));
     if answer.curves.iter().any(|(curve, _)| curve.len() > 1) {
         let speedups = answer
@@ -34,7 +37,8 @@ pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> Poi
         }
     }
     columns.push(spending_column(answer));
-    columns.extend(outcome_columns(answer));
+    columns.extend(failure_column(answer));
+    columns.extend(request_table::load_columns(&requests));
 
     let terms = Terms { is_workflow: true, time: TimeMetric::Makespan };
     PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
@@ -45,45 +49,20 @@ fn has_speedup(row: &WorkflowRow) -> bool {
     row.rate.is_none() && !row.is_overloaded()
 }
 
-/// Hides a figure of an overloaded row, where failed requests end early and make it too low.
+/// Hides a figure of an overloaded row.
 fn unless_overloaded<T>(row: &WorkflowRow, figure: Option<T>) -> Option<T> {
     if row.is_overloaded() { None } else { figure }
 }
 
-fn shown_texts(column: &FigureColumn) -> Vec<&str> {
-    column.cells.iter().map(|cell| cell.shown.as_str()).collect()
-}
-
-/// Returns the columns of times: the main time, the median and the mean where they differ from it, and the range of
-/// uncertain times. Rows under load have no mean.
-fn time_columns(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
-    let column = |names, role, time: fn(&WorkflowRow) -> Option<f64>| {
-        let times = answer.rows.iter().map(|row| unless_overloaded(row, time(row)));
-        FigureColumn::of(names, role, times, number::seconds)
-    };
-    let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
-    let mut columns = vec![column(("time", if has_percentiles { "p95" } else { "time" }), Main, |row| row.seconds)];
-
-    if has_percentiles {
-        let second = Spare(SpareColumn::SecondTime);
-        let others = [
-            column(("p50", "p50"), second, |row| row.figures.p50()),
-            column(("mean", "mean"), second, |row| if row.rate.is_none() { row.figures.mean() } else { None }),
-        ];
-        // Requests that are all alike have only one time.
-        for other in others {
-            if shown_texts(&other) != shown_texts(&columns[0]) {
-                columns.push(other);
-            }
-        }
-    }
-
-    let ranges = answer
-        .rows
-        .iter()
-        .map(|row| unless_overloaded(row, doubt::format_range(row)).map_or_else(Cell::default, Cell::text));
-    columns.push(FigureColumn::new("range", "range", Kept, ranges.collect()));
-    columns
+/// Returns the range of each time that the recording leaves in doubt.
+fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
+    let ranges = answer.rows.iter().map(|row| unless_overloaded(row, doubt::format_range(row)));
+    FigureColumn::new(
+        "range",
+        "range",
+        Kept,
+        ranges.map(|range| range.map_or_else(Cell::default, Cell::text)).collect(),
+    )
 }
 
 /// Returns the cost of a request, or its tokens if no row has a cost.
@@ -95,41 +74,18 @@ fn spending_column(answer: &WorkflowAnswer) -> FigureColumn {
 
     let tokens = answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| {
         let total = point.metric("input_tokens")?.mean + point.metric("output_tokens")?.mean;
-        let per_request = total / row.requests as f64;
+        let pooled = point.request_figure(RequestFigure::Tokens);
+        let per_request = pooled.map_or(total / row.requests as f64, |tokens| tokens.value);
         unless_overloaded(row, (per_request > 0.0).then_some(per_request))
     });
     FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
 }
 
-/// Returns the share of the requests that succeed, if it is known.
-///
-/// Without load, a run is one request, so the share of successful runs (`all_right`) is the answer. Under load, a run
-/// has many requests, and a request counts as a success unless it fails or a loop's cap cuts it off.
-fn success(row: &WorkflowRow, point: &PointResult) -> Option<f64> {
-    match row.rate {
-        None => Some(point.metric("all_right")?.mean),
-        Some(_) => Some(1.0 - row.cut_off_share? - row.figures.failed_share),
-    }
-}
-
-/// Returns the shares of requests that fail and that succeed, and what the rate limits sustain.
-fn outcome_columns(answer: &WorkflowAnswer) -> Vec<FigureColumn> {
-    let mut columns = Vec::new();
-    if answer.rows.iter().any(|row| row.figures.failed_share > 0.0) {
-        let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
-        columns.push(FigureColumn::of(("failed", "failed"), Kept, shares, number::percent));
-    }
-
-    let successes = answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| success(row, point));
-    if answer.recorded.is_none() && successes.clone().flatten().any(|share| share < 1.0) {
-        columns.push(FigureColumn::of(("success", "success"), Kept, successes, number::percent));
-    }
-
-    if !load::has_one_capacity(answer) {
-        let rates = answer.rows.iter().map(WorkflowRow::sustained);
-        columns.push(FigureColumn::of(("sustained", "most a minute"), Kept, rates, number::significant));
-    }
-    columns
+/// Returns the share of the requests that fail, if any do.
+fn failure_column(answer: &WorkflowAnswer) -> Option<FigureColumn> {
+    let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
+    let has_failures = answer.rows.iter().any(|row| row.figures.failed_share > 0.0);
+    has_failures.then(|| FigureColumn::of(("failed", "failed"), Kept, shares, number::percent))
 }
 
 /// Marks the advised and the overloaded rows.
@@ -159,7 +115,7 @@ fn marks(answer: &WorkflowAnswer, findings: &Findings) -> Vec<PointMark> {
     }
 
     for (row, mark) in marks.iter_mut().enumerate() {
-        if answer.rows[row].is_overloaded() || answer.slots.overload(row).is_some() {
+        if answer.rows[row].is_overloaded() {
             *mark = PointMark::Overloaded;
         }
     }

@@ -1,7 +1,7 @@
 //! The main chart of a sweep: the metric in question over the swept axis.
 
 use crate::engine::SortedSet;
-use crate::problem::quantity;
+use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::chart::style::{self, STYLES};
@@ -53,10 +53,14 @@ fn subtitle(view: &SweepView<'_>) -> Vec<String> {
     if rows.clone().filter_map(|row| view.value(row)).any(|value| value.half_width.is_normal()) {
         parts.push("whiskers: 95 % interval of the mean".to_owned());
     }
-    if rows.into_iter().any(|row| is_unreliable(view, row)) {
-        let pale =
-            if view.findings.focus.has_overloads() { "pale: cannot keep up" } else { "pale: not all runs complete" };
+    let (drawn, left_out): (Vec<usize>, Vec<usize>) = rows.partition(|&row| view.value(row).is_some());
+    if let Some(row) = drawn.into_iter().find(|&row| is_unreliable(view, row)) {
+        let pale = if view.is_overloaded(row) { "pale: cannot keep up" } else { "pale: not all runs complete" };
         parts.push(pale.to_owned());
+    }
+    let overloaded = left_out.into_iter().filter(|&row| view.is_overloaded(row)).count();
+    if overloaded > 0 {
+        parts.push(format!("{} left out", plural(overloaded, "overloaded point")));
     }
     parts
 }

@@ -7,13 +7,16 @@
 //! that was learned from the recordings.
 
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
+use crate::experiment::requests::{Load, RequestFigure};
 use crate::experiment::{PointResult, SweepResult};
+use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
 use crate::report::sweeps::point_grid::{
     FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
 };
+use crate::report::sweeps::request_table::{self, RequestRow};
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
 use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
@@ -37,11 +40,14 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
         FigureColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
     };
 
-    let mut columns = vec![
-        column(("time", time_name(time)), Main, |team| Some(judged_time(team).mean), number::seconds),
-        column(("response_p95", "p95"), Spare(SpareColumn::SecondTime), |team| team.response_p95, number::seconds),
-        column(("simulated", "simulated"), Spare(SpareColumn::SecondTime), simulated_time, number::seconds),
-    ];
+    let requests = request_rows(view);
+    let mut columns = match &requests {
+        Some(rows) => request_table::time_columns(rows),
+        None => vec![
+            column(("time", time_name(time)), Main, |team| Some(judged_time(team).mean), number::seconds),
+            column(("simulated", "simulated"), Spare(SpareColumn::SecondTime), simulated_time, number::seconds),
+        ],
+    };
 
     columns.extend(measured::columns::of(sweep, &view.findings));
 
@@ -51,7 +57,9 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     }
 
     columns.push(spending_column(view));
-    if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
+    if let Some(rows) = &requests {
+        columns.extend(request_table::load_columns(rows));
+    } else if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
         columns.push(column(("quality", "quality"), Kept, |team| Some(team.quality.mean), number::percent));
     }
     if view.has_extra_metric() && !matches!(view.advice.metric.as_str(), "speedup" | "completed") {
@@ -60,14 +68,53 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     }
     columns.extend(finished_column(sweep));
 
-    columns.push(FigureColumn::new(
-        "range",
-        if has_failed_runs(sweep) { "8 in 10 finished" } else { "8 in 10 runs" },
-        SingleAxis,
-        outcomes.iter().map(|team| range_cell(team.as_ref())).collect(),
-    ));
+    if requests.is_none() {
+        columns.push(FigureColumn::new(
+            "range",
+            if has_failed_runs(sweep) { "8 in 10 finished" } else { "8 in 10 runs" },
+            SingleAxis,
+            outcomes.iter().map(|team| range_cell(team.as_ref())).collect(),
+        ));
+    }
 
     PointFigures { sweep, terms: view.terms(), columns, marks: marks(view) }
+}
+
+/// Describes the tasks of each row as requests. Returns `None` unless the teams are judged by their response time.
+fn request_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
+    let focus = &view.findings.focus;
+    if focus.time() != TimeMetric::Response {
+        return None;
+    }
+
+    let mut rows = Vec::new();
+    for (point, team) in view.sweep.rows.iter().zip(&view.advice.outcomes) {
+        let load = focus.load(point);
+        let mut row = RequestRow {
+            rate: load.and_then(Load::rate),
+            load,
+            resource: plural(point.agents, "agent"),
+            is_overloaded: focus.overload(point).is_some(),
+            // Runs that do not finish have a column of their own.
+            success: team.map(|team| team.quality.mean),
+            ..RequestRow::new(point, RequestFigure::Mean)
+        };
+        // Rows of earlier models, and tasks that do not arrive over time, have only these two times.
+        if !point.has_requests() {
+            row.times = [team.map(|team| judged_time(&team).mean), None, team.and_then(|team| team.response_p95), None];
+        }
+        rows.push(row);
+    }
+    Some(rows)
+}
+
+/// States the load of a stream, as far as it is the same at all points.
+pub(super) fn describe_stream(view: &SweepView<'_>) -> Vec<String> {
+    let Some(rows) = request_rows(view) else { return Vec::new() };
+    [request_table::describe_load(&rows, "task"), request_table::describe_success(&rows, "task")]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// Returns the column of the speedup, followed by the columns of the scaling laws.
@@ -179,7 +226,8 @@ pub(super) fn describe_precision(view: &SweepView<'_>, is_verbose: bool) -> Opti
 
 /// Describes the largest margins of error, if they are worth mentioning: "within 25 %", "quality within 6 points".
 fn notable_margins(view: &SweepView<'_>, is_verbose: bool) -> Vec<String> {
-    let teams = view.advice.outcomes.iter().flatten();
+    let stable_rows = (0..view.sweep.rows.len()).filter(|&row| !view.is_overloaded(row));
+    let teams = stable_rows.filter_map(|row| view.advice.outcomes[row].as_ref());
     let mut margins = Vec::new();
 
     let time_margin = largest_finite(teams.clone().map(judged_time).map(|time| time.half_width / time.mean));

@@ -362,6 +362,7 @@ impl<'a> SweepAnswer<'a> {
     fn screen_with_points(&self, grid: PointGrid, detail: Detail) -> Screen {
         let points = self.points();
         let mut job_sentences = Vec::from_iter(job_line(self.summary()));
+        job_sentences.extend(columns::describe_stream(&self.view));
         job_sentences.extend(columns::describe_constant_figures(&points));
         let job = if job_sentences.is_empty() { Vec::new() } else { vec![job_sentences.join(" ")] };
 

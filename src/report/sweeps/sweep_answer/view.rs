@@ -123,8 +123,17 @@ impl<'a> SweepView<'a> {
         number_on_axis(self.sweep, row, self.along?)
     }
 
-    /// Returns the mean of the metric in question.
+    /// Returns true if the team of a row cannot keep up with its stream.
+    pub(super) fn is_overloaded(&self, row: usize) -> bool {
+        self.findings.focus.overload(&self.sweep.rows[row]).is_some()
+    }
+
+    /// Returns the mean of the metric in question. An overloaded row has no time.
     pub(super) fn value(&self, index: usize) -> Option<Interval> {
+        if self.is_overloaded(index) && self.advice.metric.ends_with("_s") {
+            return None;
+        }
+
         let row = &self.sweep.rows[index];
         let outcome = self.advice.outcomes[index];
         let without_interval = |estimate: f64| Interval { estimate, half_width: f64::INFINITY };

@@ -23,7 +23,9 @@ impl FindingWords<'_> {
     /// Names a point by its size and by the settings that set it apart from other points, as the words after "with".
     pub(super) fn point(&self, row: usize) -> String {
         let settings = self.summary.curve_settings(row);
-        let mut parts = vec![self.size(row)];
+        // The concurrency of a workflow is named only if it varies, or if nothing else does.
+        let has_one_concurrency = self.terms.is_workflow && self.summary.largest_team.is_none();
+        let mut parts = if has_one_concurrency && !settings.is_empty() { Vec::new() } else { vec![self.size(row)] };
         parts.extend(settings.chunks(1).map(conditions::phrase));
         if self.summary.parts.len() > 1 && self.summary.is_scaled(row) {
             parts.push("scaled work".to_owned());

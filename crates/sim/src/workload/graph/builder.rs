@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::engine::{Time, key_of};
 use crate::workload::graph::TaskGraph;
-use crate::workload::script::{Script, ScriptRequest, ScriptSlots, ScriptStep};
+use crate::workload::script::{Script, ScriptOrigin, ScriptRequest, ScriptSlots, ScriptStep};
 use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 
 /// Appends steps that depend only on earlier ones, so no name is looked up and no cycle can arise.
@@ -42,6 +42,10 @@ impl ScriptBuilder {
     /// Sets the capacity that the requests share.
     pub fn set_slots(&mut self, slots: ScriptSlots) {
         self.script.slots = slots;
+    }
+
+    pub fn set_origin(&mut self, origin: ScriptOrigin) {
+        self.script.origin = origin;
     }
 
     /// Returns the index of a model.

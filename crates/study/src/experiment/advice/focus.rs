@@ -14,6 +14,7 @@ use crate::experiment::advice::policy::{Subject, TimeMetric};
 use crate::experiment::causes::SweepSource;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::Load;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::recalibration::Recalibration;
 use crate::scenario::{Node, ScenarioFile};
@@ -51,9 +52,9 @@ pub struct Focus {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub measured: Option<MeasuredPoints>,
-    /// The load of each team that cannot keep up with its stream of tasks. The key is the digest of the team's runs.
+    /// The load of each team with a stream of tasks. The key is the digest of the team's runs.
     #[serde(skip)]
-    overloads: BTreeMap<u64, f64>,
+    loads: BTreeMap<u64, Load>,
 }
 
 /// The stored form of an architecture's [`Recalibration`].
@@ -89,39 +90,46 @@ impl Focus {
             source: SweepSource::new(file),
             doubts: BTreeMap::new(),
             measured: None,
-            overloads: BTreeMap::new(),
+            loads: BTreeMap::new(),
         }
     }
 
-    /// Finds the teams of a sweep that cannot keep up with its stream. This takes further runs.
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    /// Finds the load of each team of a sweep with a stream. For a row that does not store it, this takes further runs.
     #[doc(hidden)]
     pub fn with_overloads(&self, sweep: &SweepResult) -> Focus {
         // Only a stream, which is judged by its response time, can overload a team.
         if self.time() != TimeMetric::Response {
-            return Focus { overloads: BTreeMap::new(), ..self.clone() };
+            return Focus { loads: BTreeMap::new(), ..self.clone() };
         }
 
-        let overloads = runner::map(&sweep.rows[..], |row: &PointResult| {
+        let loads = runner::map(&sweep.rows[..], |row: &PointResult| {
             if row.completed == 0 {
                 return None;
             }
             let runs_of_sweep = 0;
-            let load = self.source.study((&sweep.axes, &row.axes), runs_of_sweep, |team| team.overload())?;
-            Some((row.digest.value(), load))
+            let load = row.load().or_else(|| {
+                self.source.study((&sweep.axes, &row.axes), runs_of_sweep, |team| team.stream_load(&row.shares))
+            });
+            Some((row.digest.value(), load?))
         });
-        Focus { overloads: overloads.into_iter().flatten().collect(), ..self.clone() }
+        Focus { loads: loads.into_iter().flatten().collect(), ..self.clone() }
     }
 
-    /// Returns the load of a team that is known not to keep up with its stream.
+    /// Returns the load of a team with a stream, if [`Focus::with_overloads`] has found it.
+    #[doc(hidden)]
+    pub fn load(&self, row: &PointResult) -> Option<Load> {
+        self.loads.get(&row.digest.value()).copied()
+    }
+
+    /// Returns the utilisation of a team that is known not to keep up with its stream.
     #[doc(hidden)]
     pub fn overload(&self, row: &PointResult) -> Option<f64> {
-        self.overloads.get(&row.digest.value()).copied()
+        self.load(row).filter(|load| load.is_overloaded)?.utilisation
     }
 
     #[doc(hidden)]
     pub fn has_overloads(&self) -> bool {
-        !self.overloads.is_empty()
+        self.loads.values().any(|load| load.is_overloaded)
     }
 
     /// Returns the focus as text, to be stored beside the rows of a sweep.

@@ -18,7 +18,7 @@ pub struct TeamOutcome {
     pub time: Summary,
     /// The time by which the team is judged, if that is not the time of the whole job.
     pub latency: Option<(TimeMetric, Summary)>,
-    /// For tasks that arrive over time, the 95th percentile of a run's response times, averaged over the runs.
+    /// For tasks that arrive over time, the 95th percentile of the response times of all runs.
     pub response_p95: Option<f64>,
     /// `None` without prices.
     pub cost: Option<Summary>,

@@ -6,7 +6,7 @@
 //! A point is one team of the sweep, and a curve is a set of points that differ only in team size. The witness of a
 //! claim is the point or curve at which the claim does worst.
 //!
-//! A load bound limits a figure of a team that serves arriving work: the response time of its tasks, the time of its
+//! A load bound limits a figure of a team that serves arriving work: the response time of its tasks, a figure of its
 //! requests, or the share of failed requests. The public type `Claim` cannot express load bounds, so the check works
 //! with `Assertion`, which wraps a `Claim` and adds them.
 
@@ -15,6 +15,8 @@ use crate::experiment::Replications;
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::{FAILED_REQUESTS, WAITING_TIMES, figure_of, has_prices};
+use crate::experiment::optimal::is_stream;
+use crate::experiment::requests::{Estimate, Load, RequestFigure, exact, needed_runs, undersampled_step};
 use crate::experiment::result::{PointResult, curve_of};
 use crate::experiment::sweep::label;
 use crate::problem::Problem;
@@ -31,7 +33,7 @@ pub use crate::compat::paths::experiment_baseline_contract::*;
 
 /// Relative difference of makespans up to which teams are equally good.
 const EQUAL_WITHIN: f64 = 0.02;
-/// Relative excess over Amdahl's speedup that counts as rounding.
+/// Relative excess over Amdahl's speedup, or over another bound on an exact figure, that counts as rounding.
 const ROUNDING: f64 = 1e-9;
 
 /// One claim.
@@ -130,8 +132,6 @@ pub struct AssertOutcome {
 
 /// The metric for the mean time from the arrival of a task to its completion.
 const RESPONSE_TIME: &str = WAITING_TIMES[0];
-/// The metric for the 95th percentile of the times of a workflow's requests.
-const REQUEST_P95_TIME: &str = WAITING_TIMES[1];
 
 /// A kind of load bound. [`BoundedFigure`] cannot name these figures, because that public enum cannot get new variants.
 struct LoadBound {
@@ -142,9 +142,16 @@ struct LoadBound {
     stand_in: BoundedFigure,
 }
 
-static LOAD_BOUNDS: [LoadBound; 3] = [
+static LOAD_BOUNDS: [LoadBound; 10] = [
     LoadBound { key: "response", metric: RESPONSE_TIME, stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p95", metric: REQUEST_P95_TIME, stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_mean", metric: RequestFigure::Mean.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p50", metric: RequestFigure::P50.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p95", metric: RequestFigure::P95.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p99", metric: RequestFigure::P99.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_cost", metric: RequestFigure::Cost.name(), stand_in: BoundedFigure::Cost },
+    LoadBound { key: "request_calls", metric: RequestFigure::Calls.name(), stand_in: BoundedFigure::Speedup },
+    LoadBound { key: "request_tokens", metric: RequestFigure::Tokens.name(), stand_in: BoundedFigure::Speedup },
+    LoadBound { key: "request_success", metric: RequestFigure::Success.name(), stand_in: BoundedFigure::Quality },
     LoadBound { key: FAILED_REQUESTS, metric: FAILED_REQUESTS, stand_in: BoundedFigure::Quality },
 ];
 
@@ -251,7 +258,8 @@ impl Assertion {
         let load_metric = self.metric?;
         let bounds_requests = load_metric != RESPONSE_TIME;
         let is_workflow = file.workflow().is_some();
-        if bounds_requests && !is_workflow {
+        let bounds_tasks_of_stream = RequestFigure::named(load_metric).is_some() && is_stream(file);
+        if bounds_requests && !is_workflow && !bounds_tasks_of_stream {
             let message = "bounds requests, but the workload is no workflow";
             return Some(Untestable::new(message, "response, for the tasks of a stream"));
         }
@@ -266,7 +274,8 @@ impl Assertion {
 
     /// Returns true if the meaning of this assertion depends on the scenario's `baseline`.
     pub fn is_about_speedup(&self) -> bool {
-        matches!(self.claim.kind, ClaimKind::WithinAmdahl | ClaimKind::Within(BoundedFigure::Speedup, ..))
+        self.metric.is_none()
+            && matches!(self.claim.kind, ClaimKind::WithinAmdahl | ClaimKind::Within(BoundedFigure::Speedup, ..))
     }
 
     /// Returns true if this assertion holds wherever all of `others` do.
@@ -387,7 +396,13 @@ pub fn judge_assertions(
         return Vec::new();
     }
 
-    let mut runs = replications;
+    // The figures of requests get as many runs as in a sweep, so that a rare step is not missed.
+    let bounds_requests = assertions.iter().any(|assertion| assertion.metric.and_then(RequestFigure::named).is_some());
+    let needed = grid.points.iter().filter_map(|point| needed_runs(&point.scenario)).max();
+    let mut runs = match needed {
+        Some(needed) if bounds_requests => needed.min(max_replications).max(replications),
+        _ => replications,
+    };
     let mut outcomes: Vec<AssertOutcome> = Vec::new();
     loop {
         let open: Vec<&Assertion> =
@@ -542,11 +557,20 @@ struct Bounds {
 impl Bounds {
     /// Judges an interval by whether it lies inside the bounds, outside them, or across one of them.
     fn status(self, found: Interval) -> ClaimStatus {
+        self.status_between(found.low(), found.high())
+    }
+
+    fn widened_by(self, slack: f64) -> Bounds {
+        Bounds { at_least: self.at_least.map(|bound| bound - slack), at_most: self.at_most.map(|bound| bound + slack) }
+    }
+
+    /// Returns the status of a figure that lies between `low` and `high`.
+    fn status_between(self, low: f64, high: f64) -> ClaimStatus {
         let at_least = self.at_least.unwrap_or(f64::NEG_INFINITY);
         let at_most = self.at_most.unwrap_or(f64::INFINITY);
-        if found.low() >= at_least && found.high() <= at_most {
+        if low >= at_least && high <= at_most {
             ClaimStatus::Satisfied
-        } else if found.high() < at_least || found.low() > at_most {
+        } else if high < at_least || low > at_most {
             ClaimStatus::Violated
         } else {
             ClaimStatus::Inconclusive
@@ -572,6 +596,12 @@ fn test_bounds(
     let MeasuredPoint { point, row, sample } = measured;
     let witness = point_name(&grid.axes, &point.axes, point.agents);
 
+    if let Some(figure) = load_metric.and_then(RequestFigure::named)
+        && let Some(estimate) = row.request_figure(figure)
+    {
+        return test_request_figure(measured, figure, estimate, witness, bounds);
+    }
+
     let mean = |metric: &str| row.metric(metric).map(Summary::interval);
     let found = match load_metric {
         Some(metric) => measured.load_interval(metric),
@@ -593,6 +623,39 @@ fn test_bounds(
         (ClaimStatus::Violated, f64::NEG_INFINITY)
     };
     ClaimFinding { status, witness, found, text: text_parts.join(": "), margin }
+}
+
+/// Tests the bounds on a figure of all requests of a point.
+fn test_request_figure(
+    measured: &MeasuredPoint<'_>,
+    figure: RequestFigure,
+    estimate: Estimate,
+    witness: String,
+    bounds: Bounds,
+) -> ClaimFinding {
+    let scenario = &measured.point.scenario;
+    // The text starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
+    let metric = figure.name();
+
+    let is_time = figure == RequestFigure::Mean || figure.share().is_some();
+    if is_time && Load::of(scenario).is_some_and(|load| load.is_overloaded) {
+        let status = if bounds.at_most.is_some() { ClaimStatus::Violated } else { ClaimStatus::Satisfied };
+        let text = format!("{metric}: overloaded, so the time grows with the number of requests");
+        return ClaimFinding { status, witness, found: None, text, margin: f64::NEG_INFINITY };
+    }
+
+    let is_sampled = exact(scenario, figure).is_none();
+    if is_sampled && let Some(step) = undersampled_step(scenario, measured.row.runs as u64) {
+        let text =
+            format!("{metric}: too few requests take the step {}; it needs {} runs", step.role, step.wanted_runs);
+        return ClaimFinding { status: ClaimStatus::Inconclusive, witness, found: None, text, margin: 0.0 };
+    }
+
+    // An exact figure that equals its bound must not fail by a rounding error.
+    let slack = if estimate.is_exact() { ROUNDING * estimate.value } else { 0.0 };
+    let status = bounds.widened_by(slack).status_between(estimate.low, estimate.high);
+    let found = estimate.interval();
+    ClaimFinding { status, witness, found: Some(found), text: metric.to_owned(), margin: bounds.margin(found) }
 }
 
 /// Tests a bound on the share of completed runs. No sample can prove that every run completes, so a lower bound of 1 is

@@ -82,12 +82,27 @@ pub struct WeakPoint {
     pub is_doubled: bool,
     /// The index of the team to use instead; `None` if no team finishes reliably, or keeps up with its stream.
     pub team: Option<usize>,
-    /// How much longer than the fastest team the advised one takes; infinite if it often does not finish.
+    /// How much longer than the fastest team the advised one takes; infinite if it often does not finish, or is
+    /// overloaded.
     pub time_lost: f64,
     /// The half-width of the 95 % interval of `time_lost`.
     pub time_lost_margin: f64,
-    /// The share of the advised team's time that `team` saves.
+    /// The share of the advised team's time that `team` saves; NaN if `overloads_advised`.
     pub time_saved: f64,
+    /// True if the advised team cannot keep up with its stream, so that its time depends on the length of the run.
+    pub overloads_advised: bool,
+}
+
+impl WeakPoint {
+    fn with_overload(self) -> WeakPoint {
+        WeakPoint {
+            time_lost: f64::INFINITY,
+            time_lost_margin: 0.0,
+            time_saved: f64::NAN,
+            overloads_advised: true,
+            ..self
+        }
+    }
 }
 
 /// The runs of one team under one change.
@@ -267,7 +282,11 @@ impl RobustnessStudy<'_> {
         let former_loss = self.unchanged_loss(change.entries[choice.fastest].team, new_replications).unwrap_or(0.0);
         let is_due_to_change = loss.estimate >= former_loss + ADDED_LOSS;
         if loss.low() > 0.0 && is_due_to_change {
-            Confirmation::Loses(Box::new(change.weak_point(Some(&choice), loss)))
+            let setting = (change.assumption.path.as_str(), &change.value);
+            let overloads_advised =
+                self.time == ComparedTime::Response && self.teams[0].overload_with(setting).is_some();
+            let weak_point = change.weak_point(Some(&choice), loss);
+            Confirmation::Loses(Box::new(if overloads_advised { weak_point.with_overload() } else { weak_point }))
         } else {
             Confirmation::Unsettled
         }
@@ -375,6 +394,7 @@ impl Change<'_> {
             time_lost: time_lost.estimate,
             time_lost_margin: time_lost.half_width,
             time_saved: better.and_then(|better| loss(&better.runs, &advised.runs)).map_or(0.0, |loss| -loss.estimate),
+            overloads_advised: false,
             changed: self.value,
         }
     }

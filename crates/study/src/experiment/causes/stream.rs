@@ -10,12 +10,19 @@ use crate::experiment::causes::diagnosis::StreamWarning;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, mean_time};
 use crate::experiment::causes::work;
+use crate::experiment::requests::Load;
+use crate::experiment::time_shares::TimeShares;
 use crate::scenario::{Node, TEAM_SIZE};
 use crate::spec::Limits;
+use crate::team::ReadingSpeed;
+use crate::workload::Task;
 
 /// The key that sets the length of a stream.
 #[doc(hidden)]
 pub const STREAM_TASKS: &str = "workload.stream.tasks";
+const STREAM_INTERARRIVAL: &str = "workload.stream.interarrival";
+/// Smaller shares of a team's time, and smaller excesses of a load, are rounding errors.
+const ROUNDING: f64 = 1e-5;
 /// The shortest stream that is compared has at least this many tasks.
 const MIN_TASKS: usize = 500;
 /// The shortest stream also has this many tasks for each worker, as far as `MAX_TASKS` allows.
@@ -72,13 +79,79 @@ fn arrival_excess(shorter: &MeasuredStream, longer: &MeasuredStream) -> f64 {
     2.0 * (longer.response - shorter.response) / (last_arrival(&longer.trial) - last_arrival(&shorter.trial))
 }
 
+/// Returns the tasks of the shortest stream that is measured.
+fn shortest_stream(team: &Trial) -> usize {
+    let wanted_tasks = MIN_TASKS.max(MIN_TASKS_PER_WORKER * team.workers().len());
+    wanted_tasks.min(MAX_TASKS / LENGTH_FACTOR.pow(2))
+}
+
+/// Returns the tasks per minute that a team sustains if nothing but the time of its workers limits it. `shares` says how
+/// it spent its time. Returns `None` if it did anything but work and wait for tasks, or if it shares a resource.
+fn capacity_of_workers(team: &Trial, shares: &TimeShares) -> Option<f64> {
+    let rules = &team.rules;
+    let only_works = shares.part("work") + shares.cause("none") > 1.0 - ROUNDING;
+    let has_limits = !rules.provider.limits.is_empty() || !rules.provider.quotas.is_empty();
+    let shares_resources = has_limits || !rules.servers.is_empty() || !team.scenario.resources.is_empty();
+    if !only_works || shares_resources || rules.agent_model.tool_loops().is_some() {
+        return None;
+    }
+
+    let graph = &team.scenario.graph;
+    let mean_task = Task { size: graph.reference_size(), ..graph.tasks().first()?.clone() };
+    let mut capacity = 0.0;
+    for worker in team.workers() {
+        let profile = &team.scenario.team[worker].profile;
+        if profile.learned_policy.is_some() || profile.reading != ReadingSpeed::default() {
+            return None;
+        }
+        capacity += 60.0 / profile.expected_seconds_of(graph.reference_size())(&mean_task);
+    }
+    Some(capacity)
+}
+
 impl Subject<'_> {
+    /// Returns the load of a team with a generated stream. `shares` says how the team spent its time.
+    pub(crate) fn stream_load(self, shares: &TimeShares) -> Option<Load> {
+        let team = self.with(&[]).filter(|team| team.has_arrivals && !team.is_workflow())?;
+        let stated_gap = team.scenario.graphs.as_ref().and_then(|source| source.mean_interarrival());
+        let rate = 60.0 / stated_gap.unwrap_or_else(|| last_arrival(&team) / team.scenario.graph.len() as f64);
+        // Only a generated stream can be given another length.
+        self.with_stream_length(&team, 1)?;
+
+        let overload = self.overload();
+        let sustained = match (capacity_of_workers(&team, shares), overload) {
+            // A team can fall behind its capacity, for example if tasks are assigned to a slow member in advance.
+            (Some(capacity), None) => capacity,
+            (Some(capacity), Some(_)) if rate >= capacity => capacity,
+            (_, Some(load)) => rate / load,
+            (None, None) => self.measure_capacity(&team).filter(|&capacity| capacity > rate)?,
+        };
+        let utilisation = rate / sustained;
+        let is_overloaded = overload.is_some() || utilisation > 1.0 + ROUNDING;
+        sustained.is_finite().then_some(Load { utilisation: Some(utilisation), sustained, is_overloaded })
+    }
+
+    /// Measures the tasks per minute that a team completes if it never lacks work. The difference between two lengths
+    /// leaves out the start and the end of a run, when some agents are idle.
+    fn measure_capacity(self, team: &Trial) -> Option<f64> {
+        let at_once = Node::from("0s");
+        let others = self.point.iter().filter(|(path, _)| !path.starts_with(STREAM_INTERARRIVAL)).copied();
+        let point: Vec<_> = others.chain([(STREAM_INTERARRIVAL, &at_once)]).collect();
+        let saturated = Subject { file: self.file, point: &point, compared: self.compared, runs: self.runs };
+
+        // Without arrivals, the time of a run is its makespan.
+        let samplers = Samplers::default();
+        let tasks = shortest_stream(team);
+        let short = saturated.measure_stream(team, tasks, &samplers)?;
+        let long = saturated.measure_stream(team, LENGTH_FACTOR * tasks, &samplers)?;
+        Some(60.0 * ((LENGTH_FACTOR - 1) * tasks) as f64 / (long.response - short.response))
+    }
+
     /// Returns the load of a team that cannot keep up with a generated stream: 1.25 if tasks arrive 25 % too fast.
     pub(crate) fn overload(self) -> Option<f64> {
         let team = self.with(&[]).filter(|team| team.has_arrivals && !team.is_workflow())?;
         let samplers = Samplers::default();
-        let wanted_tasks = MIN_TASKS.max(MIN_TASKS_PER_WORKER * team.workers().len());
-        let tasks = wanted_tasks.min(MAX_TASKS / LENGTH_FACTOR.pow(2));
+        let tasks = shortest_stream(&team);
 
         // A team whose tasks hardly wait keeps up.
         let short = self.measure_stream(&team, tasks, &samplers)?;

@@ -86,7 +86,7 @@ static KINDS: &[CauseKind] = &[
     }),
     kind_with_article!("rate_limit", "rate limit", "without it", |trial| remove_limits(trial, LimitKind::Rate)),
     kind_with_article!("quota", "quota", "without it", remove_quotas),
-    kind_with_article!("model_server", "shared model server", "if calls did not slow each other down", |trial| {
+    kind_with_article!("model_server", "shared model server", "if every call had the server to itself", |trial| {
         trial.rules.servers.clear();
     }),
     kind("tool_slots", "waiting for a slot of a tool", "with enough slots", work::lift_tool_slots),

@@ -8,8 +8,10 @@ use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
+use crate::experiment::requests::{Estimate, RequestFigure, RequestSample};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
+use crate::scaling::Summary;
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::Spec;
 
@@ -87,6 +89,9 @@ impl Replications {
             let metrics = simulator.measure(replication, &mut stats, stop);
             on_run(&metrics);
             sample.add(&metrics);
+            if sample.requests().has_requests() {
+                sample.incidents.requests.add(replication, &metrics, stats.durations());
+            }
         };
 
         let mut simulator = Simulator::compile(spec.clone(), samplers);
@@ -118,7 +123,10 @@ impl Replications {
 
     /// Returns a sample without runs, with room for `expected_runs` endings.
     fn empty(spec: &Spec<'_>, expected_runs: usize, digest: Digest) -> Replications {
+        let mut incidents = IncidentSums::default();
+        incidents.requests = RequestSample::new(spec);
         Replications {
+            incidents,
             columns: vec![Vec::new(); METRICS.len()],
             endings: Vec::with_capacity(expected_runs),
             queues: spec.resources.iter().take(NAMED_QUEUES).map(|resource| resource.name.clone()).collect(),
@@ -172,6 +180,19 @@ impl Replications {
     /// replications.
     pub fn work_of(&self, scenario: &Scenario) -> WorkBounds {
         WorkBounds::mean(&self.works).unwrap_or_else(|| WorkBounds::new(scenario))
+    }
+
+    /// Returns the requests of all these runs.
+    #[doc(hidden)]
+    #[inline]
+    pub fn requests(&self) -> &RequestSample {
+        &self.incidents.requests
+    }
+
+    /// Returns a figure of all requests. Returns `None` unless the work is a workflow or a stream, and a run completed.
+    #[doc(hidden)]
+    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
+        self.requests().estimate(figure, &Summary::from_sample(&mut self.completed(figure.name()))?)
     }
 
     /// Number of replications with this ending.

@@ -8,18 +8,17 @@ use crate::engine::Digest;
 use crate::experiment::Replications;
 use crate::experiment::incident_sums::IncidentSums;
 use crate::experiment::replication::runner::{self, PIECE};
+use crate::experiment::requests::RequestFigure;
 use crate::experiment::spend::Spend;
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::{Ending, METRICS, TimeBudget};
+use crate::record::{Ending, METRICS, TimeBudget, is_of_stream_tail};
 use crate::scaling::log_histogram::LogHistogram;
-use crate::scaling::stats::{Summary, Welford, quantile, t95};
+use crate::scaling::stats::{Summary, Welford, t95};
 
 /// Greatest number of values of a metric that are kept for exact quantiles. Above it a histogram counts them.
 pub const EXACT: usize = 1 << 17;
 /// From this many completed runs on, the metrics are summarised on several threads.
 const PARALLEL_FROM: usize = 4096;
-/// The half-width of the normal 95 % interval, in standard deviations.
-const Z95: f64 = 1.96;
 
 /// Accumulated replications of a point.
 #[derive(Clone, Debug, Default)]
@@ -209,59 +208,40 @@ impl PointAccumulator {
     }
 
     /// Returns the summary of every metric over the completed replications. Each entry is `None` if no run completed.
+    /// For a figure of requests, the mean and its interval are taken over all requests.
     pub fn summaries(&mut self) -> Vec<Option<Summary>> {
         let [completed_runs, ..] = self.endings;
         let t = t95(completed_runs);
-        let percentiles = self.request_percentiles();
         let mut summaries: Vec<_> = if completed_runs < PARALLEL_FROM {
             self.columns.iter_mut().map(|column| column.summary(t)).collect()
         } else {
             runner::map_mut(&mut self.columns, |column| column.summary(t))
         };
 
-        for (metric, percentile) in percentiles.into_iter().flatten() {
-            summaries[metric] = Some(percentile);
+        if self.incidents.requests.has_requests() {
+            self.pool_requests(&mut summaries);
         }
         summaries
     }
 
-    /// Returns the median and the 95th percentile of a workflow's request times over all runs, each with the index of
-    /// its metric.
-    ///
-    /// This applies only if each run has a single request time, so that its median equals its 95th percentile.
-    /// Averaging the runs' percentiles, as for other metrics, would then only give the mean time.
-    fn request_percentiles(&self) -> Option<[(usize, Summary); 2]> {
-        let (median_metric, medians) = self.exact_column("request_p50_s")?;
-        let (tail_metric, tails) = self.exact_column("request_p95_s")?;
-        let has_one_time_per_run = medians.len() > 1 && medians[0] > 0.0 && medians == tails;
-        if !has_one_time_per_run {
-            return None;
+    /// Replaces the mean of each figure of requests, and its interval, by those of all requests together.
+    fn pool_requests(&self, summaries: &mut [Option<Summary>]) {
+        let requests = &self.incidents.requests;
+        for (metric, summary) in METRICS.iter().zip(summaries) {
+            let Some(summary) = summary else { continue };
+            if let Some(figure) = RequestFigure::named(metric.name)
+                && let Some(estimate) = requests.estimate(figure, summary)
+            {
+                estimate.store(figure, summary);
+            } else if requests.is_of_stream()
+                && is_of_stream_tail(metric.name)
+                && let Some(p95) = requests.estimate(RequestFigure::P95, summary)
+            {
+                summary.mean = p95.value;
+                summary.half_width = p95.interval().half_width;
+            }
         }
-
-        let mut times = medians.to_vec();
-        times.sort_unstable_by(f64::total_cmp);
-
-        Some([(median_metric, percentile(&times, 0.5)), (tail_metric, percentile(&times, 0.95))])
     }
-
-    /// Returns the index and the values of a metric, if they are stored one by one.
-    fn exact_column(&self, name: &str) -> Option<(usize, &[f64])> {
-        let metric = METRICS.iter().rposition(|metric| metric.name == name)?;
-        let MetricColumn::Exact(values) = self.columns.get(metric)? else { return None };
-        Some((metric, values))
-    }
-}
-
-/// Returns a percentile in the form of a `Summary`, whose `mean` holds the percentile. The confidence interval comes
-/// from the binomial spread of the percentile's rank. `min` and `max` hold the ends of that interval, and `sd` holds
-/// the percentile's standard error.
-fn percentile(sorted: &[f64], share: f64) -> Summary {
-    let n = sorted.len();
-    let value = quantile(sorted, share);
-    let rank_margin = Z95 * (share * (1.0 - share) / n as f64).sqrt();
-    let [min, max] = [share - rank_margin, share + rank_margin].map(|share| quantile(sorted, share.clamp(0.0, 1.0)));
-    let half_width = (max - min) / 2.0;
-    Summary { n, mean: value, sd: half_width / Z95, half_width, min, p10: value, p50: value, p90: value, max }
 }
 
 /// Appends the digest of the next piece to the digest of the earlier pieces. Either digest may be missing.

@@ -14,7 +14,9 @@ use std::sync::Arc;
 use crate::engine::{Samplers, SortedMap};
 use crate::experiment::advice::{Focus, RuleMetrics};
 use crate::experiment::batches::BatchSums;
+use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::{Load, MAX_FAILED_SHARE, RequestSample};
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
@@ -27,10 +29,16 @@ use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
 use crate::scaling::stats::{paired_ratio, t95};
-use crate::scenario::Node;
+use crate::scenario::{Baseline as BaselineChoice, Node};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
 
 /// Greatest number of points of a block.
 const MAX_POINTS: usize = 2048;
+/// Greatest number of points of a block if they have requests, whose histograms take up to a megabyte each.
+const MAX_POINTS_WITH_REQUESTS: usize = 64;
+/// The graphs of such a block have at most this many tasks, unless a thread would be idle.
+const MAX_TASKS_WITH_REQUESTS: usize = 50_000;
 /// Memory limit of kept baselines, bytes.
 const BASELINE_BYTES: usize = 64 << 20;
 /// An adaptive point is expected to take this multiple of its first replications.
@@ -158,8 +166,9 @@ impl Sweep<'_> {
         let has_races = self.is_adaptive() && has_rivals;
         let listed_points = self.chosen.as_deref();
         let mut adaptive = has_races.then(|| AdaptiveRuns::new(RivalIndex::new(self.axes(), listed_points)));
+        let max_points = self.max_points_in_memory();
         loop {
-            let points = self.block_size((control.budget)());
+            let points = self.block_size((control.budget)()).min(max_points);
             let plan = match &mut adaptive {
                 Some(adaptive) => adaptive.plan(numbers, points),
                 None => BlockPlan { numbers: numbers.take(points).collect(), ..BlockPlan::default() },
@@ -180,6 +189,15 @@ impl Sweep<'_> {
     /// Returns what rivals are compared by. Only the races of an adaptive sweep need a learned profile's corrections.
     fn focus_for_rivals(&self) -> Focus {
         if self.is_adaptive() { self.focus() } else { Focus::new(self.file, None) }
+    }
+
+    /// Returns how many points a block may have. The first point stands for the size of all.
+    fn max_points_in_memory(&self) -> usize {
+        let first = if self.points() > 1 { self.make(&self.point(0)).ok() } else { None };
+        let Some(scenario) = first.filter(|scenario| RequestSample::new(&Spec::of(scenario)).has_requests()) else {
+            return MAX_POINTS;
+        };
+        (MAX_TASKS_WITH_REQUESTS / scenario.graph.len()).min(MAX_POINTS_WITH_REQUESTS).max(runner::threads())
     }
 
     /// Returns the number of points that a budget of runs allows.
@@ -280,10 +298,24 @@ impl Sweep<'_> {
         let mut sums = std::mem::take(&mut job.sums);
         let mut row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, work)
             .with_serial_share(&job.scenario, self.is_scaled_at(point));
-        if let Some((_, batches)) = &job.batches {
-            row.set_batch_means(batches.batch_means().dropped(job.is_dropped));
-        }
+
+        let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
+        let has_requests = sums.incidents.requests.has_requests();
+        let load = if self.has_ties && has_requests { self.load_at(point, &job.scenario, &row) } else { None };
+        row.set_appended(batches, load);
         row
+    }
+
+    /// Returns the load on the tightest resource of a workflow or a stream.
+    fn load_at(&self, point: &[(&str, &Node)], scenario: &Scenario, row: &PointResult) -> Option<Load> {
+        let Some(script) = scenario.graph.script() else {
+            return if row.completed > 0 { Subject::of(self.file, point).stream_load(&row.shares) } else { None };
+        };
+
+        // Requests that a limit turns away form no queue, but their times mislead as much.
+        let load = Load::of(scenario)?;
+        let sheds_load = load.utilisation.is_some() && row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
+        Some(Load { is_overloaded: load.is_overloaded || sheds_load, ..load })
     }
 
     /// Returns true if the work at a point grows with the team.
@@ -348,7 +380,15 @@ impl Sweep<'_> {
         }
 
         let StreamState { settings, baselines: cache, samplers, control, .. } = state;
-        let baseline_points: Vec<PointValues<'_>> = points.iter().map(|point| with(point, settings)).collect();
+
+        // A workflow that runs one step at a time is its own baseline, even if no axis says so.
+        let may_be_own_baseline =
+            self.file.workflow().is_some() && self.file.baseline() == BaselineChoice::Own && !self.is_independent;
+        let mut baseline_points: Vec<PointValues<'_>> = Vec::new();
+        for (point, job) in points.iter().zip(jobs) {
+            let is_own_baseline = may_be_own_baseline && job.sums.reference.agents == 1;
+            baseline_points.push(if is_own_baseline { point.clone() } else { with(point, settings) });
+        }
         let keys: Vec<String> = baseline_points.iter().map(|base| key_of(base)).collect();
         let index_in_block: SortedMap<String, usize> = points.iter().map(|point| key_of(point)).zip(0..).collect();
 

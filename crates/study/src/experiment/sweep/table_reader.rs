@@ -13,6 +13,7 @@ use csv::StringRecord;
 use crate::engine::Digest;
 use crate::engine::VERSION;
 use crate::experiment::batches::BatchMeans;
+use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -120,6 +121,8 @@ struct ColumnIndex {
     digest: usize,
     /// The columns named in `PAIRING_COLUMNS`.
     pairing: [usize; 2],
+    /// The columns named in `LOAD_COLUMNS`.
+    load: [usize; 3],
     /// The header of the file.
     names: StringRecord,
 }
@@ -132,8 +135,10 @@ impl ColumnIndex {
             if let Some(position) = names.iter().position(|column| column == name) {
                 return position;
             }
-            let is_optional =
-                is_appended(name) || PAIRING_COLUMNS.contains(&name) || (is_model1 && model1::lacks(name));
+            let is_optional = is_appended(name)
+                || PAIRING_COLUMNS.contains(&name)
+                || LOAD_COLUMNS.contains(&name)
+                || (is_model1 && model1::lacks(name));
             if !is_optional {
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
                 missing.push(Problem::new("table", file, 1, name, "there is no such column", &expected));
@@ -168,6 +173,7 @@ impl ColumnIndex {
             queues: queues(names),
             digest: index("digest"),
             pairing: PAIRING_COLUMNS.map(&mut index),
+            load: LOAD_COLUMNS.map(&mut index),
             names: names.clone(),
         };
         missing.or(columns)
@@ -203,10 +209,32 @@ impl ColumnIndex {
             laws,
             digest: cells.digest(self.digest)?,
         };
-        if let Some(means) = self.read_batch_means(&cells)? {
-            row.set_batch_means(means);
+        row.set_appended(self.read_batch_means(&cells)?, self.read_load(&cells)?);
+        if row.has_requests() {
+            self.read_skewed_intervals(&cells, &mut row)?;
         }
         Ok(row)
+    }
+
+    /// Reads both ends of the intervals that need not be symmetric.
+    fn read_skewed_intervals(&self, cells: &Cells<'_>, row: &mut PointResult) -> Result<(), Problem> {
+        for ((metric, summary), &[_, _, low, high, ..]) in METRICS.iter().zip(&mut row.metrics).zip(&self.metrics) {
+            let figure = RequestFigure::named(metric.name).filter(|figure| figure.has_skewed_interval());
+            if let (Some(figure), Some(summary)) = (figure, summary) {
+                let low = cells.real(low)?.unwrap_or(f64::NEG_INFINITY);
+                let high = cells.real(high)?.unwrap_or(f64::INFINITY);
+                Estimate { value: summary.mean, low, high }.store(figure, summary);
+            }
+        }
+        Ok(())
+    }
+
+    fn read_load(&self, cells: &Cells<'_>) -> Result<Option<Load>, Problem> {
+        let [utilisation, sustained, overloaded] = self.load;
+        let Some(sustained) = cells.real(sustained)? else { return Ok(None) };
+        // The CSV of a workflow's answer has words instead of numbers.
+        let is_overloaded = matches!(cells.text(overloaded), "1" | "true");
+        Ok(Some(Load { utilisation: cells.real(utilisation)?, sustained, is_overloaded }))
     }
 
     /// Reads the columns of `COUNTS`, and checks that the endings add up to the runs.

@@ -28,9 +28,9 @@ pub use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use workflow::{
-    Capacity, Doubt, FEWEST_FOR_INTERVAL, LimitUse, LoadTrial, NARROW, Overload, RANGED, RecordedWorkflow,
-    RequestFigures, SlotAdvice, SlotFindings, SlotLoad, SlotOwner, SlowRequests, SlowStep, Suggestion, Suggestions,
-    TOLERATED_FAILURES, TimeRanges, WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
+    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, NARROW, Overload, RANGED, RecordedWorkflow, RequestFigures,
+    SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion, Suggestions, TOLERATED_FAILURES, TimeRanges,
+    WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

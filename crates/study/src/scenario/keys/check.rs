@@ -26,10 +26,22 @@ pub(super) static ASSERT: Section = Section {
             "Bounds of the mean time from the arrival of a task to its completion.",
         ),
         key(
-            "request_p95",
+            "request_mean",
             Expects::Section(&TIME),
             "",
-            "Bounds of the 95th percentile of the times of a workflow's requests.",
+            "Bounds of the mean time of a request, or of a stream's task.",
+        ),
+        key("request_p50", Expects::Section(&TIME), "", "Bounds of the median time of all requests."),
+        key("request_p95", Expects::Section(&TIME), "", "Bounds of the 95th percentile of the times of all requests."),
+        key("request_p99", Expects::Section(&TIME), "", "Bounds of the 99th percentile of the times of all requests."),
+        key("request_cost", Expects::Section(&PER_REQUEST), "", "Bounds of the mean cost of a request."),
+        key("request_calls", Expects::Section(&PER_REQUEST), "", "Bounds of the mean model calls of a request."),
+        key("request_tokens", Expects::Section(&PER_REQUEST), "", "Bounds of the mean tokens of a request."),
+        key(
+            "request_success",
+            Expects::Section(&SHARE),
+            "",
+            "Bounds of the proportion of requests that are answered correctly, with no loop stopped by its cap.",
         ),
         key(
             "failed_requests",
@@ -57,7 +69,14 @@ pub(super) static ASSERT: Section = Section {
         "speedup",
         "makespan",
         "response",
+        "request_mean",
+        "request_p50",
         "request_p95",
+        "request_p99",
+        "request_cost",
+        "request_calls",
+        "request_tokens",
+        "request_success",
         "failed_requests",
         "cost",
         "quality",
@@ -96,6 +115,16 @@ static TIME: Section = section(
 
 static COST: Section = section(
     "Bounds of the mean cost of a run, at the scenario's prices.",
+    &[
+        TEAM_SIZE,
+        ARCHITECTURE,
+        key("at_least", Expects::Positive, "(no bound)", "Lower bound."),
+        key("at_most", Expects::Positive, "(no bound)", "Upper bound."),
+    ],
+);
+
+static PER_REQUEST: Section = section(
+    "Bounds of a mean per request.",
     &[
         TEAM_SIZE,
         ARCHITECTURE,

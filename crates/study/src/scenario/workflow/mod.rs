@@ -8,6 +8,7 @@ mod prices;
 mod reader;
 mod roles;
 pub(super) mod runs;
+mod sample_size;
 mod sharing;
 mod slots;
 mod source;
@@ -22,6 +23,9 @@ pub(crate) use reader::SharedSteps;
 pub(super) use reader::{add_defaults, known_runs};
 #[doc(hidden)]
 pub use runs::RecordedRuns;
+#[doc(hidden)]
+pub use sample_size::RareStep;
+pub(crate) use sample_size::SampleSize;
 #[doc(hidden)]
 pub use sharing::ModelSharing;
 #[doc(hidden)]

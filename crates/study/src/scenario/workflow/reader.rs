@@ -327,8 +327,14 @@ impl ResolvedWorkflow {
         self.with_names(|names| settings.iter().filter_map(|(path, value)| inspect(names, path, value)).collect())
     }
 
-    /// Returns the default number of replications. If nothing is random, there is one for each recorded run. Otherwise
-    /// the number falls as the number of `steps` in a replication rises.
+    /// Returns true for a handwritten workflow whose runs differ by chance: in paths, times, arrivals or faults.
+    pub(in crate::scenario) fn is_sampled(&self, root: &Node) -> bool {
+        let has_faults = root.key("api_errors").is_some() || !has_default_team(root);
+        self.source.design().is_some() && (self.is_drawn || has_faults)
+    }
+
+    /// Returns the least default number of replications. If nothing is random, there is one for each recorded run.
+    /// Otherwise the number falls as the number of `steps` in a replication rises.
     pub(in crate::scenario) fn replications(&self, root: &Node, steps: usize) -> u64 {
         let is_deterministic = !self.is_drawn && has_only_deterministic_settings(root, &[]);
 
@@ -662,16 +668,18 @@ fn count_at(node: &Node, path: &str) -> Option<usize> {
 /// Returns true if neither the team nor any other setting or axis of a document adds randomness to its workflow. The
 /// keys in `ignored` do not count.
 fn has_only_deterministic_settings(root: &Node, ignored: &[&str]) -> bool {
-    let has_default_team =
-        DEFAULTS.iter().all(|(path, text)| has_value(root, path, text)) && root.get("team.members").is_none();
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
-    has_default_team
+    has_default_team(root)
         && root
             .entries()
             .iter()
             .map(|(key, _)| key.name.as_str())
             .all(|key| DETERMINISTIC_KEYS.contains(&key) || ignored.contains(&key))
         && axes.iter().all(|(axis, _)| is_deterministic_axis(&axis.name))
+}
+
+fn has_default_team(root: &Node) -> bool {
+    DEFAULTS.iter().all(|(path, text)| has_value(root, path, text)) && root.get("team.members").is_none()
 }
 
 /// Returns true if a request runs one step at a time at this point.

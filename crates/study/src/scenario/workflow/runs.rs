@@ -184,6 +184,11 @@ impl RecordedRuns {
         self.runs.iter().chain(&self.failed_runs).map(|[likely, ..]| &**likely)
     }
 
+    /// Returns the share of the runs that did not end in an error.
+    pub(crate) fn answered_share(&self) -> f64 {
+        self.all().filter(|run| !run.failed).count() as f64 / self.all().count() as f64
+    }
+
     /// Returns the mean of a measure over the runs of `likely`.
     pub(crate) fn mean(&self, measure: fn(&Workflow) -> f64) -> f64 {
         self.likely().map(measure).sum::<f64>() / self.runs.len() as f64

@@ -15,7 +15,13 @@ use crate::team::Prices;
 use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
 use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep, role_stem};
-use crate::workload::{RecordedCost, ScriptBuilder, ScriptSlots, ScriptStep, TaskGraph, TaskId};
+use crate::workload::{
+    ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptSlots, ScriptStep, TaskGraph,
+    TaskId,
+};
+
+/// Prices are quoted for this many tokens.
+const PRICED_TOKENS: f64 = 1e6;
 
 /// Where the runs come from.
 #[derive(Clone)]
@@ -238,7 +244,7 @@ impl WorkflowSource {
         step: &WorkflowStep,
         change: RoleChange,
         input_surcharge: f64,
-        graph: &mut ScriptBuilder,
+        graph: &ScriptBuilder,
     ) -> ScriptStep {
         let prices = self.prices_of(run, step, change).unwrap_or_default();
         ScriptStep {
@@ -259,6 +265,50 @@ impl WorkflowSource {
             ],
             limited_tool: self.limited_tool(run, step),
             is_cut_off: false,
+        }
+    }
+
+    /// Describes where the requests come from. `graph` numbers the models.
+    fn origin(&self, graph: &ScriptBuilder) -> ScriptOrigin {
+        match &self.runs {
+            Runs::Listed(design) => ScriptOrigin::Handwritten(Arc::new(self.expected_request(design, graph))),
+            Runs::Recorded(runs, _) => {
+                ScriptOrigin::Recorded { runs: self.run_count(), answered: runs.answered_share() }
+            }
+        }
+    }
+
+    /// Computes the mean request of a handwritten workflow, with the scenario's changes to times and prices.
+    fn expected_request(&self, design: &Design, graph: &ScriptBuilder) -> ExpectedRequest {
+        let counts = Counts::new(self.items, self.speakers);
+        let expectation = design.expect(counts);
+        let run = self.changes.retime(Cow::Owned(design.mean_catalogue()));
+
+        let mut steps = Vec::new();
+        for (listed, visits) in run.tasks.iter().flat_map(|task| &task.steps).zip(&expectation.steps) {
+            let role = &run.roles[listed.role];
+            let step = self.script_step(&run, listed, self.change_of(role), 0.0, graph);
+            let [input_price, _, _, output_price] = step.prices;
+            let input = visits.uses * (f64::from(listed.usage.input.unwrap_or(0)) + visits.context);
+            let output = visits.uses * f64::from(listed.usage.output.unwrap_or(0));
+            steps.push(ExpectedStep {
+                role: role.clone(),
+                step,
+                chance: visits.chance,
+                uses: visits.uses,
+                seconds: visits.uses * listed.time.as_secs(),
+                input,
+                output,
+                cost: (input * input_price + output * output_price) / PRICED_TOKENS,
+            });
+        }
+
+        ExpectedRequest {
+            steps,
+            success: expectation.success.min(1.0),
+            widest: design.size(counts).widest as usize,
+            is_random: design.has_drawn_times() || design.has_drawn_paths(),
+            has_flat_prices: self.prices.is_some() || self.model_prices.is_empty(),
         }
     }
 
@@ -361,13 +411,14 @@ fn take_embedding_surcharge(step: &WorkflowStep, unbilled: &mut f64) -> f64 {
     if !step.is_call || input_tokens == 0 {
         return 0.0;
     }
-    1e6 * std::mem::take(unbilled) / f64::from(input_tokens)
+    PRICED_TOKENS * std::mem::take(unbilled) / f64::from(input_tokens)
 }
 
 /// The graphs of a workflow. The graph of the first replication is built once, because every scenario holds it anyway.
 pub(super) struct WorkflowGraphs {
     source: Arc<WorkflowSource>,
     models: Arc<[String]>,
+    origin: ScriptOrigin,
     seed: u64,
     first: Arc<TaskGraph>,
 }
@@ -375,15 +426,20 @@ pub(super) struct WorkflowGraphs {
 impl WorkflowGraphs {
     pub(super) fn new(source: Arc<WorkflowSource>, seed: u64) -> WorkflowGraphs {
         let models = source.called_models();
-        let first = source.build(seed, 0, ScriptBuilder::new(Arc::clone(&models), None));
-        WorkflowGraphs { source, models, seed, first }
+        let mut graph = ScriptBuilder::new(Arc::clone(&models), None);
+        let origin = source.origin(&graph);
+        graph.set_origin(origin.clone());
+        let first = source.build(seed, 0, graph);
+        WorkflowGraphs { source, models, origin, seed, first }
     }
 
     fn get(&self, seed: u64, replication: u64, spare: Option<TaskGraph>) -> Arc<TaskGraph> {
         if (seed, replication) == (self.seed, 0) {
             return Arc::clone(&self.first);
         }
-        self.source.build(seed, replication, ScriptBuilder::new(Arc::clone(&self.models), spare))
+        let mut graph = ScriptBuilder::new(Arc::clone(&self.models), spare);
+        graph.set_origin(self.origin.clone());
+        self.source.build(seed, replication, graph)
     }
 }
 

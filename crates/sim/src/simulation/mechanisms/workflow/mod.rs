@@ -283,8 +283,10 @@ impl WorkflowSteps {
             under_way: mean_time_in_slot,
             p50,
             p95,
+            p99: percentile(&self.latencies, 99),
         };
         cx.observer.as_dyn().workflow(&totals);
+        cx.observer.as_dyn().request_times(&self.latencies);
     }
 }
 

@@ -7,13 +7,12 @@
 //! server is the one that sustains the lowest load. Slots are the places for concurrent calls in a tool or a pool.
 
 use crate::engine::{Samplers, SortedMap, Time};
+use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime};
 use crate::prediction::what_if::as_workload::MISS;
-use crate::prediction::what_if::workflow::limits::LimitUse;
 use crate::prediction::what_if::workflow::question::requests_in;
 use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
-use crate::prediction::what_if::workflow::sampling::{CapacityInterval, Demand, FEWEST_FOR_INTERVAL};
+use crate::prediction::what_if::workflow::sampling::{CapacityInterval, FEWEST_FOR_INTERVAL};
 use crate::prediction::what_if::workflow::servers;
-use crate::prediction::what_if::workflow::slots::{self, SlotOwner};
 use crate::problem::{Problem, Problems};
 use crate::record::{Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
 use crate::scaling::tails::betainc;
@@ -80,7 +79,7 @@ pub struct Capacity {
     /// True if a model server, a tool or the pool sustains fewer requests than any rate limit.
     pub is_server_tightest: bool,
     /// The tool or the pool of workers whose slots sustain fewer requests than anything else, if there is one.
-    pub tightest_slots: Option<SlotOwner>,
+    pub tightest_slots: Option<Bottleneck>,
     /// Where the capacity may lie, given that the recorded requests are a sample.
     pub interval: Option<CapacityInterval>,
     /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
@@ -297,34 +296,27 @@ struct LoadBounds {
     // These three become the fields of `Capacity` with the same names.
     has_queues: bool,
     is_server_tightest: bool,
-    tightest_slots: Option<SlotOwner>,
+    tightest_slots: Option<Bottleneck>,
 }
 
 impl LoadBounds {
     /// Finds the bounds of `scenario`, which was built from `file`. Fails if any load would pass.
     fn find(file: &ScenarioFile, scenario: &Scenario, deadline: Option<f64>) -> Result<LoadBounds, Problems> {
-        // The number of recorded requests matters only for a scenario without load.
-        let recorded_requests = 1;
-        let limits = LimitUse::all(scenario, recorded_requests);
+        let demands = Demand::all(scenario, PoolTime::Alone);
+        let limits = Demand::limits(&demands);
         let rate_of_limits = LimitUse::tightest(&limits).map(LimitUse::sustained);
-        let (owners, slot_demands): (Vec<_>, Vec<_>) = slots::demands(scenario).into_iter().unzip();
-        let has_queues = states_queues(file) || !owners.is_empty();
+        let has_slots = |demand: &Demand| matches!(demand.bottleneck, Bottleneck::Pool | Bottleneck::Tool(_));
+        let has_queues = states_queues(file) || demands.iter().any(has_slots);
         // A queue only slows requests down, so it bounds the load only together with a deadline.
         let is_bounded = rate_of_limits.is_some() || (has_queues && deadline.is_some());
         if !is_bounded {
             return Err(unbounded_load(file));
         }
 
-        let mut demands: Vec<Demand> = slot_demands;
-        demands.extend(limits.iter().map(|limit| limit.demand(scenario)));
-        demands.extend(servers::demands(scenario));
-        let max_rate = demands.iter().map(|demand| demand.sustained).reduce(f64::min);
+        let tightest = demands.iter().min_by(|a, b| a.sustained.total_cmp(&b.sustained));
+        let max_rate = tightest.map(|demand| demand.sustained);
         let is_server_tightest = max_rate.is_some_and(|rate| rate_of_limits.is_none_or(|allowed| rate < allowed));
-
-        // The demands on slots come first, so they line up with their owners.
-        let is_tightest = |demand: &Demand| Some(demand.sustained) == max_rate;
-        let tightest_slots =
-            owners.into_iter().zip(&demands).find(|(_, demand)| is_tightest(demand)).map(|(owner, _)| owner);
+        let tightest_slots = tightest.filter(|demand| has_slots(demand)).map(|demand| demand.bottleneck.clone());
         Ok(LoadBounds { limits, demands, max_rate, has_queues, is_server_tightest, tightest_slots })
     }
 }

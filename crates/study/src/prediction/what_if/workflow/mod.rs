@@ -9,7 +9,6 @@
 //! requests fail or the recording is too uncertain for any advice.
 
 mod capacity;
-mod limits;
 mod overload;
 mod question;
 mod ranges;
@@ -25,8 +24,6 @@ mod suggestions;
 #[doc(hidden)]
 pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
 #[doc(hidden)]
-pub use limits::LimitUse;
-#[doc(hidden)]
 pub use overload::Overload;
 #[doc(hidden)]
 pub use question::{RANGED, RequestFigures};
@@ -39,7 +36,7 @@ pub use row::WorkflowRow;
 #[doc(hidden)]
 pub use sampling::{FEWEST_FOR_INTERVAL, NARROW};
 #[doc(hidden)]
-pub use slots::{SlotAdvice, SlotFindings, SlotLoad, SlotOwner};
+pub use slots::{SlotAdvice, SlotFindings};
 #[doc(hidden)]
 pub use slow_requests::{SlowRequests, SlowStep};
 #[doc(hidden)]
@@ -204,7 +201,7 @@ impl WorkflowAnswer {
 
     /// Tries single changes on the current row. A higher concurrency is among them only if no row's time is in doubt.
     fn suggest(&self, question: Question<'_>) -> Option<Suggestions> {
-        let row = self.current_row()?;
+        let row = self.current_row().filter(|&row| !self.rows[row].has_growing_queue())?;
         let has_doubts = self.rows.iter().any(|row| row.range().is_some());
         let higher_concurrency = if has_doubts { None } else { self.concurrency_above(row) };
         Suggestions::new(question, (row, &self.rows[row]), higher_concurrency)
@@ -257,7 +254,8 @@ impl WorkflowAnswer {
     pub fn focus_row(&self) -> Option<usize> {
         let mut candidates: Vec<usize> = self.slots.advice.iter().filter_map(|advice| advice.advised).collect();
         if candidates.is_empty() {
-            candidates = self.best_rows().collect();
+            // The times of a row with a growing queue explain nothing.
+            candidates = self.best_rows().filter(|&row| !self.rows[row].has_growing_queue()).collect();
         }
         candidates.get(candidates.len() / 2).copied()
     }
@@ -376,9 +374,14 @@ fn best_row(curve: &[usize], rows: &[WorkflowRow], reaches_recorded: impl Fn(usi
 }
 
 /// Returns the rows of a curve whose share of failed requests is within `SAME_FAILURES` of the lowest share. Rows
-/// without a completed run are left out. Returns `None` if no run of the curve completed.
+/// without a completed run are left out, and so are rows beyond their capacity unless all are. Returns `None` if no
+/// run of the curve completed.
 fn most_reliable_rows(curve: &[usize], rows: &[WorkflowRow]) -> Option<Vec<usize>> {
-    let completed: Vec<usize> = curve.iter().copied().filter(|&row| rows[row].seconds.is_some()).collect();
+    let mut completed: Vec<usize> = curve.iter().copied().filter(|&row| rows[row].seconds.is_some()).collect();
+    if completed.iter().any(|&row| !rows[row].exceeds_capacity()) {
+        completed.retain(|&row| !rows[row].exceeds_capacity());
+    }
+
     let failed_share = |row: usize| rows[row].figures.failed_share;
     let lowest_failed_share = completed.iter().copied().map(failed_share).reduce(f64::min)?;
     Some(completed.into_iter().filter(|&row| failed_share(row) <= lowest_failed_share + SAME_FAILURES).collect())
@@ -399,7 +402,7 @@ fn first_fast_enough(
     candidates.iter().position(|&row| time(&rows[row]).is_some_and(|seconds| seconds <= time_limit))
 }
 
-/// Returns the mean time of a request. Returns `None` under load, where `figures.mean()` is the time of the whole run.
+/// Returns the mean time of a request, or `None` under load.
 fn mean_without_load(row: &WorkflowRow) -> Option<f64> {
     if row.rate.is_none() { row.figures.mean() } else { None }
 }

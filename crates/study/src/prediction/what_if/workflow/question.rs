@@ -5,6 +5,7 @@
 //! Without load, a run is one request, and successive runs take the recorded requests in turn.
 
 use crate::engine::Samplers;
+use crate::experiment::requests::{MAX_FAILED_SHARE, RequestFigure};
 use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
 use crate::record::METRICS;
 use crate::scenario::{Node, ResolvedWorkflow, ScenarioFile};
@@ -16,8 +17,6 @@ use crate::spec::Spec;
 pub const RANGED: [&str; 3] = ["makespan_s", "request_p50_s", "request_p95_s"];
 /// The maximum number of replications for a point that is simulated again.
 const MAX_REPLICATIONS: u64 = 1_000;
-/// If a larger share of the requests fails, the 95th percentile would be a failed request.
-const MAX_FAILED_SHARE: f64 = 0.05;
 
 /// A point of a sweep: the path and the value of each axis.
 pub(super) type AxisValues<'a> = [(&'a str, &'a Node)];
@@ -52,31 +51,15 @@ impl<'a> Question<'a> {
         }
     }
 
-    /// Simulates up to `replications` runs. If they repeat the recorded requests, each request is repeated equally
-    /// often, and the percentiles are computed so that the repeats do not move them.
+    /// Simulates up to `replications` runs. If they repeat the recorded requests, each is repeated equally often.
     pub(super) fn figures(self, scenario: &Scenario, replications: u64) -> RequestFigures {
         let recorded = self.recorded_in_turn(scenario);
-        if recorded == 1 || replications <= recorded {
-            return RequestFigures::simulate(scenario, replications);
-        }
-
         let whole_cycles = replications / recorded;
-        let runs = Replications::run(scenario, 0..whole_cycles * recorded, &Samplers::default());
-        let mut figures = RequestFigures::of_runs(scenario, &runs);
-        let mut times = runs.completed("makespan_s");
-        times.sort_unstable_by(f64::total_cmp);
-
-        let [_, p50, p95] = &mut figures.times;
-        if let Some(p50) = p50 {
-            *p50 = percentile_of_repeats(&times, recorded as f64, 0.5);
-        }
-        if let Some(p95) = p95 {
-            *p95 = percentile_of_repeats(&times, recorded as f64, 0.95);
-        }
-        figures
+        RequestFigures::simulate(scenario, if whole_cycles > 0 { whole_cycles * recorded } else { replications })
     }
 
-    /// Returns the rows of the sweep with the percentiles of [`Question::figures`].
+    /// Returns the rows of the sweep. If they repeat some recorded requests more often than others, their percentiles
+    /// are replaced by those of equal repeats.
     pub(super) fn with_percentiles(self, result: &SweepResult) -> SweepResult {
         let mut result = result.clone();
         let recording = self.file.workflow().and_then(|workflow| workflow.recording());
@@ -88,16 +71,15 @@ impl<'a> Question<'a> {
             let Some(scenario) = self.scenario(&self.sweep.point(number), &[]) else { continue };
             let recorded = self.recorded_in_turn(&scenario);
             let runs = row.runs as u64;
-            if recorded == 1 || runs <= recorded {
+            // Earlier models did not allow for repeats at all.
+            let has_even_repeats = runs.is_multiple_of(recorded) && row.has_requests();
+            if recorded == 1 || runs <= recorded || has_even_repeats {
                 continue;
             }
 
             // The cap must leave room to simulate each recorded request once.
-            let replication_cap = MAX_REPLICATIONS.max(recorded);
-            let figures = self.figures(&scenario, runs.min(replication_cap));
-            let [_, p50_metric, p95_metric] = RANGED;
-            overwrite_metric(row, p50_metric, figures.p50());
-            overwrite_metric(row, p95_metric, figures.p95());
+            let whole_cycles = runs.min(MAX_REPLICATIONS.max(recorded)) / recorded;
+            copy_percentiles(&Replications::run(&scenario, 0..whole_cycles * recorded, &Samplers::default()), row);
         }
         result
     }
@@ -143,16 +125,15 @@ impl<'a> Question<'a> {
     }
 }
 
-/// Sets the mean and all percentiles of a row's metric to `value`, if there is a value and the row has the metric.
-fn overwrite_metric(row: &mut PointResult, name: &str, value: Option<f64>) {
-    if let Some(value) = value
-        && let Some(index) = METRICS.iter().position(|metric| metric.name == name)
-        && let Some(Some(summary)) = row.metrics.get_mut(index)
-    {
-        summary.mean = value;
-        summary.p10 = value;
-        summary.p50 = value;
-        summary.p90 = value;
+/// Gives a row the percentiles of other runs.
+fn copy_percentiles(runs: &Replications, row: &mut PointResult) {
+    for (metric, summary) in METRICS.iter().zip(&mut row.metrics) {
+        if let Some(figure) = RequestFigure::named(metric.name).filter(|figure| figure.share().is_some())
+            && let Some(estimate) = runs.request_figure(figure)
+            && let Some(summary) = summary
+        {
+            estimate.store(figure, summary);
+        }
     }
 }
 
@@ -172,12 +153,17 @@ impl RequestFigures {
     /// Reads the figures of a row. `requests` is the number of requests in one run.
     pub(super) fn of(row: &PointResult, requests: usize) -> RequestFigures {
         let mean = |metric: &str| row.metric(metric).map(|summary| summary.mean);
-        let completed_share = row.completed as f64 / row.runs.max(1) as f64;
-        let answered_share = 1.0 - mean("failed_requests").unwrap_or(0.0) / requests as f64;
+        let mut times = RANGED.map(mean);
+        // A request alone takes as long as its run, but the mean of requests may be exact.
+        if requests == 1
+            && let Some(time) = row.request_figure(RequestFigure::Mean)
+        {
+            times[0] = Some(time.value);
+        }
         RequestFigures {
-            times: RANGED.map(mean),
+            times,
             cost: mean("request_cost").filter(|cost| *cost > 0.0),
-            failed_share: 1.0 - completed_share * answered_share,
+            failed_share: row.failed_share(requests),
         }
     }
 
@@ -232,14 +218,4 @@ fn apply_ratio(after: Option<f64>, before: Option<f64>, base: Option<f64>) -> Op
 /// Returns the number of requests in one run.
 pub(super) fn requests_in(scenario: &Scenario) -> usize {
     Spec::of(scenario).graph.script().map_or(1, |script| script.requests.len())
-}
-
-/// Returns a percentile of the `sorted` times of `recorded` requests that were each simulated several times. It
-/// averages a window as wide as one request's repeats, so that exact repeats give the interpolated percentile of the
-/// recording.
-fn percentile_of_repeats(sorted: &[f64], recorded: f64, share: f64) -> f64 {
-    let width = sorted.len() as f64 / recorded;
-    let start = share * (recorded - 1.0) * width;
-    let overlap = |rank: f64| ((rank + 1.0).min(start + width) - rank.max(start)).max(0.0);
-    sorted.iter().enumerate().map(|(rank, time)| time * overlap(rank as f64)).sum::<f64>() / width
 }

@@ -5,16 +5,14 @@
 //! sequence of branches and loop rounds that it takes, which a handwritten workflow may draw at random.
 
 use crate::experiment::PointResult;
-use crate::prediction::what_if::workflow::limits::LimitUse;
+use crate::experiment::requests::{Demand, LimitUse, PoolTime, RequestFigure, exact, undersampled_step};
 use crate::prediction::what_if::workflow::question::{Question, RequestFigures, requests_in};
 use crate::prediction::what_if::workflow::ranges::{self, Doubt, ReadingRanges, TimeRanges};
 use crate::problem::Problems;
-use crate::scenario::RecordedRuns;
+use crate::scenario::{RareStep, RecordedRuns};
+use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::Fallibility;
-
-/// The most requests that are sampled to estimate the use of a rate limit, if their paths are drawn at random.
-const SAMPLED_PATHS: usize = 400;
 
 /// The time, cost and limits of the requests at one point of a sweep.
 #[doc(hidden)]
@@ -36,8 +34,10 @@ pub struct WorkflowRow {
     pub bounds: TimeRanges,
     /// The number of requests that arrive per minute. `None` without load.
     pub rate: Option<f64>,
-    /// The allowances of rate limits that the requests use.
-    pub limits: Vec<LimitUse>,
+    /// What the requests demand of each pool, tool, server and rate limit.
+    pub demands: Vec<Demand>,
+    /// A step that matters, and that the runs drew too rarely.
+    pub rare_step: Option<RareStep>,
     /// The maximum number of attempts at a call.
     pub attempts: u32,
     /// The largest number of items that the point sets, or 1 if it sets none. That many steps can run at once.
@@ -65,11 +65,8 @@ impl WorkflowRow {
         let samples_paths = has_drawn_paths && row.runs > 1;
         let has_percentiles = rate.is_some() || samples_recorded_requests || samples_paths;
 
-        // Requests that take different paths use a rate limit very differently.
-        let requests_to_sample = if has_drawn_paths { SAMPLED_PATHS.min(row.runs) } else { recorded_requests };
-
         let has_no_errors = scenario.team[0].profile.fallibility == Fallibility::default();
-        let cut_off_share = if has_drawn_paths && has_no_errors { share_cut_off(row) } else { None };
+        let cut_off_share = if has_drawn_paths && has_no_errors { share_cut_off(&scenario, row) } else { None };
 
         let figures = RequestFigures::of(row, requests);
         let main_time_index = main_time(has_percentiles);
@@ -87,7 +84,8 @@ impl WorkflowRow {
             doubt,
             bounds: TimeRanges::default(),
             rate,
-            limits: LimitUse::all(&scenario, requests_to_sample),
+            demands: Demand::all(&scenario, PoolTime::UnderLoad),
+            rare_step: undersampled_step(&scenario, row.runs as u64),
             attempts: Spec::of(&scenario).rules.provider.retry.attempts,
             widest: Question::widest(&point),
             cut_off_share,
@@ -114,21 +112,47 @@ impl WorkflowRow {
         self.bounds[main_time(self.has_percentiles)]
     }
 
-    /// Returns the most requests per minute that the rate limits allow.
+    /// Returns the allowances of rate limits that the requests use.
+    pub fn limits(&self) -> Vec<LimitUse> {
+        Demand::limits(&self.demands)
+    }
+
+    /// Returns the demand on the resource that limits the load.
+    pub fn tightest(&self) -> Option<&Demand> {
+        Demand::tightest(&self.demands)
+    }
+
+    /// Returns the most requests per minute that the tightest resource allows.
     pub fn sustained(&self) -> Option<f64> {
-        LimitUse::tightest(&self.limits).map(LimitUse::sustained)
+        self.tightest().map(|demand| demand.sustained)
+    }
+
+    /// Returns true if requests arrive faster than some resource serves them.
+    pub fn exceeds_capacity(&self) -> bool {
+        self.demands.iter().any(|demand| demand.is_overloaded)
     }
 
     /// Returns true if so many requests fail that the percentiles and the cost would mislead.
-    pub fn is_overloaded(&self) -> bool {
+    pub fn fails_too_often(&self) -> bool {
         self.has_percentiles && self.figures.fails_too_often()
+    }
+
+    /// Returns true if the requests beyond the capacity wait, so that the times depend on the length of the run.
+    pub fn has_growing_queue(&self) -> bool {
+        self.exceeds_capacity() && !self.fails_too_often()
+    }
+
+    /// Returns true if the times of the row must not be quoted.
+    pub fn is_overloaded(&self) -> bool {
+        self.exceeds_capacity() || self.fails_too_often()
     }
 }
 
 /// Returns the share of requests in which a loop was cut off. The runs must have no simulated errors, because then
 /// nothing else lowers the quality.
-fn share_cut_off(result: &PointResult) -> Option<f64> {
-    result.metric("quality").map(|quality| 1.0 - quality.mean)
+fn share_cut_off(scenario: &Scenario, result: &PointResult) -> Option<f64> {
+    let sampled = result.metric("quality")?.mean;
+    Some(1.0 - exact(scenario, RequestFigure::Success).unwrap_or(sampled))
 }
 
 /// Returns the index in [`RequestFigures::times`] of a row's main time, which is the time that the row is judged by.

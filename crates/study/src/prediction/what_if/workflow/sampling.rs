@@ -12,6 +12,7 @@
 //! mean burden is 1.25 thus has the capacity divided by 1.25.
 
 use crate::engine::{Keys, Purpose, key_of, math};
+use crate::experiment::requests::Demand;
 use crate::scaling::stats::quantile;
 
 /// Fewer recorded requests give no interval.
@@ -32,14 +33,6 @@ const Z_90: f64 = 1.645;
 const ROUND_TO_HUNDREDS_ABOVE: f64 = 200.0;
 /// Prevents a division by zero for a resample whose values are all equal.
 const MIN_STANDARD_DEVIATION: f64 = 1e-6;
-
-/// The demand of the requests on one bottleneck: a rate limit, a server or a set of slots.
-pub(super) struct Demand {
-    /// The requests per minute that use it up.
-    pub(super) sustained: f64,
-    /// What each simulated request uses of it.
-    pub(super) by_request: Vec<f64>,
-}
 
 /// The 90 % interval of a capacity, in requests per minute.
 #[derive(Clone, Copy, Debug)]

@@ -9,10 +9,8 @@ use crate::prediction::what_if::as_workload::MISS;
 use crate::prediction::what_if::workflow::question::{Question, RequestFigures};
 use crate::prediction::what_if::workflow::ranges::TimeRanges;
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
-use crate::prediction::what_if::workflow::sampling::Demand;
 use crate::scaling::sharing::Sharing;
 use crate::scenario::{ModelSharing, RecordedRuns, ScenarioFile, servers_text};
-use crate::simulation::Scenario;
 use crate::spec::{ServerSpec, Spec};
 
 /// The model servers of a scenario, and what the recording says about them.
@@ -38,8 +36,6 @@ pub struct ServerFindings {
     /// Set if the recording leaves open whether servers are shared, and sharing would notably change the time of a row.
     /// Holds the models in question, and the index of the row whose time changes most.
     pub open: Option<(Vec<ModelSharing>, usize)>,
-    /// For each row, the most requests per minute that its servers can answer. `None` without load or without servers.
-    pub sustained: Vec<Option<f64>>,
 }
 
 impl ServerFindings {
@@ -53,7 +49,6 @@ impl ServerFindings {
         let mut findings = ServerFindings {
             servers,
             is_on_axis: question.sweep.axes().iter().any(|axis| axis.path.starts_with("servers")),
-            sustained: rows.iter().enumerate().map(|(number, row)| sustained_rate(question, number, row)).collect(),
             ..ServerFindings::default()
         };
         if let Some(runs) = runs {
@@ -98,16 +93,6 @@ fn simulate_possible_sharing(
     let (models, file) = on_slowest_servers(question.file, known_servers, has_load)?;
     let most_affected_row = widen_bounds(Question { file: &file, ..question }, rows)?;
     Some((models, most_affected_row))
-}
-
-/// Returns the most requests per minute that the servers of a row can answer; `None` without load or without servers.
-fn sustained_rate(question: Question<'_>, number: usize, row: &WorkflowRow) -> Option<f64> {
-    let has_load = row.rate.is_some();
-    if !has_load {
-        return None;
-    }
-    let scenario = question.scenario(&question.sweep.point(number), &[])?;
-    demands(&scenario).iter().map(|demand| demand.sustained).reduce(f64::min)
 }
 
 /// Returns the models that may share a server but have none among the `known` servers. Also returns the scenario with
@@ -166,31 +151,4 @@ fn ranges_between(unshared: &RequestFigures, shared: Option<&RequestFigures>) ->
         let shared_s = shared?.times[index]?;
         Some((unshared_s.min(shared_s), unshared_s.max(shared_s)))
     })
-}
-
-/// Returns the seconds of work that the requests give each server, and the requests per minute that keep it full.
-pub(super) fn demands(scenario: &Scenario) -> Vec<Demand> {
-    let Spec { rules, graph, .. } = Spec::of(scenario);
-    let Some(script) = graph.script() else { return Vec::new() };
-    if rules.servers.is_empty() {
-        return Vec::new();
-    }
-
-    // Seconds, by server and then by request.
-    let mut work = vec![vec![0.0; script.requests.len()]; rules.servers.len()];
-    for (task, step) in graph.tasks().iter().zip(&script.steps).filter(|(_, step)| step.is_call) {
-        let model = step.model.map(|model| &*script.models[model as usize]);
-        if let Some(server) = ServerSpec::serving(&rules.servers, model) {
-            // During the gap before the call, the program works and the server does not.
-            let call_time = task.recorded.unwrap_or_default().time - step.gap;
-            work[server][step.request as usize] += call_time.as_secs();
-        }
-    }
-
-    let demands = rules.servers.iter().zip(work).map(|(spec, by_request)| {
-        let seconds = by_request.iter().sum::<f64>() / by_request.len() as f64;
-        Demand { sustained: 60.0 * spec.server.greatest_speedup() / seconds, by_request }
-    });
-    // A server that gets no work has no finite rate, and limits nothing.
-    demands.filter(|demand| demand.sustained.is_finite()).collect()
 }

@@ -5,11 +5,13 @@
 //! | `tree` | the types, and what can be read off them |
 //! | `read` | from the document to the tree, with its checks |
 //! | `size` | how many steps a request has, and how many run at once |
+//! | `expect` | how often each step runs, and what it reads, on average |
 //! | `unroll` | from the tree to the tasks of one request |
 //! | `align` | the same random numbers for the parts that two designs share |
 //! | `notes` | settings that do less than they seem to |
 
 mod align;
+mod expect;
 mod notes;
 mod read;
 mod size;

@@ -162,6 +162,7 @@ impl Reader<'_, '_> {
             key: self.steps.len() as u64,
             seconds: Sampler::new(&seconds),
             written_time: time.to_string(),
+            mean_seconds: seconds.mean(),
             is_random: !seconds.is_constant(),
             input: tokens("input").unwrap_or(0),
             output: tokens("output").unwrap_or(0),

@@ -33,6 +33,7 @@ pub(super) struct Step {
     pub(super) seconds: Sampler,
     /// The value of `time`, by which the step is recognised in another design.
     pub(super) written_time: String,
+    pub(super) mean_seconds: f64,
     /// True unless `seconds` is constant.
     pub(super) is_random: bool,
     /// The tokens of the step's own prompt, without the history.
@@ -186,6 +187,21 @@ impl Design {
 
     pub(in crate::scenario::workflow) fn has_drawn_times(&self) -> bool {
         self.steps.iter().any(|step| step.is_random)
+    }
+
+    /// Returns true if the output of a step replaces the context. `is_chat` is true among the speakers of a chat.
+    pub(super) fn replaces_context(&self, step: &Step, is_chat: bool) -> bool {
+        step.is_call() && (step.compacts || (self.history == History::Previous && !is_chat))
+    }
+
+    /// Returns true for a stage of `per: item` that has only tools without `returns`. Such tools are assumed to pass on
+    /// their input, once for each item.
+    pub(super) fn passes_on_input(&self, stage: &[Entry]) -> bool {
+        let is_bare_tool = |entry: &Entry| match entry.body {
+            Body::Step(step) => !self.steps[step].is_call() && self.steps[step].returns.is_none(),
+            _ => false,
+        };
+        self.history == History::Previous && stage.iter().all(is_bare_tool)
     }
 
     /// Returns true if an entry of the outer list has this value of `per`.

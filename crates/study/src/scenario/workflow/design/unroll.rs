@@ -152,13 +152,7 @@ impl<'a> Unroller<'a> {
             unroller.sequence(stage, Instance::OUTERMOST.nth(item), child);
         });
 
-        // A tool without `returns` is assumed to pass on its input, once for each item.
-        let steps = &self.design.steps;
-        let is_bare_tool = |entry: &Entry| match entry.body {
-            Body::Step(step) => !steps[step].is_call() && steps[step].returns.is_none(),
-            _ => false,
-        };
-        if self.design.history == History::Previous && stage.iter().all(is_bare_tool) {
+        if self.design.passes_on_input(stage) {
             branch.added_tokens = context_before.saturating_mul(count as u32);
         }
     }
@@ -275,8 +269,7 @@ impl<'a> Unroller<'a> {
             let context = if history == History::Nothing { 0 } else { branch.context() };
             usage.input = Some(step.input.saturating_add(context));
             usage.output = Some(step.output);
-            let replaces_context = step.compacts || (history == History::Previous && !self.is_chat);
-            if replaces_context {
+            if self.design.replaces_context(step, self.is_chat) {
                 branch.inherited_tokens = 0;
                 branch.added_tokens = 0;
             }

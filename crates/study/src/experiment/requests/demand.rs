@@ -1,0 +1,402 @@
+//! Computes the requests a minute that each shared resource of a workflow sustains.
+//!
+//! The resources are the pool of workers, tools with slots, model servers, and the allowances of rate limits. The demand
+//! of a handwritten workflow follows from its probabilities, so it does not depend on the seed. The demand of a
+//! recording is sampled, and so is the time in a pool whose requests overlap their steps or wait inside it.
+
+use std::sync::Arc;
+
+use crate::engine::{Samplers, Time};
+use crate::experiment::oversized_calls::calls_under;
+use crate::experiment::requests::exact::takes_its_work;
+use crate::record::{Observer, WorkflowTotals};
+use crate::scaling::stats::Welford;
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::{ServerSpec, Spec};
+use crate::team::provider::CountedTokens;
+use crate::team::{CountedUse, LimitScope, Renewal};
+use crate::workload::{ExpectedStep, RecordedCost, Script, ScriptOrigin, ScriptSlots, ScriptStep, TaskGraph};
+
+const POOL_KEY: &str = "workload.requests.slots";
+/// Under load, a demand is sampled over about this many steps.
+const SAMPLED_STEPS: usize = 40_000;
+/// At most this many replications are drawn to reach [`SAMPLED_STEPS`].
+const MAX_DRAWS: usize = 200;
+/// Without load, a demand is sampled over at least this many requests.
+const SAMPLED_REQUESTS: usize = 8;
+/// A sampled utilisation within so many standard errors of 1 counts as full use.
+const STANDARD_ERRORS: f64 = 3.0;
+/// However small the sample, a utilisation further than this below 1 does not count as full use.
+const WIDEST_MARGIN: f64 = 0.05;
+/// The relative error that rounding times to microseconds can cause.
+const ROUNDING: f64 = 1e-5;
+/// Some providers count a call as at least its `max_tokens`. This is reported if it would multiply the use of an
+/// allowance by more than this factor.
+const NOTABLE_MAX_TOKENS_FACTOR: f64 = 1.05;
+
+/// Something that all requests share, and that serves only so many of them.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Bottleneck {
+    Pool,
+    Tool(String),
+    /// An index into `servers`.
+    Server(usize),
+    Limit(LimitUse),
+}
+
+impl Bottleneck {
+    /// Returns the pool or the tool whose slots a key sets.
+    pub fn with_slots_at(path: &str) -> Option<Bottleneck> {
+        if path == POOL_KEY {
+            return Some(Bottleneck::Pool);
+        }
+        Some(Bottleneck::Tool(path.strip_prefix("tools.")?.strip_suffix(".slots")?.to_owned()))
+    }
+
+    /// Returns the scenario key that sets its size.
+    pub fn key(&self) -> String {
+        match self {
+            Bottleneck::Pool => POOL_KEY.to_owned(),
+            Bottleneck::Tool(name) => format!("tools.{name}.slots"),
+            Bottleneck::Server(index) => format!("servers[{index}].slots"),
+            Bottleneck::Limit(LimitUse { index: (limit, _), .. }) => format!("rate_limits[{limit}]"),
+        }
+    }
+
+    pub fn limit(&self) -> Option<&LimitUse> {
+        if let Bottleneck::Limit(limit) = self { Some(limit) } else { None }
+    }
+}
+
+/// One allowance of a rate limit that all requests share, such as 500 calls a minute.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LimitUse {
+    /// The indices of the rate limit, and of the allowance within it.
+    pub(crate) index: (usize, usize),
+    /// The model that the limit is restricted to. `None` if the limit counts all calls of the workflow.
+    pub model: Option<String>,
+    /// What the allowance counts: `request`, `token`, `input token` or `output token`.
+    pub unit: &'static str,
+    /// The units that are allowed per minute.
+    pub per_minute: f64,
+    /// The mean number of units that a request to the workflow uses.
+    pub per_request: f64,
+    /// The mean use if each call counted as at least its recorded `max_tokens`. Set only if that is notably higher.
+    pub with_max_tokens: Option<f64>,
+}
+
+impl LimitUse {
+    /// Returns the requests per minute that use up the allowance.
+    pub fn sustained(&self) -> f64 {
+        self.per_minute / self.per_request
+    }
+
+    /// Returns the allowance that sustains the fewest requests.
+    pub fn tightest(limits: &[LimitUse]) -> Option<&LimitUse> {
+        limits.iter().min_by(|a, b| a.sustained().total_cmp(&b.sustained()))
+    }
+}
+
+/// How the time for which a request holds a worker is simulated, if it does not follow from the workflow.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum PoolTime {
+    /// With the waits that the scenario's load causes.
+    UnderLoad,
+    /// With no other request under way.
+    Alone,
+}
+
+/// The demand of the requests on one bottleneck.
+#[derive(Clone, Debug)]
+pub struct Demand {
+    pub bottleneck: Bottleneck,
+    /// `None` for a rate limit, and for a server that only slows down.
+    pub slots: Option<u32>,
+    /// The requests per minute that use it up.
+    pub sustained: f64,
+    /// The arrival rate divided by `sustained`. `None` unless the requests arrive over time.
+    pub utilisation: Option<f64>,
+    /// True if the queue grows for as long as requests arrive, or if a sample cannot rule that out.
+    pub is_overloaded: bool,
+    /// What each request of the first replication uses of it.
+    pub(crate) by_request: Vec<f64>,
+}
+
+impl Demand {
+    /// Returns the demand on each tool, server and allowance that the requests use, and then on the pool.
+    pub fn all(scenario: &Scenario, pool_time: PoolTime) -> Vec<Demand> {
+        let spec = Spec::of(scenario);
+        let Some(script) = spec.graph.script() else { return Vec::new() };
+        let meter = Meter { spec: &spec, script };
+
+        let mut demands = meter.tools();
+        demands.extend(meter.servers());
+        demands.extend(meter.limits());
+        demands.extend(meter.pool(pool_time));
+        // An unused resource sustains any load, and a limit sustains none if every call fails.
+        demands.retain(|demand| demand.sustained.is_finite() && demand.sustained > 0.0);
+        demands
+    }
+
+    /// Returns the demand that limits the load. Waiting for another overloaded resource also fills the pool, so the
+    /// pool is then passed over.
+    pub fn tightest(demands: &[Demand]) -> Option<&Demand> {
+        let is_pool = |demand: &Demand| demand.bottleneck == Bottleneck::Pool;
+        let has_inner_overload = demands.iter().any(|demand| demand.is_overloaded && !is_pool(demand));
+        let candidates = demands.iter().filter(|demand| !(has_inner_overload && is_pool(demand)));
+        candidates.min_by(|a, b| b.is_overloaded.cmp(&a.is_overloaded).then(a.sustained.total_cmp(&b.sustained)))
+    }
+
+    /// Returns the allowances of rate limits among some demands.
+    pub fn limits(demands: &[Demand]) -> Vec<LimitUse> {
+        demands.iter().filter_map(|demand| demand.bottleneck.limit()).cloned().collect()
+    }
+}
+
+/// One execution of a step, or its mean executions in a request.
+struct StepUse {
+    step: ScriptStep,
+    uses: f64,
+    /// The time of the call or tool, without the program's gap before it.
+    seconds: f64,
+    input: f64,
+    output: f64,
+}
+
+impl StepUse {
+    fn once(step: ScriptStep, cost: RecordedCost) -> StepUse {
+        let seconds = (cost.time - step.gap).as_secs();
+        StepUse { step, uses: 1.0, seconds, input: cost.input_tokens.into(), output: cost.output_tokens.into() }
+    }
+
+    fn expected(&ExpectedStep { step, uses, seconds, input, output, .. }: &ExpectedStep) -> StepUse {
+        StepUse { step, uses, seconds, input, output }
+    }
+
+    /// Returns the tokens that an allowance counts.
+    fn tokens(&self, counted: CountedTokens) -> f64 {
+        let cached = self.uses * f64::from(self.step.cache_read);
+        let kinds =
+            [(counted.input, (self.input - cached).max(0.0)), (counted.cached, cached), (counted.output, self.output)];
+        let tokens: f64 = kinds.into_iter().map(|(is_counted, tokens)| if is_counted { tokens } else { 0.0 }).sum();
+        tokens.max(self.uses * counted.reserved(&self.step) as f64)
+    }
+}
+
+/// What a step uses of one resource.
+type Weight<'a> = &'a dyn Fn(&StepUse) -> f64;
+
+/// What a request uses of one resource.
+struct Amount {
+    mean: f64,
+    /// The share of `mean` by which a sample may be too low.
+    relative_error: f64,
+    /// The amount of each request of the first replication.
+    by_request: Vec<f64>,
+}
+
+/// Measures the demands of one scenario.
+struct Meter<'a> {
+    spec: &'a Spec<'a>,
+    script: &'a Script,
+}
+
+impl Meter<'_> {
+    fn tools(&self) -> Vec<Demand> {
+        let mut demands = Vec::new();
+        for ((name, slots), tool) in self.script.slots.tools.iter().zip(0..) {
+            let seconds = self.amount(&|used| if used.step.limited_tool == Some(tool) { used.seconds } else { 0.0 });
+            demands.push(self.demand(Bottleneck::Tool(name.clone()), Some(*slots), 60.0 * f64::from(*slots), seconds));
+        }
+        demands
+    }
+
+    fn servers(&self) -> Vec<Demand> {
+        let servers = &self.spec.rules.servers;
+        let mut demands = Vec::new();
+        for (index, ServerSpec { server, .. }) in servers.iter().enumerate() {
+            let seconds = self.amount(&|used| {
+                let model = used.step.model.map(|model| &*self.script.models[model as usize]);
+                let is_served = used.step.is_call && ServerSpec::serving(servers, model) == Some(index);
+                if is_served { used.seconds } else { 0.0 }
+            });
+            demands.push(self.demand(
+                Bottleneck::Server(index),
+                server.slots,
+                60.0 * server.greatest_speedup(),
+                seconds,
+            ));
+        }
+        demands
+    }
+
+    fn limits(&self) -> Vec<Demand> {
+        let limits = self.spec.rules.provider.limits.iter().enumerate();
+        let shared = limits.filter(|(_, limit)| limit.scope == LimitScope::Team);
+        let allowances =
+            shared.flat_map(|(index, limit)| (0..limit.allows.len()).map(move |allowance| (index, allowance)));
+        allowances.map(|(limit, allowance)| self.allowance(limit, allowance)).collect()
+    }
+
+    fn allowance(&self, limit_index: usize, allowance_index: usize) -> Demand {
+        let provider = &self.spec.rules.provider;
+        let limit = &provider.limits[limit_index];
+        let allowance = &limit.allows[allowance_index];
+        let counted = provider.counting.get(limit_index, allowance_index);
+        let profile = &self.spec.team[0].profile.name;
+        let applies = calls_under(self.script, limit, profile);
+        let tokens = |counted| self.amount(&|used| if applies(&used.step) { used.tokens(counted) } else { 0.0 });
+
+        // Failed attempts count as requests too.
+        let attempts = 1.0 / ((1.0 - provider.errors.rate) * (1.0 - provider.errors.timeout_rate));
+        let (unit, amount) = match allowance.counts {
+            CountedUse::Requests => {
+                ("request", self.amount(&|used| if applies(&used.step) { attempts * used.uses } else { 0.0 }))
+            }
+            CountedUse::Tokens => (token_unit(counted), tokens(counted)),
+        };
+
+        // The effect of `max_tokens` is estimated only for a token bucket that counts both input and output.
+        let counts_all_tokens = allowance.counts == CountedUse::Tokens && counted.input && counted.output;
+        let mut with_max_tokens = None;
+        if counts_all_tokens && matches!(allowance.renewal, Renewal::Bucket { .. }) {
+            let reserved = tokens(CountedTokens { max_tokens: true, ..counted }).mean;
+            with_max_tokens = (reserved > NOTABLE_MAX_TOKENS_FACTOR * amount.mean).then_some(reserved);
+        }
+
+        let per_minute = match allowance.renewal {
+            Renewal::Window { every } => allowance.amount as f64 / (every.as_secs() / 60.0),
+            Renewal::Bucket { .. } => allowance.amount as f64,
+        };
+        let limit_use = LimitUse {
+            index: (limit_index, allowance_index),
+            model: if limit.covers(profile) { None } else { limit.model.clone() },
+            unit,
+            per_minute,
+            per_request: amount.mean,
+            with_max_tokens,
+        };
+        self.demand(Bottleneck::Limit(limit_use), None, per_minute, amount)
+    }
+
+    fn pool(&self, pool_time: PoolTime) -> Option<Demand> {
+        let slots = self.script.slots.requests?;
+        let work: Weight<'_> = &|used| used.seconds + used.uses * used.step.gap.as_secs();
+        let mut seconds = self.amount(work);
+
+        // The simulation gives only the ratio of the time in the pool to the work, which a rare step hardly moves.
+        let is_held_for_its_work = self.script.expected().is_some_and(|expected| takes_its_work(self.spec, expected));
+        if !is_held_for_its_work {
+            let mut sampled_work = Welford::default();
+            let mut held = Welford::default();
+            for (graph, replication) in self.graphs().zip(0..) {
+                for request in amounts_by_request(&graph, work) {
+                    sampled_work.push(request);
+                }
+                held.push(self.simulate_seconds_in_pool(graph, replication, pool_time));
+            }
+            seconds.mean *= held.mean() / sampled_work.mean();
+            seconds.relative_error = relative_error(&sampled_work);
+        }
+        Some(self.demand(Bottleneck::Pool, Some(slots), 60.0 * f64::from(slots), seconds))
+    }
+
+    /// Returns the mean seconds for which a request of a graph holds a worker.
+    fn simulate_seconds_in_pool(&self, mut graph: Arc<TaskGraph>, replication: u64, pool_time: PoolTime) -> f64 {
+        if pool_time == PoolTime::Alone {
+            graph = Arc::new(graph.with_slots(ScriptSlots { requests: Some(1), ..self.script.slots.clone() }));
+        }
+        let spec = Spec { graph: &graph, ..self.spec.clone() };
+        let mut observer = TimeInPool::default();
+        Simulator::compile(spec.clone(), &Samplers::default()).run(spec.architecture, replication, &mut observer);
+        observer.mean.as_secs()
+    }
+
+    /// Returns the demand on a bottleneck that supplies `per_minute` units.
+    fn demand(&self, bottleneck: Bottleneck, slots: Option<u32>, per_minute: f64, amount: Amount) -> Demand {
+        let sustained = per_minute / amount.mean;
+        // Without time between the arrivals, all requests arrive at once.
+        let rate =
+            self.spec.rules.requests.as_ref().map(|load| 60.0 / load.interarrival).filter(|rate| rate.is_finite());
+        let utilisation = rate.map(|rate| rate / sustained);
+
+        // At exactly full use, only equal requests that arrive like clockwork form no queue. Half of all samples then
+        // give a utilisation below 1, so the threshold is lowered by the sampling error.
+        let are_equal = amount.by_request.iter().all(|used| (used / amount.by_request[0] - 1.0).abs() < ROUNDING);
+        let is_clockwork = are_equal && has_even_arrivals(self.script);
+        let highest = if is_clockwork { 1.0 + ROUNDING } else { 1.0 - amount.relative_error.max(ROUNDING) };
+        let is_overloaded = utilisation.is_some_and(|utilisation| utilisation > highest);
+        Demand { bottleneck, slots, sustained, utilisation, is_overloaded, by_request: amount.by_request }
+    }
+
+    /// Returns what a request uses of a resource.
+    fn amount(&self, weight: Weight<'_>) -> Amount {
+        let by_request = amounts_by_request(self.spec.graph, weight);
+        if let Some(expected) = self.script.expected() {
+            let mean = expected.total(|step| weight(&StepUse::expected(step)));
+            return Amount { mean, relative_error: 0.0, by_request };
+        }
+
+        let amounts: Welford = self.graphs().flat_map(|graph| amounts_by_request(&graph, weight)).collect();
+        Amount { mean: amounts.mean(), relative_error: relative_error(&amounts), by_request }
+    }
+
+    /// Returns the graphs of the replications that a sample covers.
+    fn graphs(&self) -> impl Iterator<Item = Arc<TaskGraph>> {
+        let spec = self.spec;
+        let count = match (spec.graphs, &self.script.origin) {
+            (None, _) => 1,
+            // With a multiple of the recorded requests, all of them weigh the same.
+            (_, ScriptOrigin::Recorded { runs, .. }) if spec.rules.requests.is_none() => {
+                SAMPLED_REQUESTS.next_multiple_of(*runs)
+            }
+            _ => SAMPLED_STEPS.div_ceil(spec.graph.len()).min(MAX_DRAWS),
+        };
+        (0..count as u64).map(move |replication| match spec.graphs {
+            Some(source) => source.graph(spec.seed, replication),
+            None => Arc::clone(spec.graph),
+        })
+    }
+}
+
+/// Returns what each request of a graph uses of a resource.
+fn amounts_by_request(graph: &TaskGraph, weight: Weight<'_>) -> Vec<f64> {
+    let Some(script) = graph.script() else { return Vec::new() };
+    let mut amounts = vec![0.0; script.requests.len()];
+    for (task, &step) in graph.tasks().iter().zip(&script.steps) {
+        amounts[step.request as usize] += weight(&StepUse::once(step, task.recorded.unwrap_or_default()));
+    }
+    amounts
+}
+
+fn relative_error(amounts: &Welford) -> f64 {
+    (amounts.half_width(STANDARD_ERRORS) / amounts.mean()).min(WIDEST_MARGIN)
+}
+
+/// Returns true if all gaps between successive requests are equal.
+fn has_even_arrivals(script: &Script) -> bool {
+    script.requests.windows(3).all(|three| three[1].arrival - three[0].arrival == three[2].arrival - three[1].arrival)
+}
+
+/// Returns the name of the tokens that an allowance counts.
+fn token_unit(counted: CountedTokens) -> &'static str {
+    if !counted.input {
+        "output token"
+    } else if counted.output {
+        "token"
+    } else {
+        "input token"
+    }
+}
+
+/// Captures the mean time for which the requests of a run are being served.
+#[derive(Default)]
+struct TimeInPool {
+    mean: Time,
+}
+
+impl Observer for TimeInPool {
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.mean = totals.under_way;
+    }
+}

@@ -1,0 +1,99 @@
+//! Decides which figures of a request follow from the probabilities of a handwritten workflow.
+//!
+//! A figure is exact only if the scenario has none of the mechanisms that can change it. The tests here list the
+//! harmless mechanisms, so that a new one makes the figures sampled.
+
+use crate::experiment::requests::figure::RequestFigure;
+use crate::scenario::{RareStep, SampleSize};
+use crate::simulation::Scenario;
+use crate::spec::{Pacing, ProviderSpec, Rules, Spec};
+use crate::team::{Fallibility, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
+use crate::workload::ExpectedRequest;
+
+/// Returns a figure of a scenario's requests, or `None` if it must be sampled.
+pub fn exact(scenario: &Scenario, figure: RequestFigure) -> Option<f64> {
+    exact_in(&Spec::of(scenario), figure)
+}
+
+/// Returns the default number of runs of one point of a handwritten workflow.
+pub fn needed_runs(scenario: &Scenario) -> Option<u64> {
+    Some(SampleSize::new(scenario.graph.script()?, 1)?.runs())
+}
+
+/// Returns the rarest step that matters, if `runs` runs draw it too rarely for the sampled figures.
+pub fn undersampled_step(scenario: &Scenario, runs: u64) -> Option<RareStep> {
+    RareStep::among(scenario.graph.script()?, runs)
+}
+
+pub(super) fn exact_in(spec: &Spec<'_>, figure: RequestFigure) -> Option<f64> {
+    let script = spec.graph.script()?;
+    let expected = script.expected()?;
+    if !runs_each_step_once(spec) {
+        return None;
+    }
+
+    match figure {
+        RequestFigure::Mean => {
+            let waits_for_pool = script.slots.requests.is_some_and(|slots| (slots as usize) < script.requests.len());
+            (!waits_for_pool && takes_its_work(spec, expected)).then(|| expected.work())
+        }
+        RequestFigure::Cost => expected.has_flat_prices.then(|| expected.cost()),
+        RequestFigure::Calls => Some(expected.calls()),
+        RequestFigure::Tokens => Some(expected.tokens()),
+        RequestFigure::Success => Some(expected.success),
+        RequestFigure::P50 | RequestFigure::P95 | RequestFigure::P99 => None,
+    }
+}
+
+/// Returns true if all runs of a scenario are equal: they have the same steps, and nothing else is random.
+pub(super) fn has_equal_runs(spec: &Spec<'_>) -> bool {
+    spec.graphs.is_none() && runs_each_step_once(spec) && has_stated_times(spec)
+}
+
+/// Returns true if the time of a request that has started is the sum of its steps: they neither overlap nor wait.
+pub(super) fn takes_its_work(spec: &Spec<'_>, expected: &ExpectedRequest) -> bool {
+    let rules = &spec.rules;
+    let concurrency = rules.requests.as_ref().map_or(spec.team.len(), |pool| pool.slots as usize);
+    let is_serial = concurrency.min(expected.widest) <= 1;
+
+    // One step at a time never waits for a slot, unless there are other requests.
+    let has_tool_slots = spec.graph.script().is_some_and(|script| !script.slots.tools.is_empty());
+    let waits_for_slots = rules.requests.is_some() && (has_tool_slots || !rules.servers.is_empty());
+    let waits_for_limits = !rules.provider.limits.is_empty() || !rules.provider.quotas.is_empty();
+
+    is_serial && !waits_for_slots && !waits_for_limits && runs_each_step_once(spec) && has_stated_times(spec)
+}
+
+/// Returns true if every step succeeds at its first attempt, with the tokens that the workflow gives it.
+fn runs_each_step_once(spec: &Spec<'_>) -> bool {
+    let rules = &*spec.rules;
+    let harmless = Rules {
+        requests: rules.requests.clone(),
+        servers: rules.servers.clone(),
+        provider: ProviderSpec { errors: ProviderSpec::default().errors, ..rules.provider.clone() },
+        ..Rules::default()
+    };
+    let refuses_calls = rules.provider.limits.iter().any(|limit| limit.when_limited != WhenLimited::Wait);
+    let is_plain_team = spec.architecture_name == "self_claim" && spec.pacing == Pacing::Async;
+
+    *rules == harmless
+        && !refuses_calls
+        && is_plain_team
+        && all_profiles(spec, |profile| {
+            profile.fallibility == Fallibility::default() && profile.tokens == Tokens::default()
+        })
+}
+
+/// Returns true if the team adds nothing to the time of a step.
+fn has_stated_times(spec: &Spec<'_>) -> bool {
+    spec.resources.is_empty()
+        && all_profiles(spec, |profile| {
+            profile.tool.is_none()
+                && profile.variation == Variation::default()
+                && profile.reading == ReadingSpeed::default()
+        })
+}
+
+fn all_profiles(spec: &Spec<'_>, test: fn(&Profile) -> bool) -> bool {
+    spec.team.iter().all(|agent| test(&agent.profile))
+}

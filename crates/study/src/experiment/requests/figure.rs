@@ -1,0 +1,115 @@
+//! The figures of a request, and a value with its interval.
+
+use crate::scaling::{Interval, Summary};
+
+/// A figure of the requests of a point. Each is a row of `METRICS`, whose mean is taken over all requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RequestFigure {
+    Mean,
+    P50,
+    P95,
+    P99,
+    Cost,
+    Calls,
+    Tokens,
+    Success,
+}
+
+impl RequestFigure {
+    pub const ALL: [RequestFigure; 8] = [
+        RequestFigure::Mean,
+        RequestFigure::P50,
+        RequestFigure::P95,
+        RequestFigure::P99,
+        RequestFigure::Cost,
+        RequestFigure::Calls,
+        RequestFigure::Tokens,
+        RequestFigure::Success,
+    ];
+
+    /// Returns the name of the metric.
+    pub const fn name(self) -> &'static str {
+        match self {
+            RequestFigure::Mean => "request_mean_s",
+            RequestFigure::P50 => "request_p50_s",
+            RequestFigure::P95 => "request_p95_s",
+            RequestFigure::P99 => "request_p99_s",
+            RequestFigure::Cost => "request_cost",
+            RequestFigure::Calls => "request_calls",
+            RequestFigure::Tokens => "request_tokens",
+            RequestFigure::Success => "request_success",
+        }
+    }
+
+    pub fn named(metric: &str) -> Option<RequestFigure> {
+        RequestFigure::ALL.into_iter().find(|figure| figure.name() == metric)
+    }
+
+    /// Returns the share of the requests that a percentile covers, or `None` for a mean.
+    pub fn share(self) -> Option<f64> {
+        match self {
+            RequestFigure::P50 => Some(0.5),
+            RequestFigure::P95 => Some(0.95),
+            RequestFigure::P99 => Some(0.99),
+            _ => None,
+        }
+    }
+
+    /// Returns true if the value need not be in the middle of its interval. The `Summary` of such a figure keeps the
+    /// ends of the interval in `min` and `max`.
+    pub(crate) fn has_skewed_interval(self) -> bool {
+        self.share().is_some() || self == RequestFigure::Success
+    }
+}
+
+/// A value with its 95 % interval. An end that the runs do not bound is infinite, and an exact value equals both ends.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Estimate {
+    pub value: f64,
+    pub low: f64,
+    pub high: f64,
+}
+
+impl Estimate {
+    pub(crate) fn exact(value: f64) -> Estimate {
+        Estimate::around(value, 0.0)
+    }
+
+    pub(crate) fn around(value: f64, half_width: f64) -> Estimate {
+        Estimate { value, low: value - half_width, high: value + half_width }
+    }
+
+    pub fn is_exact(self) -> bool {
+        self.low >= self.high
+    }
+
+    /// Returns the narrowest symmetric interval that contains this one.
+    pub fn interval(self) -> Interval {
+        Interval { estimate: self.value, half_width: (self.value - self.low).max(self.high - self.value) }
+    }
+
+    /// Replaces the mean of a summary and its interval. The other parts still describe the runs.
+    pub(crate) fn store(self, figure: RequestFigure, summary: &mut Summary) {
+        summary.mean = self.value;
+        summary.half_width = (self.high - self.low) / 2.0;
+        if figure.has_skewed_interval() {
+            summary.min = self.low;
+            summary.max = self.high;
+        }
+    }
+
+    /// Reads what [`Estimate::store`] has written.
+    pub(crate) fn stored_in(summary: &Summary, figure: RequestFigure) -> Estimate {
+        if figure.has_skewed_interval() {
+            Estimate { value: summary.mean, low: summary.min, high: summary.max }
+        } else {
+            summary.interval().into()
+        }
+    }
+}
+
+impl From<Interval> for Estimate {
+    fn from(interval: Interval) -> Estimate {
+        Estimate::around(interval.estimate, interval.half_width)
+    }
+}

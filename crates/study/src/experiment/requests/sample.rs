@@ -1,0 +1,210 @@
+//! The requests of all runs of a point, and the figures that are pooled from them.
+//!
+//! A percentile of all requests is not the mean of each run's percentile: if 4 % of the requests take 20 minutes, many
+//! runs have a p95 of 20 minutes, but the true p95 is that of the fast requests.
+
+use crate::engine::{Time, math};
+use crate::experiment::requests::exact::{exact_in, has_equal_runs};
+use crate::experiment::requests::figure::{Estimate, RequestFigure};
+use crate::experiment::requests::histogram::{BATCHES, RankedTimes, TimeHistogram};
+use crate::record::{AddedFigure, Ending, Metrics};
+use crate::scaling::stats::{Welford, t95};
+use crate::scaling::{Proportion, Summary};
+use crate::spec::Spec;
+use crate::workload::{ExpectedRequest, Script, ScriptOrigin};
+
+/// The half-width of the normal 95 % interval, in standard deviations.
+const Z95: f64 = 1.96;
+/// The probability that the true value lies above a 95 % interval.
+const UPPER_TAIL: f64 = 0.025;
+
+/// What is known about the requests of a point before any run.
+#[derive(Clone, Debug, PartialEq)]
+struct Prior {
+    requests_per_run: u64,
+    is_stream: bool,
+    /// The figures that follow from the workflow, in the order of [`RequestFigure::ALL`].
+    exact: [Option<f64>; RequestFigure::ALL.len()],
+    has_equal_runs: bool,
+    /// True if a request can take longer than all requests that were drawn.
+    has_random_times: bool,
+    /// The number of recorded runs that the requests repeat, if they come from a recording.
+    recorded: Option<u64>,
+    /// The share of the recorded runs that did not end in an error. A simulation does not repeat those errors.
+    answered: f64,
+}
+
+// No figure of a prior is NaN.
+impl Eq for Prior {}
+
+impl Prior {
+    /// Returns `None` unless the work is a workflow or a stream.
+    fn new(spec: &Spec<'_>) -> Option<Prior> {
+        let script = spec.graph.script();
+        let tasks = spec.graph.tasks();
+        if script.is_none() && 2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() <= tasks.len() {
+            return None;
+        }
+
+        let (recorded, answered) = match script.map(|script| &script.origin) {
+            Some(&ScriptOrigin::Recorded { runs, answered }) => (Some(runs as u64), answered),
+            _ => (None, 1.0),
+        };
+        Some(Prior {
+            requests_per_run: script.map_or(tasks.len(), |script| script.requests.len()) as u64,
+            is_stream: script.is_none(),
+            exact: RequestFigure::ALL.map(|figure| exact_in(spec, figure).filter(|value| value.is_finite())),
+            has_equal_runs: script.is_some() && has_equal_runs(spec),
+            has_random_times: script
+                .and_then(Script::expected)
+                .is_some_and(|ExpectedRequest { is_random, .. }| *is_random),
+            recorded,
+            answered,
+        })
+    }
+}
+
+/// The requests of some runs of one point. It is empty unless the work is a workflow or a stream.
+///
+/// The times cover the completed runs, as all metrics do. The requests of any other run count as failures.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RequestSample {
+    prior: Option<Box<Prior>>,
+    times: TimeHistogram,
+    /// The number of `times`, and their sum.
+    count: u64,
+    total_us: u128,
+    runs: u64,
+    unfinished_runs: u64,
+    failed: u64,
+    successes: u64,
+}
+
+impl RequestSample {
+    /// Returns a sample without runs.
+    pub(crate) fn new(spec: &Spec<'_>) -> RequestSample {
+        RequestSample { prior: Prior::new(spec).map(Box::new), ..RequestSample::default() }
+    }
+
+    /// Returns true if the work is a workflow or a stream.
+    #[inline]
+    pub(crate) fn has_requests(&self) -> bool {
+        self.prior.is_some()
+    }
+
+    pub(crate) fn is_of_stream(&self) -> bool {
+        self.prior.as_ref().is_some_and(|prior| prior.is_stream)
+    }
+
+    /// Adds a run, with the duration of each of its requests.
+    pub(crate) fn add(&mut self, replication: u64, run: &Metrics, durations: &[Time]) {
+        self.runs += 1;
+        if run.ending != Ending::Completed {
+            self.unfinished_runs += 1;
+            return;
+        }
+
+        let batch = (replication % BATCHES as u64) as usize;
+        for &time in durations {
+            self.times.add(batch, time);
+            self.total_us += u128::from(time.as_us());
+        }
+        self.count += durations.len() as u64;
+        self.failed += u64::from(run.incidents.added(AddedFigure::FailedRequests));
+        let success = if self.is_of_stream() { run.quality } else { run.request_success() };
+        self.successes += (success * durations.len() as f64).round() as u64;
+    }
+
+    /// Adds further runs of the same point.
+    pub(crate) fn append(&mut self, other: &RequestSample) {
+        if self.prior.is_none() {
+            self.prior.clone_from(&other.prior);
+        }
+        self.times.append(&other.times);
+        self.count += other.count;
+        self.total_us += other.total_us;
+        self.runs += other.runs;
+        self.unfinished_runs += other.unfinished_runs;
+        self.failed += other.failed;
+        self.successes += other.successes;
+    }
+
+    /// Returns the number of requests in the completed runs.
+    pub fn count(&self) -> u64 {
+        self.count
+    }
+
+    /// Returns a figure of all requests. `runs` summarises the same figure of each completed run.
+    pub(crate) fn estimate(&self, figure: RequestFigure, runs: &Summary) -> Option<Estimate> {
+        let prior = self.prior.as_deref().filter(|_| self.count > 0)?;
+        // The workflow does not say what a limit on the run cuts off.
+        let ran_as_written = self.unfinished_runs == 0 && self.failed == 0;
+        if ran_as_written && let Some(value) = prior.exact[figure as usize] {
+            return Some(Estimate::exact(value));
+        }
+
+        let estimate = match figure {
+            RequestFigure::P50 | RequestFigure::P95 | RequestFigure::P99 => self.percentile(figure.share()?)?,
+            RequestFigure::Mean => Estimate::around(self.total_us as f64 / self.count as f64 / 1e6, runs.half_width),
+            RequestFigure::Cost | RequestFigure::Calls | RequestFigure::Tokens => runs.interval().into(),
+            RequestFigure::Success => self.success(prior, runs),
+        };
+        Some(if prior.has_equal_runs { Estimate::exact(estimate.value) } else { estimate })
+    }
+
+    /// Returns the time that `share` of all requests do not exceed.
+    pub fn percentile(&self, share: f64) -> Option<Estimate> {
+        let prior = self.prior.as_deref().filter(|_| self.count > 0)?;
+        let times = self.times.ranked(None);
+        let value = percentile_of(&times, share, prior);
+
+        let batch_shares: Welford = self.times.shares_up_to(value).into_iter().collect();
+        if batch_shares.n() < 2 {
+            return Some(Estimate::around(value, f64::INFINITY));
+        }
+
+        // The batches give the error of the percentile's rank. Independent requests give the least possible error.
+        let independent_margin = Z95 * (share * (1.0 - share) / self.count as f64).sqrt();
+        let margin = batch_shares.half_width(t95(batch_shares.n())).max(independent_margin);
+        let low = times.nearest_rank((share - margin).max(0.0)).min(value);
+        let high = times.nearest_rank((share + margin).min(1.0)).max(value);
+
+        // In a small sample, even the longest time may well be below the percentile.
+        let may_miss_tail = prior.has_random_times && self.count as f64 * math::ln(share) > math::ln(UPPER_TAIL);
+        Some(Estimate { value, low, high: if may_miss_tail { f64::INFINITY } else { high } })
+    }
+
+    /// Returns a percentile of the requests outside one of the [`BATCHES`].
+    pub fn percentile_without(&self, batch: usize, share: f64) -> Option<f64> {
+        let prior = self.prior.as_deref()?;
+        let times = self.times.ranked(Some(batch));
+        (times.count > 0).then(|| percentile_of(&times, share, prior))
+    }
+
+    /// Returns the share of successful requests. Its interval is Wilson's, widened to the scatter between the runs.
+    fn success(&self, prior: &Prior, runs: &Summary) -> Estimate {
+        let requests = self.count + self.unfinished_runs * prior.requests_per_run;
+        let value = prior.answered * self.successes as f64 / requests as f64;
+
+        // The requests of a run that was cut off fail together, and the repeats of a recorded run add no evidence.
+        let trials = if self.unfinished_runs > 0 { self.runs } else { requests };
+        let trials = prior.recorded.map_or(trials, |recorded| trials.min(recorded));
+        let wilson = Proportion::new((value * trials as f64).round() as u64, trials);
+        let scatter = if prior.requests_per_run > 1 { runs.half_width } else { 0.0 };
+        Estimate {
+            value,
+            low: wilson.low.min(value - scatter).max(0.0),
+            high: wilson.high.max(value + scatter).min(1.0),
+        }
+    }
+}
+
+/// Returns a percentile by the rule of a single run, so that equal runs do not move it: the nearest rank under load,
+/// and otherwise the interpolation that is used for recorded requests.
+fn percentile_of(times: &RankedTimes, share: f64, prior: &Prior) -> f64 {
+    if prior.requests_per_run > 1 {
+        return times.nearest_rank(share);
+    }
+    let repeated = prior.recorded.filter(|&recorded| recorded > 1);
+    times.interpolated(share, repeated.map_or(times.count, |recorded| recorded.min(times.count)))
+}

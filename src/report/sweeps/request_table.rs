@@ -1,0 +1,182 @@
+//! The columns and sentences that describe requests: their times, their success, and the load on the tightest resource.
+//! Streams and workflows share them. Each task of a stream is a request.
+//!
+//! The times of an overloaded point depend on the length of its runs, so they are never shown.
+
+use crate::experiment::PointResult;
+use crate::experiment::requests::{LOAD_COLUMNS, Load, RequestFigure};
+use crate::problem::{Note, plural};
+use crate::report::render::number;
+use crate::report::render::table::Cell;
+use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, Spare};
+use crate::report::sweeps::point_grid::{FigureColumn, SpareColumn};
+use crate::report::sweeps::rows::{Series, Values};
+
+/// The columns of times, each with its figure, its key and its title.
+const TIMES: [(RequestFigure, &str, &str); 4] = [
+    (RequestFigure::Mean, "mean", "mean"),
+    (RequestFigure::P50, "p50", "p50"),
+    (RequestFigure::P95, "p95", "p95"),
+    (RequestFigure::P99, "p99", "p99"),
+];
+
+/// The requests of one point.
+pub(crate) struct RequestRow {
+    /// The mean, the median, and the 95th and 99th percentile. A time is `None` if it is unknown.
+    pub(crate) times: [Option<f64>; TIMES.len()],
+    /// The figure among `times` by which the point is judged.
+    pub(crate) judged: RequestFigure,
+    pub(crate) success: Option<f64>,
+    /// The requests that arrive per minute, if they arrive over time.
+    pub(crate) rate: Option<f64>,
+    pub(crate) load: Option<Load>,
+    /// The tightest resource as the subject of a sentence, such as `8 workers`.
+    pub(crate) resource: String,
+    pub(crate) is_overloaded: bool,
+}
+
+impl RequestRow {
+    /// Returns the times and the success of a point, without any load.
+    pub(crate) fn new(point: &PointResult, judged: RequestFigure) -> RequestRow {
+        let value = |figure| point.request_figure(figure).map(|estimate| estimate.value);
+        RequestRow {
+            times: TIMES.map(|(figure, ..)| value(figure)),
+            judged,
+            success: value(RequestFigure::Success),
+            rate: None,
+            load: None,
+            resource: String::new(),
+            is_overloaded: false,
+        }
+    }
+
+    fn time_cell(&self, figure: RequestFigure) -> Cell {
+        if self.is_overloaded { Cell::default() } else { Cell::shown(self.times[figure as usize], number::seconds) }
+    }
+
+    fn judged_cell(&self) -> Cell {
+        if self.is_overloaded { Cell::text("overloaded") } else { self.time_cell(self.judged) }
+    }
+}
+
+/// Formats a rate, rounded to one decimal if it is at least 1.
+pub(crate) fn rate_number(rate: f64) -> String {
+    if rate < 1.0 { number::plain(rate) } else { number::plain((rate * 10.0).round() / 10.0) }
+}
+
+/// Returns a text such as `30 requests a minute`. `noun` is the singular.
+pub(crate) fn per_minute(rate: f64, noun: &str) -> String {
+    format!("{} a minute", plural(rate_number(rate), noun))
+}
+
+/// Returns the arrival rate, and the columns of times. A time that reads like the judged one in every row is left out.
+pub(crate) fn time_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
+    let has_p95 = rows.iter().any(|row| row.judged == RequestFigure::P95);
+    let judged = if has_p95 { RequestFigure::P95 } else { RequestFigure::Mean };
+    let differs = |figure: RequestFigure| {
+        let mut known = rows.iter().filter(|row| !row.is_overloaded && row.times[figure as usize].is_some());
+        known.any(|row| row.time_cell(figure).shown != row.judged_cell().shown)
+    };
+    let has_one_time = !has_p95 && !TIMES.into_iter().any(|(figure, ..)| differs(figure));
+
+    let mut columns = vec![sparse_column(("rate", "a minute"), rows, |row| row.rate, rate_number)];
+    for (figure, key, title) in TIMES {
+        if figure == judged {
+            let title = if has_one_time { "time" } else { title };
+            columns.push(FigureColumn::new("time", title, Main, rows.iter().map(RequestRow::judged_cell).collect()));
+        } else if differs(figure) {
+            let cells = rows.iter().map(|row| row.time_cell(figure)).collect();
+            columns.push(FigureColumn::new(key, title, Spare(SpareColumn::SecondTime), cells));
+        }
+    }
+    columns
+}
+
+/// Returns the share of successful requests unless all succeed, the utilisation, and the capacity.
+pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
+    let mut columns = Vec::new();
+    if rows.iter().any(|row| row.success.is_some_and(|share| share < 1.0)) {
+        let shares = rows.iter().map(|row| row.success);
+        columns.push(FigureColumn::of(("success", "success"), Kept, shares, number::percent));
+    }
+
+    columns.push(sparse_column(
+        ("utilisation", "utilisation"),
+        rows,
+        |row| row.load?.utilisation,
+        number::whole_percent,
+    ));
+    if common(rows, capacity_key).is_none() {
+        let mut capacity = sparse_column(("sustained", "capacity"), rows, |row| Some(row.load?.sustained), rate_number);
+        // Where it is known, the utilisation tells the same in less room.
+        if rows.iter().any(|row| row.rate.is_some()) {
+            capacity.role = Spare(SpareColumn::Speedup);
+        }
+        columns.push(capacity);
+    }
+    columns
+}
+
+/// Builds a column that is blank where a row has no value.
+fn sparse_column(
+    (key, title): (&'static str, &str),
+    rows: &[RequestRow],
+    value: fn(&RequestRow) -> Option<f64>,
+    show: fn(f64) -> String,
+) -> FigureColumn {
+    let cells = rows.iter().map(|row| value(row).map_or_else(Cell::default, |value| Cell::number(value, show(value))));
+    FigureColumn::new(key, title, Kept, cells.collect())
+}
+
+/// Returns the value that all rows share, or `None` if a row lacks it or differs.
+fn common<T: PartialEq>(rows: &[RequestRow], value: impl Fn(&RequestRow) -> Option<T>) -> Option<T> {
+    let first = value(rows.first()?)?;
+    rows.iter().all(|row| value(row).as_ref() == Some(&first)).then_some(first)
+}
+
+/// Returns the tightest resource of a row, and its capacity as it is shown.
+fn capacity_key(row: &RequestRow) -> Option<(String, String)> {
+    Some((row.resource.clone(), rate_number(row.load?.sustained)))
+}
+
+/// States the arrival rate, the capacity and the utilisation, as far as they are the same in all rows and thus have no
+/// column. `noun` names a request. For example: "8 workers can serve at most 32 requests a minute; a load of 24 uses
+/// 75 % of that."
+pub(crate) fn describe_load(rows: &[RequestRow], noun: &str) -> Option<String> {
+    let first = rows.first()?;
+    let rate = common(rows, |row| row.rate.map(rate_number));
+    let Some(load) = first.load.filter(|_| common(rows, capacity_key).is_some()) else {
+        let has_capacities = rows.iter().any(|row| row.load.is_some());
+        let meaning =
+            if has_capacities { " The capacity is the most that the tightest resource can serve." } else { "" };
+        return rate.map(|rate| format!("The load is {} a minute.{meaning}", plural(rate, noun)));
+    };
+
+    let capacity = format!("{} can serve at most {}", first.resource, per_minute(load.sustained, noun));
+    Some(match (rate, load.utilisation) {
+        (Some(rate), Some(used)) => {
+            format!("{capacity}; a load of {rate} uses {} of that.", number::whole_percent(used))
+        }
+        _ => format!("{capacity}."),
+    })
+}
+
+/// States the share of successful requests, if it is the same in several rows and is not 100 %.
+pub(crate) fn describe_success(rows: &[RequestRow], noun: &str) -> Option<String> {
+    let share = common(rows, |row| row.success.map(number::percent))?;
+    (rows.len() > 1 && share != number::percent(1.0)).then(|| format!("{share} of the {noun}s succeed."))
+}
+
+/// Returns a warning for programs that read these columns of a sweep, if any row is overloaded.
+#[doc(hidden)]
+pub fn overload_note(columns: &[Series]) -> Option<Note> {
+    let [.., name] = LOAD_COLUMNS;
+    let Values::Whole(flags) = &columns.iter().find(|series| series.name == name)?.values else { return None };
+    let overloaded = flags.iter().filter(|&&flag| flag > 0).count();
+    let points = plural(flags.len(), "point");
+    let text = format!(
+        "overloaded at {overloaded} of {points} (see the column overloaded): requests arrive faster than they are \
+         served, so the times depend on the number of requests"
+    );
+    (overloaded > 0).then(|| Note::warning("overloaded", text))
+}
