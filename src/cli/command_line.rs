@@ -6,7 +6,9 @@ use clap::{CommandFactory, Parser};
 
 use crate::cli::args::{self, Global};
 use crate::cli::forecast::ForecastArgs;
-use crate::cli::{baseline, check, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep};
+use crate::cli::{
+    agent_flags, baseline, check, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep,
+};
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
@@ -36,5 +38,5 @@ pub(super) fn definition() -> clap::Command {
         .mut_subcommand("new", |new| {
             new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
         });
-    help::grouped(root)
+    help::grouped(agent_flags::declare(root).mut_subcommand("sweep", help::with_sweep_headings))
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use clap::Command;
+use clap::{Arg, Command};
 
 /// Example commands. Their input files are built in, so they work in any folder.
 const EXAMPLES: &str = "  \
@@ -86,4 +86,26 @@ fn commands_in_group<'a>(root: &'a Command, names: &[&str]) -> Vec<&'a Command> 
 
 fn is_grouped(command: &Command) -> bool {
     GROUPS.iter().any(|(_, names)| names.contains(&command.get_name()))
+}
+
+/// The headings of `sweep --help`, with their options. The options that are not named here come first.
+const SWEEP_HEADINGS: [(&str, &str); 4] = [
+    ("Runs and points", "adaptive precision max-reps design independent threads dry-run verify require-complete"),
+    ("Sensitivity and crossovers", "sensitivity of pairs find between along scan resamples"),
+    ("Long sweeps", "resume save-every shard job-script shards per-run"),
+    ("Reading plans and recordings", "all tasks-at reading estimates tag from skip-bad columns decimal prices"),
+];
+
+/// Sorts the less common options of `sweep` under headings.
+pub(super) fn with_sweep_headings(mut sweep: Command) -> Command {
+    for (heading, options) in SWEEP_HEADINGS {
+        for option in options.split(' ') {
+            let found = sweep.get_arguments().find(|argument| argument.get_long() == Some(option));
+            // `mut_arg` moves an option to the end, and clap lists the headings in the order of their first options.
+            if let Some(id) = found.map(Arg::get_id).cloned() {
+                sweep = sweep.mut_arg(id, |argument| argument.help_heading(heading));
+            }
+        }
+    }
+    sweep
 }

@@ -1,6 +1,7 @@
 //! The command line, with a module for most subcommands. This is layer 12 of the library, and the only layer that uses
 //! files, the environment, the clock and the terminal.
 
+mod agent_flags;
 mod analyze;
 mod anomalies;
 pub mod args;
@@ -106,7 +107,7 @@ fn execute() -> u8 {
             print_choices(&console, &matches);
             Ok(())
         }
-        Some(command) => dispatch(&console, command, &matches),
+        Some(command) => dispatch(&console, command, &matches).map_err(|failure| agent_flags::blame(failure, &matches)),
     };
 
     // Notes on a scenario would only distract from an error in it.
@@ -130,7 +131,7 @@ fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
     if !arguments::all().any(|word| word == "--help") {
         definition = definition.override_help(help::short());
     }
-    let matches = definition.try_get_matches_from(arguments::all())?;
+    let matches = agent_flags::parse(definition, arguments::all().collect())?;
 
     let lacks_choice = match matches.subcommand() {
         Some(("list", given)) => !given.contains_id("table"),
@@ -156,7 +157,8 @@ fn print_choices(console: &Console, matches: &ArgMatches) {
 /// Runs a command of a lesson, program name first, and returns what it prints.
 fn output_of(words: &[&str]) -> Result<String, Failure> {
     let invalid = |error: clap::Error| Failure::Usage(error.to_string());
-    let matches = command_line::definition().try_get_matches_from(words).map_err(invalid)?;
+    let matches =
+        agent_flags::parse(command_line::definition(), words.iter().map(Into::into).collect()).map_err(invalid)?;
     let cli = CommandLine::from_arg_matches(&matches).map_err(invalid)?;
 
     let console = Console::capturing(&cli.global);

@@ -1,5 +1,6 @@
 //! Tests of `src/cli`.
 
+mod agent_flags;
 mod blocks;
 mod check;
 mod check_contract;

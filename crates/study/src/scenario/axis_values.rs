@@ -3,6 +3,7 @@
 
 use crate::problem::quantity;
 use crate::scenario::keys::Expects;
+use crate::scenario::syntax::commas;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted, split_unit};
 
 /// The maximum number of values on one axis.
@@ -55,6 +56,12 @@ pub(super) fn with_whole_ranges(mut list: Node, expects: Option<&Expects>) -> No
 /// Returns true if a command-line value is meant as a range, and not as a list.
 pub(super) fn is_range(text: &str) -> bool {
     !text.contains([',', '(']) && quantity::range_ends(text).is_some()
+}
+
+/// Returns true if an argument is a range, or a list with commas between its values.
+#[doc(hidden)]
+pub fn has_several_values(text: &str) -> bool {
+    is_range(text) || commas::split_values(text).len() > 1
 }
 
 /// Returns a step for a range that has no step, if steps of 1 would miss its upper end: `0.1` for `0..0.3`.

@@ -37,6 +37,8 @@ pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
+pub use axis_values::has_several_values;
+#[doc(hidden)]
 pub use built_ins::BuiltIns;
 #[doc(hidden)]
 pub use checks::concepts::concept_hint;

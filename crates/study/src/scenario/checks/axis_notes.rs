@@ -1,6 +1,6 @@
 //! Notes on axes and settings that do something other than what they seem to say.
 
-use crate::engine::SortedSet;
+use crate::engine::{SortedSet, Time};
 use crate::problem::Note;
 use crate::scenario::axes::Axis;
 use crate::scenario::axis_values;
@@ -13,8 +13,10 @@ use crate::scenario::syntax::path::canonical;
 use crate::scenario::syntax::step_paths;
 use crate::team::Latency;
 
+const LATENCY: &str = "team.profile.latency";
+const IDLE_TIME: &str = "team.profile.latency.idle";
 /// The paths at which the distribution of task times can be given.
-const LATENCIES: [&str; 2] = ["team.profile.latency", "team.profile.latency.task"];
+const LATENCIES: [&str; 2] = [LATENCY, "team.profile.latency.task"];
 
 impl ScenarioFile {
     /// Returns notes on the axes: a range that stops short of its end, repeated values, and distributions that lose
@@ -33,11 +35,17 @@ impl ScenarioFile {
             {
                 notes.extend(self.lost_spread(&axis.path, constant));
             }
+
+            let is_from_command_line = node.line == 0;
+            if is_from_command_line && axis.path == LATENCY && axis.values.iter().all(is_single_latency) {
+                notes.extend(self.discarded_latency_parts());
+            }
         }
         notes
     }
 
-    /// Returns a note for each of these settings that replaces a distribution by a constant.
+    /// Returns a note for each of these settings that replaces a distribution by a constant, or a latency of several
+    /// parts by a single value.
     #[doc(hidden)]
     pub fn setting_notes(&self, settings: &[(&str, &str)]) -> Vec<Note> {
         let settings: Vec<(String, Node)> = settings
@@ -46,7 +54,31 @@ impl ScenarioFile {
             .collect();
         let has_spread = |path: &str| settings.iter().any(|(other, _)| *other == spread_of(path));
         let constants = settings.iter().filter(|(path, value)| is_plain_value(path, value) && !has_spread(path));
-        constants.filter_map(|(path, value)| self.lost_spread(path, value)).collect()
+        let mut notes: Vec<Note> = constants.filter_map(|(path, value)| self.lost_spread(path, value)).collect();
+
+        let replaces_latency = settings.iter().any(|(path, value)| path == LATENCY && is_single_latency(value));
+        let sets_idle_time = settings.iter().any(|(path, _)| path == IDLE_TIME);
+        if replaces_latency && !sets_idle_time {
+            notes.extend(self.discarded_latency_parts());
+        }
+        notes
+    }
+
+    /// Returns a note if the team's latency, which may come from a base profile, has parts that a single value discards.
+    fn discarded_latency_parts(&self) -> Option<Note> {
+        let scenario = self.scenario().ok()?;
+        let remark = match &scenario.team.last()?.profile.latency {
+            Latency::PerTask { task, idle } if idle != task => format!(
+                "a single value also replaces latency.idle, the {} that a lead's call takes; --latency or latency.task \
+                 sets only the time of a task",
+                Time::from_secs(idle.mean())
+            ),
+            Latency::Tokens { .. } => {
+                "a single value replaces ttft and tokens_per_second, so longer replies no longer take longer".to_owned()
+            }
+            Latency::PerTask { .. } | Latency::Recorded => return None,
+        };
+        Some(Note::about("discarded", LATENCY, remark))
     }
 
     /// Returns a note if the constant `value` replaces a random distribution at `path`, and the file states no `cv` for
@@ -79,6 +111,11 @@ impl ScenarioFile {
         let is_constant = matches!(given, Written::Here(dist) if dist.is_constant());
         Some(!is_constant)
     }
+}
+
+/// Returns true for a duration or a distribution, as opposed to a map of parts.
+fn is_single_latency(value: &Node) -> bool {
+    value.text().is_some_and(|text| text != "recorded" && !text.starts_with('{'))
 }
 
 /// Returns the path of the coefficient of variation for the distribution at `path`.

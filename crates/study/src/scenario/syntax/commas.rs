@@ -41,6 +41,12 @@ fn is_distribution(text: &str) -> bool {
 
 /// Turns values that are separated by commas into a YAML list. Distributions are quoted, as they may contain brackets.
 pub(in crate::scenario) fn as_list(values: &str) -> String {
+    let items: Vec<String> = split_values(values).into_iter().map(quote_distribution).collect();
+    format!("[{}]", items.join(","))
+}
+
+/// Splits a text at the commas that are outside of all brackets.
+pub(in crate::scenario) fn split_values(values: &str) -> Vec<&str> {
     let mut depth = 0_i32;
     let is_separator = |character: char| {
         match character {
@@ -50,7 +56,7 @@ pub(in crate::scenario) fn as_list(values: &str) -> String {
         }
         character == ',' && depth == 0
     };
-    format!("[{}]", values.split(is_separator).map(quote_distribution).collect::<Vec<_>>().join(","))
+    values.split(is_separator).collect()
 }
 
 /// Quotes a complete distribution, and leaves any other item as it is.

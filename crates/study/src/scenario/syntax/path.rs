@@ -110,9 +110,13 @@ fn split_single_latency(root: &mut Node, path: &str) -> Result<(), (String, Stri
         return Ok(());
     }
     let Some(latency) = root.get(latency_path).cloned() else { return Ok(()) };
-    let is_distribution = latency.text().is_some_and(|text| text != "recorded");
-    if !is_distribution {
-        return Ok(());
+    match latency.text() {
+        None => return Ok(()),
+        Some("recorded") => {
+            let why = "is recorded, so each step keeps its own time (in a workflow, set roles.ROLE.time_factor)";
+            return Err((latency_path.to_owned(), why.to_owned()));
+        }
+        Some(_) => {}
     }
 
     root.set(latency_path, Node { kind: NodeKind::Map(Vec::new()), ..latency })?;

@@ -1,0 +1,76 @@
+//! The flags `--latency`, `--error-rate` and `--conflict-probability`.
+
+use serde_json::Value;
+
+use crate::support::binary::{brooks, fails};
+use crate::support::files::project;
+
+/// Four independent tasks of 10 s. A lead needs 3 s for each assignment.
+const JOB: &str = "\
+name: job
+workload: { amdahl: { tasks: 4, parallel_fraction: 1 } }
+team: { agents: 2, profile: { latency: { task: 10s, idle: 3s } } }
+architecture: lead_dynamic
+replications: 3
+";
+
+fn json(line: &str) -> Value {
+    let folder = project(&[("job.yaml", JOB)]);
+    brooks(&format!("{line} --format json")).within(&folder).run().json()
+}
+
+fn time(options: &str) -> f64 {
+    json(&format!("run job.yaml {options}"))["metrics"]["makespan_s"].as_f64().unwrap()
+}
+
+#[test]
+fn latency_changes_the_time_of_the_tasks_and_not_the_time_of_the_lead() {
+    // The only worker does the four tasks in sequence, so each adds its extra 20 s.
+    assert!((time("--latency 30s") - time("") - 80.0).abs() < 1e-6);
+}
+
+#[test]
+fn one_value_is_the_same_as_setting_the_key() {
+    let with_flags = json("sweep job.yaml -n 3 --error-rate 0.3 --conflict-probability 0.4");
+    let with_keys = json("sweep job.yaml -n 3 --set error_rate=0.3 --set conflict_probability=0.4");
+
+    assert_eq!(with_flags["rows"], with_keys["rows"]);
+    assert_ne!(with_flags["rows"], json("sweep job.yaml -n 3")["rows"]);
+}
+
+#[test]
+fn lists_and_ranges_make_axes_but_the_comma_of_a_distribution_does_not() {
+    let points = |options: &str| json(&format!("sweep job.yaml -n 3 {options}"))["rows"].as_array().unwrap().len();
+
+    assert_eq!(points("--error-rate 0,0.1 --conflict-probability 0,0.2"), 4);
+    assert_eq!(points("--latency 1s..3s"), 3);
+    assert_eq!(points("--latency lognormal(mean=30s,cv=0.5)"), 1);
+}
+
+#[test]
+fn a_flag_that_cannot_apply_is_refused_by_its_name() {
+    fails("run hello --error-rate 0,0.1", 2, "--error-rate takes one value");
+    fails("run hello --error-rate 2", 2, "--error-rate: ");
+    fails("run traces/research.steps.jsonl --latency 3s", 2, "--latency: ");
+    fails("forecast scenarios/plans/web-shop.md --latency 3s", 2, "--task-time");
+}
+
+#[test]
+fn an_unknown_flag_that_resembles_a_key_points_to_set() {
+    fails("sweep hello --crash-rate 0.1", 2, "--set team.profile.crash_rate=VALUE");
+    fails("sweep hello --conflict-prob 0.1", 2, "--conflict-probability");
+}
+
+#[test]
+fn a_single_latency_gets_a_note_only_if_it_discards_another_part() {
+    let is_noted = |options: &str| {
+        let run = json(&format!("run {options}"));
+        run["notes"].as_array().unwrap().iter().any(|note| note["code"] == "discarded")
+    };
+
+    assert!(is_noted("job.yaml --set latency=10s"));
+    assert!(is_noted("hello --set latency=lognormal(mean=30s,cv=0.5)"));
+    assert!(!is_noted("job.yaml --latency 10s"));
+    assert!(!is_noted("job.yaml --set latency=10s --set latency.idle=3s"));
+    assert!(!is_noted("job.yaml --set architecture=self_claim"));
+}
