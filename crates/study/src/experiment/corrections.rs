@@ -82,6 +82,11 @@ static CORRECTIONS: &[Correction] = &[
         text: "a coding agent's cache expires after prices.cache_lifetime",
         concerns: |_, mentions| mentions.has_any(&["prices.cache_lifetime"]) && mentions.has_any(&["tool_loop"]),
     },
+    Correction {
+        model: 10,
+        text: "a workflow's steps without a prompt neither read nor write the cache",
+        concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["tokens.cache_lifetime"]),
+    },
 ];
 
 /// Returns the corrections since an older model that concern a scenario.

@@ -47,10 +47,16 @@ impl PromptCache {
             return 0.0;
         }
 
+        // A workflow's tool steps and hidden steps send no prompt, so they neither read nor fill the cache.
+        if bill.input_tokens == 0 {
+            prefix.hit_tokens = 0;
+            return 0.0;
+        }
+
         // The system prompt and the history are read from the cache, as far as the cache still holds them.
         let parts = &mut bill.parts;
         let available_tokens = if *start <= prefix.expires_at { prefix.tokens } else { 0 };
-        let reusable_tokens = settings.system.saturating_add(parts.history);
+        let reusable_tokens = settings.system.saturating_add(parts.history).min(bill.input_tokens);
         prefix.hit_tokens = available_tokens.min(reusable_tokens);
         bill.cached_tokens = prefix.hit_tokens;
         parts.cache_write = bill.input_tokens - prefix.hit_tokens;
@@ -87,7 +93,12 @@ impl PromptCache {
     /// Restarts the lifetime of the agent's prefix, which counts from the moment at which the provider reads the
     /// prompt.
     pub(crate) fn on_sent(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        let agent = cx.world.attempts[id].agent;
+        let Attempt { agent, bill, .. } = &cx.world.attempts[id];
+        if bill.input_tokens == 0 {
+            return;
+        }
+
+        let agent = *agent;
         let lifetime = cx.model.profile(agent).tokens.cache_lifetime.unwrap_or_default();
         self.prefixes[agent].expires_at = cx.now() + lifetime;
     }
