@@ -668,7 +668,7 @@ fn format_interval(interval: &Confidence) -> String {
 }
 
 fn signed_percent(value: f64) -> String {
-    if value.is_finite() { format!("{:+.1} %", 100.0 * value) } else { number::NONE.to_owned() }
+    number::signed_percent(value, 1)
 }
 
 /// Returns the laws, the tests and the verdict of a curve as JSON. Programs rely on its keys.

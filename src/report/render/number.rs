@@ -39,7 +39,7 @@ pub fn mean_count(value: f64) -> String {
         return NONE.to_owned();
     }
     // From 99.95 on, one decimal would round to 100.0.
-    if value.abs() >= 99.95 { with_separators(&format!("{value:.0}")) } else { format!("{value:.1}") }
+    if value.abs() >= 99.95 { with_separators(&fixed(value, 0)) } else { fixed(value, 1) }
 }
 
 /// Formats a share in whole percent: `38 %`. A positive share below half a percent is `<1 %`.
@@ -49,7 +49,7 @@ pub fn percent(share: f64) -> String {
     } else if share > 0.0 && share < 0.005 {
         "<1 %".to_owned()
     } else {
-        format!("{} %", with_separators(&format!("{:.0}", share * 100.0)))
+        format!("{} %", with_separators(&fixed(share * 100.0, 0)))
     }
 }
 
@@ -62,19 +62,32 @@ pub fn percent_of(share: f64) -> String {
     let distance_to_bound = value.abs().min((100.0 - value).abs());
     let decimals =
         if distance_to_bound < 1e-9 { 0 } else { (1 - magnitude(distance_to_bound, 2)).clamp(0, 4) as usize };
-    let shown = format!("{value:.decimals$}");
+    let shown = fixed(value, decimals);
     format!("{} %", without_trailing_zeros(&shown))
 }
 
 /// Formats a share in whole percent. It is never rounded up to 100 %.
 pub(crate) fn whole_percent(share: f64) -> String {
-    if (0.995..1.0).contains(&share) { "over 99 %".to_owned() } else { format!("{:.0} %", 100.0 * share) }
+    if (0.995..1.0).contains(&share) { "over 99 %".to_owned() } else { format!("{} %", fixed(100.0 * share, 0)) }
+}
+
+/// Formats a relative change with its sign: `+2.5 %`, `-8.0 %`. A change that rounds to zero is `+0.0 %`.
+pub(crate) fn signed_percent(change: f64, decimals: usize) -> String {
+    if !change.is_finite() {
+        return NONE.to_owned();
+    }
+    let shown = fixed(100.0 * change, decimals);
+    let sign = if shown.starts_with('-') { "" } else { "+" };
+    format!("{sign}{shown} %")
 }
 
 /// Formats a speedup: `3.2x`. Two calculations of the same 3.25 may differ in their last bits, and must still read the
 /// same, so the value is first rounded to millionths.
 pub(crate) fn speedup(value: f64, decimals: usize) -> String {
-    format!("{:.decimals$}x", (value * 1e6).round() / 1e6)
+    if !value.is_finite() {
+        return NONE.to_owned();
+    }
+    format!("{}x", fixed((value * 1e6).round() / 1e6, decimals))
 }
 
 /// Formats a p-value with three decimals, or in scientific notation below 0.001: `0.031`, `1.2e-9`.
@@ -92,7 +105,7 @@ pub fn p_value(p: f64) -> String {
 pub fn tokens(value: f64) -> String {
     match value {
         _ if !value.is_finite() => NONE.to_owned(),
-        v if v < 999.5 => format!("{v:.0}"),
+        v if v < 999.5 => fixed(v, 0),
         v if v < 9_950.0 => format!("{:.1} k", v / 1e3),
         v if v < 999_500.0 => format!("{:.0} k", v / 1e3),
         v if v < 999_500_000.0 => format!("{} M", significant(v / 1e6)),
@@ -108,7 +121,7 @@ pub fn money(value: f64) -> String {
     // From 0.095 on, an amount rounds to at least $0.10, so whole cents give two significant digits.
     let are_cents_enough = value == 0.0 || value.abs() >= 0.095;
     let decimals = if are_cents_enough { 2 } else { (1 - magnitude(value, 2)).clamp(2, 8) };
-    with_separators(&format!("${value:.*}", decimals as usize))
+    with_separators(&format!("${}", fixed(value, decimals as usize)))
 }
 
 /// Formats seconds in the format of [`Time`].
@@ -123,7 +136,8 @@ pub fn interval(mean: f64, half_width: f64) -> String {
         return significant(mean);
     }
     let decimals = decimals_for_half_width(half_width).max(2);
-    format!("{mean:.decimals$} [{:.decimals$}, {:.decimals$}]", mean - half_width, mean + half_width)
+    let [mean, low, high] = [mean, mean - half_width, mean + half_width].map(|value| fixed(value, decimals));
+    format!("{mean} [{low}, {high}]")
 }
 
 /// Formats a mean with its interval in seconds: `38 s [37, 39]`, `1m 52s [1m 50s, 1m 54s]`.
@@ -152,8 +166,7 @@ pub fn interval_percent(share: f64, low: f64, high: f64) -> String {
     // Half of the width, times 100 for percent.
     let half_width_percent = 50.0 * (high - low);
     let decimals = decimals_for_half_width(half_width_percent);
-    let shown = [share, low, high].map(|value| format!("{:.decimals$}", 100.0 * value));
-    let [share, low, high] = shown.map(without_negative_zero);
+    let [share, low, high] = [share, low, high].map(|value| fixed(100.0 * value, decimals));
     format!("{share} % [{low}, {high}]")
 }
 
@@ -177,8 +190,13 @@ fn signed_seconds(value: f64) -> String {
     if value < 0.0 { format!("-{}", seconds(-value)) } else { seconds(value) }
 }
 
-/// Removes the sign from a number that was rounded to zero.
-fn without_negative_zero(text: String) -> String {
+/// Formats a number with this many decimals. A number that rounds to zero has no sign, and one that is not finite is
+/// shown as missing.
+pub(crate) fn fixed(value: f64, decimals: usize) -> String {
+    if !value.is_finite() {
+        return NONE.to_owned();
+    }
+    let text = format!("{value:.decimals$}");
     if text.bytes().all(|byte| b"-0.".contains(&byte)) { text.replace('-', "") } else { text }
 }
 
@@ -238,6 +256,18 @@ mod tests {
         assert_eq!(count(0), "0");
         assert_eq!(count(1_234_567), "1,234,567");
         assert_eq!([4.0, 4.25, 123.4].map(mean_count), ["4.0", "4.2", "123"]);
+    }
+
+    #[test]
+    fn no_formatter_prints_nan_or_a_negative_zero() {
+        let formatters = [significant, plain, mean_count, percent, percent_of, whole_percent, tokens, money];
+        for value in [f64::NAN, f64::INFINITY, -0.0, -1e-20] {
+            let mut texts = formatters.map(|formatter| formatter(value)).to_vec();
+            texts.extend([speedup(value, 1), interval(value, 0.0), signed_percent(value, 0)]);
+            for text in texts {
+                assert!(!text.contains(['-', 'N', 'i']), "{value}: {text}");
+            }
+        }
     }
 
     #[test]

@@ -55,7 +55,7 @@ impl LoopReport<'_> {
                 Figure::Cost => number::money,
             };
             // Adding zero turns -0.0 into 0.0.
-            let error = Cell::number(check.error(), format!("{:+.1} %", (check.error() * 1e3).round() / 10.0 + 0.0));
+            let error = Cell::number(check.error(), number::signed_percent(check.error(), 1));
             let (_, title) = check.figure.names();
             table.push(vec![
                 Cell::text(title),

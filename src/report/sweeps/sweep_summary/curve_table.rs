@@ -149,7 +149,7 @@ fn test_cells(test: Option<LawTest>) -> [Cell; 3] {
     };
     [
         Cell::text(outcome),
-        Cell::shown(test.map(|test| test.error()), |error| format!("{:+.0} %", 100.0 * error)),
+        Cell::shown(test.map(|test| test.error()), |error| number::signed_percent(error, 0)),
         Cell::optional(test, |test| Cell::count(u64::from(test.agents))),
     ]
 }
