@@ -1,6 +1,7 @@
 //! Tests of `src/commands`.
 
 mod agreement;
+mod crossings;
 mod doubts;
 mod inputs_and_formats;
 mod notes;

@@ -10,7 +10,7 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
-use crate::experiment::result::SweepResult;
+use crate::experiment::result::{SweepResult, is_agents};
 use crate::experiment::sweep::points::{PointValues, baseline_settings, describe, key_of, shard_of, with};
 use crate::experiment::sweep::rivals::conditions_key;
 use crate::experiment::work_bounds;
@@ -22,8 +22,11 @@ use crate::simulation::Scenario;
 use crate::team::Learned;
 
 /// Sweeps of up to this many points build every scenario before the first run, so that all errors are reported at once.
-/// In larger sweeps every value of every axis is checked, but not every combination.
+/// In larger sweeps the values of each axis are checked, but not their combinations.
 pub(super) const MAX_PREBUILT_POINTS: usize = 4096;
+
+/// The most team sizes that are built before a larger sweep runs.
+const MAX_CHECKED_SIZES: usize = 32;
 
 /// Keys of a scenario that describe it or choose its runs. [`Sweep::identity`] leaves them out of the settings.
 const NOT_SETTINGS: [&str; 10] =
@@ -190,9 +193,11 @@ impl<'a> Sweep<'a> {
         let points: Vec<PointValues<'_>> = if self.points() <= MAX_PREBUILT_POINTS {
             (0..self.points()).map(|number| self.point(number)).collect()
         } else {
-            let values =
-                self.axes().iter().flat_map(|axis| axis.values.iter().map(|value| (axis.path.as_str(), value)));
-            values.map(|setting| vec![setting]).collect()
+            let mut points = Vec::new();
+            for axis in self.axes() {
+                points.extend(checked_values(axis).into_iter().map(|value| vec![(axis.path.as_str(), value)]));
+            }
+            points
         };
 
         let mut problems = Problems::default();
@@ -226,14 +231,14 @@ impl<'a> Sweep<'a> {
         focus
     }
 
-    /// Returns a sample of the sweep's scenarios in which every value of every axis occurs.
+    /// Returns a sample of the sweep's scenarios in which the [`checked_values`] of every axis occur.
     pub(super) fn sample_scenarios(&self) -> Vec<Scenario> {
         // Start from the first point, and vary one axis at a time.
         let first = if self.points() > 0 { self.point(0) } else { PointValues::new() };
         let mut points = vec![first.clone()];
 
         for (index, axis) in self.axes().iter().enumerate() {
-            for value in axis.values.iter().take(MAX_PREBUILT_POINTS) {
+            for value in checked_values(axis).into_iter().take(MAX_PREBUILT_POINTS) {
                 let mut point = first.clone();
                 if let Some((_, current)) = point.get_mut(index) {
                     *current = value;
@@ -368,6 +373,16 @@ impl<'a> Sweep<'a> {
         }
         Ok(scenario)
     }
+}
+
+/// Returns the values of an axis that are tried one by one before a sweep. Building a team takes time in proportion to
+/// its size, so a long range of sizes is thinned. Its first and last size are kept.
+fn checked_values(axis: &Axis) -> Vec<&Node> {
+    let count = axis.values.len();
+    if !is_agents(&axis.path) || count <= MAX_CHECKED_SIZES {
+        return axis.values.iter().collect();
+    }
+    (0..MAX_CHECKED_SIZES).map(|place| &axis.values[place * (count - 1) / (MAX_CHECKED_SIZES - 1)]).collect()
 }
 
 fn has_value(axis: &Axis, value: &Node) -> bool {

@@ -13,6 +13,7 @@ use crate::scenario::pilot::answers::{Pilot, PilotModel};
 use crate::scenario::pilot::fit::{TeamAnswers, TeamFit};
 use crate::scenario::pilot::retries::RetryLog;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::syntax::path::put;
 use crate::scenario::syntax::read::read_generated;
 use crate::spec::Spec;
 use crate::trace::import::naming;
@@ -90,14 +91,18 @@ impl Pilot {
         let members = root.get("team.members").map_or(&[][..], Node::items);
         let member_paths = (0..members.len()).map(|index| format!("team.members[{index}].profile"));
         for path in member_paths.chain(["team.profile".to_owned(), "escalation.profile".to_owned()]) {
-            let has_base = root.get(&path).is_some_and(|profile| profile.key("base").is_some());
-            let path = if has_base { format!("{path}.base") } else { path };
-            if let Some(name) = root.get(&path).and_then(name_in) {
-                let model = &self.models[self.model_named(&name, &path)?];
-                // The pilot's own prices are used only if the scenario sets none.
-                let with_prices = root.key("prices").is_none();
-                // The path exists, so it can be set.
-                let _ = document.set(&path, self.node(&profile(model, with_prices))?);
+            let Some(given) = root.get(&path) else { continue };
+            let base = given.key("base");
+            let Some(name) = name_in(base.unwrap_or(given)) else { continue };
+            let name_path = if base.is_some() { format!("{path}.base") } else { path.clone() };
+            let model = &self.models[self.model_named(&name, &name_path)?];
+
+            // The pilot's own prices are used only if the scenario sets none.
+            let with_prices = root.key("prices").is_none();
+            // The path exists, so it can be set.
+            let _ = document.set(&path, self.node(&profile(model, with_prices))?);
+            for (key, value) in given.entries().iter().filter(|(key, _)| key.name != "base") {
+                overlay(&mut document, &format!("{path}.{}", key.name), value);
             }
         }
         Ok(document)
@@ -237,4 +242,16 @@ fn profile(model: &PilotModel, with_prices: bool) -> Value {
         profile["prices"] = json!({ "input": per_million, "output": per_million });
     }
     profile
+}
+
+/// Sets the value at `path`. A map is set key by key, so that the keys which it lacks keep their values.
+fn overlay(document: &mut Node, path: &str, value: &Node) {
+    if value.entries().is_empty() {
+        // The check of the document reports a key in a place that has none.
+        let _ = put(document, path, value.clone());
+        return;
+    }
+    for (key, inner) in value.entries() {
+        overlay(document, &format!("{path}.{}", key.name), inner);
+    }
 }
