@@ -76,8 +76,9 @@ def test_what_is_wrong_is_told():
         brooks.fit("nowhere.csv")
 
 
-def test_notes_are_in_the_result():
-    fitted = brooks.fit({"n": [*SIZES, 64], "time": [*TIMES, float("nan")]})
+def test_skipped_rows_are_warnings_and_in_the_result():
+    with pytest.warns(UserWarning, match="without a value of time"):
+        fitted = brooks.fit({"n": [*SIZES, 64], "time": [*TIMES, float("nan")]})
     assert "without a value of time" in fitted["notes"][0]["text"]
     with warnings.catch_warnings():
         warnings.simplefilter("error")

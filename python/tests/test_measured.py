@@ -30,8 +30,9 @@ def test_frame_dict_and_path_give_the_same_error(tmp_path: Path) -> None:
             assert document["measured"]["figures"]["makespan_s"]["error"] == pytest.approx(0.2)
 
 
-def test_unmatched_rows_are_noted_and_invalid_tables_raise() -> None:
-    assert any("agents 4" in note["text"] for note in brooks.sweep(JOB, agents=[1, 2], measured=RUNS).notes)
+def test_unmatched_rows_warn_and_invalid_tables_raise() -> None:
+    with pytest.warns(UserWarning, match="agents 4"):
+        brooks.prepare(JOB, agents=[1, 2], measured=RUNS)
     with pytest.raises(brooks.TableError):
         brooks.prepare(JOB, measured={"agents": [1], "colour": ["red"]})
 

@@ -77,6 +77,7 @@ pub(super) fn compare(console: &Console, command: &CompareCommand) -> CommandRes
         let variants = input::variants(job.scenario(), &args.architectures, args.between.as_deref())?;
         Ok(Question::of_teams(job.scenario(), &variants, &team_sizes(&job, args)?))
     };
+    console.tell_later(file.unused_measurements("brooks compare"));
     console.tell_later(idle_settings::notes(&args.scenario, &question_with, None));
     console.emit_answer(&answer, args.page.html.as_deref())
 }

@@ -9,7 +9,7 @@ use crate::cli::{recorded_sizes, regular_file};
 use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
 use crate::experiment::load_test;
-use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves};
+use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves, note_values};
 use crate::problem::{Note, Problem, plural};
 use crate::report;
 use crate::report::fit::{FitAnswer, FitReport};
@@ -30,6 +30,10 @@ const MIN_SIZES: usize = 3;
 
 pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     let laws = find_laws(&args.law)?;
+    let table_of_sweep = args.table.join("sweep.csv");
+    if table_of_sweep.is_file() {
+        return fit_table(console, args, laws, &table(&table_of_sweep)?, &chosen_columns(args));
+    }
     if args.table.is_dir() {
         let load_tests = load_tests_in(console, &args.table)?;
         if !load_tests.is_empty() {
@@ -72,10 +76,8 @@ fn fit_recordings(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) ->
         return Err(unfit_recording_error(&path, "has runs that did different work at different sizes"));
     }
     if recordings.runs.len() < recorded_runs {
-        console.note(&format!(
-            "left out {} that failed or did not finish",
-            plural(recorded_runs - recordings.runs.len(), "run")
-        ));
+        let runs = plural(recorded_runs - recordings.runs.len(), "run");
+        console.tell(Note::warning("rows-left-out", format!("left out {runs} that failed or did not finish")));
     }
 
     // Turn the runs into a table, and supply the columns that the user has not named.
@@ -136,8 +138,8 @@ fn fit_table(
     let FittedTable { measured, layout } =
         measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
     let MeasuredCurves { x, y, curves, notes } = measured;
-    for note in notes {
-        console.note(&note);
+    for note in note_values(&notes, &layout.warnings) {
+        console.tell(note);
     }
 
     let report = FitReport { x, y, curves, predict: args.predict.clone() };
@@ -176,8 +178,8 @@ fn find_two_times(table: &MeasuredTable) -> Option<TwoTimes> {
 /// Prints the serial fraction that follows from two times, which are too few to fit a law.
 fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, times: TwoTimes) -> CommandResult {
     let size_column = &table.measurements.x;
-    for note in &table.measurements.notes {
-        console.note(note);
+    for note in note_values(&table.measurements.notes, &table.warnings) {
+        console.tell(note);
     }
     for context in &table.contexts {
         for warning in report::fit::warnings_of(context, size_column) {
@@ -224,8 +226,8 @@ fn ambiguity_error(file: &SourceFile, Unread { mut problems, suggestion }: Unrea
 
 /// Prints how an amount such as tokens grows as a power of the team size, and writes the requested files.
 fn print_growth(console: &Console, args: &FitArgs, growth: &Growth) -> CommandResult {
-    for note in &growth.notes {
-        console.note(note);
+    for note in note_values(&growth.notes, &growth.warnings) {
+        console.tell(note);
     }
     let unused = [(args.law != ["all"], "--law"), (args.robust, "--robust"), (args.error.is_some(), "--error")];
     for (_, flag) in unused.iter().filter(|(is_given, _)| *is_given) {

@@ -80,6 +80,7 @@ fn search_team(
     let elapsed_s = progress.finish().as_secs_f64();
     console.verbose(&format!("{runs} runs in {elapsed_s:.2} s"));
 
+    console.tell_later(file.unused_measurements("brooks optimal"));
     queue_scenario_notes(console, input, args);
     console.emit_answer(&answer, args.page.html.as_deref())?;
     if let Some(path) = &args.svg {
@@ -118,6 +119,7 @@ fn search_capacity(console: &Console, input: &Input, args: &OptimalArgs) -> Comm
 
     let deadline = parse_deadline(args)?;
     let (answer, is_found) = threads::on_threads(args.threads, || job.capacity(deadline))??;
+    console.tell_later(job.scenario().unused_measurements("brooks optimal"));
     console.emit_answer(&answer, args.page.html.as_deref())?;
     if is_found { Ok(()) } else { Err(Failure::Finding(answer.headline().concat())) }
 }

@@ -101,7 +101,13 @@ impl<'a> Answer<'a> {
 
     /// Returns what the user should know about the input and the scenario, such as a key that has no effect.
     pub fn notes(&self) -> Vec<Note> {
-        self.grounds.notes()
+        [self.grounds.notes(), self.measured_warnings()].concat()
+    }
+
+    /// Returns the warnings on the measurements that arise only from comparing them with the simulation.
+    pub(crate) fn measured_warnings(&self) -> Vec<Note> {
+        let measured = self.findings.as_ref().and_then(|findings| findings.measured.as_ref());
+        measured.map(|measured| measured.warnings.clone()).unwrap_or_default()
     }
 
     /// Returns the default settings that change the time, the cost, the quality or the share of finished runs by at
@@ -175,7 +181,7 @@ impl<'a> Answer<'a> {
     pub fn measured_json(&self) -> Option<Value> {
         let (sweep, measured) = self.comparison()?;
         let mut document = errors::to_json(sweep, measured);
-        document["advice"] = advice::to_json(&self.findings.as_ref()?.decision.measured);
+        document["advice"] = advice::to_json(sweep, self.findings.as_ref()?);
         Some(document)
     }
 

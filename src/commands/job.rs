@@ -281,8 +281,8 @@ impl Job {
 
     /// Returns the notes on the input, including the notes on a table of measurements.
     fn input_and_measurement_notes(&self) -> Vec<Note> {
-        let measured = Note::from_texts("measured", &self.check_measurements().unwrap_or_default());
-        [self.note_values(), measured].concat()
+        let measured = MeasuredPoints::read(&self.file).ok().flatten();
+        [self.note_values(), measured.map(|table| table.note_values()).unwrap_or_default()].concat()
     }
 
     /// Answers as `brooks sweep` does.

@@ -9,6 +9,7 @@ use crate::cli::{input, recorded_sizes, regular_file};
 use crate::commands::Job;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::measured_curves::unpacked;
+use crate::problem::Note;
 use crate::report::render::number;
 use crate::scenario::library::PAPER;
 use crate::table::measurements::has_team_sizes;
@@ -58,9 +59,15 @@ pub(super) fn check(console: &Console, args: &SweepArgs, job: &Job, points: usiz
     let source = &measured.source;
     if points > SHOWN {
         let most = number::count(SHOWN as u64);
-        console.note(&format!("{source} is not compared, because the sweep has more than {most} points"));
+        let text = format!("{source} is not compared, because the sweep has more than {most} points");
+        console.tell(Note::warning("measured", text));
     } else if console.format == Format::Csv && args.page.html.is_none() && !measured.is_of_paper() {
         console.note(&format!("CSV has only the simulated rows; the other formats compare them with {source}"));
+    } else if !console.is_prose() && !measured.is_of_paper() {
+        // In prose, the answer itself has these warnings.
+        for warning in measured.note_values().into_iter().filter(Note::is_warning) {
+            console.tell(warning);
+        }
     }
     Ok(())
 }

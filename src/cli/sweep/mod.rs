@@ -89,6 +89,7 @@ pub(super) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult 
         // `--find` always needs a simulation, so this call gives no answer. For a pilot, it prints a note that says so.
         pilot::answer(console, args, &base_job)?;
         note_doubts(console, &base_job, &base_job.plan(None, args.max_reps));
+        console.tell_later(base_job.scenario().unused_measurements("--find"));
         return crossover::crossover(console, args, &input, base_job.scenario());
     }
 
@@ -109,6 +110,7 @@ pub(super) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult 
         if !args.dry_run {
             console.tell_later(scenario_notes(console, &input, args));
         }
+        console.tell_later(file.unused_measurements("--sensitivity"));
         return sensitivity::sensitivity(console, args, file, sweep, method);
     }
 

@@ -33,6 +33,10 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
     {
         console.print(&(terminal_plot::to_text(result, console.color) + "\n"));
     }
+    // In prose, the answer itself has these warnings.
+    if !console.is_prose() {
+        console.tell_later(answer.measured_warnings());
+    }
     console.emit_answer(answer, None)
 }
 

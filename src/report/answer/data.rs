@@ -5,10 +5,10 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::Curve;
 use crate::experiment::advice::{Contest, Policy};
 use crate::experiment::result::{curve_of, is_agents};
 use crate::experiment::sweep::law_fits::CurveVerdict;
+use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::prediction::answer::AdvisedRow;
 use crate::report::measured::advice::overruling_among;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -79,8 +79,10 @@ fn contest_json(answer: &SweepAnswer<'_>, (rows, advised): &Contest, text: Optio
         }
     }
 
-    let agents = decision.size(sweep, *advised);
-    let architecture = advised.map(|row| sweep.architecture(&sweep.rows[row]));
+    let mut added_advice = answer.findings().added_advice(sweep).into_iter();
+    let added_team = added_advice.find(|(replaced, _)| rows.contains(replaced)).map(|(_, team)| team);
+    let agents = added_team.map(|team| team.agents).or(decision.size(sweep, *advised));
+    let architecture = added_team.or(advised.map(|row| &sweep.rows[row])).map(|team| sweep.architecture(team));
     // `agents_least` has been equal to `agents` since brooks 0.2.0. It remains a key of the format.
     json!({
         "for": curve_of(&paths, &values), "agents": agents, "agents_least": agents, "architecture": architecture,
@@ -103,10 +105,12 @@ fn overloaded_rows(answer: &SweepAnswer<'_>) -> Value {
 /// combination of the axes that the advice takes as given.
 pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     let findings = answer.findings();
+    let mut teams: Vec<Value> = findings.decision.advised.iter().map(|row| advised_team(answer, row)).collect();
+    teams.extend(findings.added_advice(answer.sweep()).into_iter().map(|(_, team)| added_team(answer.sweep(), team)));
     json!({
         "headline": answer.headline(),
         "metric": findings.decision.metric,
-        "advised": findings.decision.advised.iter().map(|row| advised_team(answer, row)).collect::<Value>(),
+        "advised": teams,
         "causes_of_row": findings.diagnosis().map(|(row, _)| row),
     "overloaded": overloaded_rows(answer),
         "stream_warning": findings.diagnosis().and_then(|(_, diagnosis)| diagnosis.stream).map(streams::warning),
@@ -129,6 +133,15 @@ fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
     json!({
         "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes, "time_s": time,
         "tied_rows": tied_rows, "settled": advised.is_settled,
+    })
+}
+
+/// Returns an advised team whose size was measured, but is not among the rows of the sweep.
+fn added_team(sweep: &SweepResult, team: &PointResult) -> Value {
+    let axes: Value = sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect();
+    json!({
+        "row": null, "agents": team.agents, "architecture": sweep.architecture(team), "axes": axes, "time_s": null,
+        "tied_rows": [], "settled": true,
     })
 }
 

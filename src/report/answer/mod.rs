@@ -54,6 +54,11 @@ pub(crate) trait Advice: Report + Send + Sync {
     fn advised_size(&self) -> Option<u32> {
         let answer = self.sweep()?;
         let decision = &answer.findings().decision;
+        if decision.is_only_overruled
+            && let [(_, team)] = answer.findings().added_advice(answer.sweep())[..]
+        {
+            return Some(team.agents);
+        }
         let only_advised_row = decision.only;
         decision.size(answer.sweep(), only_advised_row)
     }

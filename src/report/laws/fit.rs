@@ -18,7 +18,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::measured_curves::{FittedTable, MeasuredCurves, TableLayout};
+use crate::experiment::measured_curves::{FittedTable, MeasuredCurves, TableLayout, note_values};
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
@@ -775,7 +775,7 @@ pub fn table_json(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>,
 pub fn table_json_and_notes(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>, Vec<Note>) {
     let MeasuredCurves { x, y, curves, notes } = table.measured;
     let answer = FitAnswer { fit: &FitReport { x, y, curves, predict }, layout: &table.layout, plots: None };
-    let general_notes = Note::from_texts("general", &notes);
+    let general_notes = note_values(&notes, &table.layout.warnings);
     (answer.to_json(), [general_notes, answer.warnings()].concat())
 }
 

@@ -10,14 +10,15 @@
 //! - A `MeasuredComparison` holds the measured means of all rows.
 //! - A `MeasuredAdvice` is the outcome of one contest. Its field `row` is the team that the simulation favours. Its
 //!   field `advised` is the team that is advised once the measurements are taken into account. The two are equal unless
-//!   the measurements overrule the simulation.
+//!   the measurements overrule the simulation. They may advise a measured size that the sweep lacks, whose row is an
+//!   *added* one.
 
 use serde_json::{Value, json};
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{AdviceGoal, Policy, TimeMetric};
 use crate::experiment::measured::{
-    COMPLETION, Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, ScaledFigure,
+    COMPLETION, Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, RivalBasis, SPEEDUP, ScaledFigure,
 };
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
@@ -26,12 +27,15 @@ use crate::report::document::Document;
 use crate::report::render::number;
 use crate::report::wording::team_names::short_name;
 
+/// A headline names the advice under at most this many conditions whose best size the sweep lacks.
+const MAX_ADDED_ADVICE: usize = 3;
+
 /// The sentences that measurements add to a headline.
 #[derive(Default)]
 pub(crate) struct MeasuredHeadline {
     /// How the measurements contradict the advice. This comes first, because they outrank the simulation.
     pub(crate) before: Option<String>,
-    /// The figures of the advised team, scaled to the measurements.
+    /// The figures of the advised team, scaled to the measurements, and the measurements that the advice leaves out.
     pub(crate) after: Option<String>,
 }
 
@@ -39,7 +43,9 @@ impl MeasuredHeadline {
     pub(crate) fn new(sweep: &SweepResult, findings: &Findings) -> MeasuredHeadline {
         let Some(wording) = Wording::new(sweep, findings) else { return MeasuredHeadline::default() };
         let contests = &findings.decision.measured;
-        let after = describe_advised_team(&wording, findings);
+        let sentences: Vec<String> =
+            describe_advised_team(&wording, findings).into_iter().chain(wording.describe_left_out(contests)).collect();
+        let after = (!sentences.is_empty()).then(|| sentences.join(" "));
         MeasuredHeadline { before: wording.describe_contradictions(contests), after }
     }
 
@@ -77,6 +83,9 @@ fn describe_advised_team(wording: &Wording<'_>, findings: &Findings) -> Option<S
     if let Some(figures) = describe_scaled(contest, wording.measured, findings) {
         sentences.push(figures);
     }
+    if let Some(rate) = wording.work_rate(contest.row) {
+        sentences.push(format!("As measured, it does {rate}."));
+    }
     // `as_fast` names a smaller team that was measured to be about as fast.
     if let Some(near_tie) = contest.as_fast {
         sentences.push(wording.describe_near_tie(near_tie));
@@ -93,6 +102,10 @@ pub(crate) fn overruling(sweep: &SweepResult, findings: &Findings) -> Option<Vec
 
     // With a single contest, or with no advised team at all, there is no range of sizes to state.
     let has_single_contest = decision.is_only_overruled;
+    let added: Vec<usize> = decision.overruled().filter_map(|contest| contest.advised_added).collect();
+    if !has_single_contest && !added.is_empty() {
+        return Some(wording.advice_with_added_rows(&added, !decision.advised.is_empty()));
+    }
     if has_single_contest || decision.advised.is_empty() {
         return Some(wording.measured_advice(first_overruled));
     }
@@ -137,9 +150,10 @@ struct Wording<'a> {
 
 impl<'a> Wording<'a> {
     fn new(sweep: &'a SweepResult, findings: &'a Findings) -> Option<Wording<'a>> {
+        let measured = findings.measured.as_ref()?;
         Some(Wording {
-            sweep,
-            measured: findings.measured.as_ref()?,
+            sweep: measured.with_added(sweep),
+            measured,
             time_key: findings.focus.time().name(),
             is_workflow: findings.focus.subject.is_workflow(),
         })
@@ -148,29 +162,87 @@ impl<'a> Wording<'a> {
     /// Returns the advice that follows from the measurements, and the rule behind it.
     fn measured_advice(&self, contest: &MeasuredAdvice) -> Vec<String> {
         let noun = if self.is_workflow { "concurrency" } else { "team" };
-        let Some(row) = contest.advised else {
+        let Some(row) = contest.advised.or(contest.advised_added) else {
             return vec![format!("No {noun} is advised, because no other was measured to be reliable.")];
         };
 
         let team = self.team_name_versus(row, contest.row);
-        let time = self.measured.value(row, self.time_key).map(number::seconds);
-        let cost = self.measured.value(row, "cost").map(number::money);
-        let takes_and_costs = takes_and_costs(time, cost);
-        let scope = scope_clause(self.measured, row);
+        let figures = self.measured_figures(row);
         let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
         let smallest = if self.is_workflow { "lowest" } else { "smallest" };
+        let best = if self.sweep.is_scaled(&self.sweep.rows[row]) {
+            "the most work per hour that a reliable one was measured to do"
+        } else {
+            "the fastest reliable one that was measured"
+        };
         vec![
-            format!("Use {team}: as measured, it {takes_and_costs}{scope}."),
-            format!("It is the {smallest} {noun} within {tolerance} of the fastest reliable one that was measured."),
+            format!("Use {team}: as measured, it {figures}."),
+            format!("It is the {smallest} {noun} within {tolerance} of {best}."),
         ]
     }
 
-    /// Says that the advised team was measured as hardly faster than a rival, but with too few runs to decide.
+    /// Returns the advice on a sweep with several contests, some of which are won by the `added` rows.
+    fn advice_with_added_rows(&self, added: &[usize], has_other_advice: bool) -> Vec<String> {
+        let mut lines = Vec::new();
+        for &row in added.iter().take(MAX_ADDED_ADVICE) {
+            let condition = self.list_axis_values(row, |axis| self.is_shared_condition(axis, row, row));
+            let figures = self.measured_figures(row);
+            lines.push(format!("With {condition}, use {}: as measured, it {figures}.", self.size_name(row)));
+        }
+        if added.len() > MAX_ADDED_ADVICE {
+            let others = plural(added.len() - MAX_ADDED_ADVICE, "more condition");
+            lines.push(format!("Under {others}, the best measured size is also missing from the table."));
+        }
+        if has_other_advice {
+            lines.push("Under the other conditions, follow the table.".to_owned());
+        }
+        lines
+    }
+
+    /// Returns what was measured of a row, such as `takes 40 s and costs $1.20`.
+    fn measured_figures(&self, row: usize) -> String {
+        let time = self.measured.value(row, self.time_key).map(number::seconds);
+        let cost = self.measured.value(row, "cost").map(number::money);
+        let speedup = match (self.work_rate(row), self.measured.value(row, SPEEDUP)) {
+            (Some(rate), _) => Some(format!("does {rate}")),
+            (None, Some(speedup)) if time.is_none() => Some(format!("has a speedup of {speedup:.2}x")),
+            _ => None,
+        };
+
+        let mut parts: Vec<String> = speedup.into_iter().chain([takes_and_costs(time, cost)]).collect();
+        parts.retain(|part| !part.is_empty());
+        parts.join(", and ") + &scope_clause(self.measured, row)
+    }
+
+    /// Compares the measured work per hour of a team with that of one agent, if the work grows with the team.
+    fn work_rate(&self, row: usize) -> Option<String> {
+        let team = &self.sweep.rows[row];
+        let speedup = self.measured.value(row, SPEEDUP)?;
+        (self.sweep.is_scaled(team) && team.agents > 1)
+            .then(|| format!("{speedup:.1} times the work per hour of one agent"))
+    }
+
+    /// Says that measurements which were left out could change the advice, if any could.
+    fn describe_left_out(&self, contests: &[MeasuredAdvice]) -> Option<String> {
+        if self.measured.rows.is_empty() && self.measured.table.other_work.is_some() {
+            let source = &self.measured.table.source;
+            return Some(format!("This advice is not tested against {source}, whose runs seem to do other work."));
+        }
+        let team = contests.iter().find_map(|contest| contest.left_out.as_ref())?;
+        Some(format!(
+            "The measured runs with {} are left out, but took only {} and could change this advice.",
+            team.name,
+            number::seconds(team.seconds)
+        ))
+    }
+
+    /// Says that the advised team was measured as not clearly faster than a rival, but with too few runs to decide.
     fn describe_near_tie(&self, rivals: MeasuredRivals) -> String {
-        let [time, rival_time] = [rivals.time, rivals.rival_time].map(number::seconds);
+        let [value, rival_value] = measured_values(rivals);
         format!(
-            "It was measured as hardly faster than {} ({time} against {rival_time}), but there are too few runs to \
-             rule out the simulated gain.",
+            "It was measured as {} {} ({value} against {rival_value}), but there are too few runs to rule out the \
+             simulated gain.",
+            comparative(rivals),
             self.team_name_versus(rivals.rival, rivals.row)
         )
     }
@@ -183,8 +255,13 @@ impl<'a> Wording<'a> {
         if let [contest] = contests {
             // The name sets the favoured team apart from the advised team. If no team is advised, the favoured team is
             // compared with itself, so that only its size is named.
-            let compared_row = contest.advised.unwrap_or(contest.row);
+            let compared_row = contest.advised.or(contest.advised_added).unwrap_or(contest.row);
             let favoured = self.team_name_versus(contest.row, compared_row);
+            if contest.is_gap_in_sweep {
+                return Some(format!(
+                    "The sweep favours {favoured}, but lacks a faster size that was measured: {clause}."
+                ));
+            }
             return Some(format!("The measurements contradict the simulation, which favours {favoured}: {clause}."));
         }
 
@@ -215,8 +292,17 @@ impl<'a> Wording<'a> {
     fn compare_times(&self, rivals: MeasuredRivals, is_slower: bool) -> String {
         let team = self.team_name_versus(rivals.row, rivals.rival);
         let other = self.team_name_versus(rivals.rival, rivals.row);
-        let time = number::seconds(rivals.time);
-        let rival_time = number::seconds(rivals.rival_time);
+        let [time, rival_time] = measured_values(rivals);
+        match rivals.basis {
+            RivalBasis::SameWork => {}
+            RivalBasis::Speedups => return format!("{team} had a speedup of {time}, and {other} of {rival_time}"),
+            RivalBasis::WorkRatio(_) => {
+                let share = number::whole_percent(1.0 / rivals.slowdown());
+                return format!(
+                    "{team} did {share} of the work per hour of {other} ({time} against {rival_time} a run)"
+                );
+            }
+        }
 
         // The table shows means over all of a team's work. The times here cover only the work that both teams did, so
         // the clause says so whenever the reader would see other numbers in the table.
@@ -225,7 +311,7 @@ impl<'a> Wording<'a> {
         if is_slower {
             format!("{scope}{team} took {time}, but {other} only {rival_time}")
         } else {
-            format!("{scope}{team} took {time}, which is hardly faster than {other} with {rival_time}")
+            format!("{scope}{team} took {time}, which is {} {other} with {rival_time}", comparative(rivals))
         }
     }
 
@@ -272,6 +358,29 @@ impl<'a> Wording<'a> {
             }
         }
         one_line(&parts.join(", ")).into_owned()
+    }
+}
+
+/// Formats what was measured of the row and of its rival.
+fn measured_values(rivals: MeasuredRivals) -> [String; 2] {
+    let times = [rivals.time, rivals.rival_time];
+    if rivals.basis == RivalBasis::Speedups {
+        times.map(|share| format!("{:.2}x", 1.0 / share))
+    } else {
+        times.map(number::seconds)
+    }
+}
+
+/// Compares a team with a rival that is about as fast or faster.
+fn comparative(rivals: MeasuredRivals) -> &'static str {
+    let [value, rival_value] = measured_values(rivals);
+    let is_slower = rivals.slowdown() > 1.0;
+    match rivals.basis {
+        RivalBasis::WorkRatio(_) if is_slower => "less productive than",
+        RivalBasis::WorkRatio(_) => "hardly more productive than",
+        _ if value == rival_value => "no faster than",
+        _ if is_slower => "slower than",
+        _ => "hardly faster than",
     }
 }
 
@@ -340,36 +449,57 @@ fn with_range(figure: ScaledFigure, show: fn(f64) -> String) -> String {
     }
 }
 
-/// Returns the outcomes of the contests as a JSON array.
-pub(crate) fn to_json(contests: &[MeasuredAdvice]) -> Value {
-    contests.iter().map(contest_json).collect()
+/// Returns the outcomes of the contests as a JSON array. A team whose size the sweep lacks has no row, so all teams are
+/// also given by their size.
+pub(crate) fn to_json(sweep: &SweepResult, findings: &Findings) -> Value {
+    let Some(wording) = Wording::new(sweep, findings) else { return json!([]) };
+    findings.decision.measured.iter().map(|contest| wording.contest_json(contest)).collect()
 }
 
-fn contest_json(contest: &MeasuredAdvice) -> Value {
-    json!({
-        "row": contest.row,
-        "scaled_time_s": contest.time.map(scaled_json),
-        "scaled_cost": contest.cost.map(scaled_json),
-        "contradiction": contest.contradiction.map(contradiction_json),
-        "advised_row": contest.advised,
-        "as_fast_row": contest.as_fast.map(|rivals| rivals.rival),
-    })
+impl Wording<'_> {
+    fn row_in_sweep(&self, row: usize) -> Option<usize> {
+        (!self.measured.is_added(row)).then_some(row)
+    }
+
+    fn contest_json(&self, contest: &MeasuredAdvice) -> Value {
+        json!({
+            "row": contest.row,
+            "scaled_time_s": contest.time.map(scaled_json),
+            "scaled_cost": contest.cost.map(scaled_json),
+            "contradiction": contest.contradiction.map(|contradiction| self.contradiction_json(contradiction)),
+            "advised_row": contest.advised,
+            "as_fast_row": contest.as_fast.and_then(|rivals| self.row_in_sweep(rivals.rival)),
+            "advised_agents": contest.advised.or(contest.advised_added).map(|row| self.sweep.rows[row].agents),
+            "left_out": contest.left_out.as_ref().map(|team| json!({ "team": team.name, "time_s": team.seconds })),
+        })
+    }
+
+    fn rivals_json(&self, kind: &str, rivals: MeasuredRivals) -> Value {
+        let has_times = rivals.basis != RivalBasis::Speedups;
+        json!({
+            "kind": kind,
+            "row": self.row_in_sweep(rivals.row),
+            "time_s": has_times.then_some(rivals.time),
+            "rival_row": self.row_in_sweep(rivals.rival),
+            "rival_time_s": has_times.then_some(rivals.rival_time),
+            "agents": self.sweep.rows[rivals.row].agents,
+            "rival_agents": self.sweep.rows[rivals.rival].agents,
+            "slowdown": rivals.slowdown(),
+        })
+    }
+
+    fn contradiction_json(&self, contradiction: Contradiction) -> Value {
+        match contradiction {
+            Contradiction::Slower(rivals) => self.rivals_json("slower", rivals),
+            Contradiction::NoFaster(rivals) => self.rivals_json("no_faster", rivals),
+            Contradiction::Fails { row, completion, runs } => json!({
+                "kind": "fails", "row": self.row_in_sweep(row), "completion": completion, "runs": runs,
+                "agents": self.sweep.rows[row].agents,
+            }),
+        }
+    }
 }
 
 fn scaled_json(figure: ScaledFigure) -> Value {
     json!({ "value": figure.value, "range": figure.range, "factor": figure.factor, "points": figure.points })
-}
-
-fn rivals_json(kind: &str, MeasuredRivals { row, time, rival, rival_time }: MeasuredRivals) -> Value {
-    json!({ "kind": kind, "row": row, "time_s": time, "rival_row": rival, "rival_time_s": rival_time })
-}
-
-fn contradiction_json(contradiction: Contradiction) -> Value {
-    match contradiction {
-        Contradiction::Slower(rivals) => rivals_json("slower", rivals),
-        Contradiction::NoFaster(rivals) => rivals_json("no_faster", rivals),
-        Contradiction::Fails { row, completion, runs } => {
-            json!({ "kind": "fails", "row": row, "completion": completion, "runs": runs })
-        }
-    }
 }

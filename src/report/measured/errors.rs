@@ -6,11 +6,13 @@
 
 use serde_json::{Map, Value, json};
 
+use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{
     Agreement, COMPLETION, FigureError, MeasuredComparison, SetupError, TIME, simulated,
 };
-use crate::problem::plural;
+use crate::experiment::result::curve_of;
+use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -27,6 +29,8 @@ const ONE_SIDED_SHARE: f64 = 0.9;
 const MIN_BIAS: f64 = 0.01;
 /// The number of values that a shortened list names.
 const NAMED_VALUES: usize = 3;
+/// The longest list of measured teams that the sweep lacks.
+const MAX_ADDED_TEAMS: usize = 5;
 pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
 
 /// Returns the name of a figure for people.
@@ -75,6 +79,9 @@ fn why_not_compared(measured: &MeasuredComparison) -> Option<String> {
     if measured.rows.is_empty() && table.is_of_paper() {
         let teams = "centralized and decentralized teams of 1 to 5, of its three models";
         Some(format!("This sweep is outside what the paper measured: {teams}."))
+    } else if measured.rows.is_empty() && table.other_work.is_some() {
+        // The headline has the reason.
+        None
     } else if measured.rows.is_empty() {
         Some(format!("No point of this sweep was measured in {source}."))
     } else if table.changes.is_empty() {
@@ -92,11 +99,38 @@ fn remarks(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
     if compares_paper_models {
         remarks.push("All models have the scenario's prices, so costs only compare their tokens.".to_owned());
     }
-    remarks.extend(table.notes.iter().map(|note| format!("{}: {note}.", table.source)));
+    remarks.extend(added_sizes(sweep, measured));
+    for note in table.note_values() {
+        let level = if note.is_warning() { "Warning: " } else { "" };
+        remarks.push(format!("{level}{}: {}.", table.source, note.text()));
+    }
     if let Some(errors) = other_setups(&measured.apart) {
         remarks.push(errors);
     }
     remarks
+}
+
+/// Gives the measured and simulated times of the sizes that the table of the sweep lacks.
+fn added_sizes(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
+    let sweep = measured.with_added(sweep);
+    let mut added: Vec<usize> = measured.rows.keys().copied().filter(|&row| measured.is_added(row)).collect();
+    added.order_by_key(|&row| sweep.rows[row].agents);
+
+    let mut teams = Vec::new();
+    for row in added {
+        let point = &sweep.rows[row];
+        if let (Some(time), Some(prediction)) = (measured.value(row, TIME), simulated(point, TIME)) {
+            let curve = curve_of(&sweep.axes, &point.axes);
+            let curve = if curve.is_empty() { curve } else { format!(" with {}", one_line(&curve)) };
+            let [time, prediction] = [time, prediction].map(number::seconds);
+            teams.push(format!("{}{curve} {time} (simulated {prediction})", plural(point.agents, "agent")));
+        }
+    }
+    if teams.len() > MAX_ADDED_TEAMS {
+        let others = teams.split_off(MAX_ADDED_TEAMS - 1).len();
+        teams.push(format!("{others} more"));
+    }
+    (!teams.is_empty()).then(|| format!("Also measured: {}.", listed(&teams)))
 }
 
 /// Describes the errors, and the values of the axes that have no measurement.
@@ -210,10 +244,19 @@ pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Val
     }
 
     let mut values = Vec::new();
+    let mut added_values = Vec::new();
     for (&row, means) in &measured.rows {
+        let point = &measured.with_added(sweep).rows[row];
         for (figure, &mean) in means {
-            let [mean, prediction] = [Some(mean), simulated(&sweep.rows[row], figure)].map(finite);
-            values.push(json!({ "row": row, "figure": figure, "measured": mean, "simulated": prediction }));
+            let [mean, prediction] = [Some(mean), simulated(point, figure)].map(finite);
+            if measured.is_added(row) {
+                let axes: Value = sweep.axes.iter().cloned().zip(point.axes.iter().cloned()).collect();
+                added_values.push(json!({
+                    "agents": point.agents, "axes": axes, "figure": figure, "measured": mean, "simulated": prediction,
+                }));
+            } else {
+                values.push(json!({ "row": row, "figure": figure, "measured": mean, "simulated": prediction }));
+            }
         }
     }
     let table = &measured.table;
@@ -221,6 +264,7 @@ pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Val
         "source": table.source, "points": measured.rows.len(), "figures": figures, "values": values,
         "changed_settings": table.changes, "notes": table.notes, "runs": measured.total_runs(),
         "other_setups": measured.apart.iter().map(setup_json).collect::<Value>(),
+        "added_values": added_values, "scaling": table.scaling,
     })
 }
 

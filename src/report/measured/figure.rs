@@ -78,7 +78,7 @@ pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
 
 /// Builds the whole picture, with one panel for each measured quantity.
 fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
-    let mut plot = MeasuredCurves::new(sweep, measured);
+    let mut plot = MeasuredCurves::new(measured.with_added(sweep), measured);
     let mut caption = format!("Lines are simulated. Dots are means measured in {}.", measured.table.source);
     if plot.curves.len() > MAX_LINES {
         let _ = write!(caption, " Shown are {MAX_LINES} of {} measured curves.", plot.curves.len());

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
+use crate::support::notes::Notes;
 
 /// One, two, four and eight agents take exactly 300, 180, 120 and 90 seconds.
 const JOB: &str = "name: job
@@ -124,7 +125,6 @@ fn measured_columns_are_matched_to_sweep_axes() {
 #[test]
 fn sweep_does_not_average_measurements_of_different_setups() {
     for table in [
-        "agents,seconds\n1,300\n2,180\n12,5\n",
         "agents,architecture,seconds\n1,self_claim,300\n2,self_claim,180\n2,preassigned,5\n",
         "agents,parallel_fraction,seconds\n1,0.8,300\n2,0.8,180\n2,0.5,5\n",
         "agents,site,seconds\n1,a,300\n2,a,180\n1,b,5\n2,b,5\n",
@@ -219,11 +219,128 @@ fn saving_measurements_with_a_sweep_does_not_change_its_digest() {
         brooks(line).within(&folder).run().done();
     }
     fs::remove_file(folder.path().join("runs.csv")).unwrap();
-    assert!(!brooks("check keyed.yaml").within(&folder).run().done().contains("measured"));
+    brooks("check keyed.yaml").within(&folder).run().done();
     let [plain, keyed] =
         ["plain", "keyed"].map(|name| brooks(&format!("report {name} --format json")).within(&folder).run().json());
     assert_eq!(json!([plain["plan"], plain["digest"]]), json!([keyed["plan"], keyed["digest"]]));
     assert_result(&keyed["measured"], 4, 0.2, 0);
     let chart = fs::read_to_string(folder.path().join("keyed/measured.svg")).unwrap();
     assert_eq!(chart.matches("<circle").count(), 4);
+}
+
+fn notes(table: &str, line: &str) -> Notes {
+    Notes::from_json(&brooks(&format!("{line} --format json")).within(&folder_with(table)).run().json())
+}
+
+#[test]
+fn measured_sizes_outside_the_sweep_are_simulated_as_a_sweep_would_simulate_them() {
+    let table = "agents,seconds\n1,300\n3,150\n";
+    let noisy = "--set latency=lognormal(mean=30s,cv=0.5) --format json";
+    let folder = folder_with(table);
+    let run = |line: &str| brooks(&format!("{line} {noisy}")).within(&folder).run().json();
+    let [measured, plain, direct] = ["sweep keyed.yaml", "sweep job.yaml", "sweep job.yaml -n 3"].map(run);
+
+    let added = &measured["measured"]["added_values"][0];
+    assert_eq!((&added["agents"], &added["simulated"]), (&json!(3), &direct["rows"][0]["makespan_s.mean"]));
+    assert_eq!(measured["measured"]["points"], 2);
+    assert_eq!(measured["rows"], plain["rows"]);
+    Notes::from_json(&measured).assert_warns("measured", &["agents 3"]);
+}
+
+#[test]
+fn rows_that_are_left_out_get_a_warning_and_a_clean_table_gets_none() {
+    for (table, facts) in [
+        ("agents,seconds\n1,300\n2.5,180\n", ["1 row", "agents 2.5"]),
+        ("agents,architecture,seconds\n1,self_claim,300\n2,preassigned,180\n", ["1 row", "preassigned"]),
+        ("agents,seconds\n1,300\n2,180\n2,\n", ["1 row", "seconds"]),
+    ] {
+        notes(table, "sweep keyed.yaml").assert_warns("measured", &facts);
+    }
+    assert!(!notes(QUARTER_SLOWER, "sweep keyed.yaml").has_warning());
+}
+
+#[test]
+fn measurements_far_from_the_simulation_get_a_question_about_their_unit() {
+    notes("agents,time\n1,300000\n2,180000\n", "sweep keyed.yaml").assert_warns("measured", &["1000 times larger"]);
+    assert!(!notes("agents,time\n1,15000\n2,9000\n", "sweep keyed.yaml").has_warning());
+}
+
+#[test]
+fn commands_that_ignore_measurements_say_so() {
+    for command in ["optimal", "compare"] {
+        notes(QUARTER_SLOWER, &format!("{command} keyed.yaml")).assert_warns("measured", &[command, "runs.csv"]);
+    }
+
+    let folder = folder_with(QUARTER_SLOWER);
+    brooks("baseline record keyed.yaml").within(&folder).run().done();
+    let checked = brooks("check keyed.yaml --format json").within(&folder).run().json();
+    Notes::from_json(&checked).assert_warns("measured", &["check", "runs.csv"]);
+}
+
+#[test]
+fn sweep_reads_the_same_sizes_and_times_as_fit() {
+    for table in [
+        "threads,1,2,4\nseconds,300,180,120\n",
+        "name,seconds\nsort_1_threads,300\nsort_2_threads,180\nsort_4_threads,120\n",
+        "workers,metric,value\n1,time,300\n2,time,180\n4,time,120\n",
+        "users,workers,seconds\n9,1,300\n9,2,180\n9,4,120\n",
+        "threads,latency_msec\n1,300000\n2,180000\n4,120000\n",
+    ] {
+        let measured = compared(table, "");
+        assert_eq!(measured["points"], 3, "{table}");
+        assert!(measured["figures"]["makespan_s"]["error"].as_f64().unwrap() < 1e-9, "{table}");
+    }
+}
+
+#[test]
+fn growing_work_is_compared_only_with_a_scaled_sweep() {
+    for table in [
+        "agents,total_tasks,seconds\n1,10,300\n2,20,310\n4,40,320\n",
+        "agents,tasks,seconds\n1,10,300\n2,20,310\n4,40,320\n",
+        "mode,agents,seconds\nweak,1,300\nweak,2,310\nweak,4,320\n",
+    ] {
+        let fixed = compared(table, "");
+        assert_eq!((&fixed["points"], &fixed["scaling"]), (&json!(0), &json!("scaled")), "{table}");
+        notes(table, "sweep keyed.yaml").assert_warns("measured", &["3 rows", "scaling=scaled"]);
+        assert_eq!(compared(table, "--set scaling=scaled")["points"], 3, "{table}");
+
+        let both = compared(table, "--axis scaling=fixed,scaled");
+        assert_eq!(both["points"], 3, "{table}");
+    }
+
+    let strong =
+        "test,agents,total_tasks,seconds\nstrong scaling,1,10,300\nstrong scaling,2,20,310\nstrong scaling,4,40,320\n";
+    assert_eq!(compared(strong, "")["points"], 3);
+    let stated = "scaling,agents,total_tasks,seconds\nfixed,1,10,300\nfixed,2,20,310\nfixed,4,40,320\n";
+    assert_eq!(compared(stated, "")["points"], 3);
+    assert_eq!(compared(QUARTER_SLOWER, "--set scaling=scaled")["points"], 0);
+}
+
+#[test]
+#[ignore = "needs BROOKS_PYTHON"]
+fn parquet_durations_decimals_and_small_floats_keep_their_values() {
+    const WRITE: &str = r#"
+import datetime, decimal, duckdb, numpy, polars, pyarrow as pa, pyarrow.parquet as pq
+seconds = [300, 180, 120]
+spans = [datetime.timedelta(seconds=s) for s in seconds]
+digits = [decimal.Decimal(s) for s in seconds]
+def write(name, values, **options):
+    pq.write_table(pa.table({"agents": [1, 2, 4], "elapsed": values}), name + ".parquet", **options)
+for unit in ["s", "ms", "us", "ns"]:
+    write(unit, pa.array(spans, pa.duration(unit)))
+write("decimal", pa.array(digits, pa.decimal128(20, 3)))
+write("wide", pa.array(digits, pa.decimal256(50, 20)), use_dictionary=False)
+write("integer", pa.array(digits, pa.decimal128(8, 2)), store_decimal_as_integer=True)
+write("half", pa.array(numpy.array(seconds, numpy.float16)))
+polars.DataFrame({"agents": [1, 2, 4], "time_ms": spans}).write_parquet("polars.parquet")
+duckdb.sql("copy (select agents, to_seconds(s) as elapsed from (values (1, 300), (2, 180), (4, 120)) t(agents, s)) to 'duck.parquet'")
+"#;
+    let folder = folder_with("");
+    let mut python = std::process::Command::new(std::env::var_os("BROOKS_PYTHON").unwrap());
+    assert!(python.args(["-c", WRITE]).current_dir(&folder).status().unwrap().success());
+
+    for name in ["s", "ms", "us", "ns", "decimal", "wide", "integer", "half", "polars", "duck"] {
+        let line = format!("sweep job.yaml --measured {name}.parquet --format json");
+        assert_result(&brooks(&line).within(&folder).run().json()["measured"], 3, 0.0, 0);
+    }
 }

@@ -215,3 +215,66 @@ fn sweep_notes_how_many_measured_runs_are_unresolved() {
     // The remedy that the note names.
     assert_eq!(advised_size(&format!("agents,seconds,success\n{rows}")), Some(4));
 }
+
+fn headline(table: &str, options: &str) -> String {
+    sweep(table, &format!("--format json {options}")).0.json()["answer"]["headline"].to_string()
+}
+
+#[test]
+fn measured_sizes_between_those_of_the_sweep_overrule_the_advice() {
+    assert_eq!(advised_size("agents,seconds\n1,240\n3,270\n5,330\n6,370\n"), Some(1));
+    assert_eq!(advised_size("agents,seconds\n1,240\n3,80\n6,40\n"), Some(8));
+}
+
+#[test]
+fn best_measured_size_is_advised_even_if_the_sweep_lacks_it() {
+    for (table, size) in [("agents,seconds\n1,240\n2,130\n6,45\n8,140\n", 6), ("agents,seconds\n8,30\n24,10\n", 24)] {
+        let (ran, folder) = sweep(table, "-o out --html page.html --format json");
+        let document = ran.json();
+        let sizes = [
+            &document["advice"][0]["agents"],
+            &document["answer"]["advised"][0]["agents"],
+            &document["measured"]["advice"][0]["advised_agents"],
+        ];
+        assert!(sizes.iter().all(|advised| **advised == size), "{sizes:?}");
+        assert_eq!(document["rows"].as_array().unwrap().len(), 4);
+        assert_eq!(fs::read_to_string(folder.path().join("out/sweep.csv")).unwrap().lines().count(), 5);
+
+        let order = format!("Use {size} agents");
+        assert!(brooks("report out").within(&folder).run().done().contains(&order));
+        assert!(fs::read_to_string(folder.path().join("page.html")).unwrap().contains(&order));
+    }
+}
+
+#[test]
+fn headline_names_a_team_that_was_left_out_only_if_it_could_change_the_advice() {
+    let table = |seconds: u32| format!("architecture,agents,seconds\npreassigned,8,30\nself_claim,8,{seconds}\n");
+    assert_eq!(advice(&table(12))["left_out"]["team"], "architecture self_claim");
+    assert!(headline(&table(12), "").contains("self_claim"));
+    assert!(advice(&table(50))["left_out"].is_null());
+}
+
+#[test]
+fn measured_speedups_without_times_overrule_the_advice() {
+    assert_eq!(advised_size("agents,speedup\n1,1\n2,1.9\n4,1.5\n8,0.9\n"), Some(2));
+    assert_eq!(advised_size("agents,speedup\n1,1\n2,1.9\n4,3.7\n8,7\n"), Some(8));
+}
+
+#[test]
+fn measured_work_per_hour_overrules_the_advice_on_a_growing_job() {
+    let document = |table: &str| sweep(table, "--set scaling=scaled --format json").0.json();
+    // Four agents do 4 x 240 / 300 = 3.2 times the work per hour of one, and eight only 1.6 times.
+    let slowing = document("agents,seconds\n1,240\n2,250\n4,300\n8,1200\n");
+    assert_eq!(slowing["answer"]["advised"][0]["agents"], 4);
+    assert!((slowing["measured"]["advice"][0]["contradiction"]["slowdown"].as_f64().unwrap() - 2.0).abs() < 1e-9);
+    assert!(slowing["answer"]["headline"].to_string().contains("3.2 times"));
+
+    let steady = document("agents,seconds\n1,240\n2,250\n4,260\n8,300\n");
+    assert_eq!(steady["answer"]["advised"][0]["agents"], 8);
+}
+
+#[test]
+fn team_that_took_longer_is_called_slower() {
+    let words = headline("agents,seconds\n1,240\n2,120\n4,125\n8,130\n", "");
+    assert!(words.contains("slower than") && !words.contains("hardly"), "{words}");
+}

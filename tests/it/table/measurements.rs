@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use crate::support::binary::{Ran, brooks};
+use crate::support::files::project;
+use crate::support::notes::Notes;
 
 /// Fits a table whose lines are separated by ` / `.
 fn fit(table: &str, flags: &str) -> Ran {
@@ -354,4 +356,30 @@ fn fit_drops_cancelled_runs_whatever_the_status_column_name() {
 fn fit_does_not_read_agent_rounds_as_team_size() {
     let table = "n_agents,agent_rounds,seconds / 4,10,50 / 4,20,90 / 4,30,140";
     assert!(fit(table, "").exits(2).stderr.contains("n_agents"));
+}
+
+#[test]
+fn rows_that_fit_leaves_out_get_a_warning() {
+    let rows = "threads,time,status\n1,100,ok\n2,55,ok\n4,32,ok\n8,21,ok\n";
+    let notes = |last_row: &str| {
+        let folder = project(&[("t.csv", &format!("{rows}{last_row}"))]);
+        let fitted = brooks("fit t.csv --law amdahl --format json").within(&folder).run().json();
+        Notes::from_json(&fitted)
+    };
+
+    notes("16,,ok\n").assert_warns("rows-left-out", &["1 row", "time"]);
+    notes("16,OOM,ok\n").assert_warns("rows-left-out", &["line 6"]);
+    notes("8,3,failed\n").assert_warns("rows-left-out", &["1 failed run"]);
+    assert!(!notes("").has_warning());
+}
+
+#[test]
+fn fit_finds_one_curve_in_the_folder_of_a_sweep_and_in_its_single_runs() {
+    let folder = project(&[]);
+    brooks("sweep hello -n 1..4 -a self_claim -r 10 -o out --per-run csv").within(&folder).run().done();
+    let [of_means, of_folder, of_runs] = ["out/sweep.csv", "out", "out/runs.csv"].map(|path| {
+        let fitted = brooks(&format!("fit {path} --law amdahl --format json")).within(&folder).run().json();
+        fitted["laws"]["amdahl"]["parameters"]["p"]["estimate"].as_f64().expect(path)
+    });
+    assert!((of_folder - of_means).abs() < 1e-12 && (of_runs - of_means).abs() < 0.01, "{of_means} {of_runs}");
 }

@@ -5,3 +5,4 @@ mod benchmarks;
 mod load_test;
 mod measurements;
 mod spreadsheets;
+mod units;

@@ -163,15 +163,33 @@ impl Curves<'_> {
         !ColumnName::new(label).has("strong") && (says_weak_scaling(caption) || says_weak_scaling(label))
     }
 
+    /// Returns true if a label in the first row or the caption says "strong scaling", and does not mention weak scaling.
+    fn is_strong_scaling(&self, rows: &[usize], titles: CurveTitles<'_>) -> bool {
+        let columns = &self.survey.columns;
+        let labels =
+            (0..columns.len()).filter(|&index| columns[index].is_label()).map(|index| self.survey.text(rows[0], index));
+        let mut names = labels.chain([titles.caption.to_owned()]).map(|text| ColumnName::new(&text));
+        names.any(|name| name.has("strongscaling") && !name.has("weak"))
+    }
+
     /// Decides whether the times `y` in some rows are for a fixed job or for growing work.
     pub(super) fn work(&self, rows: &[usize], y: usize, titles: CurveTitles<'_>) -> Work {
+        self.work_without(rows, y, titles, &[])
+    }
+
+    /// Like `work`, but the `known` columns have another meaning and so cannot be the amount of work.
+    pub(super) fn work_without(&self, rows: &[usize], y: usize, titles: CurveTitles<'_>, known: &[usize]) -> Work {
         let times = self.means(rows, y);
         let [(_, first_time), .., (_, last_time)] = times[..] else { return Work::Fixed };
         let falls_below = |ratio: f64| times.iter().any(|&(_, time)| time < ratio * first_time);
         let time_falls = falls_below(FALLEN_RATIO);
         let is_weak = self.is_weak_scaling(rows, y, titles);
+        // In a table of strong scaling, a count that grows with the size only counts the parts of the job.
+        if !is_weak && self.is_strong_scaling(rows, titles) {
+            return Work::Fixed;
+        }
 
-        let evidence = self.work_evidence(rows, y, TimeClues { time_falls, is_weak });
+        let evidence = self.work_evidence(rows, y, TimeClues { time_falls, is_weak }, known);
         if let Some(reason) = evidence.proportional_growth {
             return Work::Proportional(reason);
         }
@@ -211,10 +229,10 @@ impl Curves<'_> {
     }
 
     /// Looks for columns that give the amount of work. The search ends at the first that shows proportional growth.
-    fn work_evidence(&self, rows: &[usize], y: usize, clues: TimeClues) -> WorkEvidence {
+    fn work_evidence(&self, rows: &[usize], y: usize, clues: TimeClues, known: &[usize]) -> WorkEvidence {
         let columns = &self.survey.columns;
         let mut evidence = WorkEvidence::default();
-        for (index, column) in columns.iter().enumerate() {
+        for (index, column) in columns.iter().enumerate().filter(|(index, _)| !known.contains(index)) {
             let name = &column.name;
             if !clues.time_falls && self.is_constant_work_per_member(index) {
                 evidence.proportional_growth = Some(format!("{} is the same at all sizes", column.title));
@@ -264,7 +282,7 @@ impl Curves<'_> {
     }
 
     /// Returns true if a column is the same multiple of the size at three or more sizes.
-    fn is_multiple_of_size(&self, rows: &[usize], column: usize) -> bool {
+    pub(super) fn is_multiple_of_size(&self, rows: &[usize], column: usize) -> bool {
         let per_member: Vec<f64> = self.means(rows, column).iter().map(|(n, value)| value / n).collect();
         if per_member.len() < 3 {
             return false;

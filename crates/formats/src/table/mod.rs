@@ -5,6 +5,8 @@
 
 #[doc(hidden)]
 pub mod answers;
+#[cfg(feature = "parquet")]
+mod arrow_schema;
 mod benchmarks;
 mod cells;
 mod column_name;

@@ -7,6 +7,7 @@ use parquet::column::page::Page;
 use super::cells::CellValue;
 use super::thrift::{varint, zigzag};
 use crate::engine::Time;
+use crate::problem::TimeUnit;
 
 /// Julian day of 1970-01-01, as used by INT96.
 const EPOCH_DAY: u64 = 2_440_588;
@@ -15,17 +16,89 @@ const TOO_SHORT: &str = "a page is too short";
 /// The largest number of values in a block of the delta encoding.
 const MAX_DELTA_BLOCK: usize = 1 << 20;
 
+/// How the values of a column are stored.
+#[derive(Clone, Copy)]
+pub(super) struct Storage {
+    pub(super) physical: Physical,
+    /// The length of a byte array of fixed length.
+    pub(super) length: usize,
+    pub(super) content: ByteContent,
+}
+
+/// What the byte arrays of a column hold.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum ByteContent {
+    #[default]
+    Text,
+    /// The digits of a decimal, as a big-endian integer in two's complement.
+    Decimal,
+    Float16,
+    /// Months, days and milliseconds, in four bytes each.
+    Interval,
+}
+
+impl ByteContent {
+    fn cell(self, bytes: &[u8]) -> CellValue {
+        let cell = match self {
+            ByteContent::Text => Some(text_of(bytes)),
+            ByteContent::Decimal => big_endian_integer(bytes),
+            ByteContent::Float16 => float16(bytes),
+            ByteContent::Interval => interval(bytes),
+        };
+        cell.unwrap_or_default()
+    }
+}
+
+fn big_endian_integer(bytes: &[u8]) -> Option<CellValue> {
+    let (first, rest) = bytes.split_first()?;
+    let mut integer = i128::from(first.cast_signed());
+    for byte in rest {
+        integer = integer.checked_mul(256)? + i128::from(*byte);
+    }
+    Some(i64::try_from(integer).map_or(CellValue::Number(integer as f64), CellValue::Int))
+}
+
+/// Decodes one sign bit, five bits of exponent and ten bits of fraction. Infinities and NaN give `None`.
+fn float16(bytes: &[u8]) -> Option<CellValue> {
+    let bits = u16::from_le_bytes(bytes.try_into().ok()?);
+    let fraction = u64::from(bits & 0x3ff);
+    // The magnitude as a multiple of the smallest number, 2^-24.
+    let steps = match (bits >> 10) & 0x1f {
+        0x1f => return None,
+        0 => fraction,
+        exponent => (0x400 + fraction) << (exponent - 1),
+    };
+    let magnitude = steps as f64 / f64::from(1_u32 << 24);
+    Some(CellValue::Number(if bits >> 15 == 0 { magnitude } else { -magnitude }))
+}
+
+fn interval(bytes: &[u8]) -> Option<CellValue> {
+    let (&[months, days, millis], _) = bytes.as_chunks::<4>() else { return None };
+    let [months, days, millis] = [months, days, millis].map(u32::from_le_bytes);
+    // A month has no fixed length, so such a value becomes a text that readers refuse.
+    if months > 0 {
+        return Some(CellValue::from_text(&format!("{months} months")));
+    }
+    let total_millis = f64::from(days) * TimeUnit::Day.seconds() * 1e3 + f64::from(millis);
+    Some(duration_cell(total_millis, TimeUnit::Millisecond))
+}
+
+/// Returns a duration as a text with its unit, which every reader prefers to a unit in the name of the column.
+pub(super) fn duration_cell(number: f64, unit: TimeUnit) -> CellValue {
+    CellValue::from_text(&format!("{}s", unit.to_micros(number) / TimeUnit::Second.micros()))
+}
+
 /// Decoder of the pages of a column in a row group.
 pub(super) struct PageDecoder {
-    physical: Physical,
+    storage: Storage,
     /// Definition level of a present value.
     present_level: i16,
     dictionary: Option<Vec<CellValue>>,
 }
 
 impl PageDecoder {
-    pub(super) fn new(physical: Physical, present_level: i16) -> PageDecoder {
-        PageDecoder { physical, present_level, dictionary: None }
+    pub(super) fn new(storage: Storage, present_level: i16) -> PageDecoder {
+        PageDecoder { storage, present_level, dictionary: None }
     }
 
     /// Emits the values of a page, but at most `rows_left`, and subtracts their number from `rows_left`. A dictionary
@@ -39,10 +112,10 @@ impl PageDecoder {
         match page {
             Page::DictionaryPage { buf, num_values, encoding, .. } => {
                 let is_plain = matches!(encoding, Encoding::PLAIN | Encoding::PLAIN_DICTIONARY);
-                if !is_plain || self.physical == Physical::BOOLEAN || self.dictionary.is_some() {
+                if !is_plain || self.storage.physical == Physical::BOOLEAN || self.dictionary.is_some() {
                     return Err("the dictionary is not plain, or there are two".to_owned());
                 }
-                let mut plain = Plain::new(buf, self.physical);
+                let mut plain = Plain::new(buf, self.storage);
                 // Collected one by one: the page may contain fewer values than it states.
                 let values: Option<Vec<CellValue>> = (0..*num_values).map(|_| plain.next()).collect();
                 self.dictionary = Some(values.ok_or(TOO_SHORT)?);
@@ -108,14 +181,14 @@ enum Values<'a> {
         size: usize,
         /// The index of the next number.
         position: usize,
-        physical: Physical,
+        storage: Storage,
     },
 }
 
 impl<'a> Values<'a> {
     fn new(decoder: &'a PageDecoder, bytes: &'a [u8], encoding: Encoding, count: usize) -> Result<Values<'a>, String> {
-        Ok(match (encoding, decoder.physical) {
-            (Encoding::PLAIN, physical) => Values::Plain(Plain::new(bytes, physical)),
+        Ok(match (encoding, decoder.storage.physical) {
+            (Encoding::PLAIN, _) => Values::Plain(Plain::new(bytes, decoder.storage)),
             (Encoding::RLE_DICTIONARY | Encoding::PLAIN_DICTIONARY, _) => {
                 let dictionary = decoder.dictionary.as_ref().ok_or("the dictionary is missing")?;
                 // A page without values may have no width.
@@ -127,9 +200,11 @@ impl<'a> Values<'a> {
                 Values::Booleans(Hybrid::new(flags, 1))
             }
             (Encoding::DELTA_BINARY_PACKED, Physical::INT32 | Physical::INT64) => {
-                Values::Delta(Delta::new(bytes, decoder.physical).ok_or(TOO_SHORT)?)
+                Values::Delta(Delta::new(bytes, decoder.storage.physical).ok_or(TOO_SHORT)?)
             }
-            (Encoding::DELTA_LENGTH_BYTE_ARRAY, Physical::BYTE_ARRAY) => {
+            (Encoding::DELTA_LENGTH_BYTE_ARRAY, Physical::BYTE_ARRAY)
+                if decoder.storage.content == ByteContent::Text =>
+            {
                 let mut delta = Delta::new(bytes, Physical::INT32).ok_or(TOO_SHORT)?;
                 if delta.left > count as u64 {
                     return Err("there are more lengths than values".to_owned());
@@ -138,10 +213,13 @@ impl<'a> Values<'a> {
                 Values::Texts(lengths.ok_or(TOO_SHORT)?.into_iter(), delta.bytes)
             }
             (Encoding::BYTE_STREAM_SPLIT, Physical::FLOAT | Physical::INT32) => {
-                Values::Split { bytes, size: 4, position: 0, physical: decoder.physical }
+                Values::Split { bytes, size: 4, position: 0, storage: decoder.storage }
             }
             (Encoding::BYTE_STREAM_SPLIT, Physical::DOUBLE | Physical::INT64) => {
-                Values::Split { bytes, size: 8, position: 0, physical: decoder.physical }
+                Values::Split { bytes, size: 8, position: 0, storage: decoder.storage }
+            }
+            (Encoding::BYTE_STREAM_SPLIT, Physical::FIXED_LEN_BYTE_ARRAY) => {
+                Values::Split { bytes, size: decoder.storage.length, position: 0, storage: decoder.storage }
             }
             (other, _) => {
                 return Err(format!("the encoding {other} is not supported; use plain or dictionary encoding"));
@@ -160,7 +238,7 @@ impl<'a> Values<'a> {
                 *bytes = rest;
                 Some(text_of(text))
             }
-            Values::Split { bytes, size, position, physical } => {
+            Values::Split { bytes, size, position, storage } => {
                 let count = bytes.len() / *size;
                 if *position >= count {
                     return None;
@@ -168,7 +246,7 @@ impl<'a> Values<'a> {
                 let number: Option<Vec<u8>> =
                     (0..*size).map(|part| bytes.get(part * count + *position).copied()).collect();
                 *position += 1;
-                Plain::new(&number?, *physical).next()
+                Plain::new(&number?, *storage).next()
             }
         }
     }
@@ -189,12 +267,12 @@ struct Plain<'a> {
     rest: &'a [u8],
     /// Next bit, for booleans.
     bit: u32,
-    physical: Physical,
+    storage: Storage,
 }
 
 impl<'a> Plain<'a> {
-    fn new(rest: &'a [u8], physical: Physical) -> Plain<'a> {
-        Plain { rest, bit: 0, physical }
+    fn new(rest: &'a [u8], storage: Storage) -> Plain<'a> {
+        Plain { rest, bit: 0, storage }
     }
 
     fn take<const N: usize>(&mut self) -> Option<[u8; N]> {
@@ -204,7 +282,7 @@ impl<'a> Plain<'a> {
     }
 
     fn next(&mut self) -> Option<CellValue> {
-        Some(match self.physical {
+        Some(match self.storage.physical {
             Physical::BOOLEAN => {
                 let flag = (self.rest.first()? >> self.bit) & 1;
                 self.bit = (self.bit + 1) % 8;
@@ -228,10 +306,13 @@ impl<'a> Plain<'a> {
             Physical::BYTE_ARRAY => {
                 let (text, rest) = split_length_prefixed(self.rest)?;
                 self.rest = rest;
-                text_of(text)
+                self.storage.content.cell(text)
             }
-            // Columns of this type are not supported, so their pages are never read.
-            Physical::FIXED_LEN_BYTE_ARRAY => return None,
+            Physical::FIXED_LEN_BYTE_ARRAY => {
+                let (bytes, rest) = self.rest.split_at_checked(self.storage.length)?;
+                self.rest = rest;
+                self.storage.content.cell(bytes)
+            }
         })
     }
 }

@@ -4,8 +4,8 @@
 //! recurse or allocate without bound (docs/DESIGN.md). The footer is parsed in this file, page headers in
 //! [`parquet_guard`](super::parquet_guard), and page contents in [`parquet_pages`](super::parquet_pages).
 //!
-//! Supported are columns of numbers, text, booleans and times, also inside of structures. Lists and other types are
-//! not.
+//! Supported are columns of numbers, text, booleans, times and durations, also inside of structures. Lists and other
+//! types are not.
 
 use std::sync::Arc;
 
@@ -16,11 +16,13 @@ use parquet::file::metadata::ColumnChunkMetaData;
 use parquet::file::serialized_reader::SerializedPageReader;
 use parquet::schema::types::{ColumnDescriptor, ColumnPath, Type};
 
+use super::arrow_schema;
 use super::cells::{CellValue, DataTable, MAX_CELLS, MAX_COLUMNS, PARQUET};
 use super::parquet_guard::GuardedReader;
-use super::parquet_pages::PageDecoder;
+use super::parquet_pages::{ByteContent, PageDecoder, Storage, duration_cell};
 use super::thrift::{Thrift, kind};
 use crate::engine::Time;
+use crate::problem::{TimeUnit, shifted};
 
 /// The largest footer, in bytes.
 const MAX_FOOTER: usize = 16 << 20;
@@ -28,6 +30,8 @@ const MAX_FOOTER: usize = 16 << 20;
 const MAX_NESTING: usize = 16;
 /// The longest name of a column, in bytes.
 const MAX_NAME: usize = 1000;
+/// The lengths of fixed byte arrays that are read. The widest decimal has 32 bytes.
+const FIXED_LENGTHS: std::ops::RangeInclusive<usize> = 1..=32;
 // Values of `FieldRepetitionType` in parquet.thrift.
 const REQUIRED: i64 = 0;
 const REPEATED: i64 = 2;
@@ -36,20 +40,30 @@ const DAMAGED: &str = "the footer is damaged";
 // The ids of fields and the codes of values in parquet.thrift, by the structure or enum that they belong to.
 const FILE_SCHEMA: i64 = 2;
 const FILE_ROW_GROUPS: i64 = 4;
+const FILE_KEY_VALUES: i64 = 5;
+
+const PAIR_KEY: i64 = 1;
+const PAIR_VALUE: i64 = 2;
 
 const ELEMENT_TYPE: i64 = 1;
+const ELEMENT_LENGTH: i64 = 2;
 const ELEMENT_REPETITION: i64 = 3;
 const ELEMENT_NAME: i64 = 4;
 const ELEMENT_CHILDREN: i64 = 5;
 const ELEMENT_CONVERTED_TYPE: i64 = 6;
+const ELEMENT_SCALE: i64 = 7;
 const ELEMENT_LOGICAL_TYPE: i64 = 10;
 
 const CONVERTED_DECIMAL: i64 = 5;
 const CONVERTED_TIMESTAMP_MILLIS: i64 = 9;
 const CONVERTED_TIMESTAMP_MICROS: i64 = 10;
+const CONVERTED_INTERVAL: i64 = 21;
 
 const LOGICAL_DECIMAL: i64 = 5;
 const LOGICAL_TIMESTAMP: i64 = 8;
+const LOGICAL_FLOAT16: i64 = 15;
+
+const DECIMAL_SCALE: i64 = 1;
 
 const TIMESTAMP_UNIT: i64 = 2;
 const UNIT_MILLIS: i64 = 1;
@@ -83,24 +97,6 @@ struct Leaf {
     is_repeated: bool,
 }
 
-/// The unit of the integers in a time column.
-#[derive(Clone, Copy)]
-enum TimeUnit {
-    Milliseconds,
-    Microseconds,
-    Nanoseconds,
-}
-
-impl TimeUnit {
-    fn to_microseconds(self, value: i64) -> i64 {
-        match self {
-            TimeUnit::Milliseconds => value.saturating_mul(1000),
-            TimeUnit::Microseconds => value,
-            TimeUnit::Nanoseconds => value / 1000,
-        }
-    }
-}
-
 /// Element of the schema.
 #[derive(Clone, Default)]
 struct Element {
@@ -110,8 +106,13 @@ struct Element {
     children: usize,
     /// `None` unless the column holds times.
     time_unit: Option<TimeUnit>,
-    /// True for decimals, whose stored integers are not the actual values.
-    is_unsupported: bool,
+    /// `None` unless the column holds durations as integers.
+    duration_unit: Option<TimeUnit>,
+    /// The number of digits after the point of a decimal.
+    scale: i32,
+    /// The length of a byte array of fixed length.
+    length: usize,
+    content: ByteContent,
 }
 
 /// Row group.
@@ -195,9 +196,14 @@ impl Footer {
 
 impl Leaf {
     fn is_supported(&self) -> bool {
-        !self.is_repeated
-            && !self.element.is_unsupported
-            && !matches!(self.element.physical, None | Some(Physical::FIXED_LEN_BYTE_ARRAY))
+        let element = &self.element;
+        let has_known_type = match element.physical {
+            Some(Physical::FIXED_LEN_BYTE_ARRAY) => {
+                element.content != ByteContent::Text && FIXED_LENGTHS.contains(&element.length)
+            }
+            physical => physical.is_some(),
+        };
+        has_known_type && !self.is_repeated
     }
 }
 
@@ -245,7 +251,7 @@ fn chunk_metadata(
     compression: Compression,
 ) -> parquet::errors::Result<ColumnChunkMetaData> {
     // The name of the column does not matter for reading pages.
-    let primitive = Type::primitive_type_builder("value", physical).build()?;
+    let primitive = Type::primitive_type_builder("value", physical).with_length(leaf.element.length as i32).build()?;
     let path = ColumnPath::new(vec!["value".to_owned()]);
     let column = Arc::new(ColumnDescriptor::new(Arc::new(primitive), leaf.optional_levels, 0, path));
     ColumnChunkMetaData::builder(column)
@@ -277,7 +283,8 @@ fn read_chunk(
     let mut page_reader =
         SerializedPageReader::new(chunk_reader, &metadata, rows, None).map_err(|error| error.to_string())?;
 
-    let mut decoder = PageDecoder::new(physical, leaf.optional_levels);
+    let storage = Storage { physical, length: leaf.element.length, content: leaf.element.content };
+    let mut decoder = PageDecoder::new(storage, leaf.optional_levels);
     let mut rows_left = rows;
     while rows_left > 0 {
         let Some(page) = page_reader.get_next_page().map_err(|error| error.to_string())? else { break };
@@ -289,8 +296,23 @@ fn read_chunk(
 impl Element {
     /// Converts a value by the logical type of the column.
     fn cell(&self, value: CellValue) -> CellValue {
-        let (Some(unit), &CellValue::Int(time)) = (self.time_unit, &value) else { return value };
-        u64::try_from(unit.to_microseconds(time)).map_or(CellValue::Nothing, |us| CellValue::Time(Time::from_us(us)))
+        if self.content == ByteContent::Decimal
+            && self.scale != 0
+            && let Some(digits) = value.number()
+        {
+            return CellValue::from_number(shifted(digits, self.scale.saturating_neg()));
+        }
+        let CellValue::Int(integer) = value else { return value };
+        if let Some(unit) = self.duration_unit {
+            return duration_cell(integer as f64, unit);
+        }
+
+        let micros = match self.time_unit {
+            None => return value,
+            Some(TimeUnit::Nanosecond) => integer / 1000,
+            Some(unit) => integer.saturating_mul(unit.micros() as i64),
+        };
+        u64::try_from(micros).map_or(CellValue::Nothing, |us| CellValue::Time(Time::from_us(us)))
     }
 }
 
@@ -307,19 +329,48 @@ fn read_footer(bytes: &[u8]) -> Result<Footer, String> {
 
     let mut elements: Vec<Element> = Vec::new();
     let mut groups: Vec<RowGroup> = Vec::new();
+    let mut pairs: Vec<KeyValue> = Vec::new();
     let mut thrift = Thrift::new(rest.get(start..).unwrap_or_default());
     let parsed = thrift.structure(|thrift, id, kind| match id {
         FILE_SCHEMA => read_schema(thrift, kind, &mut elements),
         FILE_ROW_GROUPS => read_groups(thrift, kind, &mut groups),
+        FILE_KEY_VALUES => read_key_values(thrift, kind, &mut pairs),
         _ => thrift.skip(kind),
     });
     parsed.ok_or(DAMAGED)?;
 
-    let leaves = leaf_columns(&elements)?;
+    let mut leaves = leaf_columns(&elements)?;
+    if let Some(schema) = pairs.iter().find(|pair| pair.key == arrow_schema::KEY) {
+        for (name, unit) in arrow_schema::durations(&schema.value).ok_or(DAMAGED)? {
+            if let Some(leaf) = leaves.iter_mut().find(|leaf| leaf.name == name) {
+                leaf.element.duration_unit = Some(unit);
+            }
+        }
+    }
     if groups.iter().any(|group| group.chunks.len() != leaves.len() || group.rows < 0) {
         return Err(DAMAGED.to_owned());
     }
     Ok(Footer { leaves, groups })
+}
+
+/// An entry of the metadata that the writer has added to the file.
+#[derive(Default)]
+struct KeyValue {
+    key: Vec<u8>,
+    value: Vec<u8>,
+}
+
+/// Parses the list of `KeyValue`s.
+fn read_key_values(thrift: &mut Thrift<'_>, kind: u8, pairs: &mut Vec<KeyValue>) -> Option<()> {
+    thrift.structures(kind, |thrift, index, id, kind| {
+        match id {
+            PAIR_KEY if kind == kind::BINARY => item_at(pairs, index).key = thrift.binary()?.to_vec(),
+            PAIR_VALUE if kind == kind::BINARY => item_at(pairs, index).value = thrift.binary()?.to_vec(),
+            _ => thrift.skip(kind)?,
+        }
+        Some(())
+    })?;
+    Some(())
 }
 
 /// Parses the list of `SchemaElement`s.
@@ -341,13 +392,16 @@ fn item_at<T: Default>(items: &mut Vec<T>, index: usize) -> &mut T {
 fn read_element_field(thrift: &mut Thrift<'_>, id: i64, kind: u8, element: &mut Element) -> Option<()> {
     match id {
         ELEMENT_TYPE => element.physical = physical_type(thrift.int_field(kind)?),
+        ELEMENT_LENGTH => element.length = usize::try_from(thrift.int_field(kind)?).unwrap_or(0),
+        ELEMENT_SCALE => element.scale = i32::try_from(thrift.int_field(kind)?).ok()?,
         ELEMENT_REPETITION => element.repetition = thrift.int_field(kind)?,
         ELEMENT_NAME if kind == kind::BINARY => element.name = String::from_utf8_lossy(thrift.binary()?).into_owned(),
         ELEMENT_CHILDREN => element.children = usize::try_from(thrift.int_field(kind)?).ok()?,
         ELEMENT_CONVERTED_TYPE => match thrift.int_field(kind)? {
-            CONVERTED_DECIMAL => element.is_unsupported = true,
-            CONVERTED_TIMESTAMP_MILLIS => element.time_unit = Some(TimeUnit::Milliseconds),
-            CONVERTED_TIMESTAMP_MICROS => element.time_unit = Some(TimeUnit::Microseconds),
+            CONVERTED_DECIMAL => element.content = ByteContent::Decimal,
+            CONVERTED_INTERVAL => element.content = ByteContent::Interval,
+            CONVERTED_TIMESTAMP_MILLIS => element.time_unit = Some(TimeUnit::Millisecond),
+            CONVERTED_TIMESTAMP_MICROS => element.time_unit = Some(TimeUnit::Microsecond),
             _ => {}
         },
         ELEMENT_LOGICAL_TYPE if kind == kind::STRUCT => read_logical_type(thrift, element)?,
@@ -356,15 +410,28 @@ fn read_element_field(thrift: &mut Thrift<'_>, id: i64, kind: u8, element: &mut 
     Some(())
 }
 
-/// Parses a `LogicalType`, of which only decimals and timestamps matter.
+/// Parses a `LogicalType`, of which only decimals, 16-bit floats and timestamps matter.
 fn read_logical_type(thrift: &mut Thrift<'_>, element: &mut Element) -> Option<()> {
     thrift.structure(|thrift, id, kind| match id {
-        LOGICAL_DECIMAL => {
-            element.is_unsupported = true;
+        LOGICAL_DECIMAL if kind == kind::STRUCT => read_decimal(thrift, element),
+        LOGICAL_FLOAT16 => {
+            element.content = ByteContent::Float16;
             thrift.skip(kind)
         }
         LOGICAL_TIMESTAMP if kind == kind::STRUCT => read_timestamp(thrift, element),
         _ => thrift.skip(kind),
+    })
+}
+
+/// Parses the scale of a column of decimals.
+fn read_decimal(thrift: &mut Thrift<'_>, element: &mut Element) -> Option<()> {
+    element.content = ByteContent::Decimal;
+    thrift.structure(|thrift, id, kind| {
+        if id != DECIMAL_SCALE {
+            return thrift.skip(kind);
+        }
+        element.scale = i32::try_from(thrift.int_field(kind)?).ok()?;
+        Some(())
     })
 }
 
@@ -373,9 +440,9 @@ fn read_timestamp(thrift: &mut Thrift<'_>, element: &mut Element) -> Option<()> 
     thrift.structure(|thrift, id, kind| match id {
         TIMESTAMP_UNIT if kind == kind::STRUCT => thrift.structure(|thrift, unit, kind| {
             element.time_unit = Some(match unit {
-                UNIT_MILLIS => TimeUnit::Milliseconds,
-                UNIT_MICROS => TimeUnit::Microseconds,
-                _ => TimeUnit::Nanoseconds,
+                UNIT_MILLIS => TimeUnit::Millisecond,
+                UNIT_MICROS => TimeUnit::Microsecond,
+                _ => TimeUnit::Nanosecond,
             });
             thrift.skip(kind)
         }),

@@ -1,15 +1,26 @@
-//! Reads a table of experimental results without choosing any columns. Every column comes with its texts, its numbers
-//! in standard units, and a hint at its meaning. The caller then matches the columns to its own settings and results.
+//! Reads all columns of a table of experimental results. Every column comes with its texts, its numbers in standard
+//! units, and a hint at its meaning. The caller then matches the columns to its own settings and results.
+//!
+//! The table is arranged as for `brooks fit`, and the same code chooses its sizes and times and judges its work.
 
-use crate::problem::{Problems, TimeUnit};
+use crate::problem::{Note, Problems, TimeUnit};
+use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
 use crate::table::column_name::Measure;
 use crate::table::commas::{Commas, is_grouped};
-use crate::table::containers::{self, WantedTitles};
+use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource};
+use crate::table::measurement_columns::{Columns, Curves, measure_of, size_candidates};
+use crate::table::measurement_plan::{ColumnPlan, Suggestion};
+use crate::table::measurements::arrangement::{ArrangedTable, ColumnScope};
 use crate::table::name_words::words;
 use crate::table::source::{ImportContext, SourceFile};
-use crate::table::survey::{Survey, plain};
-use crate::table::{format, hyperfine, unit_column, units};
+use crate::table::survey::{Classes, Survey, plain};
+use crate::table::{unit_column, units};
+
+/// The hint of the column that `brooks fit` takes for the team size. All other sizes rank behind it.
+const FITTED_SIZE: ColumnHint = ColumnHint::Size(0);
+/// The hint of the column that `brooks fit` takes for the time. No name gives this rank, because times are not rates.
+const FITTED_TIME: ColumnHint = ColumnHint::Time([0; 3]);
 
 /// A suffix of a column name that scales the numbers in the column, as `_k` does in `tokens_k`.
 struct Multiplier {
@@ -34,7 +45,28 @@ pub struct ResultTable {
     /// The line of each row in the file.
     pub lines: Vec<u32>,
     /// Notes for the user on how the file was read.
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
+    /// The titles of two columns that are equally likely to be the team size. The first has the better hint.
+    pub tied_sizes: Option<[String; 2]>,
+    survey: Survey,
+    /// The text that may say whether the table is one of weak scaling.
+    caption: String,
+    /// The label of the curve that `brooks fit` puts each row on.
+    curve_labels: Vec<String>,
+}
+
+/// What a table shows about the work behind its times. Each text gives the evidence, for the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum MeasuredWork {
+    /// Nothing tells, so the times suit a fixed job as well as a growing one.
+    Unstated,
+    /// The time clearly falls, so the job is the same at all sizes.
+    Fixed(String),
+    /// The work grows in proportion to the team.
+    Scaled(String),
+    /// The times belong to different jobs, or to a test of fixed length.
+    Incomparable(String),
 }
 
 /// One column, with an entry for each row.
@@ -51,6 +83,10 @@ pub struct ResultColumn {
     pub is_numeric: bool,
     /// True if the commas are ambiguous, so that `1,250` could mean either 1.25 or 1250.
     pub has_unclear_commas: bool,
+    /// True if the numbers are a constant multiple of the team size.
+    pub follows_size: bool,
+    /// The position of the column in the table.
+    index: usize,
 }
 
 /// What the name of a column suggests about its content.
@@ -77,38 +113,127 @@ impl ResultTable {
     /// Reads a table in any format that the command `brooks fit` accepts.
     pub fn read(file: &SourceFile) -> Result<ResultTable, Problems> {
         let mut context = ImportContext::default();
-        let survey = read_survey(file, &mut context);
+        let table = ResultTable::read_and_report(file, &mut context);
+        context.problems.set_code("table");
+        match table {
+            Some(table) if context.problems.is_empty() => Ok(table),
+            _ => Err(context.problems.sorted()),
+        }
+    }
 
+    fn read_and_report(file: &SourceFile, context: &mut ImportContext) -> Option<ResultTable> {
+        let mut wanted = Columns::default();
+        let mut table = ArrangedTable::read(file, &mut wanted, ColumnScope::All, context)?;
+        // Stacking keeps only one figure, so it is for tables whose titles name setups instead of figures.
+        if !table.survey.columns.iter().any(|column| column.name.is_figure()) {
+            table.stack_if_wide(&mut wanted, context);
+        }
+
+        let survey = &table.survey;
         let mut columns = Vec::new();
-        for (index, notation) in infer_notations(&survey).into_iter().enumerate() {
-            columns.push(read_column(&survey, index, notation));
+        for (index, notation) in infer_notations(survey).into_iter().enumerate() {
+            columns.push(read_column(survey, index, notation));
+        }
+
+        // A table that cannot be fitted, such as one with a single size, can still be compared with a sweep.
+        let mut curve_labels = vec![String::new(); survey.table.rows()];
+        if let Some(plan) = table.plan(&wanted, &mut ImportContext::default(), &mut Suggestion::new()) {
+            adopt_choices(&plan, &mut columns);
+            for (row, label) in curve_labels.iter_mut().enumerate() {
+                *label = plan.by.iter().map(|(_, labels)| labels[row].as_str()).collect::<Vec<_>>().join(", ");
+            }
         }
         convert_to_standard_units(&mut columns);
 
-        context.problems.set_code("table");
-        let table = ResultTable { columns, lines: survey.table.positions, notes: context.notes };
-        // The table is returned only if there are no problems.
-        context.problems.sorted().or(table)
+        let sizes = size_candidates(survey, &[]);
+        let tied_sizes = match sizes.columns[..] {
+            [first, second, ..] if sizes.is_tied && wanted.x.is_none() => {
+                Some([first, second].map(|index| columns[index].title.clone()))
+            }
+            _ => None,
+        };
+
+        Some(ResultTable {
+            tied_sizes,
+            columns,
+            lines: survey.table.positions.clone(),
+            notes: context.note_values("measured"),
+            caption: table.preamble.scaling().to_owned(),
+            curve_labels,
+            survey: table.survey,
+        })
+    }
+
+    /// Divides some rows into the curves of `brooks fit`, and judges the work behind the times of each. Only the
+    /// `unknown` columns may hold the amount of work.
+    pub fn work_by_curve(
+        &self,
+        rows: &[usize],
+        [size, time]: [&ResultColumn; 2],
+        unknown: &[&ResultColumn],
+    ) -> Vec<(Vec<usize>, MeasuredWork)> {
+        let is_known = |index: &usize| unknown.iter().all(|column| column.index != *index);
+        let known: Vec<usize> = (0..self.columns.len()).filter(is_known).collect();
+
+        let mut judged = Vec::new();
+        for positions in Classes::new(rows.iter().map(|&row| &self.curve_labels[row])).rows() {
+            let curve: Vec<usize> = positions.into_iter().map(|position| rows[position]).collect();
+            let curves = Curves { survey: &self.survey, x: size.index, rows: vec![curve.clone()] };
+            let work = self.work_of_curve(&curves, time, &known);
+            judged.push((curve, work));
+        }
+        judged
+    }
+
+    /// Judges the work of the only curve in `curves`.
+    fn work_of_curve(&self, curves: &Curves<'_>, time: &ResultColumn, known: &[usize]) -> MeasuredWork {
+        let rows = &curves.rows[0];
+        let size_title = &self.columns[curves.x].title;
+        let titles = CurveTitles { caption: &self.caption, label: &self.curve_labels[rows[0]] };
+        match curves.work_without(rows, time.index, titles, known) {
+            Work::Fixed if curves.falls(rows, time.index) => {
+                MeasuredWork::Fixed(format!("{} falls with {size_title}", time.title))
+            }
+            Work::Fixed => MeasuredWork::Unstated,
+            Work::Proportional(why) => MeasuredWork::Scaled(why),
+            Work::Disproportionate(why) => MeasuredWork::Incomparable(format!("{why}, but not in proportion")),
+            Work::FixedDuration => {
+                MeasuredWork::Incomparable(format!("{} hardly changes, like the set length of a test", time.title))
+            }
+            Work::Unknown => match curves.proportional_column(rows, time.index) {
+                Some(column) if !is_result_or_resource(&column.name) => {
+                    MeasuredWork::Scaled(format!("{} grows in proportion to {size_title}", column.title))
+                }
+                _ => MeasuredWork::Unstated,
+            },
+        }
     }
 }
 
-/// Finds the table in a file and reads its columns. Reports a table without rows, and notes columns that are left out.
-fn read_survey(file: &SourceFile, context: &mut ImportContext) -> Survey {
-    // An export of the benchmark tool hyperfine is first converted to a table of its runs.
-    let hyperfine_runs = hyperfine::runs(file);
-    let source = hyperfine_runs.as_ref().map_or(file, |runs| &runs.file);
-    let no_preferred_columns = WantedTitles { size: None, measure: None };
-    let table_file = containers::table_in(source, no_preferred_columns, context);
-    let titles = format::names(&table_file, context).unwrap_or_default();
-    let survey = Survey::read(&table_file, &titles, None, context);
+/// Marks the columns of sizes and times that `brooks fit` chooses, and the columns that follow the size.
+fn adopt_choices(plan: &ColumnPlan<'_>, columns: &mut [ResultColumn]) {
+    let curves = &plan.curves;
+    if curves.survey.columns[curves.x].name.size_rank().is_some() {
+        columns[curves.x].hint = FITTED_SIZE;
+    }
 
-    if survey.table.rows() == 0 && context.problems.is_empty() {
-        context.bad(&table_file.path, 0, "", "the table has no measurements", "a row for each run or each mean");
+    let is_duration = matches!(plan.kind, MeasurementKind::Time | MeasurementKind::Response);
+    let is_time_of_job = match measure_of(curves.survey, plan.y) {
+        Some(Measure::Time) | None => true,
+        // A latency or a part of the time stands for the job only if nothing else does, and it behaves like that.
+        Some(_) => {
+            let has_time = columns.iter().any(|column| matches!(column.hint, ColumnHint::Time(_)));
+            !has_time && curves.rows.iter().any(|rows| curves.falls(rows, plan.y))
+        }
+    };
+    if is_duration && is_time_of_job {
+        columns[plan.y].hint = FITTED_TIME;
     }
-    if survey.columns.len() < titles.len() {
-        context.note(format!("only the first {} of {} columns are read", survey.columns.len(), titles.len()));
+
+    let all_rows: Vec<usize> = (0..curves.survey.table.rows()).collect();
+    for column in columns {
+        column.follows_size = curves.is_multiple_of_size(&all_rows, column.index);
     }
-    survey
 }
 
 /// Converts the numbers of all columns by the units in their titles, in their cells, or in a column of units.
@@ -173,6 +298,8 @@ fn read_column(survey: &Survey, index: usize, notation: Commas) -> ResultColumn 
         numbers,
         is_numeric: !surveyed.is_label(),
         has_unclear_commas: notation.is_unclear() && !commas_are_thousands,
+        follows_size: false,
+        index,
     }
 }
 
@@ -192,7 +319,7 @@ fn infer_hint(survey: &Survey, index: usize) -> ColumnHint {
     } else if let Some(rank) = name.size_rank()
         && column.sizes().is_some()
     {
-        ColumnHint::Size(rank)
+        ColumnHint::Size(rank + 1)
     } else if name.is_figure() {
         ColumnHint::OtherFigure
     } else {

@@ -4,11 +4,14 @@
 //! Names are compared in *folded* form, which is in lower case and without separators: `latency_s` becomes `latencys`.
 //! Each constant below lists folded names, separated by spaces.
 
+use crate::problem::TimeUnit;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope, fold};
+use crate::table::units;
 
-/// Columns with the duration of a call. Tasks do not use these names.
-const LATENCIES: &str = "latency latencyms latencys latencyseconds durationms durationus durationns durationmillis elapsedms \
-    responsetime responsetimems ttft timetofirsttoken";
+/// Columns with the duration of a call, with or without a unit. Tasks do not use these names.
+const LATENCIES: &str = "latency responsetime ttft timetofirsttoken";
+/// Columns that hold the duration of a call if their unit is below a second.
+const DURATIONS: &str = "duration elapsed";
 /// Columns that say when something happened.
 const MOMENTS: &str =
     "timestamp timestamputc ts datetime created createdat start started startedat starttime requesttime";
@@ -58,7 +61,7 @@ impl RowSubject {
         if titles.find_named(TASKS).is_some() {
             return None;
         }
-        titles.find_named(LATENCIES).map(RowSubject::Calls)
+        titles.find_latency().map(RowSubject::Calls)
     }
 
     /// Returns true for a list of whole traces, even if its times and token counts make the rows look like calls.
@@ -112,13 +115,23 @@ impl Titles<'_> {
         self.find_named(MOMENTS).is_some() && self.find_named(TASKS).is_none()
     }
 
+    /// Finds a column with the duration of a call.
+    fn find_latency(&self) -> Option<String> {
+        let is_latency = |key: &String| {
+            let unit_after = |stem: &str| units::after_stem(key, stem);
+            LATENCIES.split(' ').any(|stem| key == stem || unit_after(stem).is_some())
+                || DURATIONS.split(' ').filter_map(unit_after).any(|unit| unit < TimeUnit::Second)
+        };
+        self.keys.iter().position(is_latency).map(|index| self.columns[index].clone())
+    }
+
     /// Finds a column that shows that the rows are model calls.
     fn sign_of_calls(&self) -> Option<String> {
         if let Some(usage) = self.find_with_role(ColumnRole::USAGE) {
             return Some(usage);
         }
 
-        let is_log = self.has_events() || self.find_named(LATENCIES).is_some() || self.find_named(TRACE_IDS).is_some();
+        let is_log = self.has_events() || self.find_latency().is_some() || self.find_named(TRACE_IDS).is_some();
         if is_log && let Some(model) = self.find_with_role(&[ColumnRole::Model]) {
             return Some(model);
         }

@@ -84,6 +84,11 @@ impl ImportContext {
         self.tell(Note::warning(code, text));
     }
 
+    /// Adds a warning that some of the user's rows are left out.
+    pub(crate) fn leave_out(&mut self, text: String) {
+        self.warn("rows-left-out", text);
+    }
+
     /// Takes over the notes of `trial`, a separate context in which a file was read tentatively.
     pub(crate) fn take_notes(&mut self, trial: &mut ImportContext) {
         self.notes.append(&mut trial.notes);

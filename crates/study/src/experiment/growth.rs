@@ -2,7 +2,7 @@
 //! team size.
 
 use crate::experiment::measured_curves::{TableProblem, table_problems};
-use crate::problem::Problems;
+use crate::problem::{Note, Problems};
 use crate::scaling::MeasurementKind;
 use crate::scaling::shapes::power_law::PowerLaw;
 use crate::table::SourceFile;
@@ -15,6 +15,8 @@ pub struct Growth {
     pub x: String,
     pub curves: Vec<GrowthCurve>,
     pub notes: Vec<String>,
+    /// Those `notes` that are warnings.
+    pub warnings: Vec<Note>,
 }
 
 /// The power law of one column, for one group of rows that differ only in team size.
@@ -31,7 +33,7 @@ pub struct GrowthCurve {
 /// team sizes is left out with a note, and is an error if no other curve can be fitted.
 #[doc(hidden)]
 pub fn fit(file: &SourceFile, columns: &Columns, amounts: &[String]) -> Result<Option<Growth>, Problems> {
-    let mut growth = Growth { x: String::new(), curves: Vec::new(), notes: Vec::new() };
+    let mut growth = Growth { x: String::new(), curves: Vec::new(), notes: Vec::new(), warnings: Vec::new() };
     let mut unfitted_curves = Vec::new();
     for amount in amounts {
         let table = read_amount(file, columns, amount)?;
@@ -43,7 +45,9 @@ pub fn fit(file: &SourceFile, columns: &Columns, amounts: &[String]) -> Result<O
     }
     for TableProblem { label, message, .. } in unfitted_curves {
         // An empty label would leave a space at the start.
-        growth.notes.push(format!("{label} is left out: {message}").trim().to_owned());
+        let text = format!("{label} is left out: {message}").trim().to_owned();
+        growth.warnings.push(Note::warning("rows-left-out", &text));
+        growth.notes.push(text);
     }
     Ok(Some(growth))
 }
@@ -61,6 +65,7 @@ impl Growth {
     fn add_curves(&mut self, table: MeasuredTable) -> Vec<TableProblem> {
         let Measurements { x, y, curves, rows, notes, .. } = table.measurements;
         self.add_notes(notes);
+        self.warnings.extend(table.warnings);
 
         let mut unfitted_curves = Vec::new();
         for (index, (full_label, sample)) in curves.into_iter().enumerate() {

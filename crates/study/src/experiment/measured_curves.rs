@@ -4,7 +4,7 @@
 //! that are far from their curve.
 
 use crate::experiment::sweep::law_fits::is_led;
-use crate::problem::{Problem, Problems};
+use crate::problem::{Note, Problem, Problems};
 use crate::scaling::law::all_laws;
 use crate::scaling::outliers::{Outlier, outliers};
 use crate::scaling::study::StudyOptions;
@@ -52,6 +52,15 @@ pub struct TableLayout {
     pub pooled: Option<Study>,
     /// True if the user has named the laws. Named laws are used for predictions even if they fit the curve badly.
     pub has_named_laws: bool,
+    /// Those notes on the table that are warnings.
+    pub warnings: Vec<Note>,
+}
+
+/// Returns the notes on a table as values, given which of them are `warnings`.
+#[doc(hidden)]
+pub fn note_values(texts: &[String], warnings: &[Note]) -> Vec<Note> {
+    let warning_with = |text: &String| warnings.iter().find(|warning| warning.text() == text).cloned();
+    texts.iter().map(|text| warning_with(text).unwrap_or_else(|| Note::new("general", text))).collect()
 }
 
 /// The maximum number of notes of one kind.
@@ -161,7 +170,11 @@ pub fn fit_read(
     let left_out =
         problems.into_iter().map(|TableProblem { label, message, .. }| format!("{label} is left out: {message}"));
     notes.extend(capped_notes(fitter.outlier_notes, "rows are far from their curves"));
-    notes.extend(capped_notes(left_out.collect(), "curves are left out"));
+    let mut warnings = table.warnings;
+    for text in capped_notes(left_out.collect(), "curves are left out") {
+        warnings.push(Note::warning("rows-left-out", &text));
+        notes.push(text);
+    }
 
     let is_wide = !table.sources.is_empty();
     let is_pooled = (table.is_split || is_wide) && curves.len() > 1;
@@ -174,7 +187,7 @@ pub fn fit_read(
     let has_named_laws = options.judge_all;
     Ok(FittedTable {
         measured: MeasuredCurves { x, y, curves, notes },
-        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled, has_named_laws },
+        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled, has_named_laws, warnings },
     })
 }
 

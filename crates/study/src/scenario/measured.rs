@@ -3,7 +3,7 @@
 //! The measurements of the paper arXiv 2603.12229 are built in. This module also lists how a scenario differs from
 //! that paper's experiment.
 
-use crate::problem::{Problem, Problems};
+use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::library::{PAPER, no_files};
 use crate::scenario::syntax::node::Node;
@@ -36,6 +36,17 @@ impl ScenarioFile {
     #[doc(hidden)]
     pub fn measured_name(&self) -> Option<&str> {
         self.root().key(KEY).and_then(Node::text).filter(|name| *name != "none")
+    }
+
+    /// Returns a warning for a `command` that does not use the scenario's measurements, if it has any of the user's.
+    #[doc(hidden)]
+    pub fn unused_measurements(&self, command: &str) -> Option<Note> {
+        let name = one_line(self.measured_name().filter(|name| *name != PAPER)?);
+        let text = format!(
+            "{command} uses only the simulation and ignores the measurements in {name}; brooks sweep tests its advice \
+             against them"
+        );
+        Some(Note::warning("measured", text).with_key(KEY))
     }
 
     /// Returns a copy whose measurements are this table, wherever it came from.

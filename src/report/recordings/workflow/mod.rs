@@ -68,8 +68,10 @@ pub(crate) struct WorkflowReport {
 
 impl WorkflowReport {
     pub(crate) fn new(mut answer: WorkflowAnswer, findings: &Findings, command: String) -> WorkflowReport {
-        let measured_rows = findings.measured.iter().flat_map(|measured| measured.rows.keys());
-        answer.widest_measured = measured_rows.map(|&row| answer.result.rows[row].agents).max();
+        answer.widest_measured = findings.measured.as_ref().and_then(|measured| {
+            let rows = &measured.with_added(&answer.result).rows;
+            measured.rows.keys().map(|&row| rows[row].agents).max()
+        });
 
         WorkflowReport {
             measured_advice: overruling(&answer.result, findings),

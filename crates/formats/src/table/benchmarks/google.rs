@@ -152,7 +152,7 @@ fn measured_rows(survey: &Survey, name_column: usize, context: &mut ImportContex
     }
 
     if failed > 0 {
-        context.note(format!("left out {} that failed or were skipped", plural(failed, "run")));
+        context.leave_out(format!("left out {} that failed or were skipped", plural(failed, "run")));
     }
     let statistics = survey.table.rows() - rows.len() - failed;
     if statistics > 0 {

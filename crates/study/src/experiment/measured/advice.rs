@@ -1,15 +1,17 @@
 //! Checks an advised team against measurements: scales its figures to them, and detects whether they contradict the
 //! advice.
 //!
-//! Teams are identified by the index of their row in the sweep. A `contest` lists the rows from which the advised one
-//! was chosen. A curve is a set of rows that differ only in team size.
+//! Teams are identified by the index of their row in the sweep, or among the rows that were added for measured sizes. A
+//! `contest` lists the rows from which the advised one was chosen.
+//! A curve is a set of rows that differ only in team size.
 
-use crate::engine::SortedMap;
 use crate::engine::math::{exp, ln};
+use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::advice::QUALITY_TOLERANCE;
-use crate::experiment::measured::comparison::MeasuredComparison;
+use crate::experiment::measured::comparison::{MeasuredComparison, work_ratio};
 use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, simulated};
+use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::result::{SweepResult, curve_of, is_agents};
 use crate::scaling::Proportion;
 
@@ -54,6 +56,37 @@ pub struct MeasuredRivals {
     pub time: f64,
     pub rival: usize,
     pub rival_time: f64,
+    pub basis: RivalBasis,
+}
+
+/// How the times of two rivals are compared.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[doc(hidden)]
+pub enum RivalBasis {
+    /// Both did the same job.
+    SameWork,
+    /// The row did this many times the work of its rival.
+    WorkRatio(f64),
+    /// Only speedups were measured, so the times are shares of the time of one agent.
+    Speedups,
+}
+
+impl RivalBasis {
+    fn work_ratio(self) -> f64 {
+        if let RivalBasis::WorkRatio(ratio) = self { ratio } else { 1.0 }
+    }
+}
+
+impl MeasuredRivals {
+    /// Returns the time that the rival would take for the work of the row.
+    fn rival_pace(&self) -> f64 {
+        self.rival_time * self.basis.work_ratio()
+    }
+
+    /// Returns how many times as long as its rival the row takes for the same work.
+    pub fn slowdown(&self) -> f64 {
+        self.time / self.rival_pace()
+    }
 }
 
 /// A row that the simulation advises, in the light of the measurements.
@@ -65,7 +98,14 @@ pub struct MeasuredAdvice {
     pub cost: Option<ScaledFigure>,
     pub contradiction: Option<Contradiction>,
     /// The row to use. It is `row` unless that is contradicted, and otherwise the best reliable measured row, if any.
+    /// A row that is not in the sweep is in `advised_added` instead.
     pub advised: Option<usize>,
+    /// The row to use, if it has a measured size that the sweep lacks.
+    pub advised_added: Option<usize>,
+    /// True if the simulation agrees that the rival is faster, and the sweep only lacked its size.
+    pub is_gap_in_sweep: bool,
+    /// A measured team that was not simulated, and that could change the advice.
+    pub left_out: Option<LeftOutTeam>,
     /// A smaller team that was about as fast, where the runs are too few to contradict the advice.
     pub as_fast: Option<MeasuredRivals>,
 }
@@ -73,18 +113,58 @@ pub struct MeasuredAdvice {
 impl MeasuredComparison {
     /// Judges the advice for `row`, which was chosen from the rows of `contest` by the figure `time`.
     pub(crate) fn judge(&self, sweep: &SweepResult, row: usize, contest: &[usize], time: &str) -> MeasuredAdvice {
-        let judge = Judge { measured: self, sweep, time_figure: time };
-        let contradiction = judge.contradiction(row, contest);
+        let sweep = self.with_added(sweep);
+        let contest = self.widened_contest(sweep, contest);
+
+        let has_only_speedups = time == TIME && !self.has_figure(TIME);
+        let time_figure = if has_only_speedups { SPEEDUP } else { time };
+        let judge = Judge { measured: self, sweep, time_figure, simulated_choice: row };
+        let contradiction = judge.contradiction(&contest);
         let is_upheld = contradiction.is_none();
+        let advised = if is_upheld { Some(row) } else { judge.best_measured(&contest) };
 
         MeasuredAdvice {
             row,
             time: self.scale_to_measurements(sweep, row, time),
             cost: self.scale_to_measurements(sweep, row, "cost"),
             contradiction,
-            advised: if is_upheld { Some(row) } else { judge.best_measured(row, contest) },
-            as_fast: if is_upheld { judge.smallest_as_fast(row, contest) } else { None },
+            advised: advised.filter(|&advised| !self.is_added(advised)),
+            advised_added: advised.filter(|&advised| self.is_added(advised)),
+            is_gap_in_sweep: matches!(contradiction, Some(Contradiction::Slower(pair)) if !judge.is_unexpected(&pair)),
+            left_out: if time == TIME { self.left_out_rival(sweep, advised.unwrap_or(row)) } else { None },
+            as_fast: if is_upheld { judge.smallest_as_fast(row, &contest) } else { None },
         }
+    }
+
+    /// Returns the rows of a contest, and the other measured rows on their curves. These are the added sizes, and all
+    /// other sizes if the work grows with the team, because such a contest has only one size.
+    fn widened_contest(&self, sweep: &SweepResult, contest: &[usize]) -> Vec<usize> {
+        let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
+        let curves: SortedSet<String> = contest.iter().map(|&row| curve(row)).collect();
+        let others = self.rows.keys().copied().filter(|row| !contest.contains(row) && curves.contains(&curve(*row)));
+        contest.iter().copied().chain(others).collect()
+    }
+
+    /// Returns the fastest team that was left out, ran under the conditions of the advised row, and was faster than
+    /// that row, or smaller and about as fast.
+    fn left_out_rival(&self, sweep: &SweepResult, advised: usize) -> Option<LeftOutTeam> {
+        let row = &sweep.rows[advised];
+        let scaled_time = || self.scale_to_measurements(sweep, advised, TIME).map(|time| time.value);
+        let advised_time = self.value(advised, TIME).or_else(scaled_time).or(simulated(row, TIME))?;
+        let advised_size = f64::from(row.agents);
+        let is_condition = |axis: usize| !is_agents(&sweep.axes[axis]) && sweep.axes[axis] != "architecture";
+
+        let mut rivals = Vec::new();
+        for team in &self.table.left_out {
+            let mut conditions = (0..sweep.axes.len()).filter(|&axis| is_condition(axis));
+            let size = team.agents.unwrap_or(advised_size);
+            let seconds = if sweep.is_scaled(row) { team.seconds * advised_size / size } else { team.seconds };
+            let limit = if size < advised_size { advised_time * tolerated_slowdown() } else { advised_time };
+            if seconds < limit && conditions.all(|axis| team.labels.get(axis) == row.axes.get(axis)) {
+                rivals.push((team, seconds));
+            }
+        }
+        rivals.into_iter().min_by(|(_, a), (_, b)| a.total_cmp(b)).map(|(team, _)| team.clone())
     }
 
     /// Returns all rows of the curves that the measurements refute, ascending.
@@ -93,6 +173,7 @@ impl MeasuredComparison {
         if !self.table.changes.is_empty() {
             return Vec::new();
         }
+        let sweep = self.with_added(sweep);
         let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
         let mut is_refuted = SortedMap::new();
         for &row in self.rows.keys() {
@@ -165,24 +246,19 @@ struct Judge<'a> {
     sweep: &'a SweepResult,
     /// The name of the figure by which teams are judged, such as the makespan.
     time_figure: &'a str,
+    /// The row that the simulation advises.
+    simulated_choice: usize,
 }
 
 impl Judge<'_> {
     /// Looks for a contradiction in this order: a clearly faster rival, too many failures, a smaller team that is as
-    /// fast. If the work grows with the team, only failures count.
-    fn contradiction(&self, simulated_choice: usize, contest: &[usize]) -> Option<Contradiction> {
-        let row = self.nearest_measured(simulated_choice)?;
-        // If the work grows with the team, the times of different sizes cannot be compared.
-        if self.sweep.is_scaled(&self.sweep.rows[simulated_choice]) {
-            return self.excess_failures(row);
-        }
-
+    /// fast. If the work grows with the team, the faster team is the one that does more work per hour.
+    fn contradiction(&self, contest: &[usize]) -> Option<Contradiction> {
+        let row = self.nearest_measured(self.simulated_choice)?;
         let others = contest.iter().copied().filter(|&other| other != row && self.is_comparable(other, row));
         let pairs: Vec<MeasuredRivals> = others.filter_map(|other| self.pair(row, other)).collect();
         let with_faster_rival = pairs.iter().filter(|pair| self.is_slower(pair));
-        if let Some(fastest) =
-            with_faster_rival.max_by(|a, b| (a.time / a.rival_time).total_cmp(&(b.time / b.rival_time)))
-        {
+        if let Some(fastest) = with_faster_rival.max_by(|a, b| a.slowdown().total_cmp(&b.slowdown())) {
             return Some(Contradiction::Slower(*fastest));
         }
 
@@ -192,17 +268,15 @@ impl Judge<'_> {
 
         let as_fast = pairs.iter().filter(|pair| self.is_no_faster(pair));
         let smallest = as_fast.min_by_key(|pair| self.agents(pair.rival))?;
-        Some(Contradiction::NoFaster(*smallest))
+        // If a still larger team is the best, the times are too irregular to show that the gain has ended.
+        let is_best_larger = self.best_measured(contest).is_some_and(|best| self.agents(best) > self.agents(row));
+        (!is_best_larger).then_some(Contradiction::NoFaster(*smallest))
     }
 
     /// Returns the team to use in place of a contradicted row: the smallest measured team that is nearly as fast as the
     /// fastest.
-    fn best_measured(&self, simulated_choice: usize, contest: &[usize]) -> Option<usize> {
-        let row = self.nearest_measured(simulated_choice)?;
-        if self.sweep.is_scaled(&self.sweep.rows[simulated_choice]) {
-            return None;
-        }
-
+    fn best_measured(&self, contest: &[usize]) -> Option<usize> {
+        let row = self.nearest_measured(self.simulated_choice)?;
         let candidates = self.reliable_alternatives(row, contest);
         let fastest = self.fastest_of(&candidates)?;
 
@@ -249,7 +323,7 @@ impl Judge<'_> {
 
     /// Returns the measured time of `row` divided by the measured time of `rival`.
     fn time_ratio(&self, row: usize, rival: usize) -> Option<f64> {
-        self.pair(row, rival).map(|pair| pair.time / pair.rival_time)
+        self.pair(row, rival).map(|pair| pair.slowdown())
     }
 
     fn agents(&self, row: usize) -> u32 {
@@ -259,9 +333,6 @@ impl Judge<'_> {
     /// Returns the smallest team that was measured to be about as fast as `row`, although the simulation finds it
     /// clearly slower.
     fn smallest_as_fast(&self, row: usize, contest: &[usize]) -> Option<MeasuredRivals> {
-        if self.sweep.is_scaled(&self.sweep.rows[row]) {
-            return None;
-        }
         let rivals = contest.iter().copied().filter(|&other| self.is_comparable(other, row));
         let pairs = rivals.filter_map(|other| self.pair(row, other));
         pairs.filter(|pair| self.promised_time(pair).is_some()).min_by_key(|pair| self.agents(pair.rival))
@@ -309,7 +380,18 @@ impl Judge<'_> {
         } else {
             [self.measured.value(row, self.time_figure)?, self.measured.value(rival, self.time_figure)?]
         };
-        (time > 0.0 && rival_time > 0.0).then_some(MeasuredRivals { row, time, rival, rival_time })
+        if time <= 0.0 || rival_time <= 0.0 {
+            return None;
+        }
+
+        Some(if self.time_figure == SPEEDUP {
+            MeasuredRivals { row, time: 1.0 / time, rival, rival_time: 1.0 / rival_time, basis: RivalBasis::Speedups }
+        } else if self.sweep.is_scaled(&self.sweep.rows[row]) {
+            let basis = RivalBasis::WorkRatio(work_ratio(self.sweep, row, rival));
+            MeasuredRivals { row, time, rival, rival_time, basis }
+        } else {
+            MeasuredRivals { row, time, rival, rival_time, basis: RivalBasis::SameWork }
+        })
     }
 
     /// Returns the half-width of the difference between two times, if it is known.
@@ -317,14 +399,30 @@ impl Judge<'_> {
         if self.time_figure != TIME {
             return None;
         }
-        let excess = self.measured.runs.get(&pair.row)?.excess_over(self.measured.runs.get(&pair.rival)?)?;
+        let rival_runs = self.measured.runs.get(&pair.rival)?;
+        let excess = self.measured.runs.get(&pair.row)?.excess_over(rival_runs, pair.basis.work_ratio())?;
         Some(excess.half_width)
     }
 
     /// Returns true if the row was measured to be clearly slower than its rival. The advice may knowingly accept a
-    /// slower team, so only the time beyond the simulated gap counts.
+    /// slower team, but only among the teams of the sweep.
     fn is_slower(&self, pair: &MeasuredRivals) -> bool {
-        let accepted_time = pair.rival_time * self.simulated_ratio(pair).unwrap_or(1.0).max(1.0);
+        if self.is_unexpected(pair) {
+            return true;
+        }
+        // The row may be a smaller team that stands in for the advised one.
+        let stand_in_ratio = self.simulated_ratio(pair.row, self.simulated_choice);
+        self.measured.is_added(pair.rival) && self.exceeds(pair, stand_in_ratio)
+    }
+
+    /// Returns true if the row is clearly further behind its rival than the simulation predicts.
+    fn is_unexpected(&self, pair: &MeasuredRivals) -> bool {
+        self.exceeds(pair, self.simulated_ratio(pair.row, pair.rival))
+    }
+
+    /// Returns true if the row clearly takes longer than its rival, and longer than `accepted_ratio` times as long.
+    fn exceeds(&self, pair: &MeasuredRivals, accepted_ratio: Option<f64>) -> bool {
+        let accepted_time = pair.rival_pace() * accepted_ratio.unwrap_or(1.0).max(1.0);
         match self.noise(pair) {
             Some(noise) => pair.time > tolerated_slowdown() * accepted_time && pair.time - accepted_time > noise,
             None => pair.time > CLEARLY_SLOWER * accepted_time,
@@ -343,17 +441,18 @@ impl Judge<'_> {
     /// the two. Returns `None` unless the rival is smaller, was simulated to be clearly slower, and was measured about
     /// as fast.
     fn promised_time(&self, pair: &MeasuredRivals) -> Option<f64> {
-        let ratio = self.simulated_ratio(pair)?;
+        let ratio = self.simulated_ratio(pair.row, pair.rival)?;
         let is_rival_smaller = self.agents(pair.rival) < self.agents(pair.row);
         let is_simulated_faster = ratio * tolerated_slowdown() < 1.0;
-        let is_rival_as_fast = pair.rival_time <= tolerated_slowdown() * pair.time;
+        let is_rival_as_fast = pair.rival_pace() <= tolerated_slowdown() * pair.time;
 
-        (is_rival_smaller && is_simulated_faster && is_rival_as_fast).then_some(ratio * pair.rival_time)
+        (is_rival_smaller && is_simulated_faster && is_rival_as_fast).then_some(ratio * pair.rival_pace())
     }
 
-    /// Returns the simulated time of the row divided by the simulated time of its rival.
-    fn simulated_ratio(&self, pair: &MeasuredRivals) -> Option<f64> {
-        Some(self.simulated(pair.row, self.time_figure)? / self.simulated(pair.rival, self.time_figure)?)
+    /// Returns the simulated time of a row divided by the simulated time of its rival for the same work.
+    fn simulated_ratio(&self, row: usize, rival: usize) -> Option<f64> {
+        let ratio = self.simulated(row, self.time_figure)? / self.simulated(rival, self.time_figure)?;
+        Some(if self.time_figure == SPEEDUP { 1.0 / ratio } else { ratio / work_ratio(self.sweep, row, rival) })
     }
 
     fn simulated(&self, row: usize, figure: &str) -> Option<f64> {

@@ -40,6 +40,7 @@ pub struct OtherSpeedup {
 impl Agreement {
     /// Returns `None` if nothing was measured, or only under other settings.
     pub fn new(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Agreement> {
+        let sweep = measured.with_added(sweep);
         let table = &measured.table;
         if !table.changes.is_empty() {
             return None;
@@ -92,7 +93,8 @@ fn relative_errors(sweep: &SweepResult, measured: &MeasuredComparison, rows: &[u
 
 /// Returns the speedup that differs most from its measurement, if the measurements refute its curve.
 fn other_speedup(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<OtherSpeedup> {
-    let speedups = measured.rows.keys().filter_map(|&row| OtherSpeedup::at_row(sweep, measured, row));
+    let swept_rows = measured.rows.keys().filter(|&&row| !measured.is_added(row));
+    let speedups = swept_rows.filter_map(|&row| OtherSpeedup::at_row(sweep, measured, row));
     let furthest = speedups.max_by(|a, b| a.factor().total_cmp(&b.factor()))?;
 
     measured.refutes_curve(sweep, furthest.row).then_some(furthest)

@@ -16,8 +16,12 @@ use crate::scenario::library::PROFILES;
 use crate::scenario::{MODEL_AXIS, Node, ScenarioFile, TEAM_SIZE};
 use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
 
-const ARCHITECTURE: &str = "architecture";
+pub(super) const ARCHITECTURE: &str = "architecture";
 const PROFILE: &str = "team.profile";
+pub(super) const SCALING: &str = "scaling";
+/// The words for the values of `scaling`, each with the value that it means.
+const SCALING_NAMES: [(&str, &str); 4] =
+    [("fixed", "fixed"), ("strong", "fixed"), ("scaled", "scaled"), ("weak", "scaled")];
 
 /// Other names of columns, and the keys that they refer to.
 const ALIASES: [(&str, &str); 8] = [
@@ -80,6 +84,11 @@ impl<'a> ColumnRoles<'a> {
         roles.take_axes_by_values(file);
         roles.take_fixed_names_by_values(file);
         roles
+    }
+
+    /// Returns the column of the setting at `path`.
+    pub(super) fn column_of_setting(&self, path: &str) -> Option<&'a ResultColumn> {
+        self.settings.iter().find(|setting| setting.path == path)?.column
     }
 
     /// Takes the first unknown column that fits.
@@ -145,7 +154,9 @@ impl<'a> ColumnRoles<'a> {
             // A profile is matched by its values, and labels such as `name` only describe the runs.
             let is_description = ["name", "about", "baseline", "metric", PROFILE].contains(&path.as_str());
             let is_taken = self.settings.iter().any(|setting| setting.path == path);
-            let value = if is_description || is_taken { None } else { own_value(file, &path) };
+            // A column such as `tasks` that follows the team size shows growing work.
+            let has_other_meaning = column.follows_size || (path == SCALING && !holds_kinds_of_scaling(column));
+            let value = if is_description || is_taken || has_other_meaning { None } else { own_value(file, &path) };
             match value {
                 Some(value) => self.settings.push(Setting { column: Some(column), ..Setting::new(&path, vec![value]) }),
                 None => self.unknown.push(column),
@@ -258,6 +269,10 @@ impl Setting<'_> {
             return self.labels.iter().find(|label| axis_number(label).is_some_and(is_equal));
         }
 
+        if self.path == SCALING {
+            let meant = scaling_meant(text)?;
+            return self.labels.iter().find(|label| *label == meant);
+        }
         if self.is_profile() {
             return self.find_profile(text);
         }
@@ -265,7 +280,7 @@ impl Setting<'_> {
     }
 
     /// Returns the number in a cell, which holds `text`. A team size may be followed by a remark.
-    fn number_in_cell(&self, column: &ResultColumn, row: usize, text: &str) -> Option<f64> {
+    pub(super) fn number_in_cell(&self, column: &ResultColumn, row: usize, text: &str) -> Option<f64> {
         if self.path == TEAM_SIZE {
             column.numbers[row].or_else(|| size_before_remark(text))
         } else if column.is_numeric {
@@ -282,6 +297,14 @@ impl Setting<'_> {
         let name = harness_meaning.unwrap_or_else(|| file.architecture_meant(&normalized));
         only_item(self.labels.iter().filter(|label| ArchitectureLabel::parse(label).name == name))
     }
+}
+
+fn scaling_meant(text: &str) -> Option<&'static str> {
+    SCALING_NAMES.iter().find(|(name, _)| name.eq_ignore_ascii_case(text)).map(|(_, meant)| *meant)
+}
+
+fn holds_kinds_of_scaling(column: &ResultColumn) -> bool {
+    column.texts.iter().flatten().all(|text| scaling_meant(text).is_some())
 }
 
 /// Reads a size such as `4 - default` or `1 (baseline)`, but no range such as `2 - 4`.
@@ -377,6 +400,7 @@ pub(super) fn own_value(file: &ScenarioFile, path: &str) -> Option<String> {
     match path.trim_end_matches(".base") {
         TEAM_SIZE => Some(file.scenario().ok()?.team.len().to_string()),
         ARCHITECTURE => Some(root.key(ARCHITECTURE).map_or_else(|| "self_claim".to_owned(), label)),
+        SCALING => Some(if file.is_scaled() { "scaled" } else { "fixed" }.to_owned()),
         PROFILE => root.get("team.profile.base").or(root.get(PROFILE)).and_then(Node::text).map(str::to_owned),
         _ => root.get(path).filter(|value| value.entries().is_empty() && value.items().is_empty()).map(label),
     }

@@ -3,13 +3,28 @@
 use std::collections::BTreeMap;
 
 use crate::engine::SortedMap;
-use crate::experiment::measured::figures::{self, COMPLETION, SPEEDUP, TIME, simulated};
+use crate::experiment::measured::added_sizes;
+use crate::experiment::measured::figures::{self, COMPLETION, SPEEDUP, TIME, TOKENS, simulated};
+use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::measured::means::PointRuns;
 use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans};
-use crate::experiment::result::{SweepResult, is_agents};
+use crate::experiment::result::{SweepResult, axis_number, is_agents};
+use crate::problem::Note;
 use crate::scaling::median;
+use crate::scenario::ScenarioFile;
+
+/// Measurements that differ from the simulation by more than this factor may be in another unit.
+const SUSPICIOUS_FACTOR: f64 = 100.0;
+/// The figures that have a unit, each with its name, its unit, and a title that states another unit.
+const FIGURE_UNITS: [[&str; 4]; 3] = [
+    [TIME, "times", "seconds", "time_ms"],
+    ["cost", "costs", "dollars", "cost_cents"],
+    [TOKENS, "tokens", "single tokens", "tokens_k"],
+];
 
 /// How well a sweep agrees with its measurements.
+///
+/// Rows are identified by their index in [`MeasuredComparison::with_added`].
 #[derive(Clone, Default)]
 #[doc(hidden)]
 pub struct MeasuredComparison {
@@ -23,6 +38,12 @@ pub struct MeasuredComparison {
     pub apart: Vec<SetupError>,
     /// The runs behind the means, by row of the sweep.
     pub(super) runs: SortedMap<usize, PointRuns>,
+    /// The sweep with further rows for the measured sizes that it lacks, if there are any.
+    extended: Option<SweepResult>,
+    /// The number of rows in the sweep itself.
+    swept_rows: usize,
+    /// The warnings that arise only from the simulated rows. They are also among the notes of `table`.
+    pub warnings: Vec<Note>,
 }
 
 /// The error against a group of runs that was kept out of the means, in the group's most informative figure.
@@ -57,17 +78,91 @@ pub(crate) fn relative_error(measured: f64, predicted: f64) -> f64 {
 }
 
 impl MeasuredComparison {
-    pub fn new(sweep: &SweepResult, table: &MeasuredPoints) -> MeasuredComparison {
+    /// Compares a sweep with measurements. `file` is its scenario, from which the missing team sizes are simulated.
+    pub fn new(sweep: &SweepResult, table: &MeasuredPoints, file: Option<&ScenarioFile>) -> MeasuredComparison {
+        let swept_rows = sweep.rows.len();
+        let missing = added_sizes::points(sweep, table);
+        let labels: Vec<&[String]> = missing.iter().map(|&point| &table.points[point].0[..]).collect();
+        let added = file.map(|file| added_sizes::simulate(sweep, file, &labels)).unwrap_or_default();
+        let extended =
+            (!added.is_empty()).then(|| SweepResult { rows: [&sweep.rows[..], &added[..]].concat(), ..sweep.clone() });
+        let sweep = extended.as_ref().unwrap_or(sweep);
+
         let mut comparison = MeasuredComparison::of_points(sweep, &table.points, &table.runs);
         comparison.table = table.clone();
+        comparison.swept_rows = swept_rows;
         comparison.apart = table.apart.iter().map(|setup| SetupError::new(sweep, setup)).collect();
+
+        let unsimulated = missing.iter().map(|&point| &table.points[point]);
+        let unsimulated: Vec<_> =
+            unsimulated.filter(|(labels, _)| added.iter().all(|row| row.axes != *labels)).collect();
+        comparison.leave_out(sweep, &unsimulated);
+        comparison.ask_about_units();
 
         let note = comparison.baseline_note(sweep);
         comparison.table.notes.extend(note);
         if !comparison.has_figure(SPEEDUP) {
             comparison.add_speedups(sweep);
         }
-        comparison
+        MeasuredComparison { extended, ..comparison }
+    }
+
+    /// Returns the sweep, followed by the rows that were simulated for the measured sizes that it lacks.
+    pub fn with_added<'a>(&'a self, sweep: &'a SweepResult) -> &'a SweepResult {
+        self.extended.as_ref().unwrap_or(sweep)
+    }
+
+    /// Returns true for a row that is not in the sweep itself.
+    pub fn is_added(&self, row: usize) -> bool {
+        row >= self.swept_rows
+    }
+
+    fn warn(&mut self, text: String) {
+        self.warnings.push(Note::warning("measured", &text));
+        self.table.warn(text);
+    }
+
+    /// Accounts for measured points whose sizes could not be simulated.
+    fn leave_out(&mut self, sweep: &SweepResult, points: &[&PointMeans]) {
+        let Some(axis) = sweep.axes.iter().position(|axis| is_agents(axis)) else { return };
+        let mut sizes = Vec::new();
+        for (labels, means) in points {
+            let size = labels[axis].as_str();
+            if !sizes.contains(&size) {
+                sizes.push(size);
+            }
+            if let Some(&seconds) = means.get(TIME) {
+                let name = format!("agents {size}");
+                self.table.left_out.push(LeftOutTeam {
+                    name,
+                    seconds,
+                    agents: axis_number(size),
+                    labels: labels.clone(),
+                });
+            }
+        }
+        if !sizes.is_empty() {
+            self.warn(format!("left out the rows with agents {}, which could not be simulated", sizes.join(", ")));
+        }
+    }
+
+    /// Warns of figures that are so far from the simulation that their unit is in doubt.
+    fn ask_about_units(&mut self) {
+        for [figure, name, unit, title] in FIGURE_UNITS {
+            let Some(bias) = self.figures.iter().find(|error| error.name == figure).and_then(|error| error.bias) else {
+                continue;
+            };
+            // A scenario without prices has a cost of 0, which says nothing about the unit.
+            let simulated_over_measured = 1.0 + bias;
+            let factor = simulated_over_measured.max(1.0 / simulated_over_measured);
+            if factor.is_finite() && factor > SUSPICIOUS_FACTOR {
+                let direction = if bias < 0.0 { "larger" } else { "smaller" };
+                self.warn(format!(
+                    "the measured {name} are {factor:.0} times {direction} than the simulated ones; are they in {unit}, \
+                     and of the same job? A title such as {title} states another unit"
+                ));
+            }
+        }
     }
 
     /// Matches the measured points to the rows of the sweep, and computes the error of each figure. `runs` has one
@@ -124,7 +219,7 @@ impl MeasuredComparison {
         self.rows.keys().copied().filter(|&row| keeps_partial_rows || !self.is_partial(row)).collect()
     }
 
-    fn has_figure(&self, figure: &str) -> bool {
+    pub(super) fn has_figure(&self, figure: &str) -> bool {
         self.rows.values().any(|means| means.contains_key(figure))
     }
 
@@ -197,13 +292,14 @@ impl MeasuredComparison {
         FigureError { name, points: errors.len(), error: median(&magnitudes), bias: median(&errors), no_change }
     }
 
-    /// Derives speedups where the job is the same for every team.
+    /// Derives speedups from the times. If the work grows with the team, a speedup compares the work per hour.
     fn add_speedups(&mut self, sweep: &SweepResult) {
         for (index, single) in self.single_agent_rows(sweep) {
             let row = &sweep.rows[index];
             let Some(speedup) = self.speedup(index, single) else { continue };
             let has_one_agent_baseline = row.over_one_agent;
-            if has_one_agent_baseline && !sweep.is_scaled(row) {
+            if has_one_agent_baseline {
+                let speedup = speedup * work_ratio(sweep, index, single);
                 self.rows.entry(index).or_default().insert(SPEEDUP.to_owned(), speedup);
             }
         }
@@ -217,6 +313,26 @@ impl MeasuredComparison {
         }
         let team = self.value(row, TIME).filter(|time| *time > 0.0)?;
         Some(self.value(single, TIME)? / team)
+    }
+}
+
+/// Returns the work of `row` divided by the work of `other`, which is 1 unless the work grows with the team.
+pub(super) fn work_ratio(sweep: &SweepResult, row: usize, other: usize) -> f64 {
+    let [team, other_team] = [row, other].map(|index| &sweep.rows[index]);
+    if !sweep.is_scaled(team) || team.agents == other_team.agents {
+        return 1.0;
+    }
+
+    // The speedup times the makespan is the time that the baseline would take for the team's work. Each curve has its
+    // own baseline, so both sizes are taken from one curve if possible.
+    let curve = conditions(sweep, row, None);
+    let is_counterpart =
+        |&index: &usize| sweep.rows[index].agents == other_team.agents && conditions(sweep, index, None) == curve;
+    let counterpart = (0..sweep.rows.len()).find(is_counterpart).unwrap_or(other);
+    let work = |index: usize| Some(simulated(&sweep.rows[index], SPEEDUP)? * simulated(&sweep.rows[index], TIME)?);
+    match (work(row), work(counterpart)) {
+        (Some(work), Some(other_work)) if other_work > 0.0 => work / other_work,
+        _ => f64::from(team.agents) / f64::from(other_team.agents),
     }
 }
 

@@ -133,9 +133,10 @@ impl PointRuns {
         Some([this, others])
     }
 
-    /// Returns how much longer this point takes than another, in seconds. Returns `None` if the noise is unknown.
-    pub(super) fn excess_over(&self, other: &PointRuns) -> Option<Interval> {
-        let excesses: Welford = self.shared_with(other).map(|(this, other)| this.mean - other.mean).collect();
+    /// Returns how much longer this point takes than `factor` times the time of another, in seconds. Returns `None` if
+    /// the noise is unknown.
+    pub(super) fn excess_over(&self, other: &PointRuns, factor: f64) -> Option<Interval> {
+        let excesses: Welford = self.shared_with(other).map(|(this, other)| this.mean - factor * other.mean).collect();
         let pieces = self.shared_with(other).count();
         if pieces >= ENOUGH_PIECES {
             return Some(Interval { estimate: excesses.mean(), half_width: excesses.half_width(t95(pieces)) });
@@ -147,7 +148,8 @@ impl PointRuns {
         let mut noises = Vec::new();
         for (own_times, other_times) in self.shared_with(other) {
             noises.push(own_times.noise?);
-            noises.push(other_times.noise?);
+            let (variance, df) = other_times.noise?;
+            noises.push((factor * factor * variance, df));
         }
         Some(Interval { estimate: excesses.mean(), half_width: welch_half_width(&noises) / pieces as f64 })
     }

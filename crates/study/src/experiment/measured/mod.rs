@@ -1,17 +1,20 @@
 //! Compares a sweep with measurements.
 //!
 //! - `points` turns a table into means at the points of the sweep, before the sweep runs. It uses `recordings`,
-//!   `columns`, `endings`, `setups` and `means`.
-//! - `comparison` matches those means to the simulated rows, and `agreement` summarises the errors.
+//!   `columns`, `matching`, `endings`, `setups` and `means`.
+//! - `added_sizes` simulates the measured team sizes that the sweep lacks.
+//! - `comparison` matches the means to the simulated rows, and `agreement` summarises the errors.
 //! - `advice` checks the advised team against the measurements.
 //! - `paper` and `paper_headline` check the findings of arXiv 2603.12229.
 
+mod added_sizes;
 mod advice;
 mod agreement;
 mod columns;
 mod comparison;
 mod endings;
 mod figures;
+mod matching;
 mod means;
 mod paper;
 mod paper_headline;
@@ -20,7 +23,7 @@ mod recordings;
 mod setups;
 
 #[doc(hidden)]
-pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, ScaledFigure};
+pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, RivalBasis, ScaledFigure};
 #[doc(hidden)]
 pub use agreement::{Agreement, OtherSpeedup};
 pub(crate) use comparison::relative_error;
@@ -28,6 +31,8 @@ pub(crate) use comparison::relative_error;
 pub use comparison::{FigureError, MeasuredComparison, SetupError};
 #[doc(hidden)]
 pub use figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, TOKENS, simulated};
+#[doc(hidden)]
+pub use matching::LeftOutTeam;
 #[doc(hidden)]
 pub use paper::{CENTRALIZED, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SideBySide};
 #[doc(hidden)]

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::engine::SortedSet;
-use crate::experiment::measured::columns::{ColumnRoles, Setting, own_value};
+use crate::experiment::measured::columns::{ColumnRoles, SCALING, Setting, own_value};
+use crate::experiment::measured::matching::{LeftOutTeam, MatchedRows, scaling_shown};
 use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint, mark_partial};
 use crate::experiment::measured::recordings;
 use crate::experiment::measured::setups::{Setups, listed, values_in};
 use crate::experiment::result::short;
-use crate::problem::{Problem, Problems, one_line, plural};
+use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::PAPER;
 use crate::scenario::{ScenarioFile, TEAM_SIZE, keys};
 use crate::table::result_table::{ResultColumn, ResultTable};
@@ -30,6 +31,8 @@ pub struct MeasuredPoints {
     pub source: String,
     /// Notes for the user on the rows and columns that were left out, and on the values that were assumed.
     pub notes: Vec<String>,
+    /// Those `notes` that are warnings, because they report rows that were left out or figures that are doubtful.
+    pub warnings: Vec<String>,
     /// The settings in which the sweep is known to differ from what was measured.
     pub changes: Vec<String>,
     /// The scenario's own profile, if the measurements are the paper's.
@@ -39,6 +42,14 @@ pub struct MeasuredPoints {
     pub(super) runs: Vec<PointRuns>,
     /// The runs that are not averaged with the others.
     pub(super) apart: Vec<SetupMeans>,
+    /// The team sizes that some `points` have although the sweep lacks them.
+    pub(super) added_sizes: Vec<String>,
+    /// The measured teams that are not among the `points`, but did the same job.
+    pub(super) left_out: Vec<LeftOutTeam>,
+    /// Why rows were left out for their kind of work, if any were.
+    pub other_work: Option<String>,
+    /// `fixed` or `scaled`, if the table shows whether its work grows with the team.
+    pub scaling: Option<String>,
 }
 
 /// The means of a setup: runs that are kept apart because they differ in a column for which the sweep has no axis.
@@ -59,23 +70,56 @@ impl MeasuredPoints {
         check_table(name, &table, &roles)?;
 
         let mut measured = MeasuredPoints { source: one_line(name).into_owned(), ..MeasuredPoints::default() };
-        measured.notes.clone_from(&table.notes);
+        for note in &table.notes {
+            if note.is_warning() {
+                measured.warn(note.text().to_owned());
+            } else {
+                measured.notes.push(note.text().to_owned());
+            }
+        }
         for column in roles.endings.unmarked_percentages() {
             let note = format!("{} has values above 1, so it is read as a percentage", one_line(&column.title));
             measured.notes.push(note);
+        }
+        if let Some([taken, rival]) = &table.tied_sizes
+            && roles.column_of_setting(TEAM_SIZE).is_some_and(|column| column.title == *taken)
+        {
+            let text =
+                format!("{taken} is taken as the team size, but it may be {rival}; call the right column agents");
+            measured.warn(one_line(&text).into_owned());
         }
         if measured.is_of_paper() {
             measured.changes = file.changes_to_paper();
             measured.profile = own_value(file, "team.profile");
         }
 
+        let scaling = if measured.is_of_paper() { None } else { scaling_shown(&table, &roles) };
+        measured.scaling = scaling.map(str::to_owned);
         for setting in &mut roles.settings {
             if is_axis_without_column(setting) {
-                measured.notes.push(narrow_to_own_value(setting, file));
+                let shown_value = if setting.path == SCALING { measured.scaling.clone() } else { None };
+                let note = narrow_to_own_value(setting, shown_value, file);
+                if setting.labels.is_empty() {
+                    measured.warn(note);
+                } else {
+                    measured.notes.push(note);
+                }
             }
         }
-        let rows = measured.match_rows(table.lines.len(), &roles, file);
-        measured.average(Setups::new(&roles, rows), &roles);
+
+        // A sweep over a part of the paper's experiment leaves out the rest on purpose.
+        let matched = if measured.is_of_paper() {
+            MatchedRows::within_sweep(&table, &roles, file)
+        } else {
+            MatchedRows::new(&table, &mut roles, file)
+        };
+        for warning in matched.warnings {
+            measured.warn(warning);
+        }
+        measured.added_sizes = matched.added_sizes;
+        measured.left_out = matched.left_out;
+        measured.other_work = matched.other_work;
+        measured.average(Setups::new(&roles, matched.points), &roles);
         Ok(Some(measured))
     }
 
@@ -92,39 +136,25 @@ impl MeasuredPoints {
         self.source == PAPER
     }
 
-    /// Groups the rows of the table by point, and adds a note on the rows that match no point.
-    fn match_rows(&mut self, rows: usize, roles: &ColumnRoles<'_>, file: &ScenarioFile) -> RowsByPoint {
-        let mut points = RowsByPoint::new();
-        let mut unmatched = vec![Vec::new(); roles.settings.len()];
-        for row in 0..rows {
-            let mut labels: Vec<String> =
-                roles.settings.iter().map_while(|setting| label_in_row(setting, row, file)).collect();
-            if labels.len() < roles.settings.len() {
-                // The row is filed under the first setting whose value the sweep lacks.
-                unmatched[labels.len()].push(row);
-            } else {
-                // The axes come first among the settings, and they alone identify a point.
-                labels.truncate(file.axes().len());
-                points.entry(labels).or_default().push(row);
-            }
-        }
+    /// Returns the notes as values.
+    pub fn note_values(&self) -> Vec<Note> {
+        let to_note = |text: &String| {
+            if self.warnings.contains(text) { Note::warning("measured", text) } else { Note::new("measured", text) }
+        };
+        self.notes.iter().map(to_note).collect()
+    }
 
-        // A sweep over a part of the paper's experiment leaves out the rest on purpose.
-        if self.is_of_paper() {
-            return points;
-        }
-        for (setting, rows) in roles.settings.iter().zip(unmatched).filter(|(_, rows)| !rows.is_empty()) {
-            let Some(column) = setting.column else { continue };
-            let count = plural(rows.len(), "row");
-            let values = listed(values_in(column, &rows));
-            self.notes.push(format!("left out {count} with {} {values}, which the sweep lacks", short(&setting.path)));
-        }
-        points
+    pub(super) fn warn(&mut self, text: String) {
+        self.warnings.push(text.clone());
+        self.notes.push(text);
     }
 
     /// Stores the means of the main runs and of each separate setup, with notes on missing work.
     fn average(&mut self, setups: Setups<'_>, roles: &ColumnRoles<'_>) {
         let Setups { main, apart, work, notes } = setups;
+        if main.is_empty() {
+            return;
+        }
         self.notes.extend(notes);
         self.notes.extend(note_on_uneven_work(&main, &work));
 
@@ -136,10 +166,14 @@ impl MeasuredPoints {
         if !self.is_of_paper() {
             mark_partial(&mut self.runs);
         }
-        self.notes.extend(note_on_partial_points(&self.runs));
+        if let Some(text) = note_on_partial_points(&self.runs) {
+            self.warn(text);
+        }
 
-        if !self.is_of_paper() {
-            self.notes.extend(note_on_failed_work(&self.runs, &work));
+        if !self.is_of_paper()
+            && let Some(text) = note_on_failed_work(&self.runs, &work)
+        {
+            self.warn(text);
         }
 
         for setup in apart {
@@ -157,14 +191,6 @@ impl MeasuredPoints {
 /// Returns true if the sweep varies a setting that no column of the table gives.
 fn is_axis_without_column(setting: &Setting<'_>) -> bool {
     setting.column.is_none() && setting.labels.len() > 1
-}
-
-/// Returns the value that a setting has in a row of the table, or `None` if the sweep lacks that value.
-fn label_in_row(setting: &Setting<'_>, row: usize, file: &ScenarioFile) -> Option<String> {
-    match setting.column {
-        Some(column) => setting.find(column, row, file).cloned(),
-        None => setting.labels.first().cloned(),
-    }
 }
 
 /// Returns a note if the means at some points cover only part of the work.
@@ -257,9 +283,10 @@ fn check_table(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Resu
     problems.sorted().or(())
 }
 
-/// For an axis that the table lacks, assumes that the runs used the scenario's base value. Returns a note about this.
-fn narrow_to_own_value(setting: &mut Setting<'_>, file: &ScenarioFile) -> String {
-    let base_value = own_value(file, &setting.path).or_else(|| default_value(&setting.path));
+/// For an axis that the table lacks, assumes that the runs used the `shown_value`, or else the scenario's base value.
+/// Returns a note about this.
+fn narrow_to_own_value(setting: &mut Setting<'_>, shown_value: Option<String>, file: &ScenarioFile) -> String {
+    let base_value = shown_value.or_else(|| own_value(file, &setting.path)).or_else(|| default_value(&setting.path));
     setting.labels.retain(|label| Some(label) == base_value.as_ref());
     let axis = short(setting.path.trim_end_matches(".base"));
     match setting.labels.first() {

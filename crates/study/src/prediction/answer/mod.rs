@@ -7,7 +7,6 @@ mod decision;
 
 use std::sync::{Arc, OnceLock};
 
-use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
@@ -15,6 +14,7 @@ use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison}
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::sweep::settings_of;
+use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::WorkflowAnswer;
 use crate::scaling::Ranged;
 
@@ -112,7 +112,8 @@ impl Findings {
         let (mut decision, mut summary) =
             Decision::new(sweep, policy, &teams, |ruling| SweepSummary::new(sweep, focus, ruling));
 
-        let measured = focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table));
+        let measured =
+            focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table, focus.source.scenario()));
         let comparisons = measured.as_ref().map(|measured| compare_advice(sweep, measured, &decision, &teams, focus));
         if let Some(ruling) = decision.apply_measurements(comparisons.unwrap_or_default()) {
             summary = SweepSummary::new(sweep, focus, Some(&ruling));
@@ -139,6 +140,13 @@ impl Findings {
     /// recording, if the simulation does not reproduce the recording, or if a workflow is sequential.
     pub fn supports_laws(&self) -> bool {
         self.support == SupportedFindings::All
+    }
+
+    /// Returns the advised teams whose sizes the sweep lacks, each with the row of the sweep that it replaces.
+    pub fn added_advice<'a>(&'a self, sweep: &'a SweepResult) -> Vec<(usize, &'a PointResult)> {
+        let Some(measured) = &self.measured else { return Vec::new() };
+        let rows = &measured.with_added(sweep).rows;
+        self.decision.measured.iter().filter_map(|advice| Some((advice.row, &rows[advice.advised_added?]))).collect()
     }
 
     /// Lists the single findings that the runs support. Those that need further simulations appear only after `study`.
@@ -253,7 +261,8 @@ fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
     let [low, high] = agreement.range;
     let figure = Ranged { estimate: agreement.figures.first()?.error.unwrap_or(f64::NAN), low, high };
 
-    Some(Finding { claim: Claim::Measured(agreement), rows: measured.rows.keys().copied().collect(), figure })
+    let rows = measured.rows.keys().copied().filter(|&row| !measured.is_added(row)).collect();
+    Some(Finding { claim: Claim::Measured(agreement), rows, figure })
 }
 
 /// Returns the policy that advises the rows which `curves` has already chosen for a workflow.

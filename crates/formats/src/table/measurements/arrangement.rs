@@ -1,0 +1,315 @@
+//! Finds the table in a file, and rearranges it so that each row has one size and one measurement. `brooks fit` and
+//! `--measured` both start here.
+
+use std::borrow::Cow;
+
+use crate::problem::plural;
+use crate::scaling::MeasurementKind;
+use crate::table::benchmarks::{google, jmh};
+use crate::table::containers::{self, WantedTitles};
+use crate::table::measurement_columns::Columns;
+use crate::table::measurement_plan::{ColumnPlan, Planner, Suggestion};
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::{Survey, plain};
+use crate::table::wide::{self, Preamble};
+use crate::table::{format, hyperfine, long};
+
+/// The only axis of a sweep whose column comes after the measured columns.
+const SWEEP_MODEL: &str = "team.model";
+/// The column of a sweep that is fitted by default.
+const SWEEP_TIME: &str = "makespan_s.mean";
+/// The first column of a sweep that the default fit does not need.
+const SWEEP_FIRST_UNNEEDED: &str = "stalled";
+/// The first column after the axes in a sweep's table of single runs.
+const RUNS_REPLICATION: &str = "replication";
+/// The column of single runs that is fitted by default.
+const RUNS_TIME: &str = "makespan_s";
+/// The first column of single runs that the default fit does not need.
+const RUNS_FIRST_UNNEEDED: &str = "rounds";
+/// The most columns that are examined from the left of a table, whatever their names.
+const MAX_LEADING_COLUMNS: usize = 200;
+/// The most columns that are examined because their names match an option.
+const MAX_WANTED_COLUMNS: usize = 50;
+
+/// Which columns of a table are examined.
+#[derive(Clone, Copy)]
+pub(in crate::table) enum ColumnScope {
+    /// The columns that a fit may need.
+    Fitted,
+    All,
+}
+
+/// A table while it is rearranged so that each row has one size and one measurement.
+pub(in crate::table) struct ArrangedTable<'a> {
+    /// The table without the other content of its file.
+    pub(in crate::table) file: Cow<'a, SourceFile>,
+    pub(in crate::table) preamble: Preamble<'a>,
+    pub(in crate::table) survey: Survey,
+    /// The titles that messages offer to the user.
+    titles: Vec<String>,
+    /// The columns that identify curves, if the format of the file prescribes them.
+    fixed_by: Option<Vec<String>>,
+    /// In a stacked table, the column that names the original column of each row.
+    series: Option<usize>,
+    /// The titles of the original columns that `series` tells apart.
+    pub(super) sources: Vec<String>,
+    pub(super) is_sweep: bool,
+    /// The number of problems with rows, which were skipped. Reading goes on despite them, to find all problems in one
+    /// pass.
+    pub(super) invalid_rows: usize,
+}
+
+impl<'a> ArrangedTable<'a> {
+    /// Reads a table, and fills in the options that its format settles. Returns `None` after reporting a problem.
+    pub(in crate::table) fn read(
+        original: &'a SourceFile,
+        wanted: &mut Columns,
+        scope: ColumnScope,
+        import: &mut ImportContext,
+    ) -> Option<ArrangedTable<'a>> {
+        let ExtractedTable { file, fixed_by } = extract_table(original, wanted, import);
+        if !import.problems.is_empty() {
+            return None;
+        }
+        let titles = read_titles(&file, import)?;
+
+        let producer = Producer::infer(&titles);
+        let is_sweep = producer == Producer::Sweep;
+        let fixed_by = producer.curve_columns(&titles).or(fixed_by);
+        producer.apply_defaults(&titles, wanted);
+
+        let surveyed = match scope {
+            ColumnScope::Fitted => surveyed_titles(&titles, wanted, producer),
+            ColumnScope::All => titles.clone(),
+        };
+        let survey = Survey::read(&file, &surveyed, wanted.decimal, import);
+        if survey.table.rows() == 0 {
+            import.bad(&file.path, 0, "", "the table has no measurements", "a row for each team size");
+            return None;
+        }
+        if matches!(scope, ColumnScope::All) && survey.columns.len() < titles.len() {
+            let text = format!("only the first {} of {} columns are read", survey.columns.len(), titles.len());
+            import.warn("columns-left-out", text);
+        }
+        if matches!(producer, Producer::Hyperfine { .. }) && wanted.x.is_none() {
+            wanted.x = hyperfine::only_parameter(&survey);
+        }
+
+        let mut table = ArrangedTable {
+            file,
+            preamble: Preamble::new(original, survey.table.positions[0] as usize),
+            survey,
+            titles,
+            fixed_by,
+            series: None,
+            sources: Vec::new(),
+            is_sweep,
+            invalid_rows: import.problems.list().len(),
+        };
+        table.keep_benchmark_results(original, wanted, import);
+        Some(table.transposed_or_expanded(wanted, import))
+    }
+
+    /// Chooses the columns. Returns `None` after reporting a problem if there is no size or no measure.
+    pub(in crate::table) fn plan(
+        &self,
+        wanted: &Columns,
+        import: &mut ImportContext,
+        suggestion: &mut Suggestion,
+    ) -> Option<ColumnPlan<'_>> {
+        let planner = Planner {
+            survey: &self.survey,
+            path: &self.file.path,
+            header: self.preamble.header,
+            series: self.series,
+            titles: &self.titles,
+            wanted,
+            fixed_by: self.fixed_by.clone(),
+            reading: import,
+            suggestion,
+        };
+        planner.plan()
+    }
+
+    fn replace(&mut self, survey: Survey) {
+        self.titles = survey.titles();
+        self.survey = survey;
+    }
+
+    /// Reduces the output of Google Benchmark or JMH to its results. Any other table stays as it is.
+    fn keep_benchmark_results(&mut self, file: &SourceFile, wanted: &mut Columns, import: &mut ImportContext) {
+        let results =
+            google::results(&self.survey, file, wanted, import).or_else(|| jmh::results(&self.survey, wanted, import));
+        if let Some(results) = results {
+            self.replace(results);
+        }
+    }
+
+    /// Transposes a table whose header holds the sizes. In any other table, expands the shorthands.
+    fn transposed_or_expanded(mut self, wanted: &Columns, import: &mut ImportContext) -> ArrangedTable<'a> {
+        if let Some(transposed) = wide::transposed(&self.survey, wanted, import) {
+            self.replace(transposed);
+        } else if self.fixed_by.is_none() {
+            // The tables of hyperfine and of sweeps, whose curves are prescribed, have no shorthands.
+            self.survey = long::expand_shorthands(self.survey, wanted, import);
+        }
+        self
+    }
+
+    /// Stacks a wide table, and makes the first column of the result the measure.
+    pub(in crate::table) fn stack_if_wide(&mut self, wanted: &mut Columns, import: &mut ImportContext) {
+        let Some(stacked) = wide::stacked(&self.survey, wanted, &self.preamble, &self.file.path, import) else {
+            return;
+        };
+        wanted.y = Some(stacked.survey.columns[0].title.clone());
+        self.survey = stacked.survey;
+        self.series = stacked.series;
+        if stacked.series.is_some() {
+            self.sources = stacked.sources;
+        }
+    }
+}
+
+/// The program that wrote a table, as far as the titles of the columns show it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Producer {
+    /// `hyperfine --export-csv`, with the title of its column of mean times.
+    Hyperfine {
+        mean_column: &'static str,
+    },
+    /// `brooks sweep`.
+    Sweep,
+    /// `brooks sweep --per-run`.
+    SweepRuns,
+    Unknown,
+}
+
+impl Producer {
+    fn infer(titles: &[String]) -> Producer {
+        if let Some(mean_column) = hyperfine::mean_column(titles) {
+            Producer::Hyperfine { mean_column }
+        } else if [SWEEP_TIME, "completed", "digest"].into_iter().all(|name| has_title(titles, name)) {
+            Producer::Sweep
+        } else if [RUNS_REPLICATION, "ending", RUNS_TIME].into_iter().all(|name| has_title(titles, name)) {
+            Producer::SweepRuns
+        } else {
+            Producer::Unknown
+        }
+    }
+
+    /// Returns the columns that identify curves in the tables of this program.
+    fn curve_columns(self, titles: &[String]) -> Option<Vec<String>> {
+        match self {
+            Producer::Hyperfine { .. } => Some(vec![hyperfine::COMMAND.to_owned()]),
+            Producer::Sweep => Some(sweep_axes(titles, "runs")),
+            Producer::SweepRuns => Some(sweep_axes(titles, RUNS_REPLICATION)),
+            Producer::Unknown => None,
+        }
+    }
+
+    /// Fills in the options that the user has left open, as far as the tables of this program have defaults.
+    fn apply_defaults(self, titles: &[String], wanted: &mut Columns) {
+        match self {
+            Producer::Hyperfine { mean_column } => {
+                if wanted.y.is_none() {
+                    wanted.y = Some(mean_column.to_owned());
+                    wanted.kind.get_or_insert(MeasurementKind::Time);
+                }
+            }
+            Producer::Sweep => apply_sweep_defaults(titles, SWEEP_TIME, wanted),
+            Producer::SweepRuns => apply_sweep_defaults(titles, RUNS_TIME, wanted),
+            Producer::Unknown => {}
+        }
+    }
+}
+
+/// A table without the other content of its file.
+struct ExtractedTable<'a> {
+    file: Cow<'a, SourceFile>,
+    /// The columns that identify curves, if the format of the file prescribes them. They stand in for `--by`.
+    fixed_by: Option<Vec<String>>,
+}
+
+/// Extracts the table from a file. For hyperfine's JSON, it also fills in the columns that `wanted` leaves open.
+fn extract_table<'a>(file: &'a SourceFile, wanted: &mut Columns, import: &mut ImportContext) -> ExtractedTable<'a> {
+    if let Some(runs) = hyperfine::runs(file) {
+        if wanted.x.is_none() {
+            wanted.x = runs.parameter;
+        }
+        wanted.y.get_or_insert_with(|| hyperfine::TIME.to_owned());
+        if runs.failed > 0 {
+            import.leave_out(format!("{} with an exit code other than 0 left out", plural(runs.failed, "run")));
+        }
+        return ExtractedTable { file: Cow::Owned(runs.file), fixed_by: Some(vec![hyperfine::COMMAND.to_owned()]) };
+    }
+
+    if let Some(table) = google::without_machine_description(file) {
+        return ExtractedTable { file: Cow::Owned(table), fixed_by: None };
+    }
+
+    let titles = WantedTitles { size: wanted.x.as_deref(), measure: wanted.y.as_deref() };
+    ExtractedTable { file: containers::table_in(file, titles, import), fixed_by: None }
+}
+
+/// Returns the titles of the columns. Reports a problem and returns `None` if the table has no usable header.
+fn read_titles(file: &SourceFile, import: &mut ImportContext) -> Option<Vec<String>> {
+    let titles = format::names(file, import)?;
+    if titles.is_empty() {
+        // Reading the table reports values that are not objects.
+        format::read(file, &[], import);
+        import.bad(&file.path, 0, "", "the table has no columns", "a row or an object for each measurement");
+        return None;
+    }
+    if titles.iter().all(|name| name.parse::<f64>().is_ok()) {
+        let expected = "names of columns in the first line, such as n,time or n,throughput";
+        import.bad(&file.path, 1, "", "the first line contains numbers instead of names", expected);
+        return None;
+    }
+    Some(titles)
+}
+
+fn has_title(titles: &[String], name: &str) -> bool {
+    titles.iter().any(|title| title == name)
+}
+
+/// Returns the columns of the settings that a sweep varies: the columns before `first_result`, and the model.
+fn sweep_axes(titles: &[String], first_result: &str) -> Vec<String> {
+    let leading = titles.iter().take_while(|title| *title != first_result);
+    let model = titles.iter().filter(|title| *title == SWEEP_MODEL);
+    leading.chain(model).cloned().collect()
+}
+
+/// Chooses the makespan over the number of agents, as far as the user has chosen nothing else.
+fn apply_sweep_defaults(titles: &[String], time: &str, wanted: &mut Columns) {
+    if wanted.x.is_none() && has_title(titles, "agents") {
+        wanted.x = Some("agents".to_owned());
+    }
+    if wanted.y.is_none() && wanted.kind.is_none() {
+        wanted.y = Some(time.to_owned());
+    }
+}
+
+/// Returns the columns to examine: the first ones, and those that the user has named.
+fn surveyed_titles(titles: &[String], wanted: &Columns, producer: Producer) -> Vec<String> {
+    let names = wanted.x.iter().chain(&wanted.y).chain(&wanted.by).flat_map(|list| list.split(','));
+    // The option `cost.mean` also selects related columns, such as `cost.sd`, so titles are matched by prefix.
+    let stems: Vec<String> = names.map(|name| plain(name.trim_end_matches(".mean"))).collect();
+    let named =
+        titles.iter().filter(|title| *title == SWEEP_MODEL || stems.iter().any(|stem| plain(title).starts_with(stem)));
+
+    let first_unneeded = match (producer, wanted.y.as_deref()) {
+        _ if wanted.weight.is_some() => None,
+        (Producer::Sweep, Some(SWEEP_TIME)) => Some(SWEEP_FIRST_UNNEEDED),
+        (Producer::SweepRuns, Some(RUNS_TIME)) => Some(RUNS_FIRST_UNNEEDED),
+        _ => None,
+    };
+    let leading = titles.iter().take_while(|title| Some(title.as_str()) != first_unneeded);
+
+    let mut surveyed: Vec<String> = Vec::new();
+    for title in leading.take(MAX_LEADING_COLUMNS).chain(named.take(MAX_WANTED_COLUMNS)) {
+        if !surveyed.contains(title) {
+            surveyed.push(title.clone());
+        }
+    }
+    surveyed
+}

@@ -1,0 +1,96 @@
+//! Tables of measurements: curves of a time, throughput or speedup over the team size.
+//!
+//! Reading has four steps: extract the table from its file and rearrange it to one measurement per row
+//! (`arrangement`), choose the columns (`measurement_plan`), and parse the rows into curves (`reader`, `rows`,
+//! `curves`). `kinds` decides what each curve measures.
+//!
+//! A *curve* is the rows of one setup over all team sizes. A *wide* table has one column of measurements per setup, and
+//! is *stacked* to get one measurement per row. A *sweep* is the output of `brooks sweep`. A *doubt* is a warning about
+//! the fit of a curve. The parameter `import` collects the problems and the notes for the user.
+
+pub(super) mod arrangement;
+mod curves;
+mod kinds;
+mod model;
+mod reader;
+mod rows;
+
+use crate::problem::Problems;
+pub use crate::table::measurement_columns::Columns;
+use crate::table::measurement_columns::{LEAST_SIZES, size_candidates};
+pub(crate) use crate::table::measurement_plan::Suggestion;
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::Survey;
+use crate::table::{format, team_runs};
+use arrangement::{ArrangedTable, ColumnScope};
+#[doc(hidden)]
+pub use model::{CurveContext, MeasuredTable, Unread};
+pub use model::{MeasuredRow, Measurements};
+use reader::CurveReader;
+
+impl Measurements {
+    /// Reads a table.
+    ///
+    /// # Errors
+    ///
+    /// All problems of the table, each with its line and a remedy.
+    pub fn read(file: &SourceFile, wanted: &Columns) -> Result<Measurements, Problems> {
+        MeasuredTable::read(file, wanted).map(|table| table.measurements).map_err(|unread| unread.problems)
+    }
+}
+
+/// Returns true if a file has a column that counts a team's members. A recording of one team has no such column.
+#[doc(hidden)]
+pub fn has_team_sizes(file: &SourceFile) -> bool {
+    if team_runs::evidence(file).is_some() {
+        return true;
+    }
+
+    let mut scratch_context = ImportContext::default();
+    let titles = format::names(file, &mut scratch_context).unwrap_or_default();
+    let survey = Survey::read(file, &titles, None, &mut scratch_context);
+    size_candidates(&survey, &[]).columns.iter().any(|&index| {
+        let column = &survey.columns[index];
+        column.name.is_plain_team_size() && column.sizes() >= Some(LEAST_SIZES)
+    })
+}
+
+impl MeasuredTable {
+    /// Reads a table, with the details of how it was read.
+    ///
+    /// # Errors
+    ///
+    /// All problems of the table, and the options that would solve them.
+    pub fn read(file: &SourceFile, wanted: &Columns) -> Result<MeasuredTable, Unread> {
+        let mut import = ImportContext::default();
+        let mut suggestion = Suggestion::new();
+        let table = MeasuredTable::read_and_report(file, wanted.clone(), &mut import, &mut suggestion);
+        import.problems.set_code("table");
+
+        match table {
+            Some(table) if import.problems.is_empty() => Ok(table),
+            _ => Err(Unread { problems: import.problems.sorted(), suggestion }),
+        }
+    }
+
+    /// Runs the four steps of reading. Problems go to `import`, and the options that would solve them to `suggestion`.
+    fn read_and_report(
+        original: &SourceFile,
+        mut wanted: Columns,
+        import: &mut ImportContext,
+        suggestion: &mut Suggestion,
+    ) -> Option<MeasuredTable> {
+        let user_named_both = wanted.x.is_some() && wanted.y.is_some();
+
+        let mut table = ArrangedTable::read(original, &mut wanted, ColumnScope::Fitted, import)?;
+        table.stack_if_wide(&mut wanted, import);
+
+        let plan = table.plan(&wanted, import, suggestion)?;
+        if import.problems.list().len() != table.invalid_rows {
+            return None;
+        }
+
+        let reader = CurveReader::new(&table.file, &plan, &wanted, table.preamble.scaling(), import)?;
+        Some(reader.read_table(user_named_both, table.is_sweep, table.sources.clone(), import))
+    }
+}

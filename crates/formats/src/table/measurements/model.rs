@@ -1,0 +1,76 @@
+//! The curves of a table, and what is known about them.
+
+use crate::problem::{Note, Problems};
+use crate::scaling::{MeasurementKind, Sample};
+use crate::table::measurement_plan::Suggestion;
+
+/// Curves of a table.
+#[derive(Clone, Debug)]
+pub struct Measurements {
+    /// Column of team sizes.
+    pub x: String,
+    /// Column of measurements.
+    pub y: String,
+    /// Kind of the measurements.
+    pub kind: MeasurementKind,
+    /// Curves with their labels, in the order of their first rows.
+    pub curves: Vec<(String, Sample)>,
+    /// Single measurements of each curve; empty where a row is a mean or has a weight.
+    pub rows: Vec<Vec<MeasuredRow>>,
+    /// Notes for the user on the interpretation of the table.
+    pub notes: Vec<String>,
+}
+
+/// A single measurement.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct MeasuredRow {
+    /// Line or number of the row in the file.
+    pub line: usize,
+    /// Team size.
+    pub n: f64,
+    /// Measured value.
+    pub value: f64,
+}
+
+/// A table's measurements, and how they were read.
+#[doc(hidden)]
+pub struct MeasuredTable {
+    pub measurements: Measurements,
+    /// The columns that identify curves.
+    pub by: Vec<String>,
+    /// True if the rows were split into curves without `--by`.
+    pub is_split: bool,
+    /// One for each curve.
+    pub contexts: Vec<CurveContext>,
+    /// Columns of tokens, messages or cost. They are fitted as a power of the team size instead of by a scaling law.
+    pub amounts: Vec<String>,
+    /// The titles of the measured columns of a wide table, each of which gives separate curves.
+    pub sources: Vec<String>,
+    /// Those notes of the `measurements` that are warnings, because they report rows that were left out.
+    pub warnings: Vec<Note>,
+}
+
+/// Facts about a curve that come from the other columns of the table.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct CurveContext {
+    /// The values of the columns that identify the curve.
+    pub name: String,
+    /// If the work is assumed to grow with the team size, the reason for that assumption.
+    pub scaled: Option<String>,
+    /// Sizes at which many requests failed, with the share that did.
+    pub failures: Vec<(f64, f64)>,
+    /// The reason why a fit of this curve would mean nothing, for example because the sizes measure different jobs.
+    pub void: Option<String>,
+    /// The index of the curve's column in [`MeasuredTable::sources`].
+    pub source: usize,
+    /// Other reasons to doubt a fit.
+    pub doubts: Vec<String>,
+}
+
+/// The error for a table that could not be read: its problems, and the options that would help.
+#[doc(hidden)]
+pub struct Unread {
+    pub problems: Problems,
+    pub suggestion: Suggestion,
+}

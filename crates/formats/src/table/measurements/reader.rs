@@ -1,0 +1,156 @@
+//! The chosen columns of a table, with their numbers in one notation.
+
+use crate::scaling::MeasurementKind;
+use crate::table::cells::CellValue;
+use crate::table::commas::{Commas, SETTLED_BY, has_decimals, has_same_ratios_in_both_readings};
+use crate::table::measurement_columns::Columns;
+use crate::table::measurement_plan::ColumnPlan;
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::Survey;
+
+// The positions of the size, the measure and the weight in lists of columns, such as `CurveReader::cells`.
+pub(super) const SIZE_CELLS: usize = 0;
+pub(super) const MEASURE_CELLS: usize = 1;
+pub(super) const WEIGHT_CELLS: usize = 2;
+
+/// The columns that accompany a column of means.
+#[derive(Clone, Copy)]
+pub(super) struct SpreadColumns {
+    pub(super) standard_deviation: usize,
+    pub(super) run_count: usize,
+}
+
+/// Turns the rows of the chosen columns into curves.
+pub(super) struct CurveReader<'a> {
+    pub(super) file: &'a SourceFile,
+    pub(super) plan: &'a ColumnPlan<'a>,
+    pub(super) wanted: &'a Columns,
+    /// The title of the size column.
+    pub(super) x: &'a str,
+    /// The title of the measured column.
+    pub(super) y: &'a str,
+    /// The cells of the size, the measure and the weight if there is one, all with decimal points.
+    pub(super) cells: Vec<Vec<CellValue>>,
+    /// Present if the measurements are means.
+    pub(super) spread: Option<SpreadColumns>,
+    /// The text that may say whether the table is one of weak scaling.
+    pub(super) caption: &'a str,
+    /// True if the measure falls clearly in most curves. This decides for fixed work where nothing else does.
+    pub(super) most_curves_fall: bool,
+}
+
+impl<'a> CurveReader<'a> {
+    /// Returns `None` after reporting commas or points whose meaning only the user can decide.
+    pub(super) fn new(
+        file: &'a SourceFile,
+        plan: &'a ColumnPlan<'a>,
+        wanted: &'a Columns,
+        caption: &'a str,
+        import: &mut ImportContext,
+    ) -> Option<CurveReader<'a>> {
+        let survey = plan.curves.survey;
+        let title = |column: usize| survey.columns[column].title.as_str();
+        let x = title(plan.curves.x);
+        let y = title(plan.y);
+        let spread = spread_columns(survey, y);
+
+        let mut columns = vec![plan.curves.x, plan.y];
+        // Means come with their numbers of runs, so a column of weights is ignored for them.
+        if spread.is_none()
+            && let Some(weight) = plan.weight
+        {
+            columns.push(weight);
+            if wanted.weight.is_none() {
+                import.note(format!("rows are weighted by the column {}", title(weight)));
+            }
+        }
+        let cells = normalized_cells(survey, &columns, wanted, &file.path, import)?;
+
+        let falling_count = plan.curves.rows.iter().filter(|rows| plan.curves.falls(rows, plan.y)).count();
+        let most_curves_fall = 2 * falling_count > plan.curves.rows.len();
+        Some(CurveReader { file, plan, wanted, x, y, cells, spread, caption, most_curves_fall })
+    }
+
+    pub(super) fn is_time(&self) -> bool {
+        matches!(self.plan.kind, MeasurementKind::Time | MeasurementKind::Response)
+    }
+}
+
+/// Infers what commas and points mean in the `cells` of the size, the measure and the weight.
+fn infer_notations(survey: &Survey, y: usize, cells: &[Vec<CellValue>], wanted: &Columns) -> Vec<Commas> {
+    let separator = survey.table.separator;
+    let columns: Vec<&[CellValue]> = cells.iter().map(Vec::as_slice).collect();
+    let mut notations = Commas::infer_all(&columns, separator, wanted.decimal);
+    if wanted.decimal.is_some() {
+        return notations;
+    }
+
+    notations[SIZE_CELLS] = notations[SIZE_CELLS].of_whole_numbers(&cells[SIZE_CELLS], separator);
+    // The rest of the table may settle an unclear comma. Beside a column with 99.8, the comma of 1,597 separates
+    // thousands. Beside a column with 99,8, it is a decimal separator.
+    for notation in notations.iter_mut().filter(|notation| **notation == Commas::Unclear) {
+        let has_decimal_points = uses_decimal_mark(survey, y, '.');
+        let has_decimal_commas = uses_decimal_mark(survey, y, ',');
+        if has_decimal_points && !has_decimal_commas {
+            *notation = Commas::Thousands;
+        } else if has_decimal_commas && !has_decimal_points {
+            *notation = Commas::Decimal;
+        }
+    }
+    notations
+}
+
+/// Returns the cells of `columns`, which are the size, the measure and perhaps the weight, with decimal points and
+/// without thousands separators. Returns `None` after reporting separators whose meaning only the user can decide.
+fn normalized_cells(
+    survey: &Survey,
+    columns: &[usize],
+    wanted: &Columns,
+    path: &str,
+    import: &mut ImportContext,
+) -> Option<Vec<Vec<CellValue>>> {
+    let bare_cells: Vec<Vec<CellValue>> = columns.iter().map(|&column| survey.bare_cells(column)).collect();
+    let mut notations = infer_notations(survey, columns[MEASURE_CELLS], &bare_cells, wanted);
+
+    for (position, notation) in notations.iter_mut().enumerate() {
+        let title = &survey.columns[columns[position]].title;
+        // Only the ratios of measurements and of weights matter, but sizes must be exact.
+        let only_ratios_matter = position != SIZE_CELLS;
+        if only_ratios_matter && *notation == Commas::Unclear && has_same_ratios_in_both_readings(&bare_cells[position])
+        {
+            *notation = Commas::Thousands;
+            import.note(format!(
+                "commas in {title} are read as thousands separators; --decimal comma gives the same speedups"
+            ));
+        } else if let Some(description) = notation.in_words(title) {
+            if notation.is_unclear() {
+                import.bad(path, 0, title, description, SETTLED_BY);
+            } else {
+                import.note(description);
+            }
+        }
+    }
+    if notations.iter().any(|notation| notation.is_unclear()) {
+        return None;
+    }
+
+    let mut normalized = Vec::new();
+    for (cells, notation) in bare_cells.iter().zip(notations) {
+        normalized.push(cells.iter().map(|cell| notation.plain(cell)).collect());
+    }
+    Some(normalized)
+}
+
+/// Finds the columns with the standard deviations and the numbers of runs, if `y` is a column of means. The titles are
+/// those of a sweep: `cost.mean` comes with `cost.sd`, and `completed` counts the runs.
+fn spread_columns(survey: &Survey, y: &str) -> Option<SpreadColumns> {
+    let find = |title: &str| survey.columns.iter().position(|column| column.title == title);
+    let stem = y.strip_suffix(".mean")?;
+    Some(SpreadColumns { standard_deviation: find(&format!("{stem}.sd"))?, run_count: find("completed")? })
+}
+
+/// Returns true if the column `y` or any numeric column has decimals after `mark`.
+fn uses_decimal_mark(survey: &Survey, y: usize, mark: char) -> bool {
+    let mut numeric = (0..survey.columns.len()).filter(|&column| column == y || !survey.columns[column].is_label());
+    numeric.any(|column| has_decimals(survey.table.column(column), mark))
+}

@@ -1,0 +1,43 @@
+//! Simulates the team sizes that were measured but are not in the sweep. These rows serve only the comparison and the
+//! advice, and never appear among the rows of the sweep.
+
+use crate::engine::SortedSet;
+use crate::experiment::measured::points::MeasuredPoints;
+use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
+use crate::experiment::sweep::{Sweep, settings_of};
+use crate::scenario::{Node, ScenarioFile};
+
+/// Returns the indices of the measured points that lie on a curve of the sweep, at a size that the sweep lacks.
+pub(super) fn points(sweep: &SweepResult, table: &MeasuredPoints) -> Vec<usize> {
+    let Some(size_axis) = sweep.axes.iter().position(|axis| is_agents(axis)) else { return Vec::new() };
+    if table.added_sizes.is_empty() {
+        return Vec::new();
+    }
+
+    let curves: SortedSet<String> = sweep.rows.iter().map(|row| curve_of(&sweep.axes, &row.axes)).collect();
+    let is_added = |labels: &[String]| {
+        labels.get(size_axis).is_some_and(|size| table.added_sizes.contains(size))
+            && curves.contains(&curve_of(&sweep.axes, labels))
+    };
+    (0..table.points.len()).filter(|&point| is_added(&table.points[point].0)).collect()
+}
+
+/// Simulates those of the points with these labels that the scenario allows, with as many runs as the sweep's points.
+pub(super) fn simulate(sweep: &SweepResult, file: &ScenarioFile, labels: &[&[String]]) -> Vec<PointResult> {
+    let valid: Vec<Vec<Node>> = labels.iter().filter_map(|labels| valid_values(file, &sweep.axes, labels)).collect();
+    if valid.is_empty() {
+        return Vec::new();
+    }
+
+    let runs = sweep.rows.iter().map(|row| row.runs as u64).min().unwrap_or(1);
+    let result = Sweep::new(file, runs).of_points(valid).run(&|_| ());
+    result.map(|added| added.rows).unwrap_or_default()
+}
+
+/// Returns the value on each axis, or `None` if the scenario refuses the point, as it does a lead without a worker.
+fn valid_values(file: &ScenarioFile, axes: &[String], labels: &[String]) -> Option<Vec<Node>> {
+    let settings = settings_of(file, axes, labels)?;
+    let point: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
+    file.at(&point).ok()?;
+    Some(settings.into_iter().map(|(_, value)| value).collect())
+}
