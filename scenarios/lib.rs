@@ -34,6 +34,7 @@ pub static SCENARIOS: &[BuiltIn] = &[
     built_in!("paper"),
     built_in!("amdahl"),
     built_in!("gustafson"),
+    built_in!("gunther"),
     built_in!("stragglers"),
     built_in!("conflicts"),
     built_in!("lead-bottleneck"),

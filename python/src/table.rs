@@ -11,11 +11,12 @@ use arrow_array::{ArrayRef, Float64Array, Int64Array, RecordBatch, RecordBatchIt
 use arrow_schema::{ArrowError, DataType, Field, Schema};
 use brooks::engine::Digest;
 use brooks::experiment::advice::Focus;
+use brooks::experiment::summary::verdict::Verdicts;
 use brooks::experiment::sweep::fingerprint::fingerprint;
 use brooks::experiment::sweep::table_reader;
 use brooks::experiment::{Sweep, SweepResult};
 use brooks::report::parquet::{self, GROUP};
-use brooks::report::rows::{Series, Values, csv_head, csv_rows, series};
+use brooks::report::rows::{CURVE_COLUMNS, Series, Values, csv_head, csv_rows, curve_series, series};
 use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
@@ -112,7 +113,24 @@ impl Table {
         plan: Plan,
         source: Option<Py<sweep::Sweep>>,
     ) -> Table {
-        Table { columns: series(result), numbers, plan, source }
+        let mut table = Table { columns: series(result), numbers, plan, source };
+        if table.numbers.len() == table.plan.points {
+            table.add_curve_columns(result);
+        }
+        table
+    }
+
+    /// Appends the columns that a row takes from the verdict on its curve. `result` has all rows of the sweep.
+    fn add_curve_columns(&mut self, result: &SweepResult) {
+        let verdicts = Verdicts::of_sweep(result, &self.focus());
+        self.columns.extend(curve_series(&verdicts, 0..result.rows.len()));
+    }
+
+    fn focus(&self) -> Focus {
+        match self.source.as_ref().map(Py::get) {
+            Some(source) => source.sweep().focus(),
+            None => Focus::from_text(&self.plan.focus).unwrap_or_default(),
+        }
     }
 
     /// Returns the rows in row groups, as in files.
@@ -146,11 +164,7 @@ impl Table {
 
     /// Returns the columns of `points.csv`.
     fn short_table(&self) -> Result<Vec<Series>, String> {
-        let focus = match self.source.as_ref().map(Py::get) {
-            Some(source) => source.sweep().focus(),
-            None => Focus::from_text(&self.plan.focus).unwrap_or_default(),
-        };
-        PointTable::of(&self.plan.axes, &self.columns, &focus, || self.result())
+        PointTable::of(&self.plan.axes, &self.columns, &self.focus(), || self.result())
     }
 
     /// Returns the summary of the rows as JSON text.
@@ -491,18 +505,27 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
         return Err(PyValueError::new_err(format!("{count} of {points} points are missing: {shown}{more}")));
     }
 
-    let columns = first.columns.iter().enumerate().map(|(index, series)| {
+    // Only a complete part has the columns of the curves. They come last, and are computed again below.
+    let row_columns = first.columns.iter().take_while(|series| !CURVE_COLUMNS.contains(&series.name.as_str()));
+    let columns = row_columns.enumerate().map(|(index, series)| {
         let parts: Vec<&Values> = parts.iter().map(|part| &part.columns[index].values).collect();
         Series { name: series.name.clone(), values: gather(&series.values, &parts, &rows) }
     });
     let columns = columns.collect();
     let numbers = rows.iter().map(|row| row.0).collect();
-    Ok(Table {
+    let mut table = Table {
         columns,
         numbers,
         plan: first.plan.clone(),
         source: parts.iter().find_map(|part| part.source.as_ref()).map(|source| source.clone_ref(py)),
-    })
+    };
+    let judge_curves = || {
+        let result = table.result()?;
+        table.add_curve_columns(&result);
+        Ok::<(), String>(())
+    };
+    py.detach(judge_curves).map_err(PyValueError::new_err)?;
+    Ok(table)
 }
 
 /// Collects the values of a column from the part of each row.

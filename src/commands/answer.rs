@@ -319,7 +319,8 @@ impl<'a> Answer<'a> {
         match self.causes_shown {
             CauseVisibility::Everywhere => findings.study(LARGEST_TEAM_ONLY),
             CauseVisibility::BottleneckOnly => findings.study_bottleneck(),
-            CauseVisibility::JsonOnly | CauseVisibility::JsonAndStoredTables => {}
+            CauseVisibility::JsonOnly => findings.summary.study_verdicts(),
+            CauseVisibility::JsonAndStoredTables => {}
         }
     }
 

@@ -12,8 +12,10 @@ use crate::cli::sweep::merged_points::MergedPoints;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::row_file::{RowFile, RunFile};
 use crate::cli::sweep::stored_model;
-use crate::cli::sweep::totals::{SHOWN as MAX_SHOWN_POINTS, Total};
+use crate::cli::sweep::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
 use crate::experiment::advice::Focus;
+use crate::experiment::summary::SummaryBuilder;
+use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::{Finished, QueueNames};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::parquet::GROUP as ROWS_PER_GROUP;
@@ -41,9 +43,9 @@ pub(in crate::cli) fn assemble(
     output: &Path,
     on_row: &mut dyn FnMut(&PointResult, &Focus),
 ) -> Result<Assembled, Failure> {
-    let queues = stored_queues(plan, folders)?;
+    let survey = Survey::new(plan, folders)?;
     let mut points = MergedPoints::new(folders, plan)?;
-    let mut assembly = Assembly::new(console, plan, queues, output, on_row)?;
+    let mut assembly = Assembly::new(console, plan, survey, output, on_row)?;
     while let Some(point) = points.next()? {
         assembly.add(point)?;
     }
@@ -57,14 +59,29 @@ pub(in crate::cli) fn assemble(
     Ok(Assembled { result, total, duplicates: points.duplicates })
 }
 
-/// Returns the queues of all saved points, because every row group needs the same columns.
-fn stored_queues(plan: &PlanFile, folders: &[PathBuf]) -> Result<QueueNames, Failure> {
-    let mut points = MergedPoints::new(folders, plan)?;
-    let mut queues = QueueNames::default();
-    while let Some(point) = points.next()? {
-        queues.add_row(&point.row);
+/// What the rows need to know about the whole sweep. It is read in a first pass over the saved points.
+struct Survey {
+    /// The queues of all points, because every row group needs the same columns.
+    queues: QueueNames,
+    verdicts: Verdicts,
+}
+
+impl Survey {
+    fn new(plan: &PlanFile, folders: &[PathBuf]) -> Result<Survey, Failure> {
+        let has_verdicts = plan.model_version >= stored_model::FIRST_WITH_VERDICTS && plan.points <= SUMMARISED;
+        let mut builder = has_verdicts.then(|| SummaryBuilder::new(&plan.head(), &plan.focus, plan.points));
+        let mut queues = QueueNames::default();
+
+        let mut points = MergedPoints::new(folders, plan)?;
+        while let Some(point) = points.next()? {
+            queues.add_row(&point.row);
+            if let Some(builder) = &mut builder {
+                builder.add(&point.row, &plan.focus);
+            }
+        }
+        let builder = builder.filter(|_| points.missing(plan.points) == 0);
+        Ok(Survey { queues, verdicts: builder.map(SummaryBuilder::into_verdicts).unwrap_or_default() })
     }
-    Ok(queues)
 }
 
 /// Open result files, the current row group, and the rows kept for the terminal.
@@ -74,7 +91,7 @@ struct Assembly<'a> {
     head: SweepResult,
     /// The version of the model that simulated the sweep.
     model_version: u32,
-    queues: QueueNames,
+    survey: Survey,
     /// `sweep.csv`: all columns, one row per point.
     csv: RowFile,
     /// `sweep.parquet`: the same table as `sweep.csv`.
@@ -101,7 +118,7 @@ impl<'a> Assembly<'a> {
     fn new(
         console: &'a Console,
         plan: &PlanFile,
-        queues: QueueNames,
+        survey: Survey,
         output: &Path,
         on_row: &'a mut dyn FnMut(&PointResult, &Focus),
     ) -> Result<Assembly<'a>, Failure> {
@@ -125,7 +142,7 @@ impl<'a> Assembly<'a> {
             console,
             head,
             model_version: plan.model_version,
-            queues,
+            survey,
             csv,
             parquet,
             points,
@@ -150,9 +167,16 @@ impl<'a> Assembly<'a> {
 
     /// Writes the current row group to the result files, adds it to the totals, and prints or keeps it for display.
     fn flush(&mut self) -> Result<(), Failure> {
-        let is_first = self.total.points == 0;
+        let first_row = self.total.points;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
-        let mut series = stored_model::series(&chunk, &self.queues, self.model_version);
+        let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
+        // Printed rows are the same as those of a sweep without a folder, which cannot wait for its curves.
+        if self.console.format == Format::Csv {
+            let header = if first_row == 0 { rows::csv_head(&series) } else { String::new() };
+            self.console.print(&(header + &rows::csv_rows(&series)));
+        }
+
+        series.extend(rows::curve_series(&self.survey.verdicts, first_row..first_row + chunk.rows.len()));
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
 
@@ -160,10 +184,6 @@ impl<'a> Assembly<'a> {
         for row in &chunk.rows {
             self.total.add(row, &focus_with_overloads);
             (self.on_row)(row, &focus_with_overloads);
-        }
-        if self.console.format == Format::Csv {
-            let header = if is_first { rows::csv_head(&series) } else { String::new() };
-            self.console.print(&(header + &rows::csv_rows(&series)));
         }
 
         // `points.csv` selects from the columns of `sweep.csv` and from the columns on overloads.

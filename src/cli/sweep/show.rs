@@ -71,8 +71,7 @@ fn write_files(
     }
     let Some(summary) = summary else { return Ok(()) };
     console.write(&folder.join("laws.csv"), sweep_summary::curve_table(summary).to_csv().as_bytes())?;
-    let has_highlighted_curves = !summary.highlights.laws.is_empty();
-    if !has_highlighted_curves {
+    if !summary.highlights.has_stacks {
         return Ok(());
     }
     console.write(&folder.join("stacks.csv"), sweep_summary::stacks_csv(summary).as_bytes())
@@ -145,7 +144,7 @@ impl Report for FinishedSweep<'_> {
 /// Lays out the summary of a sweep, with `closing_line` at the end of its first screen.
 fn summary_document(summary: &SweepSummary, closing_line: String, detail: Detail) -> Document {
     let mut screen = sweep_summary::screen(summary, &sweep_summary::headline(summary), detail);
-    screen.findings = sweep_summary::told(summary);
+    (screen.laws, screen.findings) = sweep_summary::laws_and_findings(summary);
     screen.warnings.extend(grounds::overload_line(summary));
     screen.closing.push(closing_line);
 

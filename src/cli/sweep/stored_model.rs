@@ -18,6 +18,8 @@ const FIRST_WITH_PAIRING_AND_REQUESTS: u32 = 5;
 const FIRST_WITH_TAIL_LATENCY: u32 = 8;
 /// The first model version that recorded all figures of a request, and the load on the tightest resource.
 const FIRST_WITH_POOLED_REQUESTS: u32 = 10;
+/// The first model version whose rows have the columns of their curve's verdict.
+pub(super) const FIRST_WITH_VERDICTS: u32 = 10;
 
 /// Returns the columns of the table of points.
 pub(super) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
@@ -68,6 +70,7 @@ fn model_predates_column(model: u32, column: &str) -> bool {
         || (model < FIRST_WITH_TAIL_LATENCY && is_of_stream_tail(column))
         || (model < FIRST_WITH_POOLED_REQUESTS
             && (is_of_later_request_metric(column) || LOAD_COLUMNS.contains(&column)))
+        || (model < FIRST_WITH_VERDICTS && rows::CURVE_COLUMNS.contains(&column))
 }
 
 /// Returns the metadata of the Parquet files.

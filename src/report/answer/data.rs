@@ -38,9 +38,9 @@ pub(crate) fn sweep(
     });
     let contests = &findings.decision.by_settings;
     contents["advice"] = contests.iter().map(entry).collect();
-    contents["rows"] = rows::objects(sweep);
+    contents["rows"] = rows::objects(sweep, &answer.summary().verdicts);
     contents["fits"] = sweep.curves().iter().map(|curve| curve_fits(answer, curve)).collect();
-    contents["laws"] = sweep_summary::curve_table(answer.summary()).to_json();
+    contents["laws"] = sweep_summary::curve_json(answer.summary());
     contents["speedup_stacks"] = sweep_summary::stacks_json(answer.summary());
     contents["answer"] = advised(answer);
     contents["causes"] = causes::to_json(findings.diagnosis().map(|(_, diagnosis)| diagnosis));

@@ -107,7 +107,9 @@ impl Advice for WorkflowAdvice {
     }
 
     fn chart(&self) -> Option<String> {
-        self.report.chart(Frame::FILE)
+        let is_file = true;
+        let laws = self.answer().law_figure().and_then(|figure| figure.to_slide(is_file));
+        laws.or_else(|| self.report.chart(Frame::FILE))
     }
 
     fn html(&self, origin: &Provenance, is_verbose: bool) -> String {

@@ -12,6 +12,8 @@ pub(crate) struct Document {
     pub(super) title: String,
     pub(super) blocks: Vec<Block>,
     pub(super) footer: Option<String>,
+    /// The most columns that the text uses on a terminal, however wide that is.
+    pub(super) max_width: Option<usize>,
 }
 
 #[derive(Clone, Debug)]
@@ -75,6 +77,10 @@ impl Document {
     /// Creates a document whose page has this title.
     pub(crate) fn titled(title: impl Into<String>) -> Document {
         Document { title: title.into(), ..Document::default() }
+    }
+
+    pub(crate) fn limit_width(&mut self, columns: usize) {
+        self.max_width = Some(columns);
     }
 
     fn push(&mut self, block: Block) -> &mut Document {

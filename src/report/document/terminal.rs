@@ -56,6 +56,7 @@ impl Document {
 
     /// Returns text whose paragraphs and tables are at most `width` wide where possible.
     pub(crate) fn to_text(&self, color: bool, width: usize) -> String {
+        let width = self.max_width.map_or(width, |max_width| max_width.min(width));
         let mut out = String::new();
         for block in &self.blocks {
             match block {

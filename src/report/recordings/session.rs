@@ -24,7 +24,7 @@ use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page;
-use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
+use crate::report::wording::findings::ToldFinding;
 
 /// Up to this many curves get a table each.
 const MAX_CURVES: usize = 3;
@@ -111,12 +111,15 @@ impl SessionReport<'_> {
 
         let mut legend = points.legend("advised");
         legend.push(teams.describe_runs());
+        let is_verbose = false;
+        let (laws, findings) = answer.laws_and_findings(is_verbose);
         Screen {
             answer: self.headline(),
             job: vec![format!("{} {}", teams.describe_recording(), teams.describe_architectures())],
             points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
             legend,
-            findings: answer.told(ON_SCREEN),
+            laws,
+            findings,
             ..Screen::default()
         }
     }

@@ -96,11 +96,13 @@ impl WhatIfReport<'_> {
         let times = self.recorded_task_times();
         let architecture = self.trace.header.architecture.as_deref();
         let architecture_clause = architecture.map_or_else(String::new, |name| format!(" under {}", one_line(name)));
+        let serial_share = self.answer.result.rows.iter().find_map(PointResult::serial_share);
+        let serial_clause =
+            serial_share.map_or_else(String::new, |share| format!("; {} of it is serial", number::percent(share)));
         format!(
-            "Recorded: {team}{architecture_clause}{duration_clause}, with {} of work in {tasks} (longest {}); {} of it can run in parallel.",
+            "Recorded: {team}{architecture_clause}{duration_clause}, with {} of work in {tasks} (longest {}){serial_clause}.",
             times.iter().copied().sum::<Time>(),
             times.iter().copied().max().unwrap_or(Time::ZERO),
-            number::percent(self.answer.plan.parallel_fraction),
         )
     }
 

@@ -316,13 +316,21 @@ fn larger_teams_hint(answer: &OptimalResult) -> Option<String> {
     let largest = answer.teams.iter().map(|team| team.agents).max()?;
     let is_largest_tried = team.agents == largest && smallest < largest;
     let is_at_graph_width = answer.width.is_some_and(|width| u64::from(team.agents) >= width);
-    if !is_largest_tried || is_at_graph_width {
+    if !is_largest_tried || is_at_graph_width || has_levelled_off(answer, team) {
         return None;
     }
 
     let doubled = u64::from(largest) * 2;
     let suggested_agents = answer.width.map_or(doubled, |width| doubled.min(width));
     Some(format!("Larger teams may be {gain}; try --max-agents {suggested_agents}."))
+}
+
+/// Returns true if a team of at most half the size is about as fast, so that still larger teams promise nothing.
+fn has_levelled_off(answer: &OptimalResult, team: &CandidateTeam) -> bool {
+    let seconds = |team: &CandidateTeam| team.runs.summary(Objective::Time).map(|summary| summary.mean);
+    let Some(own) = seconds(team) else { return false };
+    let mut smaller = answer.teams.iter().filter(|other| 2 * other.agents <= team.agents).filter_map(seconds);
+    smaller.any(|other| other <= (1.0 + AdviceGoal::default().time_tolerance) * own)
 }
 
 /// Completes the sentence "Larger teams may be ...". Returns `None` if the question gives no reason to try them.

@@ -3,6 +3,7 @@
 pub mod corrected_speedups;
 pub mod crossover;
 pub mod curve;
+mod curve_columns;
 mod curve_list;
 pub mod fits;
 #[cfg(feature = "parquet")]
@@ -20,3 +21,4 @@ pub mod sweep_answer;
 pub mod sweep_page;
 pub(crate) mod sweep_summary;
 pub(super) mod sweep_table;
+pub(crate) mod verdict_table;

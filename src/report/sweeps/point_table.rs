@@ -7,7 +7,7 @@ use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::requests::{LOAD_COLUMNS, RequestFigure};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
-use crate::report::sweeps::rows::{Series, Values, load_columns, move_to_end};
+use crate::report::sweeps::rows::{CURVE_COLUMNS, Series, Values, load_columns, move_to_end};
 use crate::scenario::MODEL_AXIS;
 use crate::scenario::keys::{Expects, expected_at};
 
@@ -112,6 +112,7 @@ impl PointTable {
         if self.has_requests {
             columns.extend(request_columns(full));
         }
+        columns.extend(full.iter().filter(|series| CURVE_COLUMNS.contains(&series.name.as_str())).cloned());
         columns
     }
 

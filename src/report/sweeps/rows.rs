@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 use crate::engine::MODEL_VERSION;
 use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
 use crate::experiment::result::is_agents;
+use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
@@ -22,6 +23,8 @@ use crate::scenario::MODEL_AXIS;
 use crate::table::csv_cell;
 
 pub use crate::compat::answers::{json_with, to_json};
+#[doc(hidden)]
+pub use crate::report::sweeps::curve_columns::{CURVE_COLUMNS, curve_series};
 
 /// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
 const OVERLOADED: &str = LOAD_COLUMNS[2];
@@ -360,8 +363,9 @@ fn row_object(series: &[Series], row: usize) -> Map<String, Value> {
 }
 
 /// Returns the rows as JSON objects; unknown values are null.
-pub(in crate::report) fn objects(sweep: &SweepResult) -> Value {
-    let series = series(sweep);
+pub(in crate::report) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
+    let mut series = series(sweep);
+    series.extend(curve_series(verdicts, 0..sweep.rows.len()));
     (0..sweep.rows.len()).map(|row| Value::from(row_object(&series, row))).collect()
 }
 

@@ -3,6 +3,7 @@
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::table::Table;
 use crate::report::sweeps::point_grid::PointGrid;
+use crate::report::sweeps::verdict_table::{self, VerdictTable};
 use crate::report::wording::findings::ToldFinding;
 
 /// The parts of a screen, in their order. The `Answer` adds the defaults that were assumed.
@@ -17,6 +18,7 @@ pub(crate) struct Screen {
     pub(crate) advice: Option<(String, Table)>,
     /// The sentences below either table.
     pub(crate) legend: Vec<String>,
+    pub(crate) laws: Option<VerdictTable>,
     /// Further tables with their captions, such as the changes to try.
     pub(crate) tables: Vec<(String, Table, TableFit)>,
     pub(crate) warnings: Vec<String>,
@@ -37,9 +39,16 @@ impl Screen {
             legend.extend(points.omission());
         }
         if let Some((caption, table)) = self.advice {
+            // Prose is as narrow as the tables of a large sweep.
+            if self.laws.is_some() && detail.is_screen() && detail.width < usize::MAX {
+                document.limit_width(verdict_table::WIDTH);
+            }
             document.captioned_table(&format!("{caption}:"), table, TableFit::Wrap);
         }
         document.table_note(&legend.join(" "));
+        if let Some(laws) = self.laws {
+            laws.add_to(&mut document);
+        }
         for (caption, table, fit) in self.tables {
             document.end_section().captioned_table(&caption, table, fit);
         }

@@ -33,7 +33,7 @@ pub enum NoRegime {
         /// Number of different team sizes.
         sizes: usize,
     },
-    /// No team is more than 5 % faster than the smallest, either as measured or on the best fitted curve.
+    /// No team is more than 5 % faster than the smallest, or only by noise that the best fitted curve ignores.
     Flat {
         /// Gain of the fastest team over the smallest, as a fraction.
         gain: f64,
@@ -154,10 +154,20 @@ pub(super) fn decide(points: &[Point], pure: PureError, fits: &[Fit], intervals:
 
     // Noise alone may raise a point above the first, so the fitted curve must rise too.
     let fastest_size = fastest_fitted_size(fit, smallest.n, largest.n);
-    if fitted_gain(fit, smallest.n, fastest_size) <= LEAST_GAIN {
-        return flat_or_falling(best_gain, last_gain);
+    if fitted_gain(fit, smallest.n, fastest_size) > LEAST_GAIN {
+        Verdict::Regime { law: fit.law.name }
+    } else if has_clear_gain(intervals) {
+        // The law beat a constant, but misses the team that gains.
+        Verdict::NoRegime(explain_missing_law(intervals, means.len(), 0.0))
+    } else {
+        flat_or_falling(best_gain, last_gain)
     }
-    Verdict::Regime { law: fit.law.name }
+}
+
+/// Returns true if some team is more than [`LEAST_GAIN`] faster than the smallest, even allowing for noise.
+fn has_clear_gain(intervals: &[(f64, Interval)]) -> bool {
+    let Some((_, smallest)) = intervals.first() else { return false };
+    intervals.iter().any(|(_, team)| team.low() > (1.0 + LEAST_GAIN) * smallest.high())
 }
 
 /// Returns the best fit that beats a constant and that no team contradicts, or else the reason why there is none.

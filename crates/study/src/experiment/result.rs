@@ -266,6 +266,14 @@ impl PointResult {
         Some(self.metric("cost")?.mean + self.unfinished.cost / self.completed as f64)
     }
 
+    /// Returns the share of the work that is serial according to `laws.amdahl`; `None` for one agent.
+    #[doc(hidden)]
+    pub fn serial_share(&self) -> Option<f64> {
+        let parallel_fraction = amdahl::parallel_fraction(self.laws.amdahl, self.agents.into());
+        // Rounding keeps a job without a serial part at exactly 0.
+        (self.agents > 1).then(|| ((1.0 - parallel_fraction) / ROUNDING_ERROR).round().max(0.0) * ROUNDING_ERROR)
+    }
+
     /// Fraction of the Amdahl speedup that is reached.
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }

@@ -292,13 +292,15 @@ impl WorkflowReport {
         let headline = self.wording().parts();
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
+        let (laws, findings) = sweep.laws_and_findings(detail.is_verbose);
         let mut screen = Screen {
             title: answer.result.scenario.clone(),
             answer: headline.opening,
             job: job_lines,
             tables: self.document_tables(shows_everything),
             warnings: headline.caveats,
-            findings: sweep.told(if detail.is_verbose { usize::MAX } else { ON_SCREEN }),
+            laws,
+            findings,
             closing,
             ..Screen::default()
         };

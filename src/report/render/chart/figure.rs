@@ -97,6 +97,8 @@ pub(crate) struct FigureLine {
     pub(crate) intervals: Vec<VerticalSpan>,
     /// A point to circle, and the text to write near the ring.
     pub(crate) ring: Option<(Point, String)>,
+    /// The `curve_id` of a sweep's curve that the line shows.
+    pub(crate) curve: Option<usize>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -106,8 +108,11 @@ pub(crate) enum Stroke {
     Solid,
     /// A solid line without dots, for a panel in which dots stand for measurements.
     Line,
+    /// A thin solid line, for one of many curves in the background.
+    Thin,
     Dashed,
     Dots,
+    HollowDots,
 }
 
 impl Figure {
@@ -472,13 +477,16 @@ impl FigureBand {
 
 impl FigureLine {
     fn draw(&self, svg: &mut Svg, plot: &PlotArea) {
-        svg.push(&format!("<g class=\"c{}\">", self.colour.unwrap_or(GREY)));
+        let hollow = if self.stroke == Stroke::HollowDots { " hollow" } else { "" };
+        let curve = self.curve.map_or(String::new(), |id| format!(" data-curve=\"{id}\""));
+        svg.push(&format!("<g class=\"c{}{hollow}\"{curve}>", self.colour.unwrap_or(GREY)));
         let path = plot.path(self.points.iter().copied());
         match self.stroke {
             Stroke::Solid | Stroke::Line => svg.path("line", &path),
+            Stroke::Thin => svg.path("whisker", &path),
             Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
             Stroke::Dashed => svg.path("guide dashed", &path),
-            Stroke::Dots => {}
+            Stroke::Dots | Stroke::HollowDots => {}
         }
 
         for &(x, low, high) in &self.intervals {
@@ -490,9 +498,9 @@ impl FigureLine {
         }
 
         let has_dots = match self.stroke {
-            Stroke::Dots => true,
+            Stroke::Dots | Stroke::HollowDots => true,
             Stroke::Solid => self.points.len() <= MAX_DOTS,
-            Stroke::Line | Stroke::Dashed => false,
+            Stroke::Line | Stroke::Thin | Stroke::Dashed => false,
         };
         if has_dots {
             for (x, y) in self.points.iter().map(|&point| plot.at(point)) {

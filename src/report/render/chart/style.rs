@@ -106,6 +106,11 @@ fn encoded_colour(style: usize) -> Option<usize> {
     Some(offset / STYLES)
 }
 
+/// Returns the number of the colour class that has the colour of a style, or the same hue.
+pub(crate) fn colour_of(style: usize) -> usize {
+    encoded_colour(style).unwrap_or(style % SHAPE_COUNT)
+}
+
 /// Returns a style for each series, given the label of its architecture. Series of one colour differ in marks and
 /// dashes. If all series have the same label, they get different colours instead.
 pub(crate) fn for_architectures(labels: &[&str]) -> Vec<usize> {

@@ -104,7 +104,7 @@ fn is_clearly_less(value: f64, other: f64) -> bool {
 ///
 /// - Amdahl's and Gustafson's law, unless they just predict the team size;
 /// - the bound of the critical path, if it is below the law;
-/// - Gunther's law, where it describes a curve.
+/// - Gunther's prediction.
 pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<FigureColumn> {
     if !summary.follows_laws() || summary.largest_team.is_none() {
         return Vec::new();
@@ -185,17 +185,11 @@ fn critical_path_column(
     if is_below_law { Some(law_column("critical_path", "critical path", bounds.into_iter(), show)) } else { None }
 }
 
-/// Returns the speedups of Gunther's law for the falling curve that the summary highlights, if the law fits that curve.
+/// Returns what Gunther's law, fitted to the smaller teams, predicts for the larger ones. Only a single curve has room.
 fn gunther_column(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Option<FigureColumn> {
-    let highlight = summary.highlights.laws.first()?;
-    let (curve, _fastest_size) = highlight.falling.as_ref()?;
-    let (fit, _peak_size) = curve.fitting_gunther()?;
-    let speedups = (0..sweep.rows.len()).map(|row| {
-        // Leads do no tasks, so a team that has only leads gets no prediction.
-        let team = curve.teams.iter().find(|team| team.point == row && team.agents > fit.leads)?;
-        Some(fit.speedup(team.agents.into()))
-    });
-    Some(law_column("gunther", "Gunther", speedups, show))
+    let [curve] = &summary.verdicts.curves[..] else { return None };
+    let speedups = (0..sweep.rows.len()).map(|row| summary.verdicts.row(row)?.gunther_predicted);
+    curve.is_telling().then(|| law_column("gunther", "Gunther", speedups, show))
 }
 
 /// Builds a column from one predicted speedup per row. A row without a prediction stays blank.

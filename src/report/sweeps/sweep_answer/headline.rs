@@ -85,7 +85,7 @@ fn unsettled_warning(view: &SweepView<'_>) -> Option<String> {
 
 /// Returns the advice on work that grows with the team, such as "Use 8 agents for the most work per hour: 5.2 times
 /// as much as one agent."
-fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> String {
+pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> String {
     let row = &view.sweep.rows[advised];
     let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
     let rate = match row.speedup {
@@ -216,7 +216,10 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
     if best == (view.show)(view.value(advised)?.estimate) {
         return None;
     }
-    Some(format!("The highest {}, {best} with {}, is not clearly better.", view.title, view.team(best_row)))
+    let is_clearly_higher = view.value(best_row)?.low() > view.value(advised)?.high();
+    let verdict =
+        if is_clearly_higher { "is better, but not by enough to change the advice" } else { "is not clearly better" };
+    Some(format!("The highest {}, {best} with {}, {verdict}.", view.title, view.team(best_row)))
 }
 
 /// Formats the time and cost of a row, and the metric that the user asked for.

@@ -34,7 +34,8 @@ use crate::report::render::chart::figure::Figure;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
-use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::sweeps::verdict_table::VerdictTable;
+use crate::report::wording::findings::{FindingWords, LawLayout, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::job::job_line;
 use crate::report::wording::{advice, causes, grounds, outcome};
 use crate::report::{footer, sweeps::sweep_summary};
@@ -150,15 +151,30 @@ impl<'a> SweepAnswer<'a> {
 
     /// Selects the most important findings, at most `max_findings` of them, and puts them into words.
     pub(crate) fn told(&self, max_findings: usize) -> Vec<ToldFinding> {
-        let is_overview = self.overview().is_some();
-        let telling = Telling { most: max_findings, is_about_cost: effect::is_about_cost(&self.view), is_overview };
-        self.finding_words().told(&self.findings().found(), telling)
+        self.finding_words().told(&self.findings().found(), self.telling(max_findings))
+    }
+
+    fn telling(&self, most: usize) -> Telling {
+        let is_about_cost = effect::is_about_cost(&self.view);
+        Telling { most, is_about_cost, is_overview: self.overview().is_some(), laws: LawLayout::Sentences }
+    }
+
+    /// Returns the table of verdicts, and the findings that add to it. Verbose output has all findings.
+    pub(crate) fn laws_and_findings(&self, is_verbose: bool) -> (Option<VerdictTable>, Vec<ToldFinding>) {
+        let basis = self.findings().verdict_basis();
+        let table = basis.and_then(|basis| VerdictTable::new(self.summary(), self.view.terms(), basis));
+        let findings = match &table {
+            _ if is_verbose => self.told(usize::MAX),
+            Some(table) => table.findings(self.finding_words(), &self.findings().found(), self.telling(ON_SCREEN)),
+            None => self.told(ON_SCREEN),
+        };
+        (table, findings)
     }
 
     /// Explains where the diagnosed team loses time: its bottleneck and the remedies, one per line.
     pub(crate) fn losses(&self) -> Vec<String> {
         let Some((row, diagnosis)) = self.findings().diagnosis() else { return Vec::new() };
-        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false };
+        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false, laws: LawLayout::Sentences };
         let mut lines = Vec::new();
         for finding in self.finding_words().told(&of_diagnosis(diagnosis, &[row]), telling) {
             lines.push(finding.text);
@@ -231,6 +247,7 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds a chart with a panel for each law and a panel for cost. The caller renders the chart.
     pub(crate) fn law_figure(&self) -> Option<Figure> {
+        self.findings().verdict_basis()?;
         let measured_speedup = |row| self.findings().measured.as_ref()?.value(row, "speedup");
         sweep_summary::law_figure(self.summary(), &measured_speedup)
     }
@@ -347,14 +364,13 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds the `Screen`, which holds the parts of the short report. Verbose output includes all findings.
     pub(crate) fn parts(&self, detail: Detail) -> Screen {
-        let findings = self.told(if detail.is_verbose { usize::MAX } else { ON_SCREEN });
         let warnings = warnings::warnings(&self.view);
         let mut screen = match self.point_table() {
             Some(grid) => self.screen_with_points(grid, detail),
             None => self.screen_with_advice_grid(detail),
         };
         screen.warnings.extend(warnings);
-        screen.findings = findings;
+        (screen.laws, screen.findings) = self.laws_and_findings(detail.is_verbose);
         screen
     }
 
@@ -370,6 +386,9 @@ impl<'a> SweepAnswer<'a> {
         let has_fixed_and_scaled_work = self.summary().parts.len() > 1;
         let mark_meaning = if has_fixed_and_scaled_work { "advised; if scaled, by speedup" } else { "advised" };
         let mut legend = points.legend(mark_meaning);
+        if self.summary().has_different_baselines() {
+            legend.push("Each curve's speedup is over its own baseline.".to_owned());
+        }
         legend.extend(columns::describe_precision(&self.view, detail.is_verbose || detail.is_page()));
 
         Screen {
@@ -390,33 +409,13 @@ impl<'a> SweepAnswer<'a> {
             screen.warnings.extend(sentences(&self.findings().doubts));
             screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
         }
-        if !detail.is_verbose {
-            screen.closing.extend(self.further_laws_hint().map(str::to_owned));
+        let summary = self.summary();
+        let has_fixed_curves_only =
+            summary.verdicts.judged().next().is_some() && !summary.parts.iter().any(|part| part.is_scaled);
+        if !detail.is_verbose && has_fixed_curves_only && summary.can_scale {
+            screen.closing.push("--axis scaling=fixed,scaled also tests Gustafson's law.".to_owned());
         }
         screen
-    }
-
-    /// Explains how to test the laws that the findings of a large sweep leave out. Returns `None` if the sweep has no
-    /// curve to compare with a law, or if no law is left out.
-    fn further_laws_hint(&self) -> Option<&'static str> {
-        let summary = self.summary();
-        let has_curves = summary.law_rows().next().is_some();
-        if !has_curves {
-            return None;
-        }
-        let tests_gunther =
-            self.findings().found().iter().any(|finding| matches!(finding.claim, Claim::Gunther { .. }));
-        let tests_gustafson = summary.parts.iter().any(|part| part.is_scaled);
-
-        if tests_gunther && tests_gustafson {
-            None
-        } else if tests_gunther {
-            Some("--axis scaling=fixed,scaled also tests Gustafson's law.")
-        } else if tests_gustafson {
-            Some("-v also tests Gunther's law.")
-        } else {
-            Some("-v also tests Gunther's law, and --axis scaling=fixed,scaled Gustafson's.")
-        }
     }
 
     /// Returns true if a grid of advice replaces the points.
@@ -428,6 +427,10 @@ impl<'a> SweepAnswer<'a> {
     pub(crate) fn advice_on(&self, rows: &[usize]) -> Option<String> {
         if let Some(line) = advice::of_policy(&self.findings().decision.policy, self.view.terms()) {
             return Some(line);
+        }
+        if self.summary().ranks_by_rate() {
+            let advised = self.view.advised_rows().into_iter().find(|row| rows.contains(row))?;
+            return Some(headline::advice_by_work_rate(&self.view, advised));
         }
         headline::for_group(&self.view, rows, self.view.advice.choose(rows)).into_iter().next()
     }

@@ -32,7 +32,7 @@ use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
 pub(crate) use crate::report::sweeps::sweep_page::words::missing;
 use crate::report::sweeps::sweep_summary;
-use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
+use crate::report::wording::findings::ToldFinding;
 use crate::report::wording::{causes, grounds};
 
 #[doc(hidden)]
@@ -195,11 +195,14 @@ impl SweepReport<'_> {
         let has_laws_first = answer.is_about_speed() || answer.overview().is_some();
         let (opening_figure, closing_figure) =
             if has_laws_first { (answer.law_figure(), None) } else { (None, answer.law_figure()) };
-        let findings: Vec<String> = answer.told(ON_SCREEN).iter().map(ToldFinding::joined).collect();
+        let is_verbose = false;
+        let (laws, told) = answer.laws_and_findings(is_verbose);
+        let findings: Vec<String> = told.iter().map(ToldFinding::joined).collect();
         let opening = answer.opening();
         page.push_str(&headline(&opening, opening_figure));
 
         write_main_results(page, answer);
+        page.extend(laws.map(|laws| laws.to_html()));
         page.push_str(&list(&findings));
         page.extend(closing_figure.as_ref().and_then(wide_and_narrow_html));
 
@@ -277,11 +280,13 @@ fn further_details(answer: &SweepAnswer<'_>, shown: &[String]) -> Vec<String> {
 pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str) -> String {
     let advice = sweep_summary::headline(summary);
     let screen = sweep_summary::screen(summary, &advice, Detail::terminal(TERMINAL_WIDTH));
-    let findings: Vec<String> = sweep_summary::told(summary).iter().map(ToldFinding::joined).collect();
+    let (laws, told) = sweep_summary::laws_and_findings(summary);
+    let findings: Vec<String> = told.iter().map(ToldFinding::joined).collect();
     let details = [advice, grounds::lines(summary), sweep_summary::law_lines(summary, true)].concat();
 
     let answer = [
         headline(&[screen.answer, screen.job].concat(), sweep_summary::law_figure(summary, &|_| None)),
+        laws.map(|laws| laws.to_html()).unwrap_or_default(),
         list(&findings),
         folded_list("Counts over all conditions and curves", &details),
     ];

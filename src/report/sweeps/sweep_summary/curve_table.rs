@@ -1,13 +1,17 @@
 //! The judgement of each curve as a table: `laws.csv`, `laws` in JSON, and a part of the page.
 
+use serde_json::Value;
+
 use crate::experiment::causes::Cause;
-use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::curves::{CurveRecord, FittedLaw, LawOutcome, LawTest};
 use crate::experiment::summary::laws::{CurveAxis, LawRow};
+use crate::experiment::summary::verdict::LawVerdict;
+use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::render::{html, number};
 use crate::report::sweeps::fits::trend_key;
 use crate::report::sweeps::sweep_summary::sentences::count;
+use crate::report::sweeps::sweep_summary::verdict_columns;
 use crate::report::wording::causes;
 
 /// A page lists at most this many curves.
@@ -15,9 +19,11 @@ const MOST_ON_PAGE: usize = 500;
 /// The parameters that give the laws their shapes. `lambda` has a separate column.
 const PARAMETERS: [&str; 5] = ["p", "s", "knee", "sigma", "kappa"];
 
-/// Builds a row for each curve of three or more team sizes. Sampled points form no curves.
+/// Builds a row for each curve. Sampled points form no curves.
 pub(crate) fn curve_table(summary: &SweepSummary) -> Table {
-    let axes = summary.law_rows().next().map_or(&[][..], |row| &row.axes);
+    let curves = if summary.is_sampled { Vec::new() } else { listed_curves(summary) };
+    // A table without rows has no columns for axes.
+    let axes = &if curves.is_empty() { Vec::new() } else { summary.curve_axes() };
     let mut columns = vec![Column::text("architecture", "architecture"), Column::text("scaling", "work")];
     columns.extend(condition_axes(axes).map(|(_, axis)| Column::text(&axis.path, &axis.name)));
     columns.extend([
@@ -38,20 +44,48 @@ pub(crate) fn curve_table(summary: &SweepSummary) -> Table {
     columns
         .extend([Column::number("dependency_limit", "dependency limit"), Column::text("cause", "cause of the miss")]);
     columns.push(Column::text("decline_causes", "causes of the decline"));
+    columns.extend(verdict_columns::columns());
 
     let mut table = Table::new(columns);
-    if summary.is_sampled {
-        return table;
-    }
-    for part in &summary.parts {
-        for (row, record) in part.records() {
-            let mut cells = curve_cells(row, record, part.is_scaled, summary);
-            let decline = summary.declines.causes_at(record.last_point);
-            cells.push(Cell::optional(decline, |found| decline_causes(&found.causes)));
-            table.push(cells);
-        }
+    for curve in curves {
+        table.push(curve_cells(summary, axes, curve));
     }
     table
+}
+
+/// Returns the table as the key `laws`.
+pub(crate) fn curve_json(summary: &SweepSummary) -> Value {
+    let mut json = curve_table(summary).to_json();
+    for entry in json.as_array_mut().into_iter().flatten() {
+        for key in verdict_columns::FLAGS {
+            entry[key] = entry[key].as_str().map(|text| text == "true").into();
+        }
+    }
+    json
+}
+
+/// A row of the table. A curve of two sizes has only a verdict, and a stream has only a record.
+#[derive(Clone, Copy)]
+struct ListedCurve<'a> {
+    /// One of the curve's rows in the sweep.
+    point: usize,
+    verdict: Option<&'a LawVerdict>,
+    record: Option<(&'a LawRow, &'a CurveRecord)>,
+}
+
+fn listed_curves(summary: &SweepSummary) -> Vec<ListedCurve<'_>> {
+    let verdicts = &summary.verdicts;
+    let mut curves: Vec<ListedCurve<'_>> = Vec::new();
+    for verdict in &verdicts.curves {
+        curves.push(ListedCurve { point: verdict.last_point(), verdict: Some(verdict), record: None });
+    }
+    for (row, record) in summary.parts.iter().flat_map(WorkSummary::records) {
+        match verdicts.of_row(record.last_point) {
+            Some(verdict) => curves[verdict.id].record = Some((row, record)),
+            None => curves.push(ListedCurve { point: record.last_point, verdict: None, record: Some((row, record)) }),
+        }
+    }
+    curves
 }
 
 /// Returns the table without its empty columns as a part of a page; empty without curves.
@@ -63,6 +97,7 @@ pub(super) fn section(summary: &SweepSummary) -> String {
     }
 
     table.truncate(MOST_ON_PAGE);
+    table.retain(|column, _| !verdict_columns::is_detail(&column.key));
     table.retain(|_, cells| cells.iter().any(|cell| !cell.raw.is_empty() && cell.raw != "not tested"));
     let omission = if curves > MOST_ON_PAGE {
         format!(" (the first {MOST_ON_PAGE} of {}; laws.csv has all)", count(curves))
@@ -77,36 +112,45 @@ fn condition_axes(axes: &[CurveAxis]) -> impl Iterator<Item = (usize, &CurveAxis
     axes.iter().enumerate().filter(|(_, axis)| axis.path != "architecture")
 }
 
-/// Returns the cells of one curve, except for the last column.
-fn curve_cells(row: &LawRow, record: &CurveRecord, is_scaled: bool, summary: &SweepSummary) -> Vec<Cell> {
-    let value_cell = |index: usize| Cell::text(&row.axes[index].values[record.levels[index]]);
-    let architecture = match row.axes.iter().position(|axis| axis.path == "architecture") {
-        Some(index) => value_cell(index),
-        None => Cell::text(&row.architecture),
-    };
-    let mut cells = vec![architecture, Cell::text(if is_scaled { "scaled" } else { "fixed" })];
-    cells.extend(condition_axes(&row.axes).map(|(index, _)| value_cell(index)));
+fn curve_cells(summary: &SweepSummary, axes: &[CurveAxis], curve: ListedCurve<'_>) -> Vec<Cell> {
+    let ListedCurve { point, verdict, .. } = curve;
+    let is_scaled = summary.is_scaled(point);
+    let values = summary.curve_values(point);
+    let architecture_axis = axes.iter().position(|axis| axis.path == "architecture");
+    let architecture = architecture_axis.map_or_else(|| summary.architecture(point), |index| values[index]);
+    let mut cells = vec![Cell::text(architecture), Cell::text(if is_scaled { "scaled" } else { "fixed" })];
+    cells.extend(condition_axes(axes).map(|(index, _)| Cell::text(values[index])));
 
-    let (shape, agents) = record.trend.map_or(("no gain", None), trend_key);
+    let record = curve.record.map(|(_, record)| record);
+    let shape = record.map(|record| record.trend.map_or(("no gain", None), trend_key));
+    let fitted = record.and_then(|record| record.fitted);
     cells.extend([
-        Cell::text(shape),
-        Cell::optional(agents, Cell::count),
-        Cell::optional(record.fitted, |fitted| Cell::text(fitted.law.name)),
-        Cell::optional(record.fitted, |fitted| Cell::text(if fitted.is_close { "close" } else { "rough" })),
-        number_cell(record.fitted.map(|fitted| fitted.lambda)),
+        Cell::optional(shape, |(name, _)| Cell::text(name)),
+        Cell::optional(shape.and_then(|(_, agents)| agents), Cell::count),
+        Cell::optional(fitted, |fitted| Cell::text(fitted.law.name)),
+        Cell::optional(fitted, |fitted| Cell::text(if fitted.is_close { "close" } else { "rough" })),
+        number_cell(fitted.map(|fitted| fitted.lambda)),
     ]);
-    cells.extend(PARAMETERS.map(|name| number_cell(record.fitted.and_then(|fitted| parameter(fitted, name)))));
+    let gunther_fit = verdict.and_then(|verdict| verdict.fit);
+    cells.extend(PARAMETERS.map(|name| {
+        number_cell(match (name, gunther_fit) {
+            ("sigma", Some(fit)) => Some(fit.law.sigma),
+            ("kappa", Some(fit)) => Some(fit.law.kappa),
+            _ => fitted.and_then(|fitted| parameter(fitted, name)),
+        })
+    }));
 
-    // The laws do not predict the response times of a stream.
-    let tested = if summary.is_stream { None } else { Some(record) };
-    let serial = tested.and_then(|record| record.serial);
+    let serial = verdict.and_then(|verdict| verdict.serial);
     let (amdahl, gustafson) = if is_scaled { (None, serial) } else { (serial, None) };
-    let gunther = tested.and_then(|record| record.gunther).map(|fit| fit.test);
+    let gunther = verdict.and_then(|verdict| verdict.prediction).map(|prediction| prediction.test);
     cells.extend([amdahl, gustafson, gunther].into_iter().flat_map(test_cells));
-    cells.push(number_cell(record.dependency_limit.map(|limit| limit.speedup)));
+    cells.push(number_cell(record.and_then(|record| record.dependency_limit).map(|limit| limit.speedup)));
 
-    let cause = tested.and_then(|record| cause_of_miss(summary, row, record));
-    cells.push(Cell::optional(cause, |cause| Cell { shown: causes::name(cause), ..Cell::text(cause.kind.key) }));
+    let cause = verdict.and(curve.record).and_then(|(row, record)| cause_of_miss(summary, row, record));
+    cells.push(Cell::optional(cause, verdict_columns::cause_cell));
+    let decline = record.and_then(|record| summary.declines.causes_at(record.last_point));
+    cells.push(Cell::optional(decline, |found| decline_causes(&found.causes)));
+    cells.extend(verdict_columns::cells(verdict));
     cells
 }
 

@@ -1,4 +1,4 @@
-//! The figure of a sweep: a panel for each law and one for cost.
+//! The figure of a sweep: the speedups by size, a panel for each law, and one for cost.
 //!
 //! A speedup stack divides the gap between a law and the simulated curve among its causes, such as conflicts or rate
 //! limits. A cause's share of the gap is called its *part*. A panel draws each part as a coloured band between the two
@@ -12,10 +12,12 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{Ceiling, Claim, Finding, MainCause, of_sweep};
 use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureBand, FigureLine, FigurePanel, GREY, Stroke};
 use crate::report::render::number;
+use crate::report::sweeps::sweep_summary::curve_panels;
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
 use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
 use crate::report::wording::findings::{at_most, gain_reason, times};
@@ -67,14 +69,19 @@ pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
     let first_law = laws_with_curves(summary).next()?;
     let findings = of_sweep(summary, None);
 
-    let mut panels = first_law_panels(summary, first_law, measured);
+    let mut panels = curve_panels::all_curves(summary, measured);
+    // The panel of all curves already shows the typical curve and its law, unless there is a stack to add.
+    if panels.is_empty() || first_law.typical.stack().is_some() {
+        panels.extend(first_law_panels(summary, first_law, measured));
+    }
     panels.extend(laws_with_curves(summary).skip(1).map(|law| stack_panel(summary, &law.typical, measured)));
     panels.extend(gunther_panel(summary, first_law, &findings));
+    panels.extend(curve_panels::finished_shares(summary, first_law));
     panels.extend(quality_panel(summary, first_law));
     panels.extend(cost_panels(summary, first_law));
 
     let caption = caption(summary, first_law, &panels);
-    Some(Figure { title: title(&first_law.typical, &findings), panels, caption })
+    Some(Figure { title: title(summary, &first_law.typical, &findings), panels, caption })
 }
 
 /// Builds a panel for each parallel fraction of the work, the lowest fraction first.
@@ -115,11 +122,11 @@ fn cost_panels(summary: &SweepSummary, law: &LawCurves) -> Vec<FigurePanel> {
 pub(in crate::report) fn stack_figure(summary: &SweepSummary) -> Option<Figure> {
     let first_law = laws_with_curves(summary).next()?;
     let panels = vec![stack_panel(summary, &first_law.typical, &|_| None)];
-    Some(Figure { title: title(&first_law.typical, &of_sweep(summary, None)), panels, caption: String::new() })
+    Some(Figure { title: title(summary, &first_law.typical, &of_sweep(summary, None)), panels, caption: String::new() })
 }
 
 /// Returns the curves of each law whose typical curve has more than one team size.
-fn laws_with_curves(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
+pub(super) fn laws_with_curves(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
     summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1)
 }
 
@@ -130,22 +137,32 @@ fn curve_name(summary: &SweepSummary, curve: &ShownCurve) -> String {
 
 /// States the verdict on a curve: "8 agents are ... as fast as one, as Amdahl's law predicts". If no finding judges the
 /// curve, the title only says what the largest team reaches and what the law gives.
-fn title(curve: &ShownCurve, findings: &[Finding]) -> String {
+fn title(summary: &SweepSummary, curve: &ShownCurve, findings: &[Finding]) -> String {
     let verdict = find_verdict(curve, findings);
     let team = verdict.map_or(curve.largest(), |(_, team)| team);
 
     let reached = times(team.speedup.estimate, team.law);
-    let claim = if curve.is_scaled {
+    let mut claim = if summary.is_workflow {
+        format!("A concurrency of {} is {reached} as fast as 1", team.agents)
+    } else if curve.is_scaled {
         format!("{} do {reached} the work of one", plural(team.agents, "agent"))
     } else {
         format!("{} are {reached} as fast as one", plural(team.agents, "agent"))
     };
+
+    if curve_panels::has_panel_of_all_curves(summary) {
+        claim = format!("{claim}{}", in_brackets(&curve_name(summary, curve)));
+    }
 
     let law = serial_law(curve.is_scaled);
     match verdict.and_then(|(finding, _)| verdict_clause(finding, team, law)) {
         Some(clause) => claim + &clause,
         None => format!("{claim}; {law}'s law gives {}", times(team.law, team.law)),
     }
+}
+
+fn in_brackets(text: &str) -> String {
+    if text.is_empty() { String::new() } else { format!(" ({text})") }
 }
 
 /// Returns the first finding that compares a team of the curve with the law, and that team.
@@ -206,7 +223,7 @@ fn shortfall_clause(ceiling: &Ceiling, team: &ShownTeam) -> Option<String> {
 
 /// Returns the text below the figure: the job, the settings of the curves, and notes on how to read the panels.
 fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> String {
-    let mut sentences = Vec::from_iter(job_line(summary));
+    let mut sentences = Vec::from_iter(job_line(summary).filter(|_| !summary.is_workflow));
     sentences.push(settings_sentence(summary, law));
 
     if summary.completed < summary.runs {
@@ -216,6 +233,9 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     if panels.iter().flat_map(|panel| &panel.lines).any(|line| !line.intervals.is_empty()) {
         sentences.push("Whiskers are 95 % intervals.".to_owned());
     }
+    if panels.iter().flat_map(|panel| &panel.lines).any(|line| line.stroke == Stroke::HollowDots) {
+        sentences.push("Hollow dots are what Gunther's law predicts from the sizes up to half the largest.".to_owned());
+    }
     for curve in laws_with_curves(summary).map(|other| &other.typical) {
         if curve.architecture != law.typical.architecture {
             sentences.push(format!("The {} panel shows {}.", serial_law(curve.is_scaled), curve.architecture));
@@ -224,10 +244,11 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
 
     sentences.extend(band_notes(summary, law, panels).into_iter().map(str::to_owned));
 
-    let best = law.best.largest();
-    let typical = law.typical.largest();
-    if best.speedup.estimate > NOTABLE_SPEEDUP_FACTOR * typical.speedup.estimate {
-        let reached = times(best.speedup.estimate, best.law);
+    let best = summary.verdicts.of_row(law.best.largest().point).and_then(LawVerdict::surest);
+    if let Some(best) = best.filter(|_| !summary.verdicts.are_few())
+        && best.speedup.estimate > NOTABLE_SPEEDUP_FACTOR * law.typical.largest().speedup.estimate
+    {
+        let reached = times(best.speedup.estimate, law.best.largest().law);
         sentences.push(format!("At best, {} agents reach {reached}.", best.agents));
     }
     if law.typical.has_lead {
@@ -243,11 +264,19 @@ fn settings_sentence(summary: &SweepSummary, law: &LawCurves) -> String {
     // architecture of the first panel.
     let architecture = format!("architecture {}", law.typical.architecture);
     if summary.needs_overview && !settings.contains(&architecture) {
-        settings.insert(0, architecture + " in the first panel");
+        settings.insert(
+            0,
+            format!(
+                "{architecture} in the {} panel",
+                if curve_panels::has_panel_of_all_curves(summary) { "second" } else { "first" }
+            ),
+        );
     }
 
-    let brackets = if settings.is_empty() { String::new() } else { format!(" ({})", conditions::phrase(&settings)) };
-    format!("Means of simulated runs{brackets}.")
+    if summary.is_workflow {
+        settings.retain(|setting| *setting != architecture);
+    }
+    format!("Means of simulated runs{}.", in_brackets(&conditions::phrase(&settings)))
 }
 
 /// Returns the sentences of the caption that explain the bands.
@@ -280,7 +309,7 @@ fn shared_settings(curves: &[Arc<ShownCurve>]) -> Vec<String> {
 }
 
 /// Names a curve by the settings that it does not share with all compared curves, or else by its architecture.
-fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
+pub(super) fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
     let shared = shared_settings(&law.compared);
     let mut settings = summary.curve_settings(curve.largest().point);
     settings.retain(|setting| !shared.contains(setting));
@@ -291,12 +320,22 @@ fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String 
     conditions::chart_label(&settings)
 }
 
+/// Pairs the first few curves with their colours, which are those of the page's other charts if it draws these curves.
+pub(super) fn coloured<'a>(
+    summary: &'a SweepSummary,
+    curves: &'a [Arc<ShownCurve>],
+) -> impl Iterator<Item = (&'a Arc<ShownCurve>, usize)> {
+    let with_spare_colours = curves.iter().zip(CURVE_COLOURS);
+    with_spare_colours
+        .map(|(curve, spare)| (curve, curve_panels::page_colour(summary, curve.largest().point).unwrap_or(spare)))
+}
+
 fn points_by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec<(f64, f64)> {
     curve.teams.iter().filter_map(|team| Some((f64::from(team.agents), value(team)?))).collect()
 }
 
 /// Builds the line of a curve's simulated speedups, with whiskers on the intervals that are wide enough to see.
-fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
+pub(super) fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
     let points = points_by_size(curve, |team| Some(team.speedup.estimate));
     let highest_bound = curve.largest().law.min(curve.largest().work_span);
     let intervals = curve
@@ -309,32 +348,53 @@ fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLin
     FigureLine { label, colour: Some(colour), points, intervals, ..FigureLine::default() }
 }
 
-fn dashed_line(label: String, points: Vec<(f64, f64)>) -> FigureLine {
+pub(super) fn dashed_line(label: String, points: Vec<(f64, f64)>) -> FigureLine {
     FigureLine { label, stroke: Stroke::Dashed, points, ..FigureLine::default() }
 }
 
-fn empty_panel(curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel {
-    let y = if curve.is_scaled { "work per hour (one agent = 1)" } else { "speedup over one agent" };
-    let x = ChartAxis::chosen("agents", AxisUnit::Whole);
+pub(super) fn empty_panel(summary: &SweepSummary, curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel {
+    let (x, y) = if summary.is_workflow {
+        ("concurrency", "speedup")
+    } else if curve.is_scaled {
+        ("agents", "work per hour (one agent = 1)")
+    } else {
+        ("agents", "speedup over one agent")
+    };
+    let x = ChartAxis::chosen(x, AxisUnit::Whole);
     let y = ChartAxis::new(y, number::plain);
     FigurePanel { title: title.to_owned(), subtitle, x, y, ..FigurePanel::default() }
 }
 
 /// Builds the panel of one curve: the law, the simulated and measured speedups, and a band for each cause of the gap.
 fn stack_panel(summary: &SweepSummary, curve: &ShownCurve, measured: MeasuredSpeedups<'_>) -> FigurePanel {
-    let title =
-        if curve.is_scaled { "Gustafson: the job grows with the team" } else { "Amdahl: the same job, more agents" };
+    let title = match (curve.is_scaled, summary.is_workflow) {
+        (true, _) => "Gustafson: the job grows with the team",
+        (false, true) => "Amdahl: the same request, more steps at once",
+        (false, false) => "Amdahl: the same job, more agents",
+    };
     let subtitle = match curve_name(summary, curve).as_str() {
+        "" if summary.is_workflow => "What the law allows, and what is reached".to_owned(),
         "" => "What the law allows, and what the team reaches".to_owned(),
         name => format!("With {name}"),
     };
-    let mut panel = empty_panel(curve, title, subtitle);
+    let mut panel = empty_panel(summary, curve, title, subtitle);
     let largest_team = curve.largest();
 
+    let verdict = summary.verdicts.of_row(largest_team.point);
+    let is_only_curve = summary.verdicts.judged().count() == 1;
+
     panel.lines.extend(bound_lines(curve));
+    if let Some(verdict) = verdict.filter(|_| is_only_curve) {
+        panel.lines.extend(curve_panels::limit_line(verdict));
+    }
 
     let simulated_label = format!("simulated {}", times(largest_team.speedup.estimate, largest_team.law));
-    panel.lines.push(simulated_line(curve, simulated_label, CURVE_COLOURS[0]));
+    let colour = curve_panels::page_colour(summary, largest_team.point).unwrap_or(CURVE_COLOURS[0]);
+    let line = simulated_line(curve, simulated_label, colour);
+    panel.lines.push(FigureLine { curve: verdict.map(|verdict| verdict.id), ..line });
+    if is_only_curve {
+        panel.lines.extend(verdict.and_then(|verdict| curve_panels::prediction_dots(verdict, colour)));
+    }
     let points = points_by_size(curve, |team| measured(team.point));
     panel.lines.push(FigureLine {
         label: "measured".to_owned(),
@@ -512,22 +572,30 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, findings: &[Finding]) 
         return None;
     }
 
-    let fit = falling_curve.fitting_gunther().map(|(fit, _)| fit);
+    let fit = summary.verdicts.of_row(falling_curve.largest().point)?.fit.filter(|fit| fit.peak.is_some());
     let title = if fit.is_some() { "Gunther: more agents can be slower" } else { "More agents can be slower" };
     let subtitle = fit.map_or(String::new(), |fit| {
-        let error = at_most(fit.error);
-        format!("Dashed: the fitted law, within {error} (σ {:.2}, κ {:.4})", fit.sigma, fit.kappa)
+        let error = at_most(fit.error.abs());
+        format!(
+            "Dashed: the fitted law, within {error} (σ {:.2}, κ {})",
+            fit.law.sigma,
+            number::significant(fit.law.kappa)
+        )
     });
 
-    let mut panel = empty_panel(falling_curve, title, subtitle);
-    for (curve, colour) in law.compared.iter().zip(CURVE_COLOURS) {
+    let mut panel = empty_panel(summary, falling_curve, title, subtitle);
+    for (curve, colour) in coloured(summary, &law.compared) {
+        // The other curves already have a panel.
+        if curve_panels::has_panel_of_all_curves(summary) && !Arc::ptr_eq(curve, falling_curve) {
+            continue;
+        }
         let mut line = simulated_line(curve, label(summary, law, curve), colour);
         if Arc::ptr_eq(curve, falling_curve) {
             if let Some(fit) = fit {
                 // Leads do no tasks, so the fitted law starts at the first size that has a worker.
-                let smallest = curve.teams[0].agents.max(fit.leads + 1);
+                let smallest = curve.teams[0].agents.max(fit.law.leads + 1);
                 let positions = fit_positions(smallest, curve.largest().agents);
-                let points = positions.map(|agents| (agents, fit.speedup(agents))).collect();
+                let points = positions.filter_map(|agents| Some((agents, fit.law.speedup(agents)?))).collect();
                 panel.lines.push(dashed_line(String::new(), points));
             }
 
@@ -551,9 +619,9 @@ fn quality_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel>
     }
 
     let subtitle = "Only teams of the best quality are advised".to_owned();
-    let mut panel = empty_panel(&law.typical, "Quality: how much is right", subtitle);
+    let mut panel = empty_panel(summary, &law.typical, "Quality: how much is right", subtitle);
     panel.y = ChartAxis::new("share of right results", number::percent);
-    for (curve, colour) in curves.iter().zip(CURVE_COLOURS) {
+    for (curve, colour) in coloured(summary, curves) {
         panel.lines.push(FigureLine {
             label: label(summary, law, curve),
             colour: Some(colour),
@@ -566,7 +634,7 @@ fn quality_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel>
 }
 
 /// Returns the position and the label of the ring around the advised team of a curve.
-fn advice_ring(
+pub(super) fn advice_ring(
     curve: &ShownCurve,
     position: impl Fn(&ShownTeam) -> Option<(f64, f64)>,
 ) -> Option<((f64, f64), String)> {
@@ -581,13 +649,14 @@ fn cost_panel(summary: &SweepSummary, law: &LawCurves, curves: &[Arc<ShownCurve>
     let costs = curves.iter().flat_map(|curve| &curve.teams).filter_map(|team| team.cost);
     let is_flat = costs.clone().reduce(f64::max)? <= SAME_COST_FACTOR * costs.reduce(f64::min)?;
     // The panels of the first law show the typical curve and one curve for each other parallel fraction.
-    let is_every_curve_shown = law.compared.len() <= law.other_fractions.len() + 1;
+    let is_every_curve_shown =
+        law.compared.len() <= law.other_fractions.len() + 1 || curve_panels::has_panel_of_all_curves(summary);
     if is_flat && is_every_curve_shown {
         return None;
     }
 
     let subtitle = if is_flat { "All of these teams cost about the same" } else { "Each dot is a team size" };
-    let mut panel = empty_panel(&law.typical, "Cost: which team to use", subtitle.to_owned());
+    let mut panel = empty_panel(summary, &law.typical, "Cost: which team to use", subtitle.to_owned());
     if !is_flat {
         panel.x =
             ChartAxis::new(if work.best.has_prices { "cost per run" } else { "tokens per run" }, cost_format(work));
@@ -598,7 +667,7 @@ fn cost_panel(summary: &SweepSummary, law: &LawCurves, curves: &[Arc<ShownCurve>
         let x = if is_flat { f64::from(team.agents) } else { team.cost? };
         Some((x, team.speedup.estimate))
     };
-    for (curve, colour) in curves.iter().zip(CURVE_COLOURS) {
+    for (curve, colour) in coloured(summary, curves) {
         panel.lines.push(FigureLine {
             points: curve.teams.iter().filter_map(position).collect(),
             intervals: Vec::new(),

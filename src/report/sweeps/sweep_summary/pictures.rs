@@ -435,7 +435,8 @@ fn maps_html(maps: impl IntoIterator<Item = Option<HeatMap>>) -> String {
 fn loss_chart(row: &LawRow, is_scaled: bool) -> Option<String> {
     let size = row.largest();
     let law = serial_law(is_scaled);
-    let shares = size.gap.causes()?.iter().map(|(cause, lost)| {
+    let gains = size.gap.gains()?;
+    let shares = gains.iter().map(|(cause, lost)| {
         // An infinite half-width means that no interval is known.
         (causes::name(cause), Interval { estimate: lost / size.gap.predicted, half_width: f64::INFINITY })
     });

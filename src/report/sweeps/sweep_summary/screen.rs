@@ -2,14 +2,16 @@
 
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::of_sweep;
+use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::sweeps::screen::Screen;
-use crate::report::sweeps::sweep_summary::advice::{cost, effects, unsettled};
+use crate::report::sweeps::sweep_summary::advice::{cost_range, effects, unsettled};
 use crate::report::sweeps::sweep_summary::conclusion::law_lines;
 use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::stacks::missing_stack;
 use crate::report::sweeps::sweep_summary::tables::{grid_table, law_tables, sized_grid};
-use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::sweeps::verdict_table::VerdictTable;
+use crate::report::wording::findings::{FindingWords, LawLayout, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::job::job_line;
 use crate::report::wording::terms::Terms;
 
@@ -38,20 +40,33 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
         warnings.push("?: more runs could change this choice.".to_owned());
     }
 
+    // The table of verdicts shows the largest size, so only a warning about it is repeated.
+    let shows_sizes = summary.verdicts.judged().next().is_some() && !is_always_largest(summary);
+    let mut legend = vec![format!("It stands for {}", scope(summary))];
+    legend.extend(largest_team(summary).filter(|_| !(has_short_answer && shows_sizes)));
+
     Screen {
         answer: if has_short_answer { opening(summary, headline) } else { headline.to_vec() },
         job: Vec::from_iter(job_line(summary)),
         advice: grid.map(|grid| (grid.caption, grid.table)),
-        legend: [format!("It stands for {}", scope(summary))].into_iter().chain(largest_team(summary)).collect(),
+        legend,
         warnings,
         ..Screen::default()
     }
 }
 
-/// Selects the most important findings and puts them into words, for a sweep whose rows were too many to keep.
-pub(crate) fn told(summary: &SweepSummary) -> Vec<ToldFinding> {
+/// Returns the table of verdicts and the findings that add to it, for a sweep whose rows were too many to keep.
+pub(crate) fn laws_and_findings(summary: &SweepSummary) -> (Option<VerdictTable>, Vec<ToldFinding>) {
     let words = FindingWords { summary, terms: Terms::default(), advised: None };
-    words.told(&of_sweep(summary, None), Telling { most: ON_SCREEN, is_about_cost: false, is_overview: true })
+    let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: true, laws: LawLayout::Sentences };
+    let found = of_sweep(summary, None);
+
+    let table = VerdictTable::new(summary, words.terms, VerdictBasis::Simulated);
+    let findings = match &table {
+        Some(table) => table.findings(words, &found, telling),
+        None => words.told(&found, telling),
+    };
+    (table, findings)
 }
 
 /// Returns the short answer: the first line of `headline`, and a line on the cost or on the effects of the conditions.
@@ -60,7 +75,7 @@ fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
     if let Some(part) = summary.parts.first() {
         // If there is no team to choose, the headline already gives the cost. The second line then says how much each
         // condition changes the result.
-        lines.extend(if part.best.has_choice { cost(part) } else { effects(part, summary.is_sampled) });
+        lines.extend(if part.best.has_choice { cost_range(part) } else { effects(part, summary.is_sampled) });
     }
     lines.dedup();
     lines
@@ -80,16 +95,20 @@ pub(crate) fn largest_team(summary: &SweepSummary) -> Option<String> {
     let best = &summary.parts.first()?.best;
     let largest = summary.largest_team?;
     // Each winner holds the smallest and the largest size at which it is advised.
-    let size_ranges = || best.winners.iter().map(|team| team.agents);
-    let is_ever_advised = size_ranges().any(|(_, most)| most == largest);
+    let is_ever_advised = best.winners.iter().any(|team| team.agents.1 == largest);
     if !best.has_choice || !is_ever_advised {
         return None;
     }
 
-    let is_always_advised = size_ranges().all(|(fewest, _)| fewest == largest);
-    Some(if is_always_advised {
+    Some(if is_always_largest(summary) {
         format!("{largest} is the largest team tried, so a larger one may be better.")
     } else {
         format!("The largest team tried was {largest}.")
     })
+}
+
+/// Returns true if the advice is the largest team under all conditions.
+fn is_always_largest(summary: &SweepSummary) -> bool {
+    let mut winners = summary.parts.iter().take(1).flat_map(|part| &part.best.winners);
+    winners.all(|team| Some(team.agents.0) == summary.largest_team)
 }

@@ -10,6 +10,7 @@ use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::summary::shown_curve::ShownCurve;
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -54,10 +55,10 @@ fn stacks(summary: &SweepSummary) -> Vec<(&ShownCurve, &SpeedupStack)> {
 
 /// Returns the stacks as JSON, for the key `speedup_stacks`.
 pub(crate) fn stacks_json(summary: &SweepSummary) -> Value {
-    stacks(summary).into_iter().map(|(curve, stack)| stack_json(curve, stack)).collect()
+    stacks(summary).into_iter().map(|(curve, stack)| stack_json(summary, curve, stack)).collect()
 }
 
-fn stack_json(curve: &ShownCurve, stack: &SpeedupStack) -> Value {
+fn stack_json(summary: &SweepSummary, curve: &ShownCurve, stack: &SpeedupStack) -> Value {
     let mut conditions = Map::new();
     for (path, text) in &curve.conditions {
         let value = match text.parse() {
@@ -67,16 +68,18 @@ fn stack_json(curve: &ShownCurve, stack: &SpeedupStack) -> Value {
         conditions.insert(path.clone(), value);
     }
 
+    let verdict = summary.verdicts.of_row(curve.largest().point);
     json!({
         "law": serial_law(curve.is_scaled).to_lowercase(),
         "architecture": curve.architecture,
         "conditions": conditions,
         "runs": stack.runs,
-        "sizes": stack.sizes.iter().map(size_json).collect::<Value>(),
+        "sizes": stack.sizes.iter().map(|size| size_json(size, verdict)).collect::<Value>(),
+        "curve_id": verdict.map(|verdict| verdict.id),
     })
 }
 
-fn size_json(size: &StackSize) -> Value {
+fn size_json(size: &StackSize, verdict: Option<&LawVerdict>) -> Value {
     let keys = size.lost.iter().map(|(cause, _)| cause.kind.key);
     let lost: Map<String, Value> = keys.map(|key| (key.to_owned(), part_by_key(size, key).into())).collect();
 
@@ -85,6 +88,11 @@ fn size_json(size: &StackSize) -> Value {
     for effect in &size.effects {
         let speedup = size.speedup * (1.0 + effect.gain.estimate);
         without.insert(effect.cause.kind.key.to_owned(), speedup.into());
+    }
+    // The verdict has measured its largest loss with all runs of the row.
+    let verdict = verdict.filter(|verdict| verdict.largest().is_some_and(|team| team.agents == size.agents));
+    if let Some((cause, speedup)) = verdict.and_then(LawVerdict::loss) {
+        without.insert(cause.kind.key.to_owned(), (*speedup).into());
     }
     json!({ "agents": size.agents, "law": size.law, "speedup": size.speedup, "lost": lost, "speedup_without": without })
 }
@@ -103,6 +111,7 @@ pub(crate) fn stacks_csv(summary: &SweepSummary) -> String {
     }
     columns.extend(["agents", "law_speedup", "speedup"].map(|key| Column::number(key, key)));
     columns.extend(keys.iter().map(|key| Column::number(&format!("lost.{key}"), key)));
+    columns.push(Column::number("curve_id", "curve"));
 
     let mut table = Table::new(columns);
     for (curve, stack) in stacks {
@@ -113,6 +122,8 @@ pub(crate) fn stacks_csv(summary: &SweepSummary) -> String {
             cells.push(Cell::count(u64::from(size.agents)));
             let figures = [size.law, size.speedup].into_iter().chain(keys.iter().map(|key| part_by_key(size, key)));
             cells.extend(figures.map(|value| Cell::shown(Some(value), number::significant)));
+            let verdict = summary.verdicts.of_row(curve.largest().point);
+            cells.push(Cell::optional(verdict, |verdict| Cell::count(verdict.id as u64)));
             table.push(cells);
         }
     }
@@ -126,7 +137,7 @@ pub(super) fn stack_tables(summary: &SweepSummary) -> Vec<(String, Table)> {
 
 /// Reports that a stack is missing, and explains how to get it.
 pub(super) fn missing_stack(summary: &SweepSummary) -> Option<&'static str> {
-    let is_wanted = summary.job()?.is_diagnosed && !summary.highlights.laws.is_empty();
+    let is_wanted = summary.job()?.is_diagnosed && summary.highlights.has_stacks;
     if !is_wanted || !stacks(summary).is_empty() {
         return None;
     }

@@ -1,8 +1,11 @@
 //! Puts into words the findings that compare kinds of team. A kind is an architecture with its settings, at any size.
 
 use crate::experiment::summary::findings::{Claim, Finding, Gap, KindComparison};
+use crate::problem::plural;
 use crate::report::listed;
+use crate::report::wording::findings::LawLayout;
 use crate::report::wording::findings::names::FindingWords;
+use crate::report::wording::outcome::between;
 
 /// A sentence compares at most this many kinds.
 const MOST_KINDS: usize = 4;
@@ -19,9 +22,40 @@ struct ComparedKind<'a> {
     comparison: &'a KindComparison,
 }
 
+/// Compares kinds of team at their best sizes, and then names the sizes at which an equally fast kind is much slower.
+pub(super) fn sentences(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -> String {
+    let mut at_best_sizes = Vec::new();
+    let mut at_other_sizes = Vec::new();
+    for &finding in findings {
+        match &finding.claim {
+            Claim::Choice(comparison @ KindComparison { sizes: Some(sizes), .. }) => {
+                at_other_sizes.push(slower_at_sizes(words, finding, comparison, *sizes));
+            }
+            _ => at_best_sizes.push(finding),
+        }
+    }
+
+    let mut sentences = Vec::from_iter(at_best(words, &at_best_sizes, layout));
+    sentences.extend(at_other_sizes.into_iter().take(MOST_KINDS));
+    sentences.join(" ")
+}
+
+/// Returns "At 2 to 16 agents, A takes 44 to 85 % longer than B."
+fn slower_at_sizes(
+    words: &FindingWords<'_>,
+    finding: &Finding,
+    comparison: &KindComparison,
+    (smallest, largest): (u32, u32),
+) -> String {
+    let from = if smallest < largest { format!("{smallest} to ") } else { String::new() };
+    let kind = ComparedKind { name: words.kind(finding.rows[0]), mean_gap: finding.figure.estimate, comparison };
+    let than = format!(" than {}", words.kind(finding.rows[1]));
+    format!("At {from}{}, {} {}.", plural(largest, "agent"), kind.name, difference(&kind, &than))
+}
+
 /// Compares some kinds of team with the fastest kind: "At their best sizes, A and B are equally fast; C takes 20 %
 /// longer than B." In each finding, `rows[0]` is the compared kind and `rows[1]` the fastest.
-pub(super) fn sentence(words: &FindingWords<'_>, findings: &[&Finding]) -> String {
+fn at_best(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -> Option<String> {
     let mut fastest = None;
     let mut compared = Vec::new();
     for finding in findings.iter().take(MOST_KINDS) {
@@ -34,7 +68,7 @@ pub(super) fn sentence(words: &FindingWords<'_>, findings: &[&Finding]) -> Strin
             });
         }
     }
-    let Some(fastest) = fastest else { return String::new() };
+    let fastest = fastest?;
 
     let opening = if words.summary.largest_team.is_none() {
         "At this size"
@@ -49,12 +83,29 @@ pub(super) fn sentence(words: &FindingWords<'_>, findings: &[&Finding]) -> Strin
     if !equal.is_empty() {
         clauses.push(equality_clause(&equal, &fastest));
     }
-    for (index, kind) in worse.iter().enumerate() {
-        let than = if index == 0 { format!(" than {fastest}") } else { String::new() };
-        clauses.push(format!("{} {}", kind.name, difference(kind, &than)));
+    let is_brief = layout == LawLayout::ManyCurves && !equal.is_empty();
+    if is_brief && let Some(clause) = joint_clause(&worse) {
+        clauses.push(clause);
+    } else {
+        for (index, kind) in worse.iter().enumerate() {
+            let than = if index == 0 { format!(" than {fastest}") } else { String::new() };
+            clauses.push(format!("{} {}", kind.name, difference(kind, &than)));
+        }
     }
 
-    format!("{opening}, {}.", clauses.join("; "))
+    Some(format!("{opening}, {}.", clauses.join("; ")))
+}
+
+/// Returns `A and B take 7 to 9 % longer (35 % at worst)`, if there are several kinds and all are slower.
+fn joint_clause(kinds: &[ComparedKind<'_>]) -> Option<String> {
+    if kinds.len() < 2 || kinds.iter().any(|kind| kind.comparison.is_about_cost) {
+        return None;
+    }
+    let names: Vec<String> = kinds.iter().map(|kind| kind.name.clone()).collect();
+    let means = kinds.iter().map(|kind| kind.mean_gap);
+    let mean = between(means.clone().reduce(f64::min)?, means.reduce(f64::max)?, percent);
+    let worst = kinds.iter().map(|kind| kind.comparison.range.1).reduce(f64::max)?;
+    Some(format!("{} take {mean} % longer (at worst {} %)", listed(&names), percent(worst)))
 }
 
 /// Returns `A and B are equally fast`, followed by `on average` if they differ under some condition.

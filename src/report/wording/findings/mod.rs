@@ -20,11 +20,13 @@ use crate::problem::one_line;
 use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, grounds};
-pub(crate) use laws::{at_most, gain_reason, law_name, times};
+pub(crate) use laws::{at_most, gain_reason, law_name, remedy_for_gain, times, without};
 pub(crate) use names::FindingWords;
 
 /// A screen shows at most this many findings.
 pub(crate) const ON_SCREEN: usize = 5;
+/// Below the two tables of a large sweep, minor findings are listed only until there are this many.
+const BELOW_TWO_TABLES: usize = 2;
 
 /// One item in a list of findings, put into words.
 #[derive(Clone)]
@@ -49,6 +51,31 @@ pub(crate) struct Telling {
     pub(crate) is_about_cost: bool,
     /// True if the findings cover many conditions, so that the losses of one team matter little.
     pub(crate) is_overview: bool,
+    pub(crate) laws: LawLayout,
+}
+
+/// How the report shows the verdicts on its curves.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LawLayout {
+    /// As findings.
+    Sentences,
+    /// As a table with the evidence.
+    OneCurve,
+    /// As a table with a column for each curve.
+    FewCurves,
+    /// As a table of a few curves' speedups by size.
+    ManyCurves,
+}
+
+impl LawLayout {
+    /// Returns true if a table says what the finding says.
+    fn replaces(self, finding: &Finding) -> bool {
+        match finding.claim {
+            Claim::LawHolds { .. } | Claim::Ceiling(_) | Claim::Gunther { .. } => self != LawLayout::Sentences,
+            Claim::LawBeaten { .. } => self == LawLayout::OneCurve,
+            _ => false,
+        }
+    }
 }
 
 /// How important a list item is. The variants are ordered from the most to the least important.
@@ -102,9 +129,9 @@ impl FindingWords<'_> {
                 laws::beaten(self, finding, *law, *predicted, reason.as_ref())
             }
             Claim::Ceiling(ceiling) => laws::ceiling(self, finding, ceiling),
-            Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref()),
+            Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref(), None),
             Claim::Gunther { sigma, kappa, error } => laws::gunther(self, finding, [*sigma, *kappa], *error),
-            Claim::Choice(_) => choices::sentence(self, &[finding]),
+            Claim::Choice(_) => choices::sentences(self, &[finding], LawLayout::Sentences),
             Claim::Loss(_) | Claim::Remedy { .. } | Claim::Split { .. } => {
                 causes::text(finding, &self.diagnosed_team(finding), &causes::name)
             }
@@ -158,35 +185,53 @@ impl FindingWords<'_> {
         let mut items = Vec::new();
         for (position, group) in findings.chunk_by(belong_together).enumerate() {
             let importance = importance(&group[0], findings, telling);
-            if has_limit && importance == Importance::Detail {
+            if (has_limit && importance == Importance::Detail) || telling.laws.replaces(&group[0]) {
                 continue;
             }
-            items.push(RankedItem { position, importance, told: self.describe_group(group) });
+            items.push(RankedItem { position, importance, told: self.describe_group(group, telling.laws) });
         }
 
         // Keep the most important items, and then restore their original order.
         items.order_by_key(|item| (item.importance, item.position));
         items.truncate(telling.most);
+        if telling.laws == LawLayout::ManyCurves && telling.is_overview {
+            let major = items.partition_point(|item| item.importance <= Importance::Choice);
+            items.truncate(major.max(BELOW_TWO_TABLES));
+        }
         items.order_by_key(|item| item.position);
         items.into_iter().map(|item| item.told).collect()
     }
 
     /// Puts findings that belong together into one list item.
-    fn describe_group(&self, group: &[Finding]) -> ToldFinding {
-        if matches!(group[0].claim, Claim::Choice(_)) {
-            let text = choices::sentence(self, &group.iter().collect::<Vec<_>>());
-            return ToldFinding { text: one_line(&text).into_owned(), remedies: Vec::new() };
-        }
+    fn describe_group(&self, group: &[Finding], layout: LawLayout) -> ToldFinding {
+        let first = &group[0];
+        let text = match &first.claim {
+            Claim::Choice(_) => {
+                let text = choices::sentences(self, &group.iter().collect::<Vec<_>>(), layout);
+                return ToldFinding { text: one_line(&text).into_owned(), remedies: Vec::new() };
+            }
+            Claim::Slower { is_scaled, causes } if layout == LawLayout::ManyCurves && self.is_falling_curve(first) => {
+                let text = laws::slower(self, first, *is_scaled, causes.as_ref(), Some("on the falling curve"));
+                one_line(&text).into_owned()
+            }
+            _ => self.text(first),
+        };
 
-        let mut texts = vec![self.text(&group[0])];
+        let mut texts = vec![text];
         let mut remedies = Vec::new();
-        for finding in &group[1..] {
+        for finding in group[1..].iter().filter(|finding| !layout.replaces(finding)) {
             match finding.claim {
                 Claim::Remedy { .. } | Claim::Split { .. } => remedies.push(self.text(finding)),
                 _ => texts.push(self.text(finding)),
             }
         }
         ToldFinding { text: texts.join(" "), remedies }
+    }
+
+    /// Returns true if the finding is about the curve that the table of many curves calls "falling".
+    fn is_falling_curve(&self, finding: &Finding) -> bool {
+        let falling = self.summary.highlights.laws.first().and_then(|law| law.falling.as_ref());
+        falling.is_some_and(|(curve, _)| curve.largest().point == finding.rows[0])
     }
 
     /// Returns the value of `answer.findings`.
@@ -305,7 +350,7 @@ pub(crate) fn to_json(finding: &Finding, text: &str) -> Value {
     if let Some(law) = law_of_finding(finding) {
         entry["law"] = law_name(law).to_lowercase().into();
     }
-    if let Value::Object(details) = claim_details(&finding.claim) {
+    if let Value::Object(details) = claim_details(finding) {
         for (key, value) in details {
             entry[key] = value;
         }
@@ -317,8 +362,8 @@ fn key(cause: &Cause) -> &'static str {
     cause.kind.key
 }
 
-fn claim_details(claim: &Claim) -> Value {
-    match claim {
+fn claim_details(finding: &Finding) -> Value {
+    match &finding.claim {
         Claim::NoEffect { path, .. } => json!({ "axis": path }),
         Claim::Failure { limit, cause, progress, spent } => json!({
             "limit": limit.map(|limit| limit.key),
@@ -344,7 +389,7 @@ fn claim_details(claim: &Claim) -> Value {
                 "critical_path": ceiling.critical_path.map(rounded),
                 "resource": resource.map(|(cause, _)| key(cause)),
                 "resource_allows": resource.map(|(_, allows)| rounded(*allows)),
-                "reached": ceiling.reached.iter().copied().map(rounded).collect::<Vec<f64>>(),
+                "reached": [rounded(finding.figure.estimate)],
                 "cause": cause,
                 "without_cause": without,
             })
@@ -355,7 +400,8 @@ fn claim_details(claim: &Claim) -> Value {
         Claim::Gunther { sigma, kappa, error } => json!({ "sigma": sigma, "kappa": kappa, "error": rounded(*error) }),
         Claim::Choice(comparison) => {
             let (smallest_gap, largest_gap) = comparison.range;
-            json!({ "range": [rounded(smallest_gap), rounded(largest_gap)] })
+            let sizes = comparison.sizes.map(|(smallest, largest)| [smallest, largest]);
+            json!({ "range": [rounded(smallest_gap), rounded(largest_gap)], "agents": sizes })
         }
         Claim::Loss(loss) => json!({
             "goal": goal_key(loss.goal),

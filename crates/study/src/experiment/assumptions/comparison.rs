@@ -4,6 +4,7 @@
 //! quality, is absolute: 0.1 means 10 percentage points more.
 
 use crate::experiment::assumptions::MovedFigure;
+use crate::experiment::causes::TrialRun;
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
 
@@ -16,28 +17,13 @@ const LARGE_CHANGE: f64 = 0.15;
 /// A change is precise enough to be ranked once its margin of error is at most this fraction of the change.
 const MAX_RELATIVE_MARGIN: f64 = 0.4;
 
-/// The figures of one run.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Outcome {
-    pub(super) is_complete: bool,
-    /// The share of the run's requests that were answered, or 1 for a job without requests. It is 0 if the run did not
-    /// complete.
-    pub(super) finished: f64,
-    pub(super) time: f64,
-    pub(super) cost: f64,
-    pub(super) tokens: f64,
-    pub(super) quality: f64,
-}
-
-impl Outcome {
-    fn get(&self, figure: MovedFigure) -> f64 {
-        match figure {
-            MovedFigure::Time => self.time,
-            MovedFigure::Cost => self.cost,
-            MovedFigure::Tokens => self.tokens,
-            MovedFigure::Finished => self.finished,
-            MovedFigure::Quality => self.quality,
-        }
+fn read(run: &TrialRun, figure: MovedFigure) -> f64 {
+    match figure {
+        MovedFigure::Time => run.time,
+        MovedFigure::Cost => run.money(),
+        MovedFigure::Tokens => run.tokens(),
+        MovedFigure::Finished => run.finished,
+        MovedFigure::Quality => run.quality,
     }
 }
 
@@ -54,12 +40,12 @@ pub(super) struct Change {
 impl Change {
     /// Compares a figure between runs that are paired by their index. Except for the finished share, only pairs in
     /// which both runs completed count. Returns `None` if there are fewer than two such pairs.
-    pub(super) fn between(figure: MovedFigure, before: &[Outcome], after: &[Outcome]) -> Option<Change> {
+    pub(super) fn between(figure: MovedFigure, before: &[TrialRun], after: &[TrialRun]) -> Option<Change> {
         let runs = before
             .iter()
             .zip(after)
             .filter(|(old, new)| figure == MovedFigure::Finished || (old.is_complete && new.is_complete));
-        let pairs: Vec<(f64, f64)> = runs.map(|(old, new)| (new.get(figure), old.get(figure))).collect();
+        let pairs: Vec<(f64, f64)> = runs.map(|(old, new)| (read(new, figure), read(old, figure))).collect();
         if pairs.len() < 2 {
             return None;
         }

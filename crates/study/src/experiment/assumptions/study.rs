@@ -4,16 +4,12 @@
 //! checked after a few runs, and continues to the next checkpoint only while its result is unclear. A budget of
 //! simulated events limits the number of runs.
 
-use std::ops::Range;
-
-use crate::engine::{Digest, Samplers, Time};
-use crate::experiment::Replications;
-use crate::experiment::assumptions::comparison::{Change, Outcome};
+use crate::engine::Samplers;
+use crate::experiment::assumptions::comparison::Change;
 use crate::experiment::assumptions::teams::StudiedTeams;
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure, ranked};
-use crate::record::{AddedFigure, Ending, IncidentKind, Metrics};
+use crate::experiment::causes::{Trial, TrialRun};
 use crate::scenario::{Node, ScenarioFile, UnsetDefault};
-use crate::simulation::Scenario;
 use crate::spec::Spec;
 
 /// The numbers of runs after which a comparison may end.
@@ -27,9 +23,6 @@ const MIN_RUNS: u64 = 2;
 const BASE_EVENT_BUDGET: u64 = 300_000;
 /// A study may always spend as many runs as the answer took, divided by this number. This matters for large jobs.
 const ANSWER_RUNS_DIVISOR: u64 = 4;
-/// The number of events that one attempt of a coding agent counts as.
-const EVENTS_PER_CODING_ATTEMPT: u32 = 3;
-const MS_PER_SECOND: f64 = 1e3;
 
 impl StudiedTeams {
     /// Returns the defaults that move a figure of any of the teams, the largest effect first. Returns `None` if the
@@ -44,8 +37,8 @@ impl StudiedTeams {
         for point in &self.points {
             let point: Vec<(&str, &Node)> = point.iter().map(|(path, value)| (path.as_str(), value)).collect();
             // Settings that give no valid scenario leave nothing to study.
-            let Ok(scenario) = self.file.at(&point) else { continue };
-            let defaults = self.file.unset_defaults(&point, &Spec::of(&scenario));
+            let Some(trial) = Trial::at(&self.file, &point, &[]) else { continue };
+            let defaults = self.file.unset_defaults(&point, &Spec::of(&trial.scenario));
             if defaults.is_empty() {
                 continue;
             }
@@ -54,7 +47,7 @@ impl StudiedTeams {
             let changed_scenarios = (defaults.len() * self.points.len()) as u64;
             let budget = Budget { runs_of_answer: self.runs, changed_scenarios };
             // If the budget is too small for one team, the whole study has no result.
-            let mut study = TeamStudy::new(&self.file, &point, scenario, &samplers, budget)?;
+            let mut study = TeamStudy::new(&self.file, &point, trial, &samplers, budget)?;
             assumptions_so_far.extend(defaults.iter().filter_map(|default| study.try_other_value(default)));
         }
         Some(ranked(assumptions_so_far))
@@ -91,57 +84,29 @@ impl Budget {
     }
 }
 
-/// A scenario and the outcomes of its first replications.
-struct Trial {
-    scenario: Scenario,
-    outcomes: Vec<Outcome>,
-    /// The largest number of events in one run, as a measure of the cost of simulating a run.
-    events: u64,
+/// A trial and its first runs.
+struct Sampled {
+    trial: Trial,
+    outcomes: Vec<TrialRun>,
 }
 
-impl Trial {
-    fn new(scenario: Scenario) -> Trial {
-        Trial { scenario, outcomes: Vec::new(), events: 1 }
+impl Sampled {
+    fn new(trial: Trial) -> Sampled {
+        Sampled { trial, outcomes: Vec::new() }
     }
 
     /// Simulates further replications until there are `runs` outcomes.
     fn extend_to(&mut self, runs: u64, samplers: &Samplers) {
-        let missing: Range<u64> = self.outcomes.len() as u64..runs;
-        if missing.is_empty() {
-            return;
+        let made = self.outcomes.len() as u64;
+        if made < runs {
+            self.outcomes.extend(self.trial.run(made..runs, samplers));
         }
-
-        let spec = Spec::of(&self.scenario);
-        let has_requests = spec.rules.requests.is_some();
-        let has_loops = spec.has_tool_loops();
-        let is_stream = is_stream(&self.scenario);
-
-        Replications::run_on(&self.scenario, missing, samplers, Digest::default(), |run| {
-            self.events = self.events.max(estimate_events(run, has_loops));
-            self.outcomes.push(outcome(run, has_requests, is_stream));
-        });
     }
-}
-
-/// Returns true if most tasks arrive after the start, so that the workload is a stream.
-fn is_stream(scenario: &Scenario) -> bool {
-    let tasks = scenario.graph.tasks();
-    let late_tasks = tasks.iter().filter(|task| task.release > Time::ZERO).count();
-    2 * late_tasks > tasks.len()
-}
-
-/// Estimates the number of events that the simulator handled in a run: one for each step, agent, refused call and
-/// delivery.
-fn estimate_events(run: &Metrics, has_tool_loops: bool) -> u64 {
-    // The calls of a coding agent are computed in bulk, so its attempts measure the effort better.
-    let steps = if has_tool_loops { EVENTS_PER_CODING_ATTEMPT * run.attempts } else { run.llm_calls };
-    let refusals = run.incidents.of(IncidentKind::CallRefused);
-    u64::from(steps) + u64::from(run.agents) + u64::from(refusals) + run.deliveries
 }
 
 /// Returns the checkpoints for a team with these `outcomes`, limited to `max_runs`. A noisier team needs more runs, so
 /// its comparison skips the first checkpoints.
-fn choose_checkpoints(outcomes: &[Outcome], max_runs: u64) -> Vec<u64> {
+fn choose_checkpoints(outcomes: &[TrialRun], max_runs: u64) -> Vec<u64> {
     let first_run = &outcomes[0];
     let only_some_complete = outcomes.iter().any(|run| run.is_complete != first_run.is_complete);
     let runs_vary = outcomes.iter().any(|run| run != first_run);
@@ -158,35 +123,12 @@ fn choose_checkpoints(outcomes: &[Outcome], max_runs: u64) -> Vec<u64> {
     checkpoints
 }
 
-/// Extracts the compared figures from the metrics of a run.
-fn outcome(run: &Metrics, has_requests: bool, is_stream: bool) -> Outcome {
-    let added = |figure| f64::from(run.incidents.added(figure));
-    let is_complete = run.ending == Ending::Completed;
-    let answered_share = 1.0 - added(AddedFigure::FailedRequests) / added(AddedFigure::Requests).max(1.0);
-    let time = if has_requests {
-        added(AddedFigure::RequestP95Ms) / MS_PER_SECOND
-    } else if is_stream {
-        run.response_s
-    } else {
-        run.makespan.as_secs()
-    };
-
-    Outcome {
-        is_complete,
-        finished: if is_complete { answered_share } else { 0.0 },
-        time,
-        cost: run.cost,
-        tokens: (run.input_tokens + run.output_tokens) as f64,
-        quality: run.quality,
-    }
-}
-
 /// The study of one team: its runs under the defaults, with which each changed scenario is compared.
 struct TeamStudy<'a> {
     file: &'a ScenarioFile,
     /// The paths and values of the settings that select the team.
     point: &'a [(&'a str, &'a Node)],
-    unchanged: Trial,
+    unchanged: Sampled,
     /// The numbers of runs after which a comparison may end.
     checkpoints: Vec<u64>,
     samplers: &'a Samplers,
@@ -198,20 +140,21 @@ impl<'a> TeamStudy<'a> {
     fn new(
         file: &'a ScenarioFile,
         point: &'a [(&'a str, &'a Node)],
-        scenario: Scenario,
+        trial: Trial,
         samplers: &'a Samplers,
         budget: Budget,
     ) -> Option<TeamStudy<'a>> {
         // A rough estimate of the events rules out a very large job without simulating it even once.
-        let estimated_events = (scenario.graph.len() + scenario.team.len()) as u64;
+        let estimated_events = (trial.scenario.graph.len() + trial.scenario.team.len()) as u64;
         if budget.runs_per_scenario(estimated_events) < MIN_RUNS {
             return None;
         }
 
         // One run gives a better estimate.
-        let mut unchanged = Trial::new(scenario);
+        let mut unchanged = Sampled::new(trial);
         unchanged.extend_to(1, samplers);
-        let max_runs = budget.runs_per_scenario(unchanged.events);
+        let TrialRun { events, refusals, .. } = unchanged.outcomes[0];
+        let max_runs = budget.runs_per_scenario((events + refusals).max(1));
         if max_runs < MIN_RUNS {
             return None;
         }
@@ -223,10 +166,9 @@ impl<'a> TeamStudy<'a> {
 
     /// Returns the assumption if another value of the default moves a figure of this team.
     fn try_other_value(&mut self, default: &UnsetDefault) -> Option<Assumption> {
-        let mut settings = self.point.to_vec();
-        settings.extend(default.paths.iter().map(|path| (path.as_str(), &default.other)));
+        let settings: Vec<_> = default.paths.iter().map(|path| (path.as_str(), &default.other)).collect();
         // The other value may conflict with the remaining settings, such as a burst without a limit on requests.
-        let changed = Trial::new(self.file.at(&settings).ok()?);
+        let changed = Sampled::new(Trial::at(self.file, self.point, &settings)?);
 
         let figures = self.figures(default);
         let changes = self.compare_until_clear(changed, &figures);
@@ -241,7 +183,7 @@ impl<'a> TeamStudy<'a> {
 
     /// Runs the unchanged and the `changed` scenario from checkpoint to checkpoint, until the result is clear or the
     /// checkpoints are used up. Returns the changes of the `figures` at that time.
-    fn compare_until_clear(&mut self, mut changed: Trial, figures: &[MovedFigure]) -> Vec<Change> {
+    fn compare_until_clear(&mut self, mut changed: Sampled, figures: &[MovedFigure]) -> Vec<Change> {
         let mut changes = Vec::new();
         for &runs in &self.checkpoints {
             self.unchanged.extend_to(runs, self.samplers);
@@ -263,7 +205,7 @@ impl<'a> TeamStudy<'a> {
     /// Returns the figures that an answer shows, and that a default can therefore move.
     fn figures(&self, default: &UnsetDefault) -> Vec<MovedFigure> {
         let mut figures = vec![MovedFigure::Time, MovedFigure::Finished, MovedFigure::Quality];
-        if self.unchanged.outcomes.iter().any(|run| run.cost > 0.0) {
+        if self.unchanged.outcomes.iter().any(|run| run.money() > 0.0) {
             figures.push(MovedFigure::Cost);
         } else if default.counts_without_prices {
             figures.push(MovedFigure::Tokens);
@@ -272,7 +214,7 @@ impl<'a> TeamStudy<'a> {
     }
 
     fn effect(&self, change: &Change) -> AssumptionEffect {
-        let scenario = &self.unchanged.scenario;
+        let scenario = &self.unchanged.trial.scenario;
         AssumptionEffect {
             agents: scenario.team.len() as u32,
             architecture: scenario.architecture_name.clone(),

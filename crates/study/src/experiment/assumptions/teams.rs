@@ -5,6 +5,7 @@
 //! such as an architecture.
 
 use crate::engine::SortedSet;
+use crate::experiment::advice::is_choice;
 use crate::experiment::crossover::{Crossovers, number};
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::result::is_agents;
@@ -173,7 +174,30 @@ fn chosen_rows(result: &SweepResult, advised: Option<usize>) -> Vec<usize> {
         let ends = [0, rows.len() - 1];
         chosen.extend(ends.into_iter().filter(|&row| row != main_row));
     }
+
+    // A default of a rival, such as how long a lock is held, decides how that rival ranks.
+    let mut rivals = largest_rivals(result, &rows[main_row]);
+    rivals.retain(|row| !chosen.contains(row));
+    if rivals.len() <= MOST_ARCHITECTURES {
+        chosen.extend(rivals);
+    }
     chosen
+}
+
+/// Returns the rows of the largest size that differ from `main_team` in one choice other than the architecture, and
+/// otherwise only in size.
+fn largest_rivals(result: &SweepResult, main_team: &PointResult) -> Vec<usize> {
+    let largest = result.rows.iter().map(|row| row.agents).max();
+    let mut rivals = Vec::new();
+    for (index, row) in result.rows.iter().enumerate().filter(|(_, row)| Some(row.agents) == largest) {
+        let values = result.axes.iter().zip(row.axes.iter().zip(&main_team.axes));
+        let differing: Vec<&String> =
+            values.filter(|(path, (own, main))| own != main && !is_agents(path)).map(|(path, _)| path).collect();
+        if matches!(differing[..], [path] if is_choice(path) && path != "architecture") {
+            rivals.push(index);
+        }
+    }
+    rivals
 }
 
 /// Returns the architectures whose largest teams are studied: all of them, or only one if there are too many.

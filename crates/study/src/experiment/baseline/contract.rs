@@ -12,12 +12,15 @@
 
 use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::Replications;
+use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
+use crate::experiment::baseline::law_claims::{self, LawClaim};
 use crate::experiment::baseline::outcome::{FAILED_REQUESTS, WAITING_TIMES, figure_of, has_prices};
 use crate::experiment::optimal::is_stream;
 use crate::experiment::requests::{Estimate, Load, RequestFigure, exact, needed_runs, undersampled_step};
 use crate::experiment::result::{PointResult, curve_of};
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::experiment::sweep::label;
 use crate::problem::Problem;
 use crate::problem::Problems;
@@ -165,16 +168,20 @@ fn find_load_bound(key: &str) -> Option<&'static LoadBound> {
 pub struct Assertion {
     claim: Claim,
     metric: Option<&'static str>,
+    /// A claim on the verdict of each curve. It replaces the claim's figure too.
+    law: Option<LawClaim>,
     /// The key in `assert`, such as `speedup`.
     key: String,
 }
 
 impl AssertOutcome {
-    /// Returns the key in `assert` if this is the outcome of a load bound. `AssertOutcome` has no field for that key,
+    /// Returns the key in `assert` if this is the outcome of a load bound or a claim on a law. `AssertOutcome` has no field for that key,
     /// so the key is recognised from `text`, which starts with the name of the metric.
     #[doc(hidden)]
     pub fn load_key(&self) -> Option<&'static str> {
-        LOAD_BOUNDS.iter().find(|bound| self.text.starts_with(bound.metric)).map(|bound| bound.key)
+        let of_load = LOAD_BOUNDS.iter().map(|bound| (bound.metric, bound.key));
+        let mut keys = of_load.chain(law_claims::KEYS.map(|key| (key, key)));
+        keys.find(|(start, _)| self.text.starts_with(start)).map(|(_, key)| key)
     }
 }
 
@@ -184,7 +191,7 @@ impl AssertOutcome {
 pub fn claims(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Claim>, Problems) {
     let (assertions, mut problems) = assertions(file, name, grid);
     let (plain_claims, load_bounds): (Vec<_>, Vec<_>) =
-        assertions.into_iter().partition(|assertion| assertion.metric.is_none());
+        assertions.into_iter().partition(|assertion| assertion.metric.is_none() && assertion.law.is_none());
     for Assertion { claim, .. } in load_bounds {
         let path = format!("assert[{}]", claim.index);
         let message = "is tested only by brooks check".to_owned();
@@ -213,7 +220,7 @@ impl Assertion {
     pub fn new(index: usize, kind: &str, node: &Node) -> Option<Assertion> {
         let claim = read_claim(index, kind, node)?;
         let metric = find_load_bound(kind).map(|bound| bound.metric);
-        Some(Assertion { claim, metric, key: kind.to_owned() })
+        Some(Assertion { claim, metric, law: LawClaim::read(kind, node), key: kind.to_owned() })
     }
 
     pub fn claim(&self) -> &Claim {
@@ -245,6 +252,12 @@ impl Assertion {
             let message = format!("no team size of the sweep is from {low} to {high}");
             return Some(Untestable::new(&message, &format!("some of {sizes}")));
         }
+        if let Some(fewest) = self.law.as_ref().map(LawClaim::fewest_sizes)
+            && distinct_sizes.len() < fewest
+        {
+            let message = format!("is about a curve, but the sweep has only the team sizes {sizes}");
+            return Some(Untestable::new(&message, &format!("at least {fewest} team sizes")));
+        }
         None
     }
 
@@ -252,6 +265,11 @@ impl Assertion {
     fn check_figure(&self, file: &ScenarioFile) -> Option<Untestable> {
         if matches!(self.claim.kind, ClaimKind::Within(BoundedFigure::Cost, ..)) && !has_prices(file) {
             return Some(Untestable::new("bounds a cost, but the scenario has no prices", "prices"));
+        }
+
+        if self.law.is_some() && Focus::new(file, None).time() != TimeMetric::Makespan {
+            let message = "is about the speedup of a whole job, but the work arrives over time";
+            return Some(Untestable::new(message, "a job without arrivals or load"));
         }
 
         // The remaining checks apply to load bounds only.
@@ -281,6 +299,12 @@ impl Assertion {
     /// Returns true if this assertion holds wherever all of `others` do.
     pub(super) fn follows_from(&self, others: &[Assertion]) -> bool {
         let covering = others.iter().filter(|other| other.key == self.key && other.claim.covers(&self.claim));
+        if let Some(LawClaim::Follows(allowed)) = &self.law {
+            let mut laws = covering.filter_map(|other| other.law.as_ref());
+            return laws
+                .any(|law| matches!(law, LawClaim::Follows(own) if own.iter().all(|law| allowed.contains(law))));
+        }
+
         let kinds: Vec<&ClaimKind> = covering.map(|other| &other.claim.kind).collect();
 
         match self.claim.kind {
@@ -337,7 +361,7 @@ fn read_claim(index: usize, key: &str, node: &Node) -> Option<Claim> {
             let [low, high] = node.key("between")?.items() else { return None };
             ClaimKind::PeakBetween(read_size(low)?, read_size(high)?)
         }
-        "speedup" => bounds_on(BoundedFigure::Speedup),
+        "speedup" | "follows" | "sigma" | "kappa" => bounds_on(BoundedFigure::Speedup),
         "makespan" => bounds_on(BoundedFigure::Makespan),
         "cost" => bounds_on(BoundedFigure::Cost),
         "quality" => bounds_on(BoundedFigure::Quality),
@@ -378,8 +402,10 @@ pub fn judge(
     max_replications: u64,
     done: &(dyn Fn(u64) + Sync),
 ) -> Vec<AssertOutcome> {
-    let assertions: Vec<Assertion> =
-        claims.iter().map(|claim| Assertion { claim: claim.clone(), metric: None, key: String::new() }).collect();
+    let assertions: Vec<Assertion> = claims
+        .iter()
+        .map(|claim| Assertion { claim: claim.clone(), metric: None, law: None, key: String::new() })
+        .collect();
     judge_assertions(&assertions, grid, seed, [replications, max_replications], done)
 }
 
@@ -465,13 +491,13 @@ impl MeasuredPoint<'_> {
 }
 
 /// Status of a claim at one point or one curve.
-struct ClaimFinding {
-    status: ClaimStatus,
-    witness: String,
-    found: Option<Interval>,
-    text: String,
+pub(super) struct ClaimFinding {
+    pub(super) status: ClaimStatus,
+    pub(super) witness: String,
+    pub(super) found: Option<Interval>,
+    pub(super) text: String,
     /// The distance of the estimate from its limit; negative beyond it.
-    margin: f64,
+    pub(super) margin: f64,
 }
 
 /// Tests one assertion at every point or curve that it covers, and returns the worst result.
@@ -500,6 +526,12 @@ fn collect_findings<'a>(assertion: &Assertion, grid: &Grid, points: &[&'a Measur
         }
         ClaimKind::Within(figure, at_least, at_most) => {
             let bounds = Bounds { at_least, at_most };
+            if let Some(law) = &assertion.law {
+                let curves = group_by_curve(grid, points).into_iter();
+                return curves
+                    .filter_map(|(label, members)| Some(law.test(&judge_curve(&members)?, bounds, label)))
+                    .collect();
+            }
             points.iter().map(|measured| test_bounds(grid, measured, figure, assertion.metric, bounds)).collect()
         }
         ClaimKind::WithinAmdahl => {
@@ -509,6 +541,14 @@ fn collect_findings<'a>(assertion: &Assertion, grid: &Grid, points: &[&'a Measur
             teams.into_iter().filter_map(|measured| test_amdahl(grid, measured)).collect()
         }
     }
+}
+
+/// Returns the verdict on the points of one curve; `None` for a single point, such as that of `solo`.
+fn judge_curve(points: &[&MeasuredPoint<'_>]) -> Option<LawVerdict> {
+    let largest = points.iter().max_by_key(|measured| measured.point.agents).filter(|_| points.len() > 1)?.point;
+    let is_scaled = largest.base.as_ref().is_some_and(|base| base.graph.len() != largest.scenario.graph.len());
+    let rows = points.iter().map(|measured| measured.row.clone()).collect();
+    Some(LawVerdict::of_rows(rows, is_scaled, &largest.scenario))
 }
 
 /// Returns the inconclusive outcome of a claim that none of its `points` could test.
@@ -549,7 +589,7 @@ pub fn point_name(grid_axes: &[String], axes: &[String], agents: u32) -> String 
 
 /// The range in which a claim wants a figure to lie. `None` leaves that end open.
 #[derive(Clone, Copy)]
-struct Bounds {
+pub(super) struct Bounds {
     at_least: Option<f64>,
     at_most: Option<f64>,
 }
@@ -565,7 +605,7 @@ impl Bounds {
     }
 
     /// Returns the status of a figure that lies between `low` and `high`.
-    fn status_between(self, low: f64, high: f64) -> ClaimStatus {
+    pub(super) fn status_between(self, low: f64, high: f64) -> ClaimStatus {
         let at_least = self.at_least.unwrap_or(f64::NEG_INFINITY);
         let at_most = self.at_most.unwrap_or(f64::INFINITY);
         if low >= at_least && high <= at_most {
@@ -578,7 +618,7 @@ impl Bounds {
     }
 
     /// Returns the distance of the estimate from the nearer bound. It is negative if the estimate is out of bounds.
-    fn margin(self, found: Interval) -> f64 {
+    pub(super) fn margin(self, found: Interval) -> f64 {
         let above = found.estimate - self.at_least.unwrap_or(f64::NEG_INFINITY);
         let below = self.at_most.unwrap_or(f64::INFINITY) - found.estimate;
         above.min(below)

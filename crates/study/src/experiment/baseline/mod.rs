@@ -19,6 +19,7 @@ pub mod difference;
 pub mod file;
 pub mod grid;
 pub mod identity;
+mod law_claims;
 mod outcome;
 mod overrides;
 mod profile_files;

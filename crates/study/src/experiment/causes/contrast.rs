@@ -12,7 +12,6 @@ use crate::experiment::causes::ideal::ideal_speedup;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Trial, mean_time};
-use crate::experiment::sweep::baseline_settings;
 use crate::workload::serial::has_only_wide_stages;
 
 /// Runs of each variant when explaining the gap to a law. A few are enough, because the causes only have to be named.
@@ -238,17 +237,9 @@ impl Subject<'_> {
     }
 
     /// Pairs `team` with the baseline that its speedup is measured against.
-    fn pair_with_baseline(self, mut team: Trial) -> Option<TeamPair> {
-        let settings = baseline_settings(&self.file.baseline());
-        let settings: Vec<_> = settings.iter().map(|(path, value)| (*path, value)).collect();
-        let mut baseline = self.with(&settings)?;
-
-        // The laws are about the time of the whole job, for a stream too.
-        team.has_arrivals = false;
-        baseline.has_arrivals = false;
-        let baseline_profile = &baseline.scenario.team[0].profile;
-        team.baseline_member = team.scenario.team.iter().position(|agent| agent.profile == *baseline_profile);
-
+    fn pair_with_baseline(self, team: Trial) -> Option<TeamPair> {
+        let baseline = self.baseline()?;
+        let team = team.measured_against(&baseline);
         TeamPair::new(self, [team, baseline], |affordable| self.stated_runs().unwrap_or(affordable.min(GAP_RUNS)))
     }
 

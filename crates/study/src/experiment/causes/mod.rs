@@ -4,12 +4,14 @@
 //! like a causal profiler (Curtsinger and Berger, "Coz", SOSP 2015), a study removes one thing at a time and repeats
 //! the same runs.
 
+mod capacity;
 mod contrast;
 mod decline;
 mod diagnosis;
 mod failures;
 mod ideal;
 mod remedies;
+mod removal;
 mod robustness;
 mod source;
 mod stack;
@@ -21,6 +23,7 @@ mod trial;
 mod tuned;
 mod work;
 
+pub(crate) use capacity::{Capacity, Usage};
 pub(crate) use decline::DeclineBudget;
 #[doc(hidden)]
 pub use decline::DeclineCauses;
@@ -28,6 +31,7 @@ pub use decline::DeclineCauses;
 pub use diagnosis::{CauseFinding, Diagnosis, NOTABLE, Remedy, StreamWarning};
 #[doc(hidden)]
 pub use failures::{RunFailure, StoppingLimit};
+pub(crate) use removal::{KnownTeam, parameter_causes};
 pub(crate) use robustness::robustness;
 #[doc(hidden)]
 pub use robustness::{CLEAR_LOSS, ComparedTime, Robustness, WeakPoint};
@@ -43,3 +47,4 @@ pub use subject::{JobOutline, Subject};
 pub use switches::Cause;
 #[doc(hidden)]
 pub use trial::{PairedEffect, RemedyGoal};
+pub(crate) use trial::{Trial, TrialRun};

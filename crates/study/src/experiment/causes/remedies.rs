@@ -91,6 +91,9 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
         ("message_loss", _) => to_strings(&["network.delivery=exactly_once"]),
         ("lead", _) => to_strings(&["architecture=lead_dynamic", leaderless]),
         ("messages", RemedyGoal::Completion) => to_strings(&["network.order=causal"]),
+        ("messages", RemedyGoal::Time | RemedyGoal::Cost) if team.scenario.architecture_name == "self_claim" => {
+            to_strings(&["architecture.self_claim.announce=nobody"])
+        }
         ("messages" | "consensus", RemedyGoal::Time | RemedyGoal::Cost) => to_strings(&[leaderless]),
         ("assignment", _) => to_strings(&["architecture=work_stealing", leaderless]),
         ("late_claims", _) => to_strings(&["architecture.self_claim.claims=at_decision"]),

@@ -15,12 +15,10 @@
 //! runs are the runs that a diagnosis may add to those of the sweep (see `Subject::spare_runs`).
 
 use crate::engine::{OrderBy, Samplers, SortedMap};
-use crate::experiment::WorkBounds;
 use crate::experiment::causes::ideal::graph_parts;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
-use crate::experiment::sweep::baseline_settings;
 use crate::scaling::Interval;
 use crate::scaling::stats::paired_difference;
 
@@ -62,9 +60,6 @@ const MAX_NAMED_LOSSES: usize = 3;
 const NOTABLE_GAIN_OF_LAW: f64 = 2.0 * NOTABLE_SHARE_OF_LAW;
 /// A named gain must also be at least this share of the largest gain.
 const NOTABLE_SHARE_OF_LARGEST_GAIN: f64 = 0.5;
-/// A shared limit is a ceiling if, as the only cause, it reduces the speedup to less than this share. Queueing for a
-/// resource is significant if the time without the queue is less than this share of the time with the queue.
-const CAPPING_SHARE: f64 = 0.9;
 /// The most random jobs that are drawn to estimate a property of the task graph.
 const MOST_JOB_DRAWS: u64 = SCREENING_RUNS;
 /// A fixed assignment gets a part only if it costs more than this share of the speedup.
@@ -129,8 +124,6 @@ pub struct CauseEffect {
     pub cause: Cause,
     /// The share by which the speedup rises if only this cause is switched off.
     pub gain: Interval,
-    /// For a shared limit that caps the speedup, the speedup that it allows a team with no other losses.
-    pub allows: Option<f64>,
 }
 
 impl StackSize {
@@ -343,12 +336,7 @@ impl StackStudy {
         if serves_requests || !largest.can_afford(&team, MIN_AFFORDABLE_RUNS) {
             return None;
         }
-        let settings = baseline_settings(&largest.file.baseline());
-        let mut baseline_trial =
-            largest.with(&settings.iter().map(|(path, value)| (*path, value)).collect::<Vec<_>>())?;
-        // The laws are about the time of the whole job, also if tasks arrive during it.
-        baseline_trial.has_arrivals = false;
-        baseline_trial.baseline_member = Some(0);
+        let mut baseline_trial = largest.baseline()?;
 
         let samplers = Samplers::default();
         let first_runs = [team.run(0..1, &samplers), baseline_trial.run(0..1, &samplers)].concat();
@@ -386,17 +374,11 @@ impl StackStudy {
     }
 
     /// Prepares a team for comparison with the baseline.
-    fn variants_of(&self, mut trial: Trial) -> TeamVariants {
+    fn variants_of(&self, trial: Trial) -> TeamVariants {
         let alone = &self.baseline.trial;
-        let profile = &alone.scenario.team[0].profile;
-        trial.has_arrivals = false;
-        trial.baseline_member = trial.scenario.team.iter().position(|agent| agent.profile == *profile);
+        let mut trial = trial.measured_against(alone);
         trial.limit_calls(&self.first_runs);
-
-        // If the two jobs differ and are drawn at random, the ratio of their work is taken over several draws.
-        let is_same_job = trial.scenario.graph.len() == alone.scenario.graph.len();
-        let draws = if is_same_job || trial.scenario.graphs.is_none() { 1 } else { MOST_JOB_DRAWS };
-        TeamVariants { work_ratio: work_of(&trial, draws) / work_of(alone, draws), trial, runs: SortedMap::new() }
+        TeamVariants { work_ratio: trial.work_ratio(alone, MOST_JOB_DRAWS), trial, runs: SortedMap::new() }
     }
 
     /// Returns the indices `on`, and the index of a fixed assignment if the team has one.
@@ -536,29 +518,7 @@ impl StackStudy {
         let relative_noise = paired_difference(complete_pairs).map_or(f64::INFINITY, |change| change.half_width);
 
         let cause = self.causes[chosen[bit]].clone();
-        let with_only_this = speedups[1 << bit];
-        let is_cap = cause.is_shared_limit()
-            && with_only_this < CAPPING_SHARE * speedups[0]
-            && self.lacks_capacity(team, chosen[bit], runs);
-        let allows = is_cap.then_some(with_only_this);
-        CauseEffect { cause, gain: Interval { estimate: ratio - 1.0, half_width: ratio * relative_noise }, allows }
-    }
-
-    /// Returns false for a resource that slows the team only by its service time. Agents hardly queue for it, so it is
-    /// an overhead and not a ceiling.
-    fn lacks_capacity(&self, team: &mut TeamVariants, limit: usize, runs: u64) -> bool {
-        let Some(name) = &self.causes[limit].resource else { return true };
-        let on = self.with_assignment(&[limit]);
-
-        let off = self.causes.iter().enumerate().filter(|(index, _)| !on.contains(index)).map(|(_, cause)| cause);
-        let mut unlimited = without(&team.trial, off);
-        for resource in unlimited.scenario.resources.iter_mut().filter(|resource| resource.name == *name) {
-            resource.capacity = u32::MAX;
-        }
-
-        let Some(without_queue) = mean_time(&unlimited.run(0..runs, &self.samplers)) else { return true };
-        let with_queue = mean_time(team.runs_with(&on, &self.causes, runs, &self.samplers));
-        with_queue.is_none_or(|with_queue| without_queue < CAPPING_SHARE * with_queue)
+        CauseEffect { cause, gain: Interval { estimate: ratio - 1.0, half_width: ratio * relative_noise } }
     }
 
     /// Returns how far each pair of runs moves the speedup from its mean, as a share; `None` where a run does not
@@ -578,11 +538,6 @@ impl StackStudy {
         });
         deviations.collect()
     }
-}
-
-/// Returns the total amount of work in the jobs of the first `draws` replications.
-fn work_of(team: &Trial, draws: u64) -> f64 {
-    (0..draws).map(|replication| WorkBounds::new(&team.scenario.of_replication(replication)).amount).sum()
 }
 
 /// Returns the speedup lost to one cause, averaged over all orders. The bits of an index into `speedups` say which

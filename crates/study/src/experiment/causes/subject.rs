@@ -6,6 +6,7 @@
 
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::Trial;
+use crate::experiment::sweep::baseline_settings;
 use crate::experiment::work_bounds::{PLANNED as MAX_DRAWS, SerialShare};
 use crate::scenario::{Node, ScenarioFile};
 use crate::workload::serial::serial_tasks;
@@ -67,13 +68,16 @@ impl<'a> Subject<'a> {
     /// Returns the team with further settings, or `None` if they make the scenario invalid. The `settings` override
     /// the settings of the point that have the same path.
     pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
-        let is_overridden = |path: &str| settings.iter().any(|(new_path, _)| *new_path == path);
-        let mut merged = self.point.to_vec();
-        merged.retain(|(path, _)| !is_overridden(path));
-        let merged = [merged.as_slice(), settings].concat();
+        Trial::at(self.file, self.point, settings)
+    }
 
-        let scenario = self.file.at(&merged).ok()?;
-        Some(Trial::new(scenario))
+    /// Returns the baseline that the team's speedup is measured against.
+    pub(super) fn baseline(&self) -> Option<Trial> {
+        let settings = baseline_settings(&self.file.baseline());
+        let settings: Vec<_> = settings.iter().map(|(path, value)| (*path, value)).collect();
+        let baseline = self.with(&settings)?;
+        // The laws are about the time of the whole job, also if tasks arrive during it.
+        Some(Trial { has_arrivals: false, baseline_member: Some(0), ..baseline })
     }
 
     /// Describes the team's job. Returns `None` if the scenario is invalid at this point.

@@ -167,6 +167,11 @@ impl Cause {
         Cause { kind, resource: None, is_tuned: false }
     }
 
+    /// Returns the cause with this key, unless it is a shared resource or has no switch.
+    pub(super) fn named(key: &str) -> Option<Cause> {
+        KINDS.iter().find(|kind| kind.key == key).map(Cause::new)
+    }
+
     /// The tasks do not divide evenly among the agents, so some agents idle even without overheads and dependencies.
     /// An example is five equal tasks for four agents. This cause has no switch.
     pub(super) fn whole_tasks() -> Cause {
@@ -187,7 +192,7 @@ impl Cause {
     }
 
     /// Other tasks run beside the serial part, although Amdahl's law assumes that none can. This cause has no switch.
-    pub(super) fn beside_serial() -> Cause {
+    pub(crate) fn beside_serial() -> Cause {
         static KIND: CauseKind = kind("beside_serial", "tasks beside the serial ones", "", |_| ());
         Cause::new(&KIND)
     }
@@ -256,7 +261,7 @@ impl Cause {
     }
 
     /// Returns the cause for a shared resource. Its kind is guessed from the resource's name.
-    fn of_resource(resource: &Resource) -> Cause {
+    pub(super) fn of_resource(resource: &Resource) -> Cause {
         let [cap, merges, review, tests, other] = &RESOURCES;
         let name = resource.name.to_lowercase();
         let has_word = |words: &[&str]| name.split(|c: char| !c.is_alphabetic()).any(|word| words.contains(&word));

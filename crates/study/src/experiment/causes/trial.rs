@@ -1,14 +1,17 @@
-//! Trials: copies of a scenario that a diagnosis can edit and run, to see what an edit changes.
+//! Trials: the one way to change a setting of a scenario and run it again.
 //!
-//! An edited trial runs on the same random numbers as the original, so their runs are compared in pairs.
+//! [`Trial::at`] replaces settings of the file, and the `edit_*` methods change the resolved scenario. A trial runs on
+//! the same random numbers as the sweep and as any other trial of the file, so their runs are compared in pairs.
 
 use std::ops::Range;
 use std::sync::Arc;
 
 use crate::engine::{Samplers, Time};
+use crate::experiment::WorkBounds;
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, Stats};
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
+use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::{AgentModel, GraphSource, Rules, Spec};
 use crate::team::tool_loop::{LoopSettings, ToolLoop};
@@ -21,10 +24,11 @@ const MAX_CALLS_PER_TYPICAL_EVENT: u64 = 20;
 const MAX_CALLS_PER_TASK: u64 = 100;
 /// An attempt of a coding agent counts as this many events.
 const EVENTS_PER_ATTEMPT: u32 = 3;
+
 /// A scenario with its rules in editable form.
 #[derive(Clone)]
-pub(super) struct Trial {
-    pub(super) scenario: Scenario,
+pub(crate) struct Trial {
+    pub(crate) scenario: Scenario,
     pub(super) rules: Rules,
     /// True if requests, or most of the tasks, arrive during the run. Runs are then compared by their response time.
     pub(super) has_arrivals: bool,
@@ -33,27 +37,52 @@ pub(super) struct Trial {
 }
 
 /// The outcome of one run.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct TrialRun {
-    pub(super) is_complete: bool,
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct TrialRun {
+    pub(crate) is_complete: bool,
+    /// The share of the run's requests that were answered, or 1 for a job without requests. It is 0 if the run did not
+    /// complete.
+    pub(crate) finished: f64,
     /// True if a limit stopped it.
     pub(super) is_at_limit: bool,
     /// The quantities that limits apply to: seconds, money, tokens, calls and rounds.
     pub(super) usage: [f64; 5],
     /// The seconds by which runs are compared: a response time if work arrives during the run, or else the makespan.
-    pub(super) time: f64,
+    pub(crate) time: f64,
     makespan: f64,
     /// Dollars, or tokens if they have no price.
     pub(super) cost: f64,
-    pub(super) quality: f64,
+    pub(crate) quality: f64,
     /// Roughly the number of events, which is what the run costs to simulate.
-    pub(super) events: u64,
+    pub(crate) events: u64,
     /// Calls that a rate limit refused. They are not among the `events`, but also take time to simulate.
-    pub(super) refusals: u64,
+    pub(crate) refusals: u64,
+}
+
+impl TrialRun {
+    /// Returns the dollars spent, which are 0 without prices.
+    pub(crate) fn money(&self) -> f64 {
+        let [_seconds, money, ..] = self.usage;
+        money
+    }
+
+    pub(crate) fn tokens(&self) -> f64 {
+        let [_seconds, _money, tokens, ..] = self.usage;
+        tokens
+    }
 }
 
 impl Trial {
-    pub(super) fn new(scenario: Scenario) -> Trial {
+    /// Returns the team at a `point` of the file, with further `settings`. A setting replaces the point's value of the
+    /// same path. Returns `None` if the result is not a valid scenario.
+    pub(crate) fn at(file: &ScenarioFile, point: &[(&str, &Node)], settings: &[(&str, &Node)]) -> Option<Trial> {
+        let is_kept = |(path, _): &(&str, &Node)| settings.iter().all(|(replaced, _)| replaced != path);
+        let values: Vec<(&str, &Node)> =
+            point.iter().copied().filter(is_kept).chain(settings.iter().copied()).collect();
+        file.at(&values).ok().map(Trial::new)
+    }
+
+    pub(crate) fn new(scenario: Scenario) -> Trial {
         let rules = Arc::unwrap_or_clone(Spec::of(&scenario).rules);
         let tasks = scenario.graph.tasks();
         let late_tasks = tasks.iter().filter(|task| task.release > Time::ZERO).count();
@@ -62,6 +91,26 @@ impl Trial {
         let is_workflow = scenario.graph.script().is_some();
         let has_arrivals = if is_workflow { rules.requests.is_some() } else { is_stream };
         Trial { scenario, rules, has_arrivals, baseline_member: None }
+    }
+
+    /// Prepares the team for a comparison of its speedup over `baseline` with a scaling law.
+    pub(super) fn measured_against(self, baseline: &Trial) -> Trial {
+        let profile = &baseline.scenario.team[0].profile;
+        let baseline_member = self.scenario.team.iter().position(|agent| agent.profile == *profile);
+        Trial { has_arrivals: false, baseline_member, ..self }
+    }
+
+    /// Returns the team's amount of work divided by the baseline's. If the two jobs differ and are drawn at random, the
+    /// ratio is taken over the first `draws` replications.
+    pub(super) fn work_ratio(&self, baseline: &Trial, draws: u64) -> f64 {
+        let is_same_job = self.scenario.graph.len() == baseline.scenario.graph.len();
+        let draws = if is_same_job || self.scenario.graphs.is_none() { 1 } else { draws };
+        self.work(draws) / baseline.work(draws)
+    }
+
+    /// Returns the total amount of work in the jobs of the first `draws` replications.
+    fn work(&self, draws: u64) -> f64 {
+        (0..draws).map(|replication| WorkBounds::new(&self.scenario.of_replication(replication)).amount).sum()
     }
 
     /// Returns true if an edit has changed anything since this was a copy of `original`.
@@ -78,6 +127,22 @@ impl Trial {
             && edited.resources == former.resources
             && self.rules == original.rules;
         !is_unchanged
+    }
+
+    /// Returns true if both trials have the same team, work and rules. The architectures are not compared.
+    pub(crate) fn has_settings_of(&self, other: &Trial) -> bool {
+        let (ours, theirs) = (&self.scenario, &other.scenario);
+        let has_same_team = ours.team.len() == theirs.team.len()
+            && ours.team.iter().zip(&theirs.team).all(|(a, b)| a.profile == b.profile && a.skills == b.skills);
+        let has_same_work = ours.graph.tasks() == theirs.graph.tasks() && ours.graph.script() == theirs.graph.script();
+
+        has_same_team
+            && has_same_work
+            && ours.pacing == theirs.pacing
+            && ours.consistency == theirs.consistency
+            && ours.dependency_check == theirs.dependency_check
+            && ours.resources == theirs.resources
+            && self.rules == other.rules
     }
 
     pub(super) fn is_workflow(&self) -> bool {
@@ -161,14 +226,23 @@ impl Trial {
         self.scenario.limits.calls = self.scenario.limits.calls.min(max_calls);
     }
 
-    pub(super) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<TrialRun> {
+    pub(crate) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<TrialRun> {
+        let has_prices = self.has_prices();
+        self.measure(replications, samplers, |run| self.summarize_run(run, has_prices))
+    }
+
+    /// Simulates some replications, and applies `read` to the metrics of each.
+    pub(crate) fn measure<T>(
+        &self,
+        replications: Range<u64>,
+        samplers: &Samplers,
+        read: impl Fn(&Metrics) -> T,
+    ) -> Vec<T> {
         let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
         let mut stats = Stats::new(spec.team_prices());
-        let has_prices = self.has_prices();
         let never_stop = || false;
-        let mut measure = |simulator: &mut Simulator<'_>, replication| {
-            self.summarize_run(&simulator.measure(replication, &mut stats, &never_stop), has_prices)
-        };
+        let mut measure =
+            |simulator: &mut Simulator<'_>, replication| read(&simulator.measure(replication, &mut stats, &never_stop));
 
         let mut simulator = Simulator::compile(spec.clone(), samplers);
         let mut graph = Arc::clone(spec.graph);
@@ -208,8 +282,12 @@ impl Trial {
             run.llm_calls
         };
         let tokens = (run.input_tokens + run.output_tokens) as f64;
+        let is_complete = run.ending == Ending::Completed;
+        let requests = f64::from(run.incidents.added(AddedFigure::Requests)).max(1.0);
+        let answered_share = 1.0 - f64::from(run.incidents.added(AddedFigure::FailedRequests)) / requests;
         TrialRun {
-            is_complete: run.ending == Ending::Completed,
+            is_complete,
+            finished: if is_complete { answered_share } else { 0.0 },
             is_at_limit: run.ending == Ending::OutOfTime,
             usage: [run.makespan.as_secs(), run.cost, tokens, run.llm_calls.into(), run.rounds.into()],
             time: self.compared_seconds(run),

@@ -5,16 +5,14 @@
 use std::cell::OnceCell;
 use std::ops::Range;
 
-use crate::engine::{Digest, Samplers};
-use crate::experiment::Replications;
+use crate::engine::Samplers;
+use crate::experiment::causes::Trial;
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
-use crate::experiment::scenario_notes::question::{Question, scenario_at};
+use crate::experiment::scenario_notes::question::{Question, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
 use crate::problem::Note;
 use crate::record::Metrics;
 use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
-use crate::simulation::Scenario;
-use crate::spec::Spec;
 
 /// Keys that describe or judge runs and do not change them, separated by spaces. `limits` is among them, because a
 /// trial run without limits might take very long.
@@ -84,7 +82,8 @@ fn replacing_key<'a>(question: &'a Question, path: &str) -> Option<&'a str> {
 pub(super) fn notes(question: &Question, known: &[Note]) -> Vec<Note> {
     let file = &question.file;
     let runs = TrialRuns::new(question, None);
-    let Some(first_scenario) = runs.points.first().and_then(|point| point.scenario(question)) else {
+    let Some(Trial { scenario: first_scenario, .. }) = runs.points.first().and_then(|point| point.trial(question))
+    else {
         return Vec::new();
     };
 
@@ -204,7 +203,7 @@ struct TrialRuns<'a> {
 struct PointRuns {
     /// The index of the point in the question.
     index: usize,
-    scenario: OnceCell<Option<Scenario>>,
+    trial: OnceCell<Option<Trial>>,
     first: OnceCell<Vec<Metrics>>,
     later: OnceCell<Vec<Metrics>>,
 }
@@ -212,17 +211,21 @@ struct PointRuns {
 /// A point with its scenario in the original file and in the changed file.
 struct ComparedPoint<'a> {
     runs: &'a PointRuns,
-    original: &'a Scenario,
-    changed: Scenario,
+    original: &'a Trial,
+    changed: Trial,
 }
 
 impl PointRuns {
     fn new(index: usize) -> PointRuns {
-        PointRuns { index, scenario: OnceCell::new(), first: OnceCell::new(), later: OnceCell::new() }
+        PointRuns { index, trial: OnceCell::new(), first: OnceCell::new(), later: OnceCell::new() }
     }
 
-    fn scenario(&self, question: &Question) -> Option<&Scenario> {
-        self.scenario.get_or_init(|| scenario_at(&question.file, &question.points[self.index])).as_ref()
+    fn trial(&self, question: &Question) -> Option<&Trial> {
+        self.trial.get_or_init(|| self.trial_in(&question.file, question)).as_ref()
+    }
+
+    fn trial_in(&self, file: &ScenarioFile, question: &Question) -> Option<Trial> {
+        Trial::at(file, &borrowed(&question.points[self.index]), &[])
     }
 }
 
@@ -234,9 +237,9 @@ impl<'a> TrialRuns<'a> {
 
     /// Returns true if another file resolves to the same settings at the first point.
     fn has_same_settings(&self, other: &ScenarioFile) -> bool {
-        let original = self.points[0].scenario(self.question);
-        let changed = scenario_at(other, &self.question.points[0]);
-        matches!((original, changed), (Some(original), Some(changed)) if have_same_settings(original, &changed))
+        let original = self.points[0].trial(self.question);
+        let changed = self.points[0].trial_in(other, self.question);
+        matches!((original, changed), (Some(original), Some(changed)) if original.has_settings_of(&changed))
     }
 
     /// Compares the runs with the runs of `changed_file`. Returns the number of compared runs if all are identical.
@@ -258,15 +261,17 @@ impl<'a> TrialRuns<'a> {
         let mut tasks = 0;
 
         for point in &self.points {
-            let original = point.scenario(self.question);
-            let changed = scenario_at(changed_file, &self.question.points[point.index]);
+            let original = point.trial(self.question);
+            let changed = point.trial_in(changed_file, self.question);
             let (original, changed) = match (original, changed) {
-                (Some(original), Some(changed)) if original.graph.len() == changed.graph.len() => (original, changed),
+                (Some(original), Some(changed)) if original.scenario.graph.len() == changed.scenario.graph.len() => {
+                    (original, changed)
+                }
                 (None, None) => continue,
                 _ => return None,
             };
 
-            tasks += original.graph.len();
+            tasks += original.scenario.graph.len();
             if tasks > MAX_TASKS {
                 // The untested points may still differ.
                 return None;
@@ -282,7 +287,7 @@ impl<'a> TrialRuns<'a> {
     /// Compares further runs of the first points, which are the question's sample. Returns the number of these runs,
     /// or `None` if any differs.
     fn compare_later_runs(&self, points: &[ComparedPoint<'_>]) -> Option<usize> {
-        let tasks: usize = points.iter().map(|point| point.original.graph.len()).sum();
+        let tasks: usize = points.iter().map(|point| point.original.scenario.graph.len()).sum();
         let affordable_runs = (MAX_TASKS / tasks.max(1)).min(MAX_RUNS);
         let later_runs = 1..affordable_runs as u64;
 
@@ -301,32 +306,11 @@ impl<'a> TrialRuns<'a> {
     fn are_same(
         &self,
         cache: &OnceCell<Vec<Metrics>>,
-        original: &Scenario,
-        changed: &Scenario,
+        original: &Trial,
+        changed: &Trial,
         replications: Range<u64>,
     ) -> bool {
-        let original_runs = cache.get_or_init(|| self.simulate(original, replications.clone()));
-        *original_runs == self.simulate(changed, replications)
+        let original_runs = cache.get_or_init(|| original.measure(replications.clone(), &self.samplers, |run| *run));
+        *original_runs == changed.measure(replications, &self.samplers, |run| *run)
     }
-
-    fn simulate(&self, scenario: &Scenario, replications: Range<u64>) -> Vec<Metrics> {
-        let mut runs = Vec::new();
-        Replications::run_on(scenario, replications, &self.samplers, Digest::default(), |run| runs.push(*run));
-        runs
-    }
-}
-
-/// Compares everything that the tried keys can change.
-fn have_same_settings(one: &Scenario, other: &Scenario) -> bool {
-    let same_team = one.team.len() == other.team.len()
-        && one.team.iter().zip(&other.team).all(|(a, b)| a.profile == b.profile && a.skills == b.skills);
-    let same_work = one.graph.tasks() == other.graph.tasks() && one.graph.script() == other.graph.script();
-
-    same_team
-        && same_work
-        && one.pacing == other.pacing
-        && one.consistency == other.consistency
-        && one.dependency_check == other.dependency_check
-        && one.resources == other.resources
-        && Spec::of(one).rules == Spec::of(other).rules
 }

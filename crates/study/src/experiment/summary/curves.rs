@@ -1,26 +1,22 @@
-//! The record of one curve of a sweep: its shape, its fitted law, and whether each law predicts it. Every statement
-//! about the laws in a report is derived from these records.
-//!
-//! Amdahl's and Gustafson's laws predict from the serial share of the task graph, before any run. Gunther's law is
-//! fitted to the teams up to half the largest size, and predicts the larger ones.
+//! The record of one curve of a sweep: its shape, and the law that describes it best. The tests of the laws are copied
+//! from the curve's verdict, so that they can be counted over many curves.
 
 use crate::engine::OrderBy;
 use crate::experiment::batches::WeighedFigure;
 use crate::experiment::summary::points::PointStore;
+use crate::experiment::summary::verdict::{GuntherPrediction, Verdicts};
 use crate::experiment::sweep::law_fits::{TimeScatter, judge, sample_of};
 use crate::scaling::bounds;
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement};
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::stats;
-use crate::scaling::{Interval, Law, Point, Shape, fit, law, usl};
+use crate::scaling::{Interval, Law, Shape};
 
 /// Largest relative error of a prediction that holds.
 #[doc(hidden)]
 pub const HOLDS_WITHIN: f64 = 0.10;
 /// A team counts as about as far below the law as the worst team if its shortfall exceeds this share of the worst.
 const SIMILAR_SHORTFALL: f64 = 0.85;
-/// Fewest team sizes to which Gunther's three parameters are fitted.
-const MIN_GUNTHER_SIZES: usize = 4;
 
 /// Whether a law predicts a curve within [`HOLDS_WITHIN`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,49 +70,6 @@ impl LawTest {
     /// Returns the largest error, which is negative if the speedup is below the prediction.
     pub fn error(&self) -> f64 {
         if self.below > self.above { -self.below } else { self.above }
-    }
-}
-
-/// Gunther's law as fitted to the smaller teams of a curve.
-#[derive(Clone, Copy)]
-#[doc(hidden)]
-pub struct GuntherFit {
-    /// The throughput of one worker.
-    lambda: f64,
-    /// The coefficient of contention.
-    pub(crate) sigma: f64,
-    /// The coefficient of coherency, the cost of keeping pairs of workers in step.
-    pub(crate) kappa: f64,
-    /// The largest team size to which the law was fitted.
-    pub(crate) up_to: u32,
-    /// How well the law predicts the larger teams.
-    pub test: LawTest,
-}
-
-impl GuntherFit {
-    /// Fits the law to the teams up to half the largest size, and tests it on the larger teams. Returns `None` if there
-    /// are too few sizes or the fit fails.
-    fn new(sizes: &[SizeResult], has_lead: bool) -> Option<GuntherFit> {
-        let largest = sizes.last()?.agents;
-        let leads = u32::from(has_lead);
-        // The law counts workers, so skip a team that consists of its lead alone.
-        let sizes = &sizes[sizes.partition_point(|size| size.agents <= leads)..];
-        let (smaller, larger) = sizes.split_at(sizes.partition_point(|size| 2 * size.agents <= largest));
-        if smaller.len() < MIN_GUNTHER_SIZES {
-            return None;
-        }
-        let up_to = smaller.last()?.agents;
-
-        let workers = |size: &SizeResult| f64::from(size.agents - leads);
-        let points: Vec<Point> = smaller.iter().map(|size| Point::new(workers(size), size.speedup.estimate)).collect();
-        let fit = fit::fit(law("usl")?, &points).ok()?;
-        let test = LawTest::new(larger.iter().map(|size| (size.agents, size.speedup, fit.throughput(workers(size)))))?;
-        let [sigma, kappa] = fit.shape();
-        Some(GuntherFit { lambda: fit.lambda(), sigma, kappa, up_to, test })
-    }
-
-    pub(super) fn speedup(&self, workers: f64) -> f64 {
-        usl::throughput(self.lambda, self.sigma, self.kappa, workers)
     }
 }
 
@@ -174,12 +127,18 @@ pub struct CurveRecord {
     pub dependency_limit: Option<DependencyLimit>,
     /// True if some team ran only once, so that its noise is unknown.
     pub has_single_runs: bool,
-    pub gunther: Option<GuntherFit>,
+    pub gunther: Option<GuntherPrediction>,
 }
 
 impl CurveRecord {
     /// Judges the points of a curve, all of which have a speedup.
-    pub(super) fn new(store: &PointStore, curve: &[usize], axes: &[usize], has_lead: bool) -> CurveRecord {
+    pub(super) fn new(
+        store: &PointStore,
+        curve: &[usize],
+        axes: &[usize],
+        has_lead: bool,
+        verdicts: &Verdicts,
+    ) -> CurveRecord {
         let groups = by_size(store, curve);
         let sizes: Vec<SizeResult> = groups.iter().map(|points| SizeResult::new(store, points)).collect();
         let last_point = groups[groups.len() - 1][0];
@@ -192,7 +151,12 @@ impl CurveRecord {
         let Judgement { shape, trend, fit, is_close, counts_workers, .. } =
             judge(&sample, CurveKind { may_grow: largest_point.is_scaled, has_lead }, &speedups, &noise);
 
-        let serial = LawTest::new(sizes.iter().filter_map(|size| Some((size.agents, size.speedup, size.predicted?))));
+        // Streams and sampled points have no verdict.
+        let verdict = verdicts.of_row(last_point);
+        let serial = match verdict {
+            Some(verdict) => verdict.serial,
+            None => LawTest::new(sizes.iter().filter_map(|size| Some((size.agents, size.speedup, size.predicted?)))),
+        };
         let has_single_runs = sizes.iter().any(|size| size.scatter.runs < 2);
         let worst_size = size_with_worst_shortfall(&sizes, serial);
 
@@ -212,7 +176,7 @@ impl CurveRecord {
             worst_point: worst_size.map(|size| groups[size][0]),
             dependency_limit: dependency_limit(store, curve, largest, largest_point.work_span),
             has_single_runs,
-            gunther: if store.is_sampled { None } else { GuntherFit::new(&sizes, has_lead) },
+            gunther: verdict.and_then(|verdict| verdict.prediction),
         }
     }
 }

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use crate::engine::{OrderBy, SortedMap};
-use crate::experiment::advice::Criterion;
+use crate::experiment::advice::{Criterion, Focus};
 use crate::experiment::causes::{StackSize, SweepSource};
 use crate::experiment::summary::best_teams::BestTeams;
 use crate::experiment::summary::curves::{HOLDS_WITHIN, by_size};
@@ -43,6 +43,8 @@ pub struct Highlights {
     pub laws: Vec<LawCurves>,
     /// True if the times in the advice are corrected by recordings of real teams. The curves are never corrected.
     pub has_corrections: bool,
+    /// False for a workflow or a recording, whose curves get no speedup stacks.
+    pub has_stacks: bool,
     source: SweepSource,
     /// The paths of the sweep's axes.
     axes: Vec<String>,
@@ -57,12 +59,8 @@ pub struct LawCurves {
     pub typical: Arc<ShownCurve>,
     /// Like `typical`, but with the lowest and the highest parallel fraction, where these differ from the typical one.
     pub other_fractions: Vec<Arc<ShownCurve>>,
-    /// Of the curves with the typical parallel fraction, the one whose largest team is fastest after allowing for
-    /// noise.
+    /// The curve with the highest speedup at any size, after allowing for noise.
     pub best: Arc<ShownCurve>,
-    /// The highest mean speedup of any largest team among the candidates for `best`. It may belong to another curve
-    /// than `best`, if that curve lost because its mean is noisy.
-    pub highest: f64,
     /// The team that most clearly beats the law, given as its curve and its index in the curve's `teams`.
     pub excess: Option<(Arc<ShownCurve>, usize)>,
     /// A curve on which more agents are slower, and the size of its fastest team.
@@ -72,12 +70,22 @@ pub struct LawCurves {
 }
 
 impl Highlights {
-    pub(super) fn new(store: &PointStore, laws: Vec<LawCurves>, has_corrections: bool) -> Highlights {
-        Highlights { laws, has_corrections, source: store.source.clone(), axes: store.paths.clone() }
+    pub(super) fn new(store: &PointStore, laws: Vec<LawCurves>, focus: &Focus) -> Highlights {
+        Highlights {
+            has_stacks: focus.subject.is_teams() && !laws.is_empty(),
+            laws,
+            has_corrections: focus.has_corrections(),
+            source: store.source.clone(),
+            axes: store.paths.clone(),
+        }
     }
 
     /// Returns the curves that get a speedup stack, without duplicates. The typical curves come first.
     pub fn stacked(&self) -> Vec<&ShownCurve> {
+        if !self.has_stacks {
+            return Vec::new();
+        }
+
         let mut curves: Vec<&ShownCurve> = self.laws.iter().map(|law| &*law.typical).collect();
         for law in &self.laws {
             let falling = law.falling.iter().map(|(curve, _)| curve);
@@ -112,14 +120,6 @@ struct TeamAboveLaw {
     team: usize,
     /// The lower end of the speedup's interval, divided by the law's prediction.
     ratio: f64,
-}
-
-/// The curves that are picked by their parallel fraction, as indices into `CurvePicker::curves`.
-struct FractionPicks {
-    /// The curves with the typical fraction and the typical largest size, the fastest first.
-    like_typical: Vec<usize>,
-    /// The curves with the lowest and the highest fraction, unless that fraction is the typical one.
-    extremes: Vec<usize>,
 }
 
 /// Picks the curves to show, for either fixed or scaled work. Its methods take a curve as an index into `curves`.
@@ -187,9 +187,9 @@ impl<'a> CurvePicker<'a> {
         let by_typicality = self.rank_by_typicality(&by_speedup);
         let typical = *by_typicality.first()?;
 
-        let FractionPicks { like_typical, extremes } = self.pick_by_fraction(typical, &by_speedup, &by_typicality)?;
-        let best = *like_typical.first()?;
-        let highest = self.highest_mean_speedup(&like_typical);
+        let extremes = self.extreme_fractions(typical, &by_typicality);
+        let best =
+            *by_typicality.iter().min_by(|&&a, &&b| self.surest_speedup(b).total_cmp(&self.surest_speedup(a)))?;
         let falling = self.decline_to_show(declines);
         let excess = self.largest_excess();
         let compared = self.curves_to_compare(typical, best, falling.map(|(curve, _)| curve), &by_typicality);
@@ -199,7 +199,6 @@ impl<'a> CurvePicker<'a> {
             typical: self.shown_curve(typical),
             other_fractions: extremes.into_iter().map(|curve| self.shown_curve(curve)).collect(),
             best: self.shown_curve(best),
-            highest,
             excess: excess.map(|TeamAboveLaw { curve, team, .. }| (self.shown_curve(curve), team)),
             falling: falling.map(|(curve, peak)| (self.shown_curve(curve), peak)),
             compared: compared.into_iter().map(|curve| self.shown_curve(curve)).collect(),
@@ -221,28 +220,22 @@ impl<'a> CurvePicker<'a> {
         curves
     }
 
-    /// Finds the curves that share the parallel fraction of the `typical` curve, and the curves that differ most.
-    fn pick_by_fraction(&self, typical: usize, by_speedup: &[usize], by_typicality: &[usize]) -> Option<FractionPicks> {
+    /// Returns the curves with the lowest and the highest parallel fraction, unless that is the `typical` fraction.
+    fn extreme_fractions(&self, typical: usize, by_typicality: &[usize]) -> Vec<usize> {
         let percents: Vec<i64> = (0..self.curves.len()).map(|curve| self.parallel_percent(curve)).collect();
-        let has_typical_fraction = |curve: usize| percents[curve].abs_diff(percents[typical]) <= SAME_FRACTION_PERCENT;
-        let largest_size = |curve: usize| self.store.points[self.last_point(curve)].agents;
-
-        let mut like_typical = by_speedup.to_vec();
-        like_typical.retain(|&curve| has_typical_fraction(curve) && largest_size(curve) == largest_size(typical));
-
         // Unlike `max_by_key`, `min_by_key` keeps the first of equal curves, which is the more typical one.
-        let lowest = *by_typicality.iter().min_by_key(|&&curve| percents[curve])?;
-        let highest = *by_typicality.iter().min_by_key(|&&curve| std::cmp::Reverse(percents[curve]))?;
-        let mut extremes = vec![lowest, highest];
-        extremes.retain(|&curve| !has_typical_fraction(curve));
+        let lowest = by_typicality.iter().min_by_key(|&&curve| percents[curve]);
+        let highest = by_typicality.iter().min_by_key(|&&curve| std::cmp::Reverse(percents[curve]));
 
-        Some(FractionPicks { like_typical, extremes })
+        let extremes = lowest.into_iter().chain(highest).copied();
+        extremes.filter(|&curve| percents[curve].abs_diff(percents[typical]) > SAME_FRACTION_PERCENT).collect()
     }
 
-    /// Returns the highest mean speedup among the largest teams of these curves.
-    fn highest_mean_speedup(&self, curves: &[usize]) -> f64 {
-        let speedups = curves.iter().filter_map(|&curve| self.store.points[self.last_point(curve)].speedup);
-        speedups.map(|speedup| speedup.estimate).fold(0.0, f64::max)
+    /// Returns the highest lower end of an interval on a curve. The highest of many means is probably a lucky one.
+    fn surest_speedup(&self, curve: usize) -> f64 {
+        let finishing =
+            self.curves[curve].iter().map(|&point| &self.store.points[point]).filter(|point| point.finishes());
+        finishing.filter_map(|point| Some(point.speedup?.low())).fold(0.0, f64::max)
     }
 
     /// Returns the curves to draw side by side, without duplicates. `ranked` lists all curves, the most typical first.

@@ -8,16 +8,15 @@ use crate::engine::OrderBy;
 use crate::experiment::causes::Cause;
 use crate::experiment::replication::runner;
 use crate::experiment::summary::best_teams::evenly;
-use crate::experiment::summary::curves::{CurveRecord, GuntherFit, HOLDS_WITHIN, LawTest, by_size};
+use crate::experiment::summary::curves::{CurveRecord, HOLDS_WITHIN, LawTest, by_size};
 use crate::experiment::summary::gap::LawGap;
 use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::verdict::{FEW_CURVES, GuntherPrediction, Verdicts};
 use crate::scaling::amdahl;
 use crate::scaling::shapes::judgement::CurveShape;
 
 /// A curve needs this many team sizes to be compared with the laws.
 const FEWEST_SIZES: usize = 3;
-/// Up to this many curves get a row each.
-const FEW_CURVES: usize = 6;
 /// For each `LawRow`, the gap to the law is studied at no more than this many team sizes.
 const STUDIED_SIZES: usize = 8;
 /// The maximum number of values of a condition by which curves are broken down.
@@ -72,7 +71,7 @@ pub struct CurveAxis {
 }
 
 impl CurveAxis {
-    fn new(store: &PointStore, axis: usize) -> CurveAxis {
+    pub(super) fn new(store: &PointStore, axis: usize) -> CurveAxis {
         CurveAxis {
             path: store.paths[axis].clone(),
             name: store.axes[axis].name.clone(),
@@ -224,7 +223,7 @@ pub struct CurvesAtValue {
 }
 
 /// Compares the curves among `points` with the laws.
-pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
+pub(super) fn rows(store: &PointStore, points: &[usize], verdicts: &Verdicts) -> Vec<LawRow> {
     let with_speedup: Vec<usize> =
         points.iter().copied().filter(|&point| store.points[point].speedup.is_some()).collect();
     if store.varying(&[AxisRole::Size]).is_empty() {
@@ -246,7 +245,7 @@ pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
             if name.is_empty() || !architectures.is_empty() {
                 name.insert(0, store.architecture(curve[0]).to_owned());
             }
-            rows.push(build_row(store, name.join(", "), std::slice::from_ref(curve), &axes));
+            rows.push(build_row(store, name.join(", "), std::slice::from_ref(curve), &axes, verdicts));
         }
         return rows;
     }
@@ -254,18 +253,18 @@ pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
     let architecture_level = |curve: &[usize]| architectures.first().map(|&axis| store.level(curve[0], axis));
     let same_architecture = curves.chunk_by(|a, b| architecture_level(a) == architecture_level(b));
     same_architecture
-        .map(|curves| build_row(store, store.architecture(curves[0][0]).to_owned(), curves, &axes))
+        .map(|curves| build_row(store, store.architecture(curves[0][0]).to_owned(), curves, &axes, verdicts))
         .collect()
 }
 
 /// Builds the row for some curves, each given as a list of points. `axes` are the axes that distinguish curves.
-fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], axes: &[usize]) -> LawRow {
+fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], axes: &[usize], verdicts: &Verdicts) -> LawRow {
     let has_lead = curves[0].iter().any(|&point| store.points[point].has_lead);
-    let records = runner::map(curves, |curve| CurveRecord::new(store, curve, axes, has_lead));
+    let records = runner::map(curves, |curve| CurveRecord::new(store, curve, axes, has_lead, verdicts));
     let close_fit = records[0].fitted.filter(|fit| curves.len() == 1 && fit.is_close);
-    let gunther_fits: Vec<GuntherFit> = records.iter().filter_map(|record| record.gunther).collect();
+    let gunther_fits: Vec<GuntherPrediction> = records.iter().filter_map(|record| record.gunther).collect();
 
-    let mut sizes = figures_by_size(store, curves, &gunther_fits, has_lead);
+    let mut sizes = figures_by_size(store, curves, &gunther_fits);
     if let Some(fit) = close_fit {
         for size in &mut sizes {
             size.fitted = fit.speedup(size.agents);
@@ -297,19 +296,13 @@ fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], axes: &[us
 }
 
 /// Returns the speedups of each team size over all `curves`, by ascending size. `SizeFigures::fitted` is left unset.
-fn figures_by_size(
-    store: &PointStore,
-    curves: &[Vec<usize>],
-    gunther_fits: &[GuntherFit],
-    has_lead: bool,
-) -> Vec<SizeFigures> {
+fn figures_by_size(store: &PointStore, curves: &[Vec<usize>], gunther_fits: &[GuntherPrediction]) -> Vec<SizeFigures> {
     let groups = by_size(store, &curves.concat());
     let studied_sizes = evenly(groups.len(), STUDIED_SIZES);
 
     let mut sizes = Vec::new();
     for (index, points) in groups.iter().enumerate() {
         let agents = store.points[points[0]].agents;
-        let workers = f64::from(agents - u32::from(has_lead));
         let stored = points.iter().map(|&point| &store.points[point]);
         let speedups = stored.clone().filter_map(|point| Some(point.speedup?.estimate));
         let Some(measured) = ValueRange::of(speedups) else { continue };
@@ -319,7 +312,7 @@ fn figures_by_size(
             agents,
             measured,
             predicted: ValueRange::of(stored.filter_map(|point| point.predicted)),
-            gunther: if workers >= 1.0 { median(gunther_fits.iter().map(|fit| fit.speedup(workers))) } else { None },
+            gunther: median(gunther_fits.iter().filter_map(|fit| fit.law.speedup(agents.into()))),
             fitted: None,
             gap: gap.unwrap_or_default(),
         });
@@ -383,7 +376,7 @@ fn curves_at(
     level: usize,
 ) -> CurvesAtValue {
     let matching = records.iter().filter(|record| store.level(record.last_point, axis) == level);
-    let gunther_fits: Vec<GuntherFit> = matching.clone().filter_map(|record| record.gunther).collect();
+    let gunther_fits: Vec<GuntherPrediction> = matching.clone().filter_map(|record| record.gunther).collect();
 
     let first_match = curves.iter().find(|curve| store.level(curve[0], axis) == level);
     let first_curve: &[usize] = first_match.map(Vec::as_slice).unwrap_or_default();
@@ -395,7 +388,7 @@ fn curves_at(
         shapes: count_shapes(matching),
         speedups,
         law: LawLine::new(store, first_curve),
-        sigma: median(gunther_fits.iter().map(|fit| fit.sigma)),
-        kappa: median(gunther_fits.iter().map(|fit| fit.kappa)),
+        sigma: median(gunther_fits.iter().map(|fit| fit.law.sigma)),
+        kappa: median(gunther_fits.iter().map(|fit| fit.law.kappa)),
     }
 }

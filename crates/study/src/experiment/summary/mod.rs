@@ -40,6 +40,8 @@ mod repeats;
 pub mod rests_on;
 #[doc(hidden)]
 pub mod shown_curve;
+#[doc(hidden)]
+pub mod verdict;
 
 use std::sync::OnceLock;
 
@@ -47,16 +49,17 @@ use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::stats;
-use best_teams::{BestTeams, evenly};
+use best_teams::BestTeams;
 use declines::Declines;
 use failing::FailingPoint;
 use highlights::{CurvePicker, Highlights};
 use job::SweepJob;
-use laws::LawRow;
+use laws::{CurveAxis, LawRow};
 use overload::WorstOverload;
 use points::{AxisRole, PointStore};
 use ranking::{ConditionAdvice, Ruling, TeamKind};
 use rests_on::RestsOn;
+use verdict::{LawVerdict, Verdicts};
 
 /// The maximum number of combinations of conditions whose advice is listed one by one.
 const FEW_CONDITIONS: usize = 4;
@@ -96,6 +99,7 @@ pub struct SweepSummary {
     /// Tests that vary the scenario's assumptions, to find those on which the advice of the first part depends.
     pub rests_on: Vec<RestsOn>,
     pub highlights: Highlights,
+    pub verdicts: Verdicts,
     /// The case in which the teams fall furthest behind the arriving work.
     pub overload: Option<WorstOverload>,
     /// True if the points ran only once, but further runs would be the same.
@@ -134,11 +138,7 @@ impl WorkSummary {
 impl SweepSummary {
     /// Summarises the rows of a sweep. A `ruling` overrides the usual choice of the best teams.
     pub fn new(sweep: &SweepResult, focus: &Focus, ruling: Option<&Ruling>) -> SweepSummary {
-        let mut builder = SummaryBuilder::new(sweep, focus, sweep.rows.len());
-        for row in &sweep.rows {
-            builder.add(row, focus);
-        }
-        builder.finish_with(ruling)
+        SummaryBuilder::of_sweep(sweep, focus).finish_with(ruling)
     }
 
     /// Runs all simulations that explain the summary. They cover failing runs, the highlighted curves, declines, the
@@ -148,6 +148,7 @@ impl SweepSummary {
     /// studied for the other team sizes too.
     pub fn study_gaps(&self, every_size: bool) {
         self.study_failures();
+        self.study_verdicts();
         self.highlights.study(self.runs);
         self.declines.study(self.runs);
         for assumption_test in &self.rests_on {
@@ -181,6 +182,63 @@ impl SweepSummary {
         if let Some(failing) = &self.failing {
             failing.study(&self.store, self.runs);
         }
+    }
+
+    /// Finds the largest loss of each curve that a report shows, and the causes of Gunther's parameters.
+    pub fn study_verdicts(&self) {
+        let shown = self.shown_verdicts();
+        for verdict in &shown {
+            verdict.study(&self.store, self.runs / shown.len() as u64);
+        }
+    }
+
+    /// Returns the verdicts on all curves if they are few. Otherwise it returns those on the best, the typical and a
+    /// falling curve of each kind of work.
+    pub fn shown_verdicts(&self) -> Vec<&LawVerdict> {
+        if self.verdicts.are_few() {
+            return self.verdicts.judged().collect();
+        }
+
+        let mut shown: Vec<&LawVerdict> = Vec::new();
+        for law in &self.highlights.laws {
+            for curve in [&law.best, &law.typical].into_iter().chain(law.falling.iter().map(|(curve, _)| curve)) {
+                let verdict = self.verdicts.of_row(curve.largest().point);
+                shown.extend(verdict.filter(|new| new.teams.len() > 1 && shown.iter().all(|old| old.id != new.id)));
+            }
+        }
+        shown
+    }
+
+    /// Returns the axes that distinguish the curves of one kind of work.
+    pub fn curve_axes(&self) -> Vec<CurveAxis> {
+        self.store.curve_axes().into_iter().map(|axis| CurveAxis::new(&self.store, axis)).collect()
+    }
+
+    /// Returns the value of a row on each of the `curve_axes`.
+    pub fn curve_values(&self, row: usize) -> Vec<&str> {
+        self.store.curve_axes().into_iter().map(|axis| self.store.value(row, axis)).collect()
+    }
+
+    /// Returns the architecture of a row, with its parameters only if the name does not identify it.
+    pub fn architecture(&self, row: usize) -> &str {
+        self.store.architecture(row)
+    }
+
+    /// Returns the seconds that the baseline needs for the job of a row.
+    pub fn baseline_seconds(&self, row: usize) -> f64 {
+        self.store.points[row].alone_s
+    }
+
+    /// Returns true if the speedups of some curves are over baselines that take clearly different times.
+    pub fn has_different_baselines(&self) -> bool {
+        let fixed_work = self.verdicts.judged().filter(|verdict| !verdict.is_scaled);
+        let seconds = fixed_work.filter_map(|verdict| Some(self.baseline_seconds(verdict.largest()?.point)));
+        seconds.clone().fold(0.0, f64::max) > (1.0 + curves::HOLDS_WITHIN) * seconds.fold(f64::INFINITY, f64::min)
+    }
+
+    /// Returns the share of a row's runs that finish.
+    pub fn finished_share(&self, row: usize) -> f64 {
+        self.store.points[row].finished_share()
     }
 
     /// Returns the description of the job that the teams work on; `None` if the scenario is not available.
@@ -276,6 +334,14 @@ impl SummaryBuilder {
         SummaryBuilder { store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
     }
 
+    fn of_sweep(sweep: &SweepResult, focus: &Focus) -> SummaryBuilder {
+        let mut builder = SummaryBuilder::new(sweep, focus, sweep.rows.len());
+        for row in &sweep.rows {
+            builder.add(row, focus);
+        }
+        builder
+    }
+
     /// Adds a row. Whether a team is overloaded is read from `group_focus`, so that focus must have been computed from
     /// a group of rows that includes `row`.
     pub fn add(&mut self, row: &PointResult, group_focus: &Focus) {
@@ -290,6 +356,12 @@ impl SummaryBuilder {
         self.finish_with(None)
     }
 
+    /// Judges the curves, without the rest of the summary.
+    pub fn into_verdicts(mut self) -> Verdicts {
+        self.store.arrange();
+        Verdicts::new(&self.store, &self.focus)
+    }
+
     fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
         let SummaryBuilder { mut store, focus, has_overloads, runs, completed, unfinished } = self;
         store.arrange();
@@ -297,7 +369,8 @@ impl SummaryBuilder {
         let is_all_scaled = store.points.iter().all(|point| point.is_scaled);
         let criterion = Criterion::new(&figures, &focus, is_all_scaled);
 
-        let parts = summarize_parts(&store, &criterion, ruling, has_overloads);
+        let verdicts = Verdicts::new(&store, &focus);
+        let parts = summarize_parts(&store, &criterion, ruling, &verdicts, has_overloads);
         let needs_overview = match &parts[..] {
             [] => false,
             [part] => needs_overview(&store, part),
@@ -318,12 +391,14 @@ impl SummaryBuilder {
         let overload = if is_overloaded { WorstOverload::new(&store) } else { None };
 
         let is_stream = focus.time() == TimeMetric::Response;
-        let law_curves = if is_full_team_sweep && !is_stream {
+        let has_verdicts = verdicts.judged().next().is_some();
+        let has_law_curves = if focus.subject.is_teams() { is_full_team_sweep && !is_stream } else { has_verdicts };
+        let law_curves = if has_law_curves {
             pick_law_curves(&store, &parts, &criterion, &declines, needs_overview)
         } else {
             Vec::new()
         };
-        let highlights = Highlights::new(&store, law_curves, focus.has_corrections());
+        let highlights = Highlights::new(&store, law_curves, &focus);
 
         SweepSummary {
             points: store.points.len(),
@@ -341,8 +416,9 @@ impl SummaryBuilder {
             declines,
             rests_on,
             highlights,
+            verdicts,
             overload,
-            is_deterministic: is_deterministic(&store),
+            is_deterministic: store.is_deterministic,
             is_workflow: focus.subject.is_workflow(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
             failing: FailingPoint::new(&store),
@@ -382,13 +458,12 @@ fn summarize_parts(
     store: &PointStore,
     criterion: &Criterion,
     ruling: Option<&Ruling>,
+    verdicts: &Verdicts,
     has_overloads: bool,
 ) -> Vec<WorkSummary> {
     let mut parts = Vec::new();
     for is_scaled in [false, true] {
-        let points: Vec<usize> =
-            (0..store.points.len()).filter(|&point| store.points[point].is_scaled == is_scaled).collect();
-        let points = repeats::without_repeats(store, points);
+        let points = repeats::without_repeats(store, store.of_work(is_scaled));
         if points.is_empty() {
             continue;
         }
@@ -400,7 +475,7 @@ fn summarize_parts(
             has_overloads,
             best: BestTeams::new(store, &points, criterion, ruling),
             noise: stats::mean(relative_half_widths).unwrap_or(0.0),
-            laws: laws::rows(store, &points),
+            laws: laws::rows(store, &points, verdicts),
         });
     }
     parts
@@ -411,15 +486,6 @@ fn largest_team_if_size_varies(store: &PointStore) -> Option<u32> {
     let smallest = sizes.clone().min()?;
     let largest = sizes.max()?;
     (smallest < largest).then_some(largest)
-}
-
-/// Returns true if every point ran only once, and a few sample points turn out to be deterministic.
-fn is_deterministic(store: &PointStore) -> bool {
-    const SAMPLE_POINTS: usize = 3;
-
-    let has_identical_runs = |point: usize| store.inspect(point, |team| Some(team.is_deterministic())).unwrap_or(false);
-    store.points.iter().all(|point| point.runs == 1)
-        && evenly(store.points.len(), SAMPLE_POINTS).into_iter().all(has_identical_runs)
 }
 
 /// Returns true if the points of a part are too many or too varied for one chart and one table of teams.

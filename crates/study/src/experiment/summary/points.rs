@@ -7,14 +7,19 @@ use crate::architecture::ArchitectureLabel;
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
 use crate::experiment::batches::{BatchMeans, WeighedFigure};
-use crate::experiment::causes::{Subject, SweepSource};
+use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::middle_index;
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
+use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
 use crate::scaling::{Interval, amdahl, gustafson};
 
 /// Number of ranges into which the values of a sampled condition are divided.
 const RANGES: usize = 3;
+/// A point whose runs finish less often is not compared with a law, since its mean covers only the lucky runs.
+const MIN_FINISHED_SHARE: f64 = 0.9;
+/// To find out whether single runs are deterministic, this many points are tried.
+const DETERMINISM_PROBES: usize = 3;
 
 /// What an axis varies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +130,12 @@ pub(super) struct StoredPoint {
     pub(super) digest: u64,
     /// The work-span bound: the speedup that the critical path allows any team.
     pub(super) work_span: f64,
+    /// The total work divided by the critical path. It is not a number for one agent.
+    pub(super) parallelism: f64,
+    pub(super) has_tasks_beside_serial: bool,
+    /// The seconds that the baseline needs for this point's job.
+    pub(super) alone_s: f64,
+    pub(super) usage: Usage,
     /// The load of a team that cannot keep up with its stream.
     pub(super) overload: Option<f32>,
     pub(super) scatter: TimeScatter,
@@ -134,6 +145,11 @@ pub(super) struct StoredPoint {
 impl StoredPoint {
     pub(super) fn finished_share(&self) -> f64 {
         f64::from(self.completed) / f64::from(self.runs.max(1))
+    }
+
+    /// Returns true if enough runs finish for the means to be trusted.
+    pub(super) fn finishes(&self) -> bool {
+        self.finished_share() >= MIN_FINISHED_SHARE
     }
 
     fn batches(&self) -> Option<BatchMeans> {
@@ -147,6 +163,8 @@ pub(super) struct PointStore {
     pub(super) points: Vec<StoredPoint>,
     /// True if a condition varies and the points fill at most half of their grid, as in a Latin hypercube.
     pub(super) is_sampled: bool,
+    /// True if the points ran only once, but further runs would be the same.
+    pub(super) is_deterministic: bool,
     pub(super) source: SweepSource,
     /// The level of each point on each axis, point after point.
     levels: Vec<u32>,
@@ -164,6 +182,7 @@ impl PointStore {
             axes: (0..head.axes.len()).map(|index| StoredAxis::new(&head.axes, index)).collect(),
             points: Vec::with_capacity(points),
             is_sampled: false,
+            is_deterministic: false,
             source: focus.source.clone(),
             levels: Vec::with_capacity(points * head.axes.len()),
             paths: head.axes.clone(),
@@ -187,6 +206,8 @@ impl PointStore {
         let has_lead = has_lead(row);
         let law_speedup = predicted_speedup(row, is_scaled, has_lead);
         let law_applies = row.over_one_agent && law_speedup.is_finite();
+        let time = row.metric("makespan_s").map_or(f64::NAN, |time| time.mean);
+        let alone_s = row.speedup.map_or(f64::NAN, |speedup| speedup.estimate * time);
         self.points.push(StoredPoint {
             agents: row.agents,
             is_scaled,
@@ -198,6 +219,10 @@ impl PointStore {
             completed: row.completed as u32,
             digest: row.digest.value(),
             work_span: row.laws.work_span,
+            parallelism: parallelism(row),
+            has_tasks_beside_serial: row.laws.has_tasks_beside_serial(),
+            alone_s,
+            usage: Usage::new(row, alone_s),
             overload: focus.overload(row).map(|load| load as f32),
             scatter: TimeScatter::new(row),
             figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),
@@ -218,6 +243,27 @@ impl PointStore {
                 *level = new_levels[*level as usize];
             }
         }
+        self.is_deterministic = self.points.iter().all(|point| point.runs == 1)
+            && evenly(self.points.len(), DETERMINISM_PROBES).into_iter().all(|point| self.has_identical_runs(point));
+    }
+
+    fn has_identical_runs(&self, point: usize) -> bool {
+        self.inspect(point, |team| Some(team.is_deterministic())).unwrap_or(false)
+    }
+
+    /// Returns false for a single random run, whose noise is unknown.
+    pub(super) fn has_known_noise(&self, point: usize) -> bool {
+        self.points[point].scatter.runs > 1 || self.is_deterministic
+    }
+
+    /// Returns the points with scaled work, or the points with fixed work.
+    pub(super) fn of_work(&self, is_scaled: bool) -> Vec<usize> {
+        (0..self.points.len()).filter(|&point| self.points[point].is_scaled == is_scaled).collect()
+    }
+
+    /// Returns the axes that distinguish the curves of one kind of work, the architecture first.
+    pub(super) fn curve_axes(&self) -> Vec<usize> {
+        [self.varying(&[AxisRole::Architecture]), self.varying(&[AxisRole::Choice, AxisRole::Condition])].concat()
     }
 
     /// Returns the axes with these roles that have several values.
@@ -321,6 +367,12 @@ fn predicted_speedup(row: &PointResult, is_scaled: bool, has_lead: bool) -> f64 
     } else {
         amdahl::speedup(amdahl::parallel_fraction(row.laws.amdahl, n), workers)
     }
+}
+
+/// Returns T1/Tinf, which the greedy bound of a row implies: that bound is 1 / (1/n + (1 - 1/n) Tinf/T1).
+fn parallelism(row: &PointResult) -> f64 {
+    let share_of_one = 1.0 / f64::from(row.agents);
+    (1.0 - share_of_one) / (1.0 / row.laws.greedy - share_of_one)
 }
 
 /// Rounds a sampled value to about two digits, and keeps its unit.

@@ -10,10 +10,7 @@ use crate::experiment::causes::{SpeedupStack, StackPoint, StackSize, SweepSource
 use crate::experiment::summary::curves::HOLDS_WITHIN;
 use crate::experiment::summary::laws::LawLine;
 use crate::experiment::summary::points::{AxisRole, PointStore};
-use crate::scaling::{Interval, Point, fit, law, usl};
-
-/// Fewest team sizes to which Gunther's three parameters are fitted.
-const FITTED_SIZES: usize = 4;
+use crate::scaling::Interval;
 
 /// Teams that differ only in size.
 #[doc(hidden)]
@@ -29,7 +26,6 @@ pub struct ShownCurve {
     pub parallel_fraction: f64,
     /// Ascending in size, and never empty.
     pub teams: Vec<ShownTeam>,
-    pub gunther: Option<GuntherCurve>,
     /// For each team, its value on each axis of the sweep.
     pub(super) labels: Vec<Vec<String>>,
     stack: OnceLock<Option<SpeedupStack>>,
@@ -77,39 +73,6 @@ impl ShownTeam {
     }
 }
 
-/// Gunther's law as fitted to all sizes of a curve.
-#[derive(Clone, Copy)]
-#[doc(hidden)]
-pub struct GuntherCurve {
-    lambda: f64,
-    pub sigma: f64,
-    pub kappa: f64,
-    /// The agents that do no tasks.
-    pub leads: u32,
-    /// The largest error, as a share of the speedup.
-    pub error: f64,
-}
-
-impl GuntherCurve {
-    fn new(teams: &[ShownTeam], leads: u32) -> Option<GuntherCurve> {
-        let teams = &teams[teams.partition_point(|team| team.agents <= leads)..];
-        if teams.len() < FITTED_SIZES {
-            return None;
-        }
-
-        let workers = |team: &ShownTeam| f64::from(team.agents - leads);
-        let points: Vec<Point> = teams.iter().map(|team| Point::new(workers(team), team.speedup.estimate)).collect();
-        let fit = fit::fit(law("usl")?, &points).ok()?;
-        let errors = teams.iter().map(|team| (fit.throughput(workers(team)) / team.speedup.estimate - 1.0).abs());
-        let [sigma, kappa] = fit.shape();
-        Some(GuntherCurve { lambda: fit.lambda(), sigma, kappa, leads, error: errors.fold(0.0, f64::max) })
-    }
-
-    pub fn speedup(&self, agents: f64) -> f64 {
-        usl::throughput(self.lambda, self.sigma, self.kappa, agents - f64::from(self.leads))
-    }
-}
-
 impl ShownCurve {
     /// `points` ascend in size, and all have a speedup and a prediction.
     pub(super) fn new(
@@ -136,7 +99,6 @@ impl ShownCurve {
                 .map(|&axis| (store.paths[axis].clone(), store.value(last, axis).to_owned()))
                 .collect(),
             parallel_fraction: LawLine::new(store, points).map_or(f64::NAN, |line| line.parallel_fraction),
-            gunther: GuntherCurve::new(&teams, u32::from(has_lead)),
             teams,
             labels: points.iter().map(|&point| store.labels(point)).collect(),
             stack: OnceLock::new(),
@@ -145,18 +107,6 @@ impl ShownCurve {
 
     pub fn largest(&self) -> &ShownTeam {
         &self.teams[self.teams.len() - 1]
-    }
-
-    /// Returns Gunther's law and the size at which it peaks, if the law fits every speedup closely and peaks between
-    /// the smallest and the largest team. A law with three parameters fits `FITTED_SIZES` speedups too easily, so the
-    /// curve must have more sizes than that.
-    pub fn fitting_gunther(&self) -> Option<(GuntherCurve, u32)> {
-        let fit = self.gunther.filter(|fit| fit.error <= HOLDS_WITHIN && self.teams.len() > FITTED_SIZES)?;
-        let first = self.teams[0].agents.max(fit.leads + 1);
-        let last = self.largest().agents;
-
-        let peak = (first..=last).max_by(|&a, &b| fit.speedup(a.into()).total_cmp(&fit.speedup(b.into())))?;
-        (first < peak && peak < last).then_some((fit, peak))
     }
 
     /// Simulates the stack, on the first call only. `runs`, this curve's share of the sweep's runs, limits the effort.

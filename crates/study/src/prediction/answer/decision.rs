@@ -7,7 +7,7 @@
 //! `brooks optimal`, `brooks forecast` and some tables choose among teams themselves, without a `Decision`.
 
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{Contest, Policy, SweepAdvice, group_rows};
+use crate::experiment::advice::{Contest, Policy, SweepAdvice, group_rows, is_choice};
 use crate::experiment::measured::MeasuredAdvice;
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
@@ -194,14 +194,33 @@ fn advised_teams(sweep: &SweepResult, team_advice: &SweepAdvice, summary: &Sweep
     advised
 }
 
-/// Returns the contests with fixed work, or nothing if they are too many or their points are pooled.
+/// Returns the contests with fixed work, or those with scaled work if there is no other. Returns nothing if they are too many or their points are pooled.
 fn listed_contests(sweep: &SweepResult, team_advice: &SweepAdvice, summary: &SweepSummary) -> Vec<Contest> {
     let is_pooled = summary_may_advise(summary) && summary.is_sampled;
+    if summary.ranks_by_rate() && !is_pooled {
+        return contests_by_rate(sweep, summary);
+    }
     if sweep.scaled || team_advice.groups.len() > MOST_LISTED || is_pooled {
         return Vec::new();
     }
     let fixed_work_groups = team_advice.groups.iter().filter(|(rows, _)| !sweep.is_scaled(&sweep.rows[rows[0]]));
     fixed_work_groups.map(|(rows, choice)| (rows.clone(), choice.map(|choice| choice.team))).collect()
+}
+
+/// Returns the contests of work that grows with the team, in which all sizes compete by their work per hour.
+fn contests_by_rate(sweep: &SweepResult, summary: &SweepSummary) -> Vec<Contest> {
+    let advised = summary.advised();
+    if advised.len() > MOST_LISTED {
+        return Vec::new();
+    }
+
+    let is_condition = |&axis: &usize| !is_agents(&sweep.axes[axis]) && !is_choice(&sweep.axes[axis]);
+    let conditions: Vec<usize> = (0..sweep.axes.len()).filter(is_condition).collect();
+    let contests = group_rows(sweep, &conditions).into_iter().map(|rows| {
+        let winner = advised.iter().map(|advice| advice.point).find(|row| rows.contains(row));
+        (rows, winner)
+    });
+    contests.collect()
 }
 
 /// Returns the advised row if the sweep has exactly one contest.

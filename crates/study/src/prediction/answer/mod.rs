@@ -69,6 +69,17 @@ enum SupportedFindings {
     None,
 }
 
+/// What the curves behind the verdicts rest on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum VerdictBasis {
+    Simulated,
+    /// The simulation rests on a guess about a recording.
+    Guessed,
+    /// Measured speedups are far from the simulated ones.
+    Contradicted,
+}
+
 impl Findings {
     /// Decides on teams of agents.
     pub fn of_teams(sweep: &SweepResult, focus: &Focus) -> Arc<Findings> {
@@ -90,8 +101,9 @@ impl Findings {
             findings.support = SupportedFindings::WithoutLaws;
         }
 
-        // `answer` already holds its diagnosis, so only the failures are left to study.
+        // `answer` already holds its diagnosis, so only the failures and the verdicts are left to study.
         findings.summary.study_failures();
+        findings.summary.study_verdicts();
         findings.row_to_diagnose = answer.focus_row().map(|row| StudiedRow::new(&answer.result, row));
         findings.diagnosis = OnceLock::from(answer.diagnosis.clone());
         Arc::new(findings)
@@ -147,6 +159,16 @@ impl Findings {
         let Some(measured) = &self.measured else { return Vec::new() };
         let rows = &measured.with_added(sweep).rows;
         self.decision.measured.iter().filter_map(|advice| Some((advice.row, &rows[advice.advised_added?]))).collect()
+    }
+
+    /// Returns how far the verdicts on the curves can be trusted; `None` if they must not be shown.
+    pub fn verdict_basis(&self) -> Option<VerdictBasis> {
+        match self.support {
+            SupportedFindings::None => None,
+            SupportedFindings::WithoutLaws => Some(VerdictBasis::Guessed),
+            SupportedFindings::All if self.refuted_rows.is_empty() => Some(VerdictBasis::Simulated),
+            SupportedFindings::All => Some(VerdictBasis::Contradicted),
+        }
     }
 
     /// Lists the single findings that the runs support. Those that need further simulations appear only after `study`.

@@ -63,6 +63,9 @@ pub(super) static ASSERT: Section = Section {
             "",
             "With true, no point may exceed the bound of Amdahl's law; false has no effect.",
         ),
+        key("follows", Expects::Section(&FOLLOWS), "", "What each curve must follow within 10 %."),
+        key("sigma", Expects::Section(&GUNTHER), "", "Bounds of the contention in Gunther's law, for each curve."),
+        key("kappa", Expects::Section(&GUNTHER), "", "Bounds of the coherency cost in Gunther's law, for each curve."),
     ],
     exactly_one: &[
         "peak_agents",
@@ -82,12 +85,37 @@ pub(super) static ASSERT: Section = Section {
         "quality",
         "completion",
         "within_amdahl",
+        "follows",
+        "sigma",
+        "kappa",
     ],
 };
 
 static PEAK_AGENTS: Section = section(
     "Interval of team sizes that must contain the best one.",
     &[ARCHITECTURE, needed("between", Expects::ListOf(&AGENTS), "Least and greatest team size, such as [6, 12].")],
+);
+
+static FOLLOWS: Section = section(
+    "What a curve follows: the first of amdahl or gustafson, limit and gunther that is within 10 %.",
+    &[ARCHITECTURE, needed("one_of", Expects::ListOf(&FOLLOWED), "The verdicts that are accepted.")],
+);
+
+const FOLLOWED: Expects = Expects::OneOf(&[
+    ("amdahl", "Amdahl's law, at every size of a fixed job"),
+    ("gustafson", "Gustafson's law, at every size of a growing job"),
+    ("limit", "the largest team reaches a limit"),
+    ("gunther", "Gunther's law predicts the larger teams from the smaller ones"),
+    ("none", "none of these"),
+]);
+
+static GUNTHER: Section = section(
+    "Bounds of a parameter of Gunther's law, fitted to all sizes. A fit that is over 10 % off violates them.",
+    &[
+        ARCHITECTURE,
+        key("at_least", Expects::Number(0.0, 1.0), "(no bound)", "Lower bound."),
+        key("at_most", Expects::Number(0.0, 1.0), "(no bound)", "Upper bound."),
+    ],
 );
 
 const ARCHITECTURE: Key = key("architecture", Expects::Architecture, "(every one)", "Architecture.");

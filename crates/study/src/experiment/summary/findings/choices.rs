@@ -1,4 +1,5 @@
-//! Finds out whether the organisation matters, by comparing each kind of team at its best size with the fastest kind.
+//! Finds out whether the organisation matters, by comparing each kind of team with the fastest kind: at their best
+//! sizes and, if they are equally fast there, also at every other size.
 //!
 //! A kind of team is an architecture together with the other choices except the size. A condition is one combination of
 //! the values of the axes that describe the job.
@@ -17,6 +18,8 @@ const MOST_INDEPENDENT: f64 = 9.0;
 const SURE_RUNS: u32 = 10;
 /// The most conditions whose rows a finding lists.
 const MOST_LISTED: usize = 100;
+/// A kind that is equally fast at its best size is reported as slower at another size if the gap exceeds this share.
+const LARGE_GAP: f64 = 0.10;
 
 /// Maps each kind of team to its best point under one condition. A kind is given by the indices of its axis values.
 type BestOfKinds = SortedMap<Vec<usize>, usize>;
@@ -37,6 +40,7 @@ pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
     let Some(fastest) = fastest_kind(&delays) else { return Vec::new() };
 
     let mut findings = Vec::new();
+    let mut at_other_sizes = Vec::new();
     for kind in delays.keys().filter(|kind| *kind != fastest) {
         let mut pairs = Vec::new();
         let mut faster_alone_count = 0;
@@ -51,9 +55,55 @@ pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
         }
 
         let is_mostly_faster_alone = 2 * faster_alone_count > pairs.len();
-        findings.extend(compare_pairs(points, &pairs, is_mostly_faster_alone));
+        let at_best_sizes = compare_pairs(points, &pairs, is_mostly_faster_alone);
+        let is_slower_at_best = at_best_sizes.as_ref().is_some_and(|finding| is_slower(&finding.claim));
+        findings.extend(at_best_sizes);
+        if !is_slower_at_best {
+            at_other_sizes.extend(compare_sizes(points, &pairs));
+        }
     }
+    findings.extend(at_other_sizes);
     findings
+}
+
+fn is_slower(claim: &Claim) -> bool {
+    matches!(claim, Claim::Choice(comparison) if comparison.gap == Gap::Higher && !comparison.is_about_cost)
+}
+
+/// Returns the finding that a kind of team is much slower than the fastest kind at some sizes. Each of the `best_pairs`
+/// holds a point of both kinds under one condition.
+fn compare_sizes(points: &Points<'_>, best_pairs: &[[usize; 2]]) -> Option<Finding> {
+    let verdicts = &points.summary.verdicts;
+    let mut pairs_by_size: SortedMap<u32, Vec<[usize; 2]>> = SortedMap::new();
+    for &[point, other] in best_pairs {
+        let fastest = verdicts.of_row(other)?;
+        for team in verdicts.of_row(point)?.teams.iter().filter(|team| team.agents > 1) {
+            if let Some(rival) = fastest.team(team.agents) {
+                pairs_by_size.entry(team.agents).or_default().push([team.point, rival.point]);
+            }
+        }
+    }
+
+    let mut slower = Vec::new();
+    for (agents, pairs) in &pairs_by_size {
+        let gaps: Vec<Interval> = pairs.iter().filter_map(|&[point, other]| points.time_gap(point, other)).collect();
+        if let Some(gap) = average(&gaps).filter(|gap| gap.estimate > LARGE_GAP && Gap::of(*gap) == Gap::Higher) {
+            slower.push((*agents, gap, pairs));
+        }
+    }
+
+    let &(_, largest_gap, pairs) = slower.iter().max_by(|(_, a, _), (_, b, _)| a.estimate.total_cmp(&b.estimate))?;
+    let smallest_gap = slower.iter().map(|(_, gap, _)| gap.estimate).reduce(f64::min)?;
+    let comparison = KindComparison {
+        gap: Gap::Higher,
+        is_about_cost: false,
+        is_money: false,
+        range: (smallest_gap, largest_gap.estimate),
+        is_faster_alone: false,
+        sizes: Some((slower.first()?.0, slower.last()?.0)),
+    };
+    let rows = pairs.iter().take(MOST_LISTED).flatten().copied().collect();
+    Some(Finding { claim: Claim::Choice(comparison), rows, figure: largest_gap.into() })
 }
 
 /// Returns the kind with the least mean delay, as `delays_by_kind` defines it, among the kinds that compete under most
@@ -147,7 +197,7 @@ fn compare_pairs(points: &Points<'_>, pairs: &[[usize; 2]], is_faster_alone: boo
     let estimates = || differences.iter().map(|difference| difference.estimate);
     let range = (estimates().reduce(f64::min)?, estimates().reduce(f64::max)?);
     Some(Finding {
-        claim: Claim::Choice(KindComparison { gap, is_about_cost, is_money, range, is_faster_alone }),
+        claim: Claim::Choice(KindComparison { gap, is_about_cost, is_money, range, is_faster_alone, sizes: None }),
         rows: pairs.iter().take(MOST_LISTED).flatten().copied().collect(),
         figure: average(&differences)?.into(),
     })

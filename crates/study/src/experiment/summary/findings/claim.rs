@@ -102,7 +102,7 @@ pub enum Claim {
     },
     /// A team is faster than the law predicts. The figure is its speedup.
     LawBeaten { law: SerialLaw, predicted: f64, reason: Option<Cause> },
-    /// An upper limit on the speedup of the largest teams of some curves. The figure is the speedup of the first row.
+    /// The upper bounds on the speedup of a team. The figure is its speedup.
     Ceiling(Ceiling),
     /// The largest team of a curve is slower than a smaller team. The rows are the largest team and the fastest team.
     /// The figure is how much longer the largest team takes, as a share.
@@ -167,35 +167,28 @@ impl Claim {
     }
 }
 
-/// The upper limits on the speedup of several teams of one size, and the speedups that the teams reach.
-///
-/// Each team is the largest of its curve, unless `is_dip` is set. "The first team" below is the team in the finding's
-/// first row. If the curve in the report's chart shares this ceiling, the first team comes from that curve.
+/// The upper bounds on the speedup of one team, which is the largest of its curve unless `is_dip` is set.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Ceiling {
     pub law: SerialLaw,
-    /// The highest speedup that the law predicts for any of the teams.
+    /// The speedup that the law predicts.
     pub predicted: f64,
     /// True if `predicted` can be reported as a strict maximum. It cannot if the law is no upper bound for this job,
     /// or if a simulated team exceeds the law.
     pub is_cap: bool,
-    /// True if all these teams have a lead, whom the law does not count.
+    /// False if the job has no serial part, so that the law only repeats the number of workers.
+    pub has_serial_part: bool,
+    /// True if the team has a lead, whom the law does not count.
     pub has_lead: bool,
-    /// True if the finding is about a dip in a curve: this team stays far below its limit, although the largest team of
-    /// the curve reaches its own limit.
+    /// True if the finding is about a dip in a curve: this team stays far below its ceiling, although the largest team
+    /// of the curve reaches its own.
     pub is_dip: bool,
-    /// The speedup that the critical path allows, if that is less than the law predicts.
+    /// The speedup that the critical path allows, if that is the lowest bound and less than the law predicts.
     pub critical_path: Option<f64>,
-    /// A shared resource that limits the first team more than the law and the critical path do, and the speedup that
-    /// the resource allows.
+    /// Likewise, a shared capacity and the speedup that it allows.
     pub resource: Option<(Cause, f64)>,
-    /// The speedup of each row of the finding. If there are many curves, only the first team has a row, followed by
-    /// the best other team if that is notably faster.
-    pub reached: Vec<f64>,
-    /// The number of curves that share this ceiling.
-    pub curves: usize,
-    /// Why the first team stays below the ceiling.
+    /// Why the team stays below the law.
     pub cause: Option<MainCause>,
 }
 
@@ -225,6 +218,9 @@ pub struct KindComparison {
     /// True if, under most conditions, a single agent is faster than the best team of this kind. The comparison itself
     /// covers only teams of several agents.
     pub is_faster_alone: bool,
+    /// Set if the kinds are compared at equal sizes and not at their best: the smallest and the largest size at which
+    /// this kind is much slower. The `range` then covers these sizes.
+    pub sizes: Option<(u32, u32)>,
 }
 
 /// The causes that hold a team back, and what removing each of them would gain.

@@ -6,9 +6,6 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::points::PointStore;
 use crate::scaling::Interval;
 
-/// A point whose runs finish less often is not compared with a law, since its mean covers only the lucky runs.
-const MIN_FINISHED_SHARE: f64 = 0.9;
-
 /// Looks up and compares the figures of a sweep's points. A point is given by its index in the store.
 pub(super) struct Points<'a> {
     pub(super) summary: &'a SweepSummary,
@@ -22,31 +19,22 @@ impl<'a> Points<'a> {
 
     /// Returns the points with scaled work, or the points with fixed work.
     pub(super) fn of_work(&self, is_scaled: bool) -> Vec<usize> {
-        (0..self.store.points.len()).filter(|&point| self.store.points[point].is_scaled == is_scaled).collect()
+        self.store.of_work(is_scaled)
     }
 
     /// Returns true if enough of a point's runs finish for its means to be trusted.
     pub(super) fn finishes(&self, point: usize) -> bool {
-        self.store.points[point].finished_share() >= MIN_FINISHED_SHARE
+        self.store.points[point].finishes()
     }
 
     /// Returns false for a single random run, whose noise is unknown.
     pub(super) fn has_known_noise(&self, point: usize) -> bool {
-        self.store.points[point].scatter.runs > 1 || self.summary.is_deterministic
+        self.store.has_known_noise(point)
     }
 
     /// Returns a point's time, cost and quality as the advice sees them.
     pub(super) fn contender(&self, point: usize) -> Option<Contender> {
         self.summary.criterion.contender(self.store.points[point].figures.as_ref()?)
-    }
-
-    pub(super) fn speedup(&self, point: usize) -> Option<Interval> {
-        if !self.has_known_noise(point) {
-            return None;
-        }
-        let speedup = self.store.points[point].speedup?;
-        let half_width = if self.summary.is_deterministic { 0.0 } else { speedup.half_width };
-        Some(Interval { half_width, ..speedup })
     }
 
     /// Returns the time that a point takes for the same work as the others of its curve.

@@ -5,6 +5,7 @@
 //! Without load, a run is one request, and successive runs take the recorded requests in turn.
 
 use crate::engine::Samplers;
+use crate::experiment::causes::Trial;
 use crate::experiment::requests::{MAX_FAILED_SHARE, RequestFigure};
 use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
 use crate::record::METRICS;
@@ -31,10 +32,8 @@ pub(super) struct Question<'a> {
 impl<'a> Question<'a> {
     /// Returns the scenario of a point with some of its values replaced; `None` if that scenario is invalid.
     pub(super) fn scenario(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<Scenario> {
-        let is_replaced = |path: &str| settings.iter().any(|(replaced, _)| *replaced == path);
-        let mut values: Vec<(&str, &Node)> = point.iter().copied().filter(|(path, _)| !is_replaced(path)).collect();
-        values.extend(settings.iter().map(|(path, value)| (*path, value)));
-        self.file.at(&values).ok()
+        let settings: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
+        Some(Trial::at(self.file, point, &settings)?.scenario)
     }
 
     /// Simulates a point with some of its values replaced.

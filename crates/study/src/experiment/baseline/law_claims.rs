@@ -1,0 +1,86 @@
+//! The claims of `assert:` about the verdict on a curve: the law that it follows, and Gunther's sigma and kappa.
+
+use crate::experiment::baseline::contract::{Bounds, ClaimFinding, ClaimStatus};
+use crate::experiment::summary::verdict::{GuntherFit, GuntherParameter, LawVerdict};
+use crate::problem::alternatives;
+use crate::scaling::Interval;
+use crate::scenario::Node;
+
+/// The keys in `assert`. The text of each outcome starts with its key.
+pub(super) const KEYS: [&str; 3] = ["follows", "sigma", "kappa"];
+
+#[derive(Clone)]
+pub(super) enum LawClaim {
+    /// The curve follows one of these.
+    Follows(Vec<String>),
+    Sigma,
+    Kappa,
+}
+
+impl LawClaim {
+    pub(super) fn read(key: &str, node: &Node) -> Option<LawClaim> {
+        match key {
+            "follows" => Some(LawClaim::Follows(node.key("one_of")?.items().iter().map(Node::to_string).collect())),
+            "sigma" => Some(LawClaim::Sigma),
+            "kappa" => Some(LawClaim::Kappa),
+            _ => None,
+        }
+    }
+
+    /// Returns the number of team sizes that a curve needs for this claim.
+    pub(super) fn fewest_sizes(&self) -> usize {
+        if matches!(self, LawClaim::Follows(_)) { 3 } else { 4 }
+    }
+
+    /// Tests the claim on the curve that is called `witness`. `bounds` are those of sigma or kappa.
+    pub(super) fn test(&self, verdict: &LawVerdict, bounds: Bounds, witness: String) -> ClaimFinding {
+        let finding = match self {
+            LawClaim::Follows(laws) => test_follows(verdict, laws),
+            LawClaim::Sigma => test_parameter(verdict, "sigma", |fit| fit.sigma, bounds),
+            LawClaim::Kappa => test_parameter(verdict, "kappa", |fit| fit.kappa, bounds),
+        };
+        ClaimFinding { witness, ..finding }
+    }
+}
+
+fn without_figure(status: ClaimStatus, text: String) -> ClaimFinding {
+    ClaimFinding { status, witness: String::new(), found: None, text, margin: 0.0 }
+}
+
+fn test_follows(verdict: &LawVerdict, laws: &[String]) -> ClaimFinding {
+    if verdict.teams.is_empty() {
+        return without_figure(ClaimStatus::Violated, "follows nothing, because too few runs finish".to_owned());
+    }
+
+    let found = verdict.follows.key();
+    if !verdict.is_settled {
+        without_figure(ClaimStatus::Inconclusive, format!("follows {found}, but more runs could change that"))
+    } else if laws.iter().any(|law| law == found) {
+        without_figure(ClaimStatus::Satisfied, format!("follows {found}"))
+    } else {
+        without_figure(ClaimStatus::Violated, format!("follows {found}, not {}", alternatives(laws)))
+    }
+}
+
+fn test_parameter(
+    verdict: &LawVerdict,
+    key: &str,
+    select: fn(&GuntherFit) -> GuntherParameter,
+    bounds: Bounds,
+) -> ClaimFinding {
+    if !verdict.has_known_noise {
+        return without_figure(ClaimStatus::Inconclusive, format!("{key}: single runs have no interval"));
+    }
+    let Some(fit) = &verdict.fit else {
+        return without_figure(ClaimStatus::Violated, format!("{key}: fewer than four teams with workers finish"));
+    };
+    if !fit.is_close() {
+        let text = format!("{key}: Gunther's law does not fit, and is {:.0} % off", 100.0 * fit.error.abs());
+        return without_figure(ClaimStatus::Violated, text);
+    }
+
+    let value = select(fit).value;
+    let found = Interval { estimate: value.estimate, half_width: value.high - value.estimate };
+    let finding = without_figure(bounds.status_between(value.low, value.high), key.to_owned());
+    ClaimFinding { found: Some(found), margin: bounds.margin(found), ..finding }
+}

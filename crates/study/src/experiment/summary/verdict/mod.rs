@@ -1,0 +1,386 @@
+//! The verdict on each curve of a sweep: the law that it follows, the bound that holds it back, and Gunther's
+//! parameters. It is computed once. The screen, the figure, the files and `assert:` only read it.
+//!
+//! A curve is one kind of team at all its sizes. Only teams whose runs finish are judged, and nothing is extrapolated:
+//! a limit comes from a bound and never from a fit, and a peak must have been seen.
+
+mod bounds;
+mod causes;
+mod gunther;
+
+use std::sync::OnceLock;
+
+use crate::engine::OrderBy;
+use crate::experiment::advice::{Focus, TimeMetric};
+use crate::experiment::causes::{Capacity, NOTABLE, Trial};
+use crate::experiment::replication::runner;
+use crate::experiment::result::{PointResult, SweepResult};
+use crate::experiment::summary::SummaryBuilder;
+use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest, by_size};
+use crate::experiment::summary::laws::LawLine;
+use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::scaling::Interval;
+use crate::simulation::Scenario;
+use bounds::{CapacitiesAt, CurveBounds};
+
+#[doc(hidden)]
+pub use bounds::{Bound, BoundKind, Limit};
+#[doc(hidden)]
+pub use causes::{SigmaCause, VerdictCauses};
+#[doc(hidden)]
+pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
+
+/// Up to this many curves are each shown and studied.
+#[doc(hidden)]
+pub const FEW_CURVES: usize = 6;
+/// With fewer runs the scatter is poorly known. A team then beats its law only if its whole interval exceeds the
+/// prediction by more than `HOLDS_WITHIN`.
+const TRUSTED_RUNS: usize = 10;
+/// With enough runs, a team beats its law if its whole interval exceeds the prediction by more than this share.
+const MIN_TRUSTED_EXCESS: f64 = NOTABLE / 2.0;
+/// A curve needs this many team sizes for a report to state its verdict.
+pub(super) const FEWEST_SIZES: usize = 3;
+/// A bound is named beside the law only if it is lower by more than this share.
+const CEILING_TOLERANCE: f64 = 0.03;
+/// A smaller serial share is a rounding error.
+const NEGLIGIBLE_SERIAL_SHARE: f64 = 1e-9;
+
+/// The first of these whose figures are within [`HOLDS_WITHIN`] of the mean speedups.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Follows {
+    /// Amdahl's law, at every size of a fixed job.
+    Amdahl,
+    /// Gustafson's law, at every size of a job that grows with the team.
+    Gustafson,
+    /// The curve's limit, at the largest size.
+    Limit,
+    /// Gunther's law, at the sizes that it predicts.
+    Gunther,
+    None,
+}
+
+impl Follows {
+    pub fn key(self) -> &'static str {
+        match self {
+            Follows::Amdahl => "amdahl",
+            Follows::Gustafson => "gustafson",
+            Follows::Limit => "limit",
+            Follows::Gunther => "gunther",
+            Follows::None => "none",
+        }
+    }
+}
+
+/// A team whose runs finish.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct JudgedTeam {
+    /// The index of its row.
+    pub point: usize,
+    pub agents: u32,
+    /// A single run is taken as it is, with an interval of no width.
+    pub speedup: Interval,
+    /// The speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
+    pub law: Option<f64>,
+    /// The lowest bound at this size.
+    pub ceiling: Option<f64>,
+}
+
+impl JudgedTeam {
+    fn new(store: &PointStore, point: usize) -> Option<JudgedTeam> {
+        let stored = &store.points[point];
+        let speedup = stored.speedup.filter(|speedup| stored.finishes() && speedup.estimate > 0.0)?;
+        let half_width = if stored.scatter.runs > 1 { speedup.half_width } else { 0.0 };
+        let speedup = Interval { half_width, ..speedup };
+        Some(JudgedTeam { point, agents: stored.agents, speedup, law: stored.predicted, ceiling: None })
+    }
+
+    /// Returns the lower end of the speedup's interval as a share of the law's speedup, if it is clearly above the law.
+    fn excess(&self, store: &PointStore) -> Option<f64> {
+        let law = self.law?;
+        let is_trusted = store.points[self.point].scatter.runs >= TRUSTED_RUNS || self.speedup.half_width == 0.0;
+        let min_excess = if is_trusted { MIN_TRUSTED_EXCESS } else { HOLDS_WITHIN };
+        let is_clear = self.speedup.estimate > (1.0 + NOTABLE) * law && self.speedup.low() > (1.0 + min_excess) * law;
+        (self.agents > 1 && is_clear).then(|| self.speedup.low() / law)
+    }
+}
+
+/// The verdict on one curve.
+#[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the curve")]
+pub struct LawVerdict {
+    /// The index of the curve, which joins the files of a sweep.
+    pub id: usize,
+    /// One row for each size of the curve, in ascending order. Never empty.
+    pub points: Vec<usize>,
+    pub is_scaled: bool,
+    /// True if the teams have a lead, whom the laws do not count.
+    pub has_lead: bool,
+    /// False if some team made a single random run.
+    pub has_known_noise: bool,
+    /// True if tasks run beside the serial ones, so that Amdahl's law is no upper bound.
+    pub has_tasks_beside_serial: bool,
+    /// The teams that finish, in ascending order. There are none if the baseline does not finish.
+    pub teams: Vec<JudgedTeam>,
+    /// The share of the work behind Amdahl's or Gustafson's law.
+    pub serial_share: Option<f64>,
+    /// The test of that law at every size.
+    pub serial: Option<LawTest>,
+    /// The team that is furthest above that law, if one is clearly above it and the law does not hold.
+    pub above_law: Option<JudgedTeam>,
+    /// The lowest bound on the largest team.
+    pub ceiling: Option<Bound>,
+    pub limit: Option<Limit>,
+    pub prediction: Option<GuntherPrediction>,
+    pub fit: Option<GuntherFit>,
+    pub follows: Follows,
+    /// True if the intervals decide the test behind `follows`, and the tests before it.
+    pub is_settled: bool,
+    causes: OnceLock<VerdictCauses>,
+}
+
+impl LawVerdict {
+    /// Judges the `rows` of one curve, whose sizes differ. `largest` is the scenario of its largest team.
+    pub(crate) fn of_rows(mut rows: Vec<PointResult>, is_scaled: bool, largest: &Scenario) -> LawVerdict {
+        rows.order_by_key(|row| row.agents);
+        let sweep = SweepResult {
+            scenario: String::new(),
+            question: None,
+            seed: largest.seed,
+            axes: Vec::new(),
+            baseline: String::new(),
+            scaled: is_scaled,
+            width: None,
+            rows,
+        };
+        let mut store = SummaryBuilder::of_sweep(&sweep, &Focus::default()).store;
+        store.arrange();
+        LawVerdict::new(&store, 0, (0..sweep.rows.len()).collect(), &|_| Trial::new(largest.clone()).capacities())
+    }
+
+    fn new(store: &PointStore, id: usize, points: Vec<usize>, capacities: CapacitiesAt<'_>) -> LawVerdict {
+        let stored = || points.iter().map(|&point| &store.points[point]);
+        let smallest = &store.points[points[0]];
+        let has_baseline = smallest.agents > 1 || smallest.finishes();
+        let has_lead = stored().any(|point| point.has_lead);
+        let mut teams: Vec<JudgedTeam> = points.iter().filter_map(|&point| JudgedTeam::new(store, point)).collect();
+        if !has_baseline || teams.iter().all(|team| team.agents == 1) {
+            teams.clear();
+        }
+        let has_known_noise = teams.iter().all(|team| store.has_known_noise(team.point));
+
+        let bounds = CurveBounds::new(store, &teams, capacities);
+        for team in &mut teams {
+            team.ceiling = bounds.lowest_at(team).map(|bound| bound.speedup);
+        }
+        let serial = LawTest::new(teams.iter().filter_map(|team| Some((team.agents, team.speedup, team.law?))));
+        let may_be_beaten = has_known_noise && serial.is_some_and(|test| test.outcome != LawOutcome::Holds);
+
+        let mut verdict = LawVerdict {
+            id,
+            is_scaled: smallest.is_scaled,
+            has_lead,
+            has_known_noise,
+            has_tasks_beside_serial: stored().any(|point| point.has_tasks_beside_serial),
+            serial_share: LawLine::new(store, &points).and_then(|line| serial_share(&line)),
+            serial,
+            above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
+            ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
+            limit: bounds.limit(&teams),
+            prediction: GuntherPrediction::new(&teams, has_lead),
+            fit: GuntherFit::new(store, &teams, has_lead),
+            follows: Follows::None,
+            is_settled: false,
+            causes: OnceLock::new(),
+            points,
+            teams,
+        };
+        verdict.decide_what_it_follows();
+        verdict
+    }
+
+    fn decide_what_it_follows(&mut self) {
+        let serial_law = if self.is_scaled { Follows::Gustafson } else { Follows::Amdahl };
+        let at_limit = self.limit.as_ref().zip(self.largest()).and_then(|(limit, team)| {
+            LawTest::new(std::iter::once((team.agents, team.speedup, limit.speedup.estimate)))
+        });
+        let gunther = self.prediction.map(|prediction| prediction.test);
+
+        self.is_settled = self.has_known_noise && !self.teams.is_empty();
+        for (candidate, test) in [(serial_law, self.serial), (Follows::Limit, at_limit), (Follows::Gunther, gunther)] {
+            let Some(test) = test else { continue };
+            self.is_settled &= test.outcome != LawOutcome::Undecided;
+            if test.error().abs() <= HOLDS_WITHIN {
+                self.follows = candidate;
+                return;
+            }
+        }
+    }
+
+    /// Returns the row of the largest size, whether or not its runs finish.
+    pub fn last_point(&self) -> usize {
+        self.points[self.points.len() - 1]
+    }
+
+    pub fn largest(&self) -> Option<&JudgedTeam> {
+        self.teams.last()
+    }
+
+    /// Returns the team with the highest mean speedup; the smallest of several.
+    pub fn best(&self) -> Option<&JudgedTeam> {
+        self.teams.iter().min_by(|a, b| b.speedup.estimate.total_cmp(&a.speedup.estimate))
+    }
+
+    /// Returns the team whose interval has the highest lower end. The highest of many means is probably a lucky one.
+    pub fn surest(&self) -> Option<&JudgedTeam> {
+        self.teams.iter().min_by(|a, b| b.speedup.low().total_cmp(&a.speedup.low()))
+    }
+
+    pub fn team(&self, agents: u32) -> Option<&JudgedTeam> {
+        let index = self.teams.binary_search_by_key(&agents, |team| team.agents).ok()?;
+        Some(&self.teams[index])
+    }
+
+    /// Returns the relative error of Amdahl's or Gustafson's law at the team where its upper end is highest.
+    pub fn serial_error(&self) -> Option<Interval> {
+        let errors = self.teams.iter().filter_map(|team| {
+            let law = team.law?;
+            let estimate = (team.speedup.estimate / law - 1.0).abs();
+            Some(Interval { estimate, half_width: team.speedup.half_width / law })
+        });
+        errors.max_by(|a, b| a.high().total_cmp(&b.high()))
+    }
+
+    /// Returns the share by which the largest team is faster than a team of half its size, if that was tried.
+    pub fn last_doubling(&self) -> Option<f64> {
+        let largest = self.largest()?;
+        Some(largest.speedup.estimate / self.team(largest.agents / 2)?.speedup.estimate - 1.0)
+    }
+
+    /// Returns the limit if some team reaches half of it. A limit that is further away explains nothing.
+    pub fn approached_limit(&self) -> Option<&Limit> {
+        let best = self.best()?.speedup.estimate;
+        self.limit.as_ref().filter(|limit| 2.0 * best >= limit.speedup.estimate)
+    }
+
+    /// Returns the bound on the largest team if a capacity or the critical path sets it, clearly below the law.
+    pub fn ceiling_below_law(&self) -> Option<&Bound> {
+        let law = self.largest()?.law?;
+        let bound = self.ceiling.as_ref().filter(|bound| bound.speedup < (1.0 - CEILING_TOLERANCE) * law)?;
+        matches!(bound.kind, BoundKind::CriticalPath | BoundKind::Capacity(_)).then_some(bound)
+    }
+
+    /// Returns true if the curve has enough to say about the laws for a report to show its verdict. A job that is all
+    /// serial follows every law.
+    pub fn is_telling(&self) -> bool {
+        let is_all_serial = self.serial_share.is_some_and(|share| share > 1.0 - NEGLIGIBLE_SERIAL_SHARE);
+        let is_tested = self.serial.is_some() || self.prediction.is_some();
+        self.points.len() >= FEWEST_SIZES && self.has_known_noise && is_tested && !is_all_serial
+    }
+
+    /// Returns the fit to all sizes if it is close enough for its parameters to describe the curve.
+    pub fn close_fit(&self) -> Option<&GuntherFit> {
+        self.fit.as_ref().filter(|fit| fit.is_close())
+    }
+
+    /// Returns the causes that further runs have found; `None` before the curve has been studied.
+    pub fn causes(&self) -> Option<&VerdictCauses> {
+        self.causes.get()
+    }
+}
+
+#[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+fn capacities_at(store: &PointStore, point: usize) -> Vec<Capacity> {
+    store.inspect(point, |team| team.capacities()).unwrap_or_default()
+}
+
+fn serial_share(line: &LawLine) -> Option<f64> {
+    let share = 1.0 - line.parallel_fraction;
+    share.is_finite().then_some(if share < NEGLIGIBLE_SERIAL_SHARE { 0.0 } else { share.min(1.0) })
+}
+
+fn furthest_above_law(store: &PointStore, teams: &[JudgedTeam]) -> Option<JudgedTeam> {
+    let above = teams.iter().filter_map(|team| Some((team, team.excess(store)?)));
+    above.max_by(|(_, a), (_, b)| a.total_cmp(b)).map(|(team, _)| *team)
+}
+
+/// What a row takes from the verdict on its curve.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct RowVerdict {
+    pub curve_id: usize,
+    pub ceiling: Option<f64>,
+    /// Gunther's law as fitted to the smaller teams; `None` for those teams.
+    pub gunther_predicted: Option<f64>,
+    /// Gunther's law as fitted to all teams.
+    pub gunther_fitted: Option<f64>,
+}
+
+/// The verdicts of a sweep. There are none for a stream or a load, for sampled points, or for a single team size.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Verdicts {
+    /// The curves of fixed work, then those of scaled work. A curve's `id` is its index here.
+    pub curves: Vec<LawVerdict>,
+    /// For each row, the `id` of its curve and the size of its team.
+    places: Vec<(u32, u32)>,
+}
+
+impl Verdicts {
+    /// Judges the rows of a sweep, without the rest of its summary.
+    pub fn of_sweep(sweep: &SweepResult, focus: &Focus) -> Verdicts {
+        SummaryBuilder::of_sweep(sweep, focus).into_verdicts()
+    }
+
+    pub(super) fn new(store: &PointStore, focus: &Focus) -> Verdicts {
+        if focus.time() != TimeMetric::Makespan || store.is_sampled || store.varying(&[AxisRole::Size]).is_empty() {
+            return Verdicts::default();
+        }
+
+        let axes = store.curve_axes();
+        let mut places = vec![(0, 0); store.points.len()];
+        let mut curves = Vec::new();
+        for is_scaled in [false, true] {
+            for curve in store.groups(&store.of_work(is_scaled), &axes) {
+                for &point in &curve {
+                    places[point] = (curves.len() as u32, store.points[point].agents);
+                }
+                let one_of_each_size: Vec<usize> = by_size(store, &curve).iter().map(|same| same[0]).collect();
+                curves.push((curves.len(), one_of_each_size));
+            }
+        }
+        let curves = runner::map(&curves, |(id, points)| {
+            LawVerdict::new(store, *id, points.clone(), &|point| capacities_at(store, point))
+        });
+        Verdicts { curves, places }
+    }
+
+    /// Returns the verdict on the curve of a row.
+    pub fn of_row(&self, row: usize) -> Option<&LawVerdict> {
+        let &(id, _) = self.places.get(row)?;
+        Some(&self.curves[id as usize])
+    }
+
+    pub fn row(&self, row: usize) -> Option<RowVerdict> {
+        let verdict = self.of_row(row)?;
+        let (_, agents) = self.places[row];
+        let team = verdict.team(agents);
+        Some(RowVerdict {
+            curve_id: verdict.id,
+            ceiling: team.and_then(|team| team.ceiling),
+            gunther_predicted: team.and(verdict.prediction).and_then(|prediction| prediction.speedup(agents)),
+            gunther_fitted: team.and(verdict.fit).and_then(|fit| fit.law.speedup(agents.into())),
+        })
+    }
+
+    /// Returns the curves on which at least two teams finish.
+    pub fn judged(&self) -> impl Iterator<Item = &LawVerdict> + Clone {
+        self.curves.iter().filter(|verdict| verdict.teams.len() > 1)
+    }
+
+    /// Returns true if a report can show each judged curve.
+    pub fn are_few(&self) -> bool {
+        self.judged().nth(FEW_CURVES).is_none()
+    }
+}

@@ -1,0 +1,86 @@
+//! The verdicts on the curves of a sweep as a small table. One curve gets a row for each statement, a few curves get a
+//! column each, and many curves are represented by the speedups of a few.
+
+mod by_curve;
+mod by_size;
+mod one_curve;
+mod words;
+
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::findings::Finding;
+use crate::experiment::summary::verdict::LawVerdict;
+use crate::prediction::answer::VerdictBasis;
+use crate::report::document::{Document, TableFit};
+use crate::report::render::html;
+use crate::report::render::table::Table;
+use crate::report::render::xml::escaped;
+use crate::report::wording::findings::{FindingWords, LawLayout, Telling, ToldFinding};
+use crate::report::wording::terms::Terms;
+
+/// The width for which the tables are laid out.
+pub(crate) const WIDTH: usize = 100;
+
+pub(crate) struct VerdictTable {
+    layout: LawLayout,
+    /// A proviso above the table; usually empty.
+    caption: &'static str,
+    /// The table, in several parts if it is too wide.
+    parts: Vec<Table>,
+    /// The sentences below the table.
+    notes: Vec<String>,
+    /// A finding on the largest loss, if the table has no room for it.
+    loss: Option<ToldFinding>,
+}
+
+impl VerdictTable {
+    /// Returns `None` if no curve has a verdict worth showing.
+    pub(crate) fn new(summary: &SweepSummary, terms: Terms, basis: VerdictBasis) -> Option<VerdictTable> {
+        let mut shown: Vec<&LawVerdict> = summary.shown_verdicts();
+        shown.retain(|verdict| verdict.is_telling());
+
+        let mut table = match shown[..] {
+            [] => return None,
+            _ if !summary.verdicts.are_few() => by_size::table(summary, terms),
+            [only] if summary.verdicts.curves.len() == 1 => one_curve::table(summary, only, terms),
+            _ => by_curve::table(summary, &shown, terms),
+        };
+        if shown.iter().any(|verdict| verdict.teams.len() < verdict.points.len()) {
+            table.notes.push("Only sizes whose runs finish are compared.".to_owned());
+        }
+        if shown.iter().any(|verdict| verdict.has_lead) {
+            table.notes.push("The laws do not count a lead.".to_owned());
+        }
+        table.caption = match basis {
+            VerdictBasis::Simulated => "",
+            VerdictBasis::Guessed => "If the guesses about the recording are right:",
+            VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
+        };
+        Some(table)
+    }
+
+    fn of_parts(layout: LawLayout, parts: Vec<Table>, notes: Vec<String>) -> VerdictTable {
+        VerdictTable { layout, caption: "", parts, notes, loss: None }
+    }
+
+    /// Returns the findings that a screen shows below this table.
+    pub(crate) fn findings(&self, words: FindingWords<'_>, found: &[Finding], telling: Telling) -> Vec<ToldFinding> {
+        let most = telling.most - usize::from(self.loss.is_some());
+        self.loss.iter().cloned().chain(words.told(found, Telling { most, laws: self.layout, ..telling })).collect()
+    }
+
+    pub(crate) fn add_to(self, document: &mut Document) {
+        for (index, part) in self.parts.into_iter().enumerate() {
+            document.end_section().captioned_table(if index == 0 { self.caption } else { "" }, part, TableFit::Wrap);
+        }
+        document.table_note(&self.notes.join(" "));
+    }
+
+    pub(crate) fn to_html(&self) -> String {
+        let caption = if self.caption.is_empty() { "The scaling laws" } else { self.caption };
+        let mut page: String = self.parts.iter().map(|part| html::table(part, caption)).collect();
+        if !self.notes.is_empty() {
+            page.extend(["<p>", &escaped(&self.notes.join(" ")), "</p>\n"]);
+        }
+        page
+    }
+}

@@ -1,0 +1,87 @@
+//! The words that the layouts of the verdict table share.
+
+use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest};
+use crate::experiment::summary::verdict::{BoundKind, GuntherParameter, LawVerdict};
+use crate::report::render::number;
+use crate::report::wording::causes;
+use crate::report::wording::findings::times;
+use crate::report::wording::terms::Terms;
+
+pub(super) const GUNTHER: &str = "Gunther's law";
+
+pub(super) fn serial_law(is_scaled: bool) -> &'static str {
+    if is_scaled { "Gustafson's law" } else { "Amdahl's law" }
+}
+
+/// Formats a speedup with the precision that suits its size.
+pub(super) fn speedup(value: f64) -> String {
+    times(value, value)
+}
+
+/// Says how Amdahl's or Gustafson's law fared. A law that misses is too high or too low for the teams.
+pub(super) fn serial_outcome(verdict: &LawVerdict, test: LawTest) -> &'static str {
+    match test.outcome {
+        LawOutcome::Holds => "holds",
+        _ if verdict.above_law.is_some() && test.error() > 0.0 => "too low",
+        LawOutcome::Undecided => "undecided",
+        LawOutcome::Misses if test.error() < 0.0 => "too high",
+        LawOutcome::Misses => "too low",
+    }
+}
+
+pub(super) fn gunther_outcome(test: LawTest) -> &'static str {
+    match test.outcome {
+        LawOutcome::Holds => "holds",
+        LawOutcome::Undecided => "undecided",
+        LawOutcome::Misses => "misses",
+    }
+}
+
+pub(super) fn error(test: LawTest) -> String {
+    number::whole_percent(test.error().abs())
+}
+
+pub(super) fn tolerance() -> String {
+    number::percent(HOLDS_WITHIN)
+}
+
+/// Names the sizes behind Gunther's prediction: `1 to 24 agents`.
+pub(super) fn fitted_sizes(verdict: &LawVerdict, terms: Terms) -> Option<String> {
+    let prediction = verdict.prediction?;
+    let smallest = verdict.teams.iter().find(|team| team.agents > prediction.law.leads)?.agents;
+    let range = format!("{smallest} to {}", prediction.up_to);
+    Some(if terms.is_workflow { format!("concurrencies of {range}") } else { format!("{range} agents") })
+}
+
+/// Formats sigma or kappa with three digits, or with as many as its margin of error leaves.
+pub(super) fn parameter(parameter: GuntherParameter) -> String {
+    const MOST_DECIMALS: usize = 8;
+
+    let value = parameter.value;
+    let margin = (value.high - value.estimate).max(value.estimate - value.low);
+    // The decimals that are needed to show the first digit of a number.
+    let decimals =
+        |number: f64| format!("{number:.MOST_DECIMALS$}").find(|c| c != '0' && c != '.').map(|at| at.saturating_sub(1));
+
+    match (decimals(value.estimate), decimals(margin)) {
+        (Some(of_value), Some(of_margin)) if of_margin <= of_value + 1 && !parameter.is_negligible => {
+            format!("{:.of_margin$} ± {margin:.of_margin$}", value.estimate)
+        }
+        (Some(_), _) if !parameter.is_negligible => number::significant(value.estimate),
+        _ => "0".to_owned(),
+    }
+}
+
+/// Names what sets a bound, with its article.
+pub(super) fn bound_name(kind: &BoundKind) -> String {
+    match kind {
+        BoundKind::TeamSize => "the size of the team".to_owned(),
+        BoundKind::SerialShare => "the serial work".to_owned(),
+        BoundKind::CriticalPath => "the critical path".to_owned(),
+        BoundKind::Capacity(cause) => causes::name(cause),
+    }
+}
+
+pub(super) fn gain(share: f64) -> String {
+    format!("{:+.0} %", 100.0 * share).replace("-0 %", "+0 %")
+}
