@@ -2,7 +2,8 @@
 //!
 //! To be comparable, the input must be read as it was when its baseline was recorded. The baseline therefore supplies
 //! the import options and built-in profiles. A baseline of brooks 0.5 lacks some kinds of cost, such as embeddings and
-//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it.
+//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it. A baseline of brooks 0.8
+//! or earlier also needs the former [`ReadingRules`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -12,17 +13,17 @@ use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::console::{Console, Failure};
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::recording::Recording;
-use crate::cli::{prices, traces};
+use crate::cli::{baseline, prices, traces};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
 use crate::plan::ReadOptions;
 use crate::prediction::what_if::RunPicker;
-use crate::scenario::{BuiltIns, Node, PriceFile, ScenarioFile, UsedBuiltIns};
+use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
-use crate::trace::read::{self, ApplicationRuns, CallerFiles};
+use crate::trace::read::ApplicationRuns;
 use crate::trace::workflow::RequestRecord;
-use crate::trace::{Trace, native};
+use crate::trace::{ReadingMark, ReadingRules, Trace, native};
 
 /// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
 const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
@@ -41,6 +42,24 @@ pub(super) struct BaselineInput {
     import: BTreeMap<String, String>,
     /// True if reducing the recording for an older baseline has dropped any costs.
     pub(super) is_reduced: bool,
+    pub(super) reading: InputReading,
+}
+
+/// The rules by which the recording of an input was read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum InputReading {
+    /// Today's rules. This also stands for an input without a recording.
+    Current,
+    /// The rules of an older baseline, which give the same steps as today's.
+    Former,
+    /// The rules of an older baseline, which give other steps than today's.
+    FormerAndDifferent,
+}
+
+impl InputReading {
+    fn of_former(former: ReadingMark, current: Option<ReadingMark>) -> InputReading {
+        if current == Some(former) { InputReading::Former } else { InputReading::FormerAndDifferent }
+    }
 }
 
 /// A scenario that is ready to be recorded or checked.
@@ -105,15 +124,19 @@ impl BaselineInput {
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);
 
+        let rules = stored.map_or(ReadingRules::Current, |stored| ReadingRules::for_model(stored.model()));
         let mut collector = RequestCollector::new(stored);
-        let (file, recording) = if let Some(mut args) = recording_args {
+        let (file, recording, reading) = if let Some(mut args) = recording_args {
             if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
-            let recording = read_recording(&args, prices, &built_ins, &mut collector)?;
-            (recording.scenario.with_sizes()?, Some(recording))
+            let reading = choose_reading(&args, rules);
+            let rules = if reading == InputReading::Current { ReadingRules::Current } else { rules };
+            let recording = read_recording(&args, prices, &built_ins, rules, &mut collector)?;
+            (recording.scenario.with_sizes()?, Some(recording), reading)
         } else {
-            (read_scenario(name, options, &mut collector)?, None)
+            let (file, reading) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
+            (collect_requests(file, &mut collector)?, None, reading)
         };
 
         let file = file.with_built_ins(&built_ins)?;
@@ -125,7 +148,7 @@ impl BaselineInput {
             Some(path) if has_recorded_calls => Some((path.to_owned(), prices::table(Some(path))?.into_owned())),
             _ => None,
         };
-        Ok(BaselineInput { file, recording, requests, prices, import, is_reduced })
+        Ok(BaselineInput { file, recording, requests, prices, import, is_reduced, reading })
     }
 
     /// Returns the name of the scenario.
@@ -229,24 +252,64 @@ fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
     }
 }
 
+/// Compares today's reading of a recording with that by `rules`. A recording that `rules` refuse cannot be the one of
+/// the baseline, and is read by today's rules.
+fn choose_reading(args: &TraceArgs, rules: ReadingRules) -> InputReading {
+    let mark_by = |rules| {
+        let mut mark = ReadingMark::default();
+        let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |trace| {
+            mark.add(&trace);
+            Ok(())
+        });
+        outcome.is_ok().then_some(mark)
+    };
+    if rules.is_current() {
+        return InputReading::Current;
+    }
+    match mark_by(rules) {
+        Some(former) => InputReading::of_former(former, mark_by(ReadingRules::Current)),
+        None => InputReading::Current,
+    }
+}
+
+/// Like [`choose_reading`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
+/// with that reading.
+fn read_by_rules(name: &str, file: ScenarioFile, rules: ReadingRules) -> Result<(ScenarioFile, InputReading), Failure> {
+    if rules.is_current() || !file.has_recorded_steps() {
+        return Ok((file, InputReading::Current));
+    }
+    let former = baseline::read(Path::new(name))?.and_then(|bytes| file.read_again(&bytes, rules).ok());
+    let Some(former) = former else { return Ok((file, InputReading::Current)) };
+
+    let mark_of = |file: &ScenarioFile| {
+        let mut mark = ReadingMark::default();
+        for trace in recorded_traces(file) {
+            mark.add(trace);
+        }
+        mark
+    };
+    let reading = InputReading::of_former(mark_of(&former), Some(mark_of(&file)));
+    Ok((former, reading))
+}
+
 /// Reads an argument that is itself a recording, and passes its traces to `collector`.
 fn read_recording(
     args: &TraceArgs,
     prices: Option<&Path>,
     built_ins: &BuiltIns,
+    rules: ReadingRules,
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
     let picker = RunPicker::with_built_ins(built_ins.clone());
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
-    Recording::read_with(args, &prices, files, picker, &mut |trace: &mut Trace| collector.add(trace))
+    Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))
 }
 
-/// Reads a scenario or a plan. If it names a recording as its workflow, passes the traces to `collector`.
-fn read_scenario(name: &str, options: InputOptions, collector: &mut RequestCollector) -> Result<ScenarioFile, Failure> {
-    let file = Input::open(name, options)?.file;
-    let mut traces = recorded_traces(&file)?;
+/// If a scenario names a recording as its workflow, passes the traces to `collector`, which may reduce them.
+fn collect_requests(file: ScenarioFile, collector: &mut RequestCollector) -> Result<ScenarioFile, Failure> {
+    let mut traces = recorded_traces(&file).to_vec();
     for trace in &mut traces {
         collector.add(trace);
     }
@@ -292,10 +355,8 @@ fn is_read_as_application(args: &TraceArgs) -> bool {
 }
 
 /// Returns the runs of the recording that a scenario names as its workflow.
-fn recorded_traces(file: &ScenarioFile) -> Result<Vec<Trace>, Failure> {
-    let Some(name) = file.root().get("workload.workflow").and_then(Node::text) else { return Ok(Vec::new()) };
-    let columns = file.root().get("workload.columns").and_then(Node::text);
-    Ok(read::runs_of_scenario(&CallerFiles::new(&**file.files()), name, columns)?.traces)
+fn recorded_traces(file: &ScenarioFile) -> &[Trace] {
+    file.recording().map_or(&[], |runs| &runs.traces[..])
 }
 
 /// Compares two recordings under the prices and tolerances of their scenario, if it is known. The tolerances in

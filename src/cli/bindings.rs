@@ -15,7 +15,7 @@ use crate::problem::{Note, Problems};
 use crate::report::document::Report;
 use crate::report::replay::ReplayReport;
 use crate::report::with_header;
-use crate::trace::read::{ImportCaller, lacks_durations, missing_durations};
+use crate::trace::read::{DAMAGED_ROWS, ImportCaller, lacks_durations, missing_durations};
 use crate::trace::{native, replay};
 
 /// Runs in the native format, and the notes of their importers.
@@ -104,11 +104,12 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
         report.itemize(&trace, &billing.table);
         Ok(())
     })?;
+    report.ledger.removed.add_all(&intake.removed);
     report.bill_check = billing.check();
     report.rank_roles();
 
     let mut warnings = Vec::new();
-    for note in intake.notes.iter().filter(|note| note.is_warning()) {
+    for note in intake.notes.iter().filter(|note| note.is_warning() && note.code() != DAMAGED_ROWS) {
         warnings.push(ImportCaller::Python.hint_note(note.clone()).text().to_owned());
     }
     if intake.bad > 0 {

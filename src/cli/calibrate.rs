@@ -9,7 +9,7 @@ use clap::parser::ValueSource;
 
 use crate::cli::args::{CalibrateArgs, CalibrateMethod};
 use crate::cli::calibrate_summary;
-use crate::cli::console::{CommandResult, Console, Failure, command};
+use crate::cli::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
 use crate::engine::Time;
@@ -116,7 +116,9 @@ fn read_recordings(console: &Console, args: &CalibrateArgs, has_method: bool) ->
     let mut cases = Vec::new();
     let mut logs = sessions::Logs::default();
     let mut method_hides_tools = false;
+    let mut has_only_requests = true;
     traces::each(console, &args.traces, |trace| {
+        has_only_requests &= trace.header.is_application() && trace.header.tasks.is_empty();
         let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
             logs.add(&trace, args.model.as_deref());
@@ -127,10 +129,23 @@ fn read_recordings(console: &Console, args: &CalibrateArgs, has_method: bool) ->
         Ok(())
     })?;
 
+    if has_only_requests && logs.count() == 0 && !cases.is_empty() {
+        return Err(requests_have_no_profile(args));
+    }
     if method_hides_tools {
         console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
     }
     Ok(Recordings { logs, cases })
+}
+
+/// Returns the error for the log of an application, which is simulated as it is.
+fn requests_have_no_profile(args: &CalibrateArgs) -> Failure {
+    let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    Failure::Usage(format!(
+        "{name}: this is a log of an application's calls, and calibrate learns only from coding agents and from teams \
+         with a task list. No profile is needed to simulate these calls: brooks sweep {}",
+        shell_word(&name)
+    ))
 }
 
 /// Returns the day of `SOURCE_DATE_EPOCH` (reproducible builds), or `None` if it is not set. The clock is not read, so

@@ -9,11 +9,9 @@ use crate::problem::Note;
 use crate::report::recordings::reproduction::reproduction_note;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
-use crate::trace::Trace;
 use crate::trace::read::ImportCaller;
+use crate::trace::{ReadingRules, Trace};
 
-/// The note on skipped runs lists their problems in at most this many lines, which are then joined into one.
-const MAX_PROBLEM_LINES: usize = 3;
 /// The scenario of a recorded run, with what the user should know about it.
 pub(super) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
@@ -26,7 +24,7 @@ pub(super) struct Recording {
 
 impl Recording {
     pub(super) fn read(args: &TraceArgs, prices: &PriceArgs, files: Files) -> Result<Recording, Failure> {
-        Recording::read_with(args, prices, files, RunPicker::default(), &mut |_| ())
+        Recording::read_with(args, prices, files, RunPicker::default(), ReadingRules::Current, &mut |_| ())
     }
 
     /// Reads a recording into `runs`, and passes each of its runs to `visit` first.
@@ -35,13 +33,15 @@ impl Recording {
         prices: &PriceArgs,
         files: Files,
         mut runs: RunPicker,
+        rules: ReadingRules,
         visit: &mut dyn FnMut(&mut Trace),
     ) -> Result<Recording, Failure> {
-        let intake = traces::each(&Console::silent(), args, |mut trace| {
+        let intake = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
             visit(&mut trace);
             runs.add(trace);
             Ok(())
         })?;
+        runs.add_removed(&intake.removed);
 
         let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
         let mut recording = Recording::of(&name, runs, prices, files)
@@ -49,10 +49,6 @@ impl Recording {
 
         recording.draft = intake.draft;
         recording.import_notes = intake.notes;
-        if intake.bad > 0 {
-            let note = format!("skipped as invalid: {}", intake.skipped.grouped().within_lines(MAX_PROBLEM_LINES));
-            recording.scenario.notes.push(note.replace('\n', "; "));
-        }
         Ok(recording)
     }
 

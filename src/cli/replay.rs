@@ -100,7 +100,7 @@ fn replay_into_report(
     let with_checksums = args.trace_out.is_some();
 
     let mut only_run = None;
-    traces::read_all(console, &args.traces, with_checksums, &mut |trace| {
+    let intake = traces::read_all(console, &args.traces, with_checksums, &mut |trace| {
         let is_first = only_run.is_none() && report.is_empty();
         if requires_single_run && !is_first {
             return Err(Failure::Usage(
@@ -120,6 +120,7 @@ fn replay_into_report(
         only_run = log.map(|log| LoggedReplay { trace, log });
         Ok(())
     })?;
+    report.ledger.removed.add_all(&intake.removed);
     Ok(only_run)
 }
 
@@ -244,10 +245,11 @@ fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Record
 /// Groups the recorded runs into questions, each of which gets one prediction. Also returns the total number of runs.
 fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>, usize), Failure> {
     let mut collector = Questions::default();
-    traces::each(console, &args.traces, |trace| {
+    let intake = traces::each(console, &args.traces, |trace| {
         collector.add(trace);
         Ok(())
     })?;
+    collector.workflow.add_removed(&intake.removed);
 
     let count = collector.runs;
     let name = args.traces.traces.first().map(|path| path.display().to_string());

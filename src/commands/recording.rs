@@ -82,7 +82,7 @@ impl RecordingAnswer {
 pub(crate) struct Questions {
     sessions: Vec<Session>,
     /// The requests of the workflow.
-    workflow: RunPicker,
+    pub(crate) workflow: RunPicker,
     /// The number of runs that have been added.
     pub(crate) runs: usize,
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 use super::job::CheckJob;
 use crate::cli::args::CheckArgs;
 use crate::cli::baseline::{pending_path, read};
-use crate::cli::baseline_input::BaselineInput;
+use crate::cli::baseline_input::{BaselineInput, InputReading};
 use crate::cli::console::{CommandResult, Console, Failure, shell_word};
 use crate::cli::input::RecordingFlags;
 use crate::cli::threads::on_threads;
@@ -120,8 +120,9 @@ fn render_pending_baseline(
         source.scenario.clone_from(&job.source.scenario);
     }
 
-    // If costs were left out to match the old baseline, read the input again, so that the new baseline has them.
-    let unreduced = if job.is_reduced {
+    // If the input was read to match the old baseline, read it again, as later checks of the new baseline will.
+    let is_read_as_before = job.is_reduced || job.reading != InputReading::Current;
+    let unreduced = if is_read_as_before {
         let prices = job.now.details.prices.as_deref().map(Path::new);
         let flags = RecordingFlags::from_stored(&job.now.details.import);
         let input = BaselineInput::read(&job.source.scenario, prices, &flags, None)?;
@@ -134,7 +135,7 @@ fn render_pending_baseline(
     // If the check ran another file than the baseline's source, `review` and `accept` need to know which one.
     let checked_path = (source.scenario != job.source.scenario).then(|| job.source.scenario.clone());
     let runs = runs.unwrap_or_else(|| usual_replications(&now.file));
-    let can_reuse_runs = job.counterparts.is_none() && !job.is_reduced && runs == recorded.replications;
+    let can_reuse_runs = job.counterparts.is_none() && !is_read_as_before && runs == recorded.replications;
     let new_baseline = if can_reuse_runs {
         baseline::from_samples(&now.file, &job.grid, source, runs, VERSION, &checked.samples)
     } else {

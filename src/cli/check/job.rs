@@ -15,7 +15,7 @@ use crate::cli::args::{CheckArgs, PriceArgs};
 use crate::cli::baseline::{
     ONLY_FOR_RECORDINGS, default_record_command, file_name, import_options, list_folder, parse, read, record_command,
 };
-use crate::cli::baseline_input::{BaselineInput, Prepared, built_ins_of, compare};
+use crate::cli::baseline_input::{BaselineInput, InputReading, Prepared, built_ins_of, compare};
 use crate::cli::console::{Failure, shell_word};
 use crate::cli::input::{Input, InputKind, RecordingFlags};
 use crate::engine::SortedSet;
@@ -32,6 +32,7 @@ use crate::report::check::first_few;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
 use crate::scenario::{ScenarioFile, TEAM_SIZE, library};
+use crate::trace::ReadingRules;
 
 /// The keys that brooks derives from the tasks of a plan, and that the user therefore cannot have edited.
 const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
@@ -91,6 +92,7 @@ pub(super) struct CheckJob {
     pub(super) missing_key_metrics: Vec<&'static str>,
     /// True if the recording was read without the costs that its baseline lacks.
     pub(super) is_reduced: bool,
+    pub(super) reading: InputReading,
 }
 
 impl CheckJob {
@@ -262,9 +264,9 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
 }
 
 /// Returns true if an input that was read without its baseline can be compared with `stored`. If the baseline requires
-/// other options, built-in profiles or prices, the input must be read again.
+/// other rules, options, built-in profiles or prices, the input must be read again.
 fn can_reuse_input(command: &CheckCommand, stored: &StoredBaseline) -> Result<bool, Failure> {
-    if stored.is_up_to_0_5() || !stored.details.import.is_empty() {
+    if !ReadingRules::for_model(stored.model()).is_current() || !stored.details.import.is_empty() {
         return Ok(false);
     }
     let has_current_built_ins = built_ins_of(Some(stored))?.is_present();
@@ -316,6 +318,7 @@ fn prepare_job(
             .map_err(|failure| blame_baseline(failure, baseline.as_ref()))?,
     };
     let is_reduced = input.is_reduced;
+    let reading = input.reading;
     // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
     let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed))?;
     let grid = Grid::new(&now.file)?;
@@ -340,6 +343,7 @@ fn prepare_job(
         skipped: Vec::new(),
         missing_key_metrics: Vec::new(),
         is_reduced,
+        reading,
     };
 
     if job.baseline.is_some() {
@@ -360,6 +364,7 @@ fn reconcile_with_baseline(command: &CheckCommand, settings: &Settings, job: &mu
         infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
     }
     note_reduced_billing(job);
+    note_former_reading(job);
     compare_recordings(settings, job);
     skip_quality(settings, job);
     require_same_kind_of_workload(job)?;
@@ -496,6 +501,19 @@ fn note_reduced_billing(job: &mut CheckJob) {
         job.notes.push(format!(
             "{name}: embeddings, service tiers, audio and one-hour cache writes are left out of the cost, as in the \
              baseline"
+        ));
+    }
+}
+
+/// Adds a note if the recording was read as for its baseline, and today's rules would read it differently.
+fn note_former_reading(job: &mut CheckJob) {
+    let Some((_, stored)) = &job.baseline else { return };
+    if job.reading == InputReading::FormerAndDifferent {
+        let name = &stored.recorded.scenario;
+        let record = job.record_command(None);
+        job.notes.push(format!(
+            "{name}: the recording is read as it was for the baseline, without today's corrections of its rows and \
+             times. To use them, record it again: {record}"
         ));
     }
 }

@@ -3,6 +3,7 @@
 use crate::cli::console::Console;
 use crate::experiment::scenario_notes::Question;
 use crate::report::checks::result::CheckResult;
+use crate::report::wording::ledger;
 use crate::scenario::ScenarioFile;
 
 /// Adds the notes that `brooks sweep` would give for this scenario to the result, so that every report shows them.
@@ -14,4 +15,13 @@ pub(super) fn add(console: &Console, file: &ScenarioFile, result: &mut CheckResu
     let lines: Vec<String> = notes.iter().map(|note| format!("{}: {note}", result.scenario)).collect();
     result.notes.extend(lines);
     console.record(notes);
+}
+
+/// Adds the ledger of the scenario's recording to the result, with its line if there is one.
+pub(super) fn add_ledger(file: &ScenarioFile, result: &mut CheckResult) {
+    result.ledger = file.ledger();
+    if let Some(line) = result.ledger.as_ref().and_then(ledger::line) {
+        let note = format!("{}: {line}", result.scenario);
+        result.notes.push(note);
+    }
 }

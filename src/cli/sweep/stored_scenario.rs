@@ -14,7 +14,6 @@ use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
 use crate::trace::native;
-use crate::trace::read::{self, CallerFiles};
 
 /// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
 const OLDEST_READABLE_MODEL: u32 = 7;
@@ -80,12 +79,10 @@ pub(in crate::cli) fn write(console: &Console, file: &ScenarioFile, folder: &Pat
     const KEY: &str = "workload.workflow";
     let path = path(folder, plan);
     let mut root = file.root().clone();
-    if let Some(source) = file.root().get(KEY).and_then(Node::text) {
+    if let Some(runs) = file.recording() {
         // The recording is copied in the native format, because the original spans can contain prompts.
-        let columns = file.root().get("workload.columns").and_then(Node::text);
-        let runs = read::runs_of_scenario(&CallerFiles::new(&**file.files()), source, columns)?.traces;
         let copy = path.with_extension("steps.jsonl");
-        console.write(&copy, runs.iter().map(native::write).collect::<String>().as_bytes())?;
+        console.write(&copy, runs.traces.iter().map(native::write).collect::<String>().as_bytes())?;
 
         // Point the stored scenario at the copy, which needs no column mapping.
         let copy_name = copy.file_name().unwrap_or_default().to_string_lossy();

@@ -13,9 +13,10 @@ use crate::cli::args::{Format, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::progress::Progress;
 use crate::experiment::sweep::fingerprint::sha256;
-use crate::trace::Trace;
+use crate::problem::Note;
 use crate::trace::import::{self, IMPORTERS, Importer};
-use crate::trace::read::{self, Collector, ImportOptions, Intake, TraceInput};
+use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, TraceInput};
+use crate::trace::{ReadingRules, Trace};
 
 pub(super) use disk::Disk;
 pub(super) use notes::print as print_notes;
@@ -24,6 +25,14 @@ pub(super) use selection::split;
 
 /// Bytes of logs that are imported in parallel before their traces are passed on. This bounds the memory in use.
 const BATCH_BYTES: u64 = 128 << 20;
+
+/// What a command needs of the traces, beyond the user's options.
+#[derive(Clone, Copy)]
+struct Needs {
+    /// True if the traces must list their source files with checksums.
+    checksums: bool,
+    rules: ReadingRules,
+}
 
 /// Reads all traces of the files and folders, or the one that `FILE#..` selects, and passes them to `take` one by one.
 ///
@@ -36,7 +45,17 @@ pub(super) fn each(
     args: &TraceArgs,
     mut take: impl FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    read_all(console, args, args.output.is_some(), &mut take)
+    each_by_rules(console, args, ReadingRules::Current, &mut take)
+}
+
+/// Like [`each`], by the rules of a baseline.
+pub(super) fn each_by_rules(
+    console: &Console,
+    args: &TraceArgs,
+    rules: ReadingRules,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    read_selected(console, args, Needs { checksums: args.output.is_some(), rules }, take)
 }
 
 /// Like [`each`], but the caller decides whether the traces list their source files with checksums.
@@ -46,15 +65,24 @@ pub(super) fn read_all(
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
+    read_selected(console, args, Needs { checksums: with_checksums, rules: ReadingRules::Current }, take)
+}
+
+fn read_selected(
+    console: &Console,
+    args: &TraceArgs,
+    needs: Needs,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
     // A run can be selected only if there is a single input.
-    let [argument] = &args.traces[..] else { return read_files(console, args, with_checksums, take) };
+    let [argument] = &args.traces[..] else { return read_files(console, args, needs, take) };
     let (path, selector) = split(argument);
-    let Some(wanted) = selector else { return read_files(console, args, with_checksums, take) };
+    let Some(wanted) = selector else { return read_files(console, args, needs, take) };
 
     let name = path.display().to_string();
     let mut selection = RunSelection::new(wanted);
     let whole = TraceArgs { traces: vec![path], ..args.clone() };
-    let intake = read_files(console, &whole, with_checksums, &mut |trace| {
+    let intake = read_files(console, &whole, needs, &mut |trace| {
         selection.add(trace);
         Ok(())
     })?;
@@ -66,7 +94,7 @@ pub(super) fn read_all(
 fn read_files(
     console: &Console,
     args: &TraceArgs,
-    with_checksums: bool,
+    needs: Needs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
     if args.traces.iter().any(|path| path == Path::new("-")) {
@@ -76,7 +104,7 @@ fn read_files(
     }
 
     let disk = args.output.as_deref().map(Disk::with_output).unwrap_or_default();
-    let options = import_options(console, args, &disk, with_checksums)?;
+    let options = import_options(console, args, &disk, needs)?;
     let inputs = read::discover(&disk, &args.traces, &options)?;
 
     let progress = Progress::by_files(console, inputs.files.iter().map(|input| input.paths().len() as u64).sum());
@@ -110,12 +138,7 @@ fn read_files(
     Ok(intake)
 }
 
-fn import_options(
-    console: &Console,
-    args: &TraceArgs,
-    disk: &Disk,
-    with_checksums: bool,
-) -> Result<ImportOptions, Failure> {
+fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs) -> Result<ImportOptions, Failure> {
     let columns = args.columns.as_deref().map(|value| read::columns(disk, value)).transpose()?;
     let importer = match args.from.as_deref() {
         None | Some("auto") => None,
@@ -125,19 +148,24 @@ fn import_options(
         columns: columns.unwrap_or_default(),
         importer,
         decimal: args.decimal.map(Into::into),
-        checksum: with_checksums.then_some(sha256 as fn(&[u8]) -> String),
+        checksum: needs.checksums.then_some(sha256 as fn(&[u8]) -> String),
         is_verbose: console.verbose,
+        rules: needs.rules,
     })
 }
 
 /// Prints the skipped files and the notes of an import.
 fn print_intake(console: &Console, intake: &Intake) {
+    // The warning about skipped rows is replaced by a longer list of their problems.
+    let (damage, notes): (Vec<Note>, Vec<Note>) =
+        intake.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);
+    console.record(damage);
     if !intake.skipped.is_empty() {
         let lists_all = console.verbose || console.format == Format::Json;
         let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
         console.status(&format!("skipped as invalid:\n{problems}"));
     }
-    notes::print(console, &intake.notes);
+    notes::print(console, &notes);
     if let Some(draft) = &intake.draft {
         console.status(draft);
     }

@@ -16,6 +16,7 @@ use crate::report::checks::summary::{COMMENT_BYTES, summary};
 use crate::report::checks::tables::{MOST_ROWS, claims, rules};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
+use crate::report::wording::ledger;
 
 pub(crate) use crate::report::checks::tables::points;
 
@@ -197,6 +198,9 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
     json["reservations"] = entry.omissions.iter().map(|(_, text)| text.as_str()).collect();
     json["best_teams"] = entry.change.teams.iter().map(best_team_json).collect();
 
+    if let Some(ledger) = &entry.ledger {
+        json["ledger"] = ledger::to_json(ledger);
+    }
     if entry.is_excused() {
         json["undecided"] = true.into();
     }

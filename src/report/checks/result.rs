@@ -26,6 +26,7 @@ use crate::report::checks::curve_change::CurveChange;
 use crate::report::checks::findings;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, shown, verdict_of_claims};
 use crate::report::listed;
+use crate::trace::ledger::Ledger;
 
 /// A metric of an excused point counts as noise if the p-value of its difference is above this.
 const NOISE_P_VALUE: f64 = 0.005;
@@ -106,6 +107,8 @@ pub(crate) struct CheckResult {
     pub(crate) corrections: Vec<String>,
     /// The names of the recorded points that have left the sweep.
     pub(crate) dropped_points: Vec<String>,
+    /// The ledger of the recording, if the scenario has one.
+    pub(crate) ledger: Option<Ledger>,
     /// The notes and the advice that `--github` also reports as warnings.
     pub(super) warnings: Vec<String>,
 }
@@ -162,6 +165,7 @@ impl CheckResult {
             edits: Vec::new(),
             corrections: Vec::new(),
             dropped_points: Vec::new(),
+            ledger: None,
             warnings: Vec::new(),
         }
     }

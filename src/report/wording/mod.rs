@@ -9,6 +9,7 @@ pub(crate) mod findings;
 pub(crate) mod grounds;
 pub mod incidents;
 pub(crate) mod job;
+pub(crate) mod ledger;
 pub(super) mod outcome;
 pub(crate) mod streams;
 pub(super) mod team_names;

@@ -10,6 +10,7 @@ mod import_tables;
 mod import_teams;
 mod importers;
 mod inspect_answers;
+mod ledger;
 mod mappings;
 mod read;
 mod replay;

@@ -75,7 +75,7 @@ pub fn read(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -
 }
 
 /// Like [`read`], but prose and lists become cells that can be compared, instead of empty ones.
-pub(super) fn read_comparable(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
+pub(crate) fn read_comparable(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
     match TableFormat::infer(&file.bytes) {
         TableFormat::Csv => {
             as_csv(file, context).map(|file| text::read_csv(&file, wanted, context)).unwrap_or_default()

@@ -57,7 +57,7 @@ mod workbook;
 
 pub use cells::{CellValue, DataTable, MAX_CELL_TEXT, MAX_CELLS, MAX_COLUMNS, MAX_TEXT};
 pub use format::{TableFormat, names, names_of, read};
-pub(crate) use format::{is_large_workbook, text_rows};
+pub(crate) use format::{is_large_workbook, read_comparable, text_rows};
 pub(crate) use row_subject::RowSubject;
 pub(crate) use source::extension;
 #[doc(hidden)]

@@ -51,6 +51,11 @@ impl ImportContext {
         self.problems.push(Problem::new("trace", file, line as u32, path, message, expected));
     }
 
+    /// Returns the number of problems, including those that are only counted.
+    pub(crate) fn problem_count(&self) -> usize {
+        self.problems.list().len() + self.problems.more()
+    }
+
     /// Notes that a file of the right format contains no model call.
     pub fn nothing_in(&mut self, file: &str) {
         self.remark("no-calls", format!("{file}: no model calls"));

@@ -94,6 +94,12 @@ impl Bill {
         (self.calls > 0 && self.unpriced == 0).then(|| self.cost())
     }
 
+    /// Returns true if there is a cost, but no call. Embeddings add to the cost without counting as calls.
+    #[doc(hidden)]
+    pub fn has_only_embeddings(&self) -> bool {
+        self.calls == 0 && self.cost() > 0.0
+    }
+
     /// Lists the models without a price, for messages.
     #[doc(hidden)]
     pub fn unknown_models(&self) -> String {

@@ -6,6 +6,7 @@
 //! | turn a framework's recording into a graph of calls | `workflow` |
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
+//! | account for every row of a recording | `ledger` |
 //! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
 //! | write other formats | [`export`] |
 
@@ -20,6 +21,8 @@ mod from_run;
 mod hints;
 pub mod import;
 mod leads;
+#[doc(hidden)]
+pub mod ledger;
 pub mod model;
 mod names;
 pub mod native;
@@ -28,6 +31,7 @@ mod quota_reading;
 #[doc(hidden)]
 pub mod read;
 pub mod replay;
+mod rules;
 mod run_classes;
 mod run_events;
 mod run_files;
@@ -56,6 +60,8 @@ pub use model::{
 pub use person_time::time_for_persons;
 #[doc(hidden)]
 pub use quota_reading::QuotaReading;
+#[doc(hidden)]
+pub use rules::{ReadingMark, ReadingRules};
 #[doc(hidden)]
 pub use stated::{StatedAndRead, StatedRest};
 pub use summary::TraceSummary;

@@ -80,6 +80,13 @@ impl Extra {
         self.0.get_or_insert_default().insert(key.to_owned(), value.into());
     }
 
+    pub(super) fn remove(&mut self, key: &str) {
+        if let Some(map) = &mut self.0 {
+            map.shift_remove(key);
+        }
+        self.0.take_if(|map| map.is_empty());
+    }
+
     /// Returns the value of a key.
     pub fn get(&self, key: &str) -> Option<&Value> {
         self.0.as_ref()?.get(key)

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::engine::SortedMap;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
+use crate::trace::bill::Bill;
 use crate::trace::model::{Extra, Trace, TraceStep};
 use crate::trace::usage::TokenUsage;
 
@@ -159,6 +160,16 @@ impl StatedRest {
             }
         }
         rest
+    }
+
+    /// Returns the cost on a bill plus these stated costs, or `None` if a call has neither a price nor a stated cost.
+    pub fn total_with(self, bill: Option<&Bill>) -> Option<f64> {
+        // `Bill::total` is enough unless the log states costs, or the bill consists of embeddings only.
+        let needs_own_sum = self.calls > 0 || bill.is_some_and(Bill::has_only_embeddings);
+        if !needs_own_sum {
+            return bill.and_then(Bill::total);
+        }
+        (self.unknown == 0).then(|| bill.map_or(0.0, Bill::cost) + self.amount)
     }
 
     pub fn add(&mut self, other: StatedRest) {

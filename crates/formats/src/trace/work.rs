@@ -296,12 +296,15 @@ impl WorkBuilder<'_> {
         let share = 1.0 / tasks.len() as f64;
         for &task in tasks {
             let Some(segment) = self.segments.get_mut(task.index()) else { continue };
-            segment.add_step(step_index, step, work_time, share);
-            if tasks.len() > 1 {
-                // A step with several tasks does not show which task a file belongs to. The files that earlier
-                // steps wrote for the task are dropped as well.
-                segment.writes.clear();
+            if tasks.len() == 1 {
+                segment.add_step(step_index, step, work_time, share);
+                continue;
             }
+
+            // A step with several tasks does not show which task a file belongs to, so its own files are left out.
+            let earlier_writes = std::mem::take(&mut segment.writes);
+            segment.add_step(step_index, step, work_time, share);
+            segment.writes = if self.trace.header.has_former_rules() { SortedSet::new() } else { earlier_writes };
         }
     }
 

@@ -117,6 +117,8 @@ pub struct ScriptStep {
     /// True for a recorded call that failed without a reply. The simulation spends the call's time again, and counts
     /// that time as lost.
     pub is_failed_call: bool,
+    /// True for a step whose tokens are billed although it is not a call: a failed call that has tokens.
+    pub is_billed_attempt: bool,
     /// An index into [`Script::models`], for a call whose model is known.
     pub model: Option<u32>,
     /// The part of the task's time that the program spends before the call or tool.

@@ -87,6 +87,16 @@ static CORRECTIONS: &[Correction] = &[
         text: "a workflow's steps without a prompt neither read nor write the cache",
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["tokens.cache_lifetime"]),
     },
+    Correction {
+        model: 10,
+        text: "a recording's failed calls are billed, its repeated rows merged, and its coarse times repaired",
+        concerns: |file, _| file.recording().is_some_and(|runs| !runs.has_former_rules()),
+    },
+    Correction {
+        model: 10,
+        text: "a recorded step that completes several tasks leaves them the files that they wrote",
+        concerns: |_, mentions| mentions.has_any(&["trace"]),
+    },
 ];
 
 /// Returns the corrections since an older model that concern a scenario.

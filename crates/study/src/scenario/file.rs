@@ -48,6 +48,7 @@ use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked_file;
+use crate::trace::ReadingRules;
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 /// The team that speedups are measured against.
@@ -284,6 +285,21 @@ impl ScenarioFile {
         ScenarioFile::from_tree(root, Inputs { recording: Some(runs), ..Inputs::new(file, files, Registry::default()) })
     }
 
+    /// Parses `bytes`, the text of this scenario, again, and reads its recording by other rules.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the recording and of the scenario.
+    #[doc(hidden)]
+    pub fn read_again(&self, bytes: &[u8], rules: ReadingRules) -> Result<ScenarioFile, Problems> {
+        let Some(runs) = self.recording() else { return Ok(self.clone()) };
+        let runs = RecordedRuns::read(&runs.name, &self.root, &self.files, rules)?.map(Arc::new);
+        // The document has defaults from the first reading, so it cannot be reused.
+        let root = shorthands::expanded(read::read(&self.file, bytes)?);
+        let inputs = Inputs::new(&self.file, &self.files, self.registry.clone());
+        ScenarioFile::from_tree(root, Inputs { recording: runs.as_ref(), ..inputs })
+    }
+
     /// Returns the workflow, if the workload is one.
     #[doc(hidden)]
     pub fn workflow(&self) -> Option<&ResolvedWorkflow> {
@@ -291,7 +307,8 @@ impl ScenarioFile {
     }
 
     /// Returns the recording that the workflow is taken from, if there is one.
-    fn recording(&self) -> Option<&Arc<RecordedRuns>> {
+    #[doc(hidden)]
+    pub fn recording(&self) -> Option<&Arc<RecordedRuns>> {
         self.workflow()?.recording()
     }
 

@@ -89,7 +89,8 @@ impl<'a> SpaceTime<'a> {
         let pitch = (LANES_WIDTH / lane_count as f64).clamp(MIN_PITCH, MAX_PITCH);
         let layout = Layout { pitch, events: &events };
         let Scenario { name, architecture_name, .. } = self.scenario;
-        let title = if self.log.workflow_lanes().is_some() { name.clone() } else { format!("{name}: {architecture_name}") };
+        let title =
+            if self.log.workflow_lanes().is_some() { name.clone() } else { format!("{name}: {architecture_name}") };
         let key = "Time runs down, one row per event. A cross is a lost message; a dashed stub is still in flight.";
         let notes = self.notes(&events);
         let history = HistoryPanel::new(self.log);

@@ -13,36 +13,6 @@ pub(super) const WITHOUT_MODEL: &str =
     "cost unknown; no call names its model: use --columns model=KEY, or model:=NAME for all calls";
 pub(super) const WITHOUT_TOKENS: &str = "cost unknown; no tokens are recorded";
 
-/// Returns the cost of the priced tokens plus the costs that the log states for the other calls, or `None` if a call
-/// has neither.
-pub(super) fn total(bill: Option<&Bill>, stated: StatedRest) -> Option<f64> {
-    // `Bill::total` is enough unless the log states costs, or the bill consists of embeddings only.
-    let needs_own_sum = stated.calls > 0 || bill.is_some_and(has_only_embeddings);
-    if !needs_own_sum {
-        return bill.and_then(Bill::total);
-    }
-    if stated.unknown > 0 {
-        return None;
-    }
-    Some(bill.map_or(0.0, Bill::cost) + stated.amount)
-}
-
-/// Returns true for a bill that has a cost, but no calls. Embeddings add to the cost without counting as calls.
-pub(super) fn has_only_embeddings(bill: &Bill) -> bool {
-    bill.calls == 0 && bill.cost() > 0.0
-}
-
-/// Returns the costs that the log states for the steps that cannot be priced from their tokens.
-pub(super) fn stated_costs(
-    trace: &Trace,
-    steps: &mut dyn Iterator<Item = &TraceStep>,
-    prices: &PriceFile,
-) -> StatedRest {
-    let price =
-        |model: &str| if model.is_empty() { None } else { prices.find(model).map(|found| found.prices.clone()) };
-    StatedRest::from_steps(trace, steps, &price)
-}
-
 /// The cost of a part of a run, such as a role or a model.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PartCost {
@@ -53,7 +23,7 @@ pub(super) struct PartCost {
 impl PartCost {
     pub(super) fn new(trace: &Trace, steps: &[&TraceStep], prices: &PriceFile) -> PartCost {
         let bill = prices.bill_steps(trace, &mut steps.iter().copied());
-        PartCost { bill, stated: stated_costs(trace, &mut steps.iter().copied(), prices) }
+        PartCost { bill, stated: prices.stated_costs(trace, &mut steps.iter().copied()) }
     }
 
     pub(super) fn add(&mut self, other: &PartCost) {
@@ -62,7 +32,7 @@ impl PartCost {
     }
 
     pub(super) fn total(&self) -> Option<f64> {
-        total(Some(&self.bill), self.stated)
+        self.stated.total_with(Some(&self.bill))
     }
 }
 

@@ -37,13 +37,14 @@ use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::critical_path;
 use crate::report::runs::run::title;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
-use crate::report::wording::causes;
 use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
+use crate::report::wording::{causes, ledger};
 use crate::report::{footer_without_seed, json_seconds};
 use crate::scaling::stats::quantile;
 use crate::scenario::PriceFile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
+use crate::trace::ledger::Ledger;
 use crate::trace::read::lacks_durations;
 use crate::trace::replay::{AgentTime, Replay};
 use crate::trace::{Bill, BillCheck, StatedRest, Trace};
@@ -71,6 +72,8 @@ const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent i
 pub struct ReplayReport {
     runs: Vec<ReplayedRun>,
     pub(crate) bill_check: BillCheck,
+    /// The rows and the cost of all runs.
+    pub(crate) ledger: Ledger,
 }
 
 /// One recorded run, with the results of its replay.
@@ -125,6 +128,7 @@ impl ReplayReport {
         let workflow = WorkflowRun::of(trace);
         let is_timed_workflow = !is_untimed && workflow.is_some();
 
+        self.ledger.add(trace, bill.as_ref());
         self.runs.push(ReplayedRun {
             trace: trace.header.trace.clone(),
             agents: trace.header.agents.iter().map(|agent| agent.name.clone()).collect(),
@@ -154,8 +158,8 @@ impl ReplayReport {
     /// Breaks down the cost of the run that was added last by agent, model and role.
     pub(crate) fn itemize(&mut self, trace: &Trace, prices: &PriceFile) {
         let Some(run) = self.runs.last_mut() else { return };
-        let mut all_steps = trace.steps.iter();
-        run.stated = cost::stated_costs(trace, &mut all_steps, prices);
+        run.stated = prices.stated_costs(trace, &mut trace.steps.iter());
+        self.ledger.stated.add(run.stated);
         if let Some(spending) = &mut run.spending {
             spending.price(trace, prices);
         }
@@ -201,16 +205,17 @@ impl ReplayReport {
     /// Describes where time and money went.
     fn headline(&self, spendings: &[&Spending]) -> String {
         let cost = self.cost_lines(spendings);
+        let rows = ledger::line(&self.ledger).map(|line| line + "\n").unwrap_or_default();
         if self.is_untimed() {
             let calls = self.describe_call_count(spendings);
             let requests = plural(spendings.len(), "request");
-            return format!("{cost}\n{calls} in {requests}; time unknown, because no durations are recorded\n");
+            return format!("{cost}\n{calls} in {requests}; time unknown, because no durations are recorded\n{rows}");
         }
 
         let time = spending::describe_times(&spending::elapsed(spendings));
         match spendings.len() {
-            1 => format!("{time}\n{cost}\n"),
-            runs => format!("{} runs, total {time}\ntotal {cost}\n", number::count(runs as u64)),
+            1 => format!("{time}\n{cost}\n{rows}"),
+            runs => format!("{} runs, total {time}\ntotal {cost}\n{rows}", number::count(runs as u64)),
         }
     }
 
@@ -225,12 +230,12 @@ impl ReplayReport {
 
     /// Describes the cost of all runs, or why it is unknown.
     fn cost_lines(&self, spendings: &[&Spending]) -> String {
-        let stated = self.total_stated();
+        let stated = self.ledger.stated;
         if stated.calls > 0 {
-            return cost::describe_stated_cost(self.total_bill().as_ref(), stated, &self.bill_check);
+            return cost::describe_stated_cost(self.ledger.total_bill().as_ref(), stated, &self.bill_check);
         }
 
-        let cost = match self.total_bill() {
+        let cost = match self.ledger.total_bill() {
             Some(bill) => describe_checked_bill(&bill, &self.bill_check),
             None if self.runs.iter().any(|run| run.has_tokens) => cost::WITHOUT_MODEL.to_owned(),
             None => cost::WITHOUT_TOKENS.to_owned(),
@@ -241,14 +246,6 @@ impl ReplayReport {
                 format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
             }
         }
-    }
-
-    fn total_stated(&self) -> StatedRest {
-        let mut total = StatedRest::default();
-        for run in &self.runs {
-            total.add(run.stated);
-        }
-        total
     }
 
     /// Describes how well the replay reproduces the recordings.
@@ -304,23 +301,6 @@ impl ReplayReport {
         let mut errors: Vec<f64> = self.runs.iter().filter_map(|run| run.replay.error_percent()).collect();
         errors.sort_by(f64::total_cmp);
         errors
-    }
-
-    /// Returns the sum of all bills, if any run has one. If a run has no billed call, its calls count as unpriced.
-    fn total_bill(&self) -> Option<Bill> {
-        let mut total = Bill::default();
-        for run in &self.runs {
-            if let Some(bill) = &run.bill {
-                total.add(bill);
-            }
-
-            let calls = run.replay.metrics.llm_calls as usize;
-            let has_billed_calls = run.bill.as_ref().is_some_and(|bill| bill.calls > 0);
-            if calls > 0 && !has_billed_calls {
-                total.add(&bill_of_unknown_model(calls));
-            }
-        }
-        self.runs.iter().any(|run| run.bill.is_some()).then_some(total)
     }
 
     /// Counts the runs whose replay reproduces all recorded counts.
@@ -395,7 +375,7 @@ impl ReplayReport {
             page.method.extend(workflow::assumption(&self.workflows()).map(str::to_owned));
         }
 
-        let breakdown = pictures::breakdown(&spending::elapsed(logs), self.total_bill().as_ref());
+        let breakdown = pictures::breakdown(&spending::elapsed(logs), self.ledger.total_bill().as_ref());
         page.pictures.insert(0, ("Where time and money went".to_owned(), breakdown));
         page.method.extend([LOG_METHOD.to_owned(), self.describe_agreement()]);
     }
@@ -468,7 +448,7 @@ impl ReplayReport {
 
         let errors = self.length_errors();
         let error_quantile = |share: f64| (!errors.is_empty()).then(|| quantile(&errors, share));
-        let bill = self.total_bill();
+        let bill = self.ledger.total_bill();
         let sum = |count: fn(&Metrics) -> u64| self.runs.iter().map(|run| count(&run.replay.metrics)).sum::<u64>();
         let summary = json!({
             "runs": self.runs.len(),
@@ -476,7 +456,7 @@ impl ReplayReport {
             "p95_ape_percent": error_quantile(0.95),
             "max_ape_percent": error_quantile(1.0),
             "counts_equal": self.runs_with_equal_counts(),
-            "cost": cost::total(bill.as_ref(), self.total_stated()),
+            "cost": self.ledger.cost(),
             "priced_cost": bill.as_ref().and_then(priced_cost),
             "calls": sum(|metrics| metrics.llm_calls.into()),
             "input_tokens": sum(|metrics| metrics.input_tokens),
@@ -494,7 +474,7 @@ impl ReplayReport {
     fn add_replays(&self, document: &mut Document, max_rows: usize) {
         document
             .headline([self.describe_agreement()])
-            .lines(self.total_bill().map(|bill| format!("total {}", describe_bill(&bill))));
+            .lines(self.ledger.total_bill().map(|bill| format!("total {}", describe_bill(&bill))));
         document.gap().table(self.table(max_rows), TableFit::Whole);
         document.lines(self.truncation_note(max_rows, "with the largest errors"));
     }
@@ -547,6 +527,10 @@ impl Report for ReplayReport {
         } else {
             self.add_replays(&mut document, max_rows);
         }
+        // For logs, the ledger is part of the headline.
+        if self.spending_of_logs().is_none() {
+            document.lines(ledger::line(&self.ledger));
+        }
         document
     }
 
@@ -555,17 +539,13 @@ impl Report for ReplayReport {
         let (runs, summary) = self.to_json();
         document["runs"] = runs;
         document["summary"] = summary;
+        document["ledger"] = ledger::to_json(&self.ledger);
         document
     }
 
     fn csv(&self) -> String {
         self.full_table().to_csv()
     }
-}
-
-/// Returns a bill of `calls` calls that have no price, because the name of their model is unknown.
-fn bill_of_unknown_model(calls: usize) -> Bill {
-    Bill { calls, unpriced: calls, unknown: [String::new()].into(), ..Bill::default() }
 }
 
 /// Replays a run again while recording its events, and returns the overheads on its critical path.
@@ -577,7 +557,7 @@ fn path_overheads(trace: &Trace) -> Vec<(String, f64)> {
 
 /// Builds the scenario of a recorded workflow, or returns the default source if that fails.
 fn workflow_source(trace: &Trace) -> SweepSource {
-    let runs = RecordedRuns::new("run", std::slice::from_ref(trace));
+    let runs = RecordedRuns::new("run", Arc::from([trace.clone()]));
     let file = runs.and_then(|runs| ScenarioFile::of_workflow("run", &Arc::new(runs), &no_files()).ok());
     file.as_ref().map(SweepSource::new).unwrap_or_default()
 }
@@ -599,7 +579,7 @@ fn times_json(times: &Times) -> Value {
 
 impl ReplayedRun {
     fn cost(&self) -> Option<f64> {
-        cost::total(self.bill.as_ref(), self.stated)
+        self.stated.total_with(self.bill.as_ref())
     }
 
     /// Returns the cost on the bill, or zero if there is no bill.
@@ -905,7 +885,7 @@ fn list_bill_parts(bill: &Bill) -> String {
 fn priced_cost(bill: &Bill) -> Option<f64> {
     let has_priced_calls = bill.calls > bill.unpriced;
     // Embeddings add to the cost without counting as calls.
-    (has_priced_calls || cost::has_only_embeddings(bill)).then(|| bill.cost())
+    (has_priced_calls || bill.has_only_embeddings()).then(|| bill.cost())
 }
 
 /// Returns a clause about steps that were recorded out of order, or an empty text if there are none.

@@ -7,7 +7,7 @@ use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowA
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::{application, servers, suggestions};
 use crate::report::sweeps::rows::{self, Series};
-use crate::report::wording::causes;
+use crate::report::wording::{causes, ledger};
 
 /// Returns the columns that a workflow adds to the rows of a sweep. In the CSV they come before the flags.
 fn workflow_columns(answer: &WorkflowAnswer) -> Vec<Series> {
@@ -23,7 +23,7 @@ fn workflow_columns(answer: &WorkflowAnswer) -> Vec<Series> {
 /// Returns the range of each time over everything that the recording leaves open, such as shared servers. In the CSV
 /// these columns follow the flags `order_unknown` and `unreliable`.
 fn bound_columns(answer: &WorkflowAnswer) -> Vec<Series> {
-    range_columns(answer, ["range_low", "range_high"], |row| row.bounds)
+    range_columns(answer, ["range_low", "range_high"], WorkflowRow::all_bounds)
 }
 
 fn utilisation_column(answer: &WorkflowAnswer) -> Series {
@@ -91,6 +91,7 @@ pub(super) fn csv(answer: &WorkflowAnswer) -> String {
 pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
     extend_rows(document, answer);
 
+    document["ledger"] = answer.ledger.as_ref().map_or(Value::Null, ledger::to_json);
     document["servers"] = servers::to_json(answer);
     document["suggestions"] = suggestions::to_json(answer);
     document["slow_requests"] = answer.slow_requests.as_ref().map_or(Value::Null, application::slow_json);

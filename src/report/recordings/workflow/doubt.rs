@@ -3,6 +3,7 @@
 //! If two calls ran one after the other, the recording does not show whether they had to. The time at a higher
 //! concurrency is then "in doubt", and is given as a range.
 
+use crate::engine::Time;
 use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::what_if::{Doubt, WorkflowAnswer, WorkflowRow};
 use crate::problem::one_line;
@@ -25,9 +26,10 @@ pub(super) fn format_range(row: &WorkflowRow) -> Option<String> {
     row.range().map(|(low, high)| format!("{} to {}", number::seconds(low), number::seconds(high)))
 }
 
-/// Returns the caveats about unknown speeds and about the order of steps.
+/// Returns the caveats about unknown speeds, the order of steps, and coarse time stamps.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    let caveats = [unknown_speeds(&answer.unknown_speeds), unknown_order_sentence(answer)];
+    let caveats =
+        [unknown_speeds(&answer.unknown_speeds), unknown_order_sentence(answer), coarse_stamps_sentence(answer)];
     caveats.into_iter().flatten().map(Remark::Caveat).collect()
 }
 
@@ -90,4 +92,28 @@ pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> 
         return Some(format!("{unknown}; the range allows for that too. {remedy}"));
     }
     Some(format!("{unknown}: with a concurrency of {concurrency}, {time} could be anything from {range}. {remedy}"))
+}
+
+/// Says how coarse the time stamps are, and which range of times follows for one of the best rows.
+pub(super) fn coarse_stamps_sentence(answer: &WorkflowAnswer) -> Option<String> {
+    let stamps = answer.ledger.as_ref()?.stamps.filter(|stamps| stamps.is_coarse())?;
+    let precision = if stamps.resolution() == Time::from_secs(1.0) {
+        "whole seconds".to_owned()
+    } else {
+        format!("steps of {}", number::seconds(stamps.resolution().as_secs()))
+    };
+
+    let mut shown_rows = answer.best_rows().filter(|&row| !answer.rows[row].is_overloaded());
+    let range = shown_rows.find_map(|row| {
+        let (low, high) = answer.rows[row].stamp_range()?;
+        let time = if answer.rows[row].has_percentiles { "p95" } else { "the time" };
+        let concurrency = answer.result.rows[row].agents;
+        let [low, high] = [low, high].map(number::seconds);
+        Some(format!(": with a concurrency of {concurrency}, that puts {time} at {low} to {high}"))
+    });
+    Some(format!(
+        "The time stamps are in {precision}, so the gaps between calls are estimated{}. Log milliseconds for exact \
+         times.",
+        range.unwrap_or_default()
+    ))
 }

@@ -50,6 +50,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::assumptions;
 use crate::report::wording::causes;
 use crate::report::wording::findings::{ON_SCREEN, ToldFinding};
+use crate::report::wording::ledger;
 
 /// The maximum number of steps, and of changes to try, on a screen.
 const MAX_ROWS: usize = 6;
@@ -113,6 +114,7 @@ impl WorkflowReport {
             ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
+            ("coarse_stamps", doubt::coarse_stamps_sentence(answer)),
             ("unknown_speed", doubt::unknown_speeds(&answer.unknown_speeds)),
         ];
 
@@ -142,6 +144,7 @@ impl WorkflowReport {
         let answer = &self.answer;
         let mut lines = Vec::new();
         lines.extend(notes::describe_recording(answer));
+        lines.extend(answer.ledger.as_ref().and_then(ledger::line));
         lines.extend(notes::basis(answer).into_lines());
         lines.extend(notes::list_roles(answer));
         lines
@@ -293,6 +296,7 @@ impl WorkflowReport {
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
         let (laws, findings) = sweep.laws_and_findings(detail.is_verbose);
+        job_lines.extend(answer.ledger.as_ref().and_then(ledger::line));
         let mut screen = Screen {
             title: answer.result.scenario.clone(),
             answer: headline.opening,

@@ -32,6 +32,7 @@ mod session;
 mod spans;
 mod swe_agent;
 mod table;
+mod times;
 
 pub use importer::{ImportUnit, Importer, connected};
 pub(crate) use mapping::parts::Mapping;
@@ -41,6 +42,9 @@ pub(crate) use table::{ANY_TABLE, Draft, WITHOUT_DURATIONS};
 pub use crate::compat::paths::trace_import::*;
 #[doc(hidden)]
 pub use crate::table::Head;
+
+use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// The name of the importer of tables, which follows any mapping.
 pub(crate) const TABLE_FORMAT: &str = "table";
@@ -79,4 +83,19 @@ pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
         paths.extend(gemini_cli::subagent_folder(head));
     }
     paths
+}
+
+/// Reads the files of a unit by some rules. Only the importers of tables and spans have had other rules than today's.
+pub(crate) fn read_by_rules(
+    importer: &Importer,
+    files: &[crate::table::SourceFile],
+    rules: ReadingRules,
+    context: &mut crate::table::ImportContext,
+) -> Vec<Trace> {
+    match importer.name {
+        name if name == table::ROW.name => table::read(files, rules, context),
+        name if name == otlp::ROW.name => otlp::read(files, rules, context),
+        name if name == observations::ROW.name => observations::read(files, rules, context),
+        _ => (importer.read)(files, context),
+    }
 }

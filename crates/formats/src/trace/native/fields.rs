@@ -46,6 +46,11 @@ impl Fields {
         if self.path.is_empty() { key.to_owned() } else { format!("{}.{key}", self.path) }
     }
 
+    /// Returns true if a key has a value other than null.
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.map.get(key).is_some_and(|value| !value.is_null())
+    }
+
     /// Takes the value of a key; null counts as missing.
     pub(super) fn take(&mut self, key: &str) -> Option<Value> {
         // Removing by shifting keeps the remaining keys in file order.
@@ -67,7 +72,7 @@ impl Fields {
 
     /// Takes a required text. A missing key is reported, and gives an empty text.
     pub(super) fn needed_text(&mut self, key: &str, position: &mut ObjectPosition<'_>) -> String {
-        if !self.map.contains_key(key) {
+        if !self.has(key) {
             position.bad(&self.path(key), "it is missing", "text");
         }
         self.text(key, position).unwrap_or_default()
@@ -107,7 +112,7 @@ impl Fields {
 
     /// Takes a required time.
     pub(super) fn time(&mut self, key: &str, position: &mut ObjectPosition<'_>) -> Time {
-        if !self.map.contains_key(key) {
+        if !self.has(key) {
             position.bad(&self.path(key), "it is missing", "whole microseconds");
         }
         Time::from_us(self.count(key, MAX_TIME, position).unwrap_or_default())

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::extensions::{self, check_extra};
 use super::fields::{Fields, ObjectPosition};
 use crate::engine::{Id, SortedMap, Time};
-use crate::problem::{Problem, Problems};
+use crate::problem::{Problem, Problems, plural};
 use crate::table::json::MAX_LINE;
 use crate::table::json::message_of;
 use crate::team::AgentId;
@@ -211,6 +211,8 @@ struct Draft {
     header_line: usize,
     /// Line of every step, for problems found at the end.
     lines: Vec<u32>,
+    /// The line of each task event that is skipped because it has no kind.
+    skipped_events: Vec<usize>,
 }
 
 impl Draft {
@@ -231,7 +233,7 @@ impl Draft {
         }
 
         let trace = Trace { header, ..Trace::default() };
-        Draft { trace, agents, tasks, header_line: position.line, lines: Vec::new() }
+        Draft { trace, agents, tasks, header_line: position.line, lines: Vec::new(), skipped_events: Vec::new() }
     }
 
     fn add_step(&mut self, value: Value, position: &mut ObjectPosition<'_>) {
@@ -271,6 +273,10 @@ impl Draft {
         let events = fields.objects("task.events", position);
         step.events.reserve_exact(events.len());
         for event in events {
+            if !event.has("event") {
+                self.skipped_events.push(position.line);
+                continue;
+            }
             step.events.extend(read_task_note(event, &self.agents, &self.tasks, position));
         }
 
@@ -321,6 +327,12 @@ impl Draft {
                 let line = fault.step.and_then(|step| lines.get(step).copied()).unwrap_or(header_line as u32);
                 problems.push(Problem { file: file.to_owned(), line, ..fault.problem });
             });
+        }
+        if let Some(line) = self.skipped_events.first() {
+            let events = plural(self.skipped_events.len(), "event");
+            let name = file.rsplit(['/', '\\']).next().unwrap_or(file);
+            let warning = format!("{name}:{line}: task.events: skipped {events} without the key \"event\"");
+            self.trace.header.add_warning(&warning);
         }
         self.trace.sort();
         self.trace

@@ -4,16 +4,24 @@
 //! removed, and a run that occurs twice is noted.
 
 use crate::engine::{SortedSet, Time};
-use crate::problem::{Note, Problems};
+use crate::problem::{Note, Problems, plural};
 use crate::trace::import::copies::SeenCalls;
+use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
 use crate::trace::read::discover::TraceInputs;
 use crate::trace::read::error::{ReadError, Refusal};
 use crate::trace::read::import::Imported;
+use crate::trace::rules::ReadingRules;
+use crate::trace::workflow::is_of_application;
 
 /// The code given to every warning that is read from the header of a trace, because a header stores no codes.
 #[doc(hidden)]
 pub const STORED_WARNING: &str = "trace-warning";
+/// The code of the warning about what `--skip-bad` has skipped.
+#[doc(hidden)]
+pub const DAMAGED_ROWS: &str = "damaged-rows";
+/// That warning lists the problems in at most this many lines, which are then joined into one.
+const MAX_PROBLEM_LINES: usize = 3;
 
 /// Report of the files that were read.
 #[derive(Default)]
@@ -29,6 +37,8 @@ pub struct Intake {
     pub notes: Vec<Note>,
     /// The draft of a mapping for the first file whose calls lack their times, tokens or model.
     pub draft: Option<String>,
+    /// The removed rows that no trace lists, because no valid run came after them.
+    pub removed: RemovedRows,
 }
 
 /// The properties by which a run that occurs twice is recognized.
@@ -51,6 +61,9 @@ pub struct Collector {
     intake: Intake,
     /// The runs so far, to find duplicates.
     seen: SortedSet<RunIdentity>,
+    rules: ReadingRules,
+    /// The number of rows that were skipped as invalid.
+    damaged_rows: usize,
 }
 
 impl Collector {
@@ -62,16 +75,17 @@ impl Collector {
             history: SeenCalls::default(),
             intake,
             seen: SortedSet::new(),
+            rules: inputs.rules,
+            damaged_rows: 0,
         }
     }
 
     /// Returns the valid runs of files that were imported together, without the calls that earlier runs contain.
-    pub fn admit_imported(&mut self, Imported { traces, context, draft }: Imported) -> Vec<Trace> {
+    pub fn admit_imported(&mut self, Imported { traces, context, removed, draft }: Imported) -> Vec<Trace> {
         self.intake.notes.extend(context.note_values("import"));
 
         let has_problems = !context.problems.is_empty();
-        let unlisted_problems = context.problems.more();
-        self.intake.bad += context.problems.list().len() + unlisted_problems;
+        self.intake.bad += context.problem_count();
         if has_problems && !self.skips_bad {
             self.intake.skipped.append(context.problems.with_details(draft.unwrap_or_default()));
             return Vec::new();
@@ -81,34 +95,63 @@ impl Collector {
             self.intake.draft = draft;
         }
 
+        self.damaged_rows += removed.count(Removal::Damaged);
+        self.intake.removed.add_all(&removed);
+
         let mut admitted = Vec::new();
         for imported in traces {
-            let without_copies = match imported {
-                Ok(trace) => {
-                    let is_fork = false;
-                    // A run that consists only of copied calls is dropped.
-                    let Some(trace) = self.history.admit(trace, is_fork, &mut self.intake.notes) else { continue };
-                    Ok(trace)
-                }
-                Err(problems) => Err(problems),
-            };
-            if let Some(trace) = self.admit(without_copies) {
-                admitted.push(trace);
+            match imported {
+                Ok(trace) => admitted.extend(self.without_copies(trace).map(|trace| self.register(trace))),
+                Err(problems) => self.skip(problems),
             }
         }
+        self.intake.removed.move_to(&mut admitted);
         admitted
     }
 
-    /// Returns a run if it is valid, and adds its warnings or its problems to the report.
+    /// Returns a run without the calls that earlier runs contain, or `None` if it consists only of such calls.
+    fn without_copies(&mut self, trace: Trace) -> Option<Trace> {
+        let step_count = trace.steps.len();
+        let has_rows = is_of_application(&trace);
+        let is_fork = false;
+        let remainder = self.history.admit(trace, is_fork, &mut self.intake.notes);
+        if has_rows {
+            let copies = step_count - remainder.as_ref().map_or(0, |trace| trace.steps.len());
+            self.intake.removed.add(Removal::Duplicate, copies, &self.name, 0);
+        }
+        remainder
+    }
+
+    /// Returns a run of a native file if it is valid, and adds its warnings or its problems to the report.
     pub fn admit(&mut self, trace: Result<Trace, Problems>) -> Option<Trace> {
-        let trace = match trace {
-            Ok(trace) => trace,
-            Err(problems) => {
-                self.intake.bad += 1;
-                self.intake.skipped.append(problems);
-                return None;
+        let problems = match trace {
+            Ok(trace) => {
+                let mut admitted = [self.register(trace)];
+                self.intake.removed.move_to(&mut admitted);
+                let [trace] = admitted;
+                return Some(trace);
             }
+            Err(problems) => problems,
         };
+
+        // The steps of an invalid run are not known, so the run counts as one row.
+        if let Some(first) = problems.list().first() {
+            self.intake.removed.add(Removal::Damaged, 1, &first.file, first.line as usize);
+        }
+        self.skip(problems);
+        None
+    }
+
+    fn skip(&mut self, problems: Problems) {
+        self.intake.bad += 1;
+        self.intake.skipped.append(problems);
+    }
+
+    /// Adds the warnings of a valid run to the report.
+    fn register(&mut self, mut trace: Trace) -> Trace {
+        if !self.rules.is_current() {
+            trace.header.set_former_rules();
+        }
         self.intake.notes.extend(trace.header.warnings().map(|warning| Note::warning(STORED_WARNING, warning)));
 
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
@@ -117,7 +160,7 @@ impl Collector {
             let note = format!("{name} occurs twice with the same steps and end time; both copies are counted");
             self.intake.notes.push(Note::new("duplicate-run", note));
         }
-        Some(trace)
+        trace
     }
 
     /// Returns the report, with each note once. It is an error if there is no run, or a problem that may not be
@@ -134,6 +177,16 @@ impl Collector {
             return Err(ReadError::Refused(
                 Refusal::new(self.name, "no recorded runs found").with_notes(&intake.notes),
             ));
+        }
+
+        if !intake.skipped.is_empty() {
+            let rows = match self.damaged_rows {
+                0 => String::new(),
+                rows => format!(" ({})", plural(rows, "row")),
+            };
+            let problems = intake.skipped.grouped().within_lines(MAX_PROBLEM_LINES).to_string().replace('\n', "; ");
+            let text = format!("skipped as invalid{rows}, so counts and costs may be too low: {problems}");
+            intake.notes.push(Note::warning(DAMAGED_ROWS, text));
         }
         Ok(intake)
     }

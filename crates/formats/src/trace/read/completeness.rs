@@ -6,6 +6,7 @@ use crate::problem::{Note, plural};
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
 use crate::trace::model::{Trace, TraceStep};
+use crate::trace::rules::ReadingRules;
 
 /// The formats of agents that record the input tokens of every call.
 const FORMATS_WITH_INPUT_TOKENS: [&str; 6] = ["claude-code", "codex", "gemini-cli", "opencode", "cline", "pi"];
@@ -28,6 +29,7 @@ pub(super) fn read_lookalike(
     importer: &Importer,
     files: &[SourceFile],
     traces: &[Trace],
+    rules: ReadingRules,
 ) -> Option<(Vec<Trace>, ImportContext)> {
     let is_agent_log = FORMATS_WITH_INPUT_TOKENS.contains(&importer.name)
         || FORMATS_WITH_OPTIONAL_INPUT_TOKENS.contains(&importer.name);
@@ -36,7 +38,7 @@ pub(super) fn read_lookalike(
     }
 
     let mut context = ImportContext::default();
-    let as_table = (import::find(TABLE_FORMAT)?.read)(files, &mut context);
+    let as_table = import::read_by_rules(import::find(TABLE_FORMAT)?, files, rules, &mut context);
     let table_calls_with_input = calls_with_input(&as_table);
     if !context.problems.is_empty() || table_calls_with_input == 0 {
         return None;

@@ -19,7 +19,9 @@ use crate::trace::read::evidence::is_hidden;
 use crate::trace::read::file_ends::FileEnds;
 use crate::trace::read::hint::COLUMNS;
 use crate::trace::read::import::{ImportOptions, draft};
+use crate::trace::read::mapping_trial;
 use crate::trace::read::source::{Entry, Source};
+use crate::trace::rules::ReadingRules;
 
 /// Maximum number of skipped files that a note lists by name.
 const MAX_NAMED: usize = 3;
@@ -58,6 +60,7 @@ pub struct TraceInputs {
     pub(super) formats: Vec<String>,
     /// Notes on the files that are not read.
     pub(super) notes: Vec<Note>,
+    pub(super) rules: ReadingRules,
 }
 
 /// Finds the trace files of the given paths.
@@ -129,6 +132,8 @@ struct FoundFiles {
     formats: Vec<FormatLine>,
     /// Logs without durations that were found in folders.
     untimed: SortedSet<String>,
+    /// Files that the mapping was tried on without success. Each has a note that says why.
+    misfits: SortedSet<String>,
 }
 
 /// A line of the report that explains how a path is read.
@@ -290,19 +295,31 @@ impl Search<'_> {
 
     /// Returns the index of the importer that the mapping requires, or else of the importer that recognizes the file.
     /// The second value is the evidence in words.
-    fn infer_importer(&self, name: &str, ends: &FileEnds, origin: Origin) -> Option<(usize, &'static str)> {
+    fn infer_importer(&mut self, name: &str, ends: &FileEnds, origin: Origin) -> Option<(usize, &'static str)> {
         let detected = ends.detect(name);
+        let detected_importer = detected.map(|(index, _)| IMPORTERS[index]);
         let has_mapping = !self.options.columns.is_empty();
-        let is_mapped = has_mapping && (origin == Origin::NamedByUser || self.is_described(name, ends));
-        if !is_mapped {
+        let is_surely_meant = origin == Origin::NamedByUser || has_table_extension(name);
+        if !has_mapping || !(is_surely_meant || self.is_described(name, ends, detected.is_some())) {
             return detected;
         }
 
-        let detected_format = detected.map(|(index, _)| IMPORTERS[index].name);
-        match self.mapped_format(detected_format).and_then(importer_index) {
-            Some(index) => Some((index, "--columns is given")),
-            None => detected,
+        let mapped_format = self.mapped_format(detected_importer.map(|importer| importer.name));
+        let Some(index) = mapped_format.and_then(importer_index) else { return detected };
+        // The mapping may be meant for other files, unless nothing else can read a file that is surely a recording.
+        let has_alternative = detected.is_some() || !is_surely_meant;
+        if has_alternative && self.options.rules == ReadingRules::Model8 {
+            return detected;
         }
+        if has_alternative
+            && let Some(note) =
+                mapping_trial::misfit(self.source, name, IMPORTERS[index], detected_importer, self.options)
+        {
+            self.found.notes.push(note);
+            self.found.misfits.insert(name.to_owned());
+            return detected;
+        }
+        Some((index, "--columns is given"))
     }
 
     /// Returns true if the importer of a format does not apply the mapping. Every format accepts a constant model.
@@ -311,14 +328,12 @@ impl Search<'_> {
         !applies_mappings && !self.mapping.sets_only_model()
     }
 
-    /// Returns true if the mapping is meant for a file in a folder. That is the case for any table, and for a log that
-    /// contains a key that the mapping names.
-    fn is_described(&self, name: &str, ends: &FileEnds) -> bool {
-        match inner_extension(name).as_str() {
-            "csv" | "tsv" | "xlsx" | "parquet" => true,
-            "json" | "jsonl" | "ndjson" | "log" => ends.mentions_any(&self.mapping.paths()),
-            _ => false,
-        }
+    /// Returns true if the mapping may be meant for a log in a folder. A log of an unknown format must contain a key
+    /// that the mapping names, and a log of a known format all of them.
+    fn is_described(&self, name: &str, ends: &FileEnds, has_known_format: bool) -> bool {
+        let paths = self.mapping.paths();
+        let is_log = matches!(inner_extension(name).as_str(), "json" | "jsonl" | "ndjson" | "log");
+        is_log && ends.mentions_any(&paths) && (!has_known_format || ends.mentions_all(&paths))
     }
 
     /// Returns the format that applies the mapping, or `None` to keep the `detected` format.
@@ -335,7 +350,7 @@ impl Search<'_> {
     }
 
     fn note_unused_columns(&mut self, name: &str, format: &str) {
-        if self.mapping.describes_log() {
+        if self.mapping.describes_log() && !self.found.misfits.contains(name) {
             let note = format!("{name}: --columns applies to the format {TABLE_FORMAT}, and this is read as {format}");
             self.found.notes.push(Note::new("mapping-unused", note).with_key(COLUMNS));
         }
@@ -446,8 +461,12 @@ impl Search<'_> {
         }
 
         let formats = formats.into_iter().map(|line| line.text).collect();
-        TraceInputs { files, name, formats, notes }
+        TraceInputs { files, name, formats, notes, rules: self.options.rules }
     }
+}
+
+fn has_table_extension(name: &str) -> bool {
+    matches!(inner_extension(name).as_str(), "csv" | "tsv" | "xlsx" | "parquet")
 }
 
 /// Returns true if each row of a table is a whole trace or a whole run of a team, and not a call. Runs of teams are

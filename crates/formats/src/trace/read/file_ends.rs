@@ -109,6 +109,11 @@ impl FileEnds {
         keys.any(|key| self.contains(key))
     }
 
+    /// Like `mentions_any`, but every path must be mentioned.
+    pub(super) fn mentions_all(&self, paths: &[&str]) -> bool {
+        paths.iter().all(|path| path.split(['|', '+']).any(|term| self.mentions_any(&[term])))
+    }
+
     pub(super) fn is_json(&self) -> bool {
         TableFormat::infer(&self.start) == TableFormat::Json
     }

@@ -9,12 +9,16 @@ use std::path::Path;
 use crate::problem::{Problem, Problems};
 use crate::table::commas::DecimalMark;
 use crate::table::encoding::{ByteOrder, Utf16Source, unmarked_file};
-use crate::table::{ColumnMap, ImportContext, SourceFile};
-use crate::trace::import::{Draft, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, decompress};
+use crate::table::{ColumnMap, ImportContext, SourceFile, TableFormat, json};
+use crate::trace::import::{
+    Draft, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
+};
+use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
 use crate::trace::read::error::ReadError;
 use crate::trace::read::source::Source;
 use crate::trace::read::{banner, completeness};
+use crate::trace::rules::ReadingRules;
 use crate::trace::{check, native};
 
 /// Maximum bytes of a unit of files: importers read them whole.
@@ -41,6 +45,7 @@ pub struct ImportOptions {
     pub checksum: Option<fn(&[u8]) -> String>,
     /// True to name every file that is skipped.
     pub is_verbose: bool,
+    pub rules: ReadingRules,
 }
 
 /// The checked traces of a unit of files, with its problems and notes.
@@ -48,6 +53,8 @@ pub struct ImportOptions {
 pub struct Imported {
     pub(super) traces: Vec<Result<Trace, Problems>>,
     pub(super) context: ImportContext,
+    /// The rows that are in none of the valid traces.
+    pub(super) removed: RemovedRows,
     /// The draft of a mapping, if the files are refused or their calls are incomplete.
     pub(super) draft: Option<String>,
 }
@@ -114,7 +121,9 @@ pub fn import(
             .map_err(|error| ReadError::io(path, error))?;
         if bytes_read > bytes_left {
             context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
-            return Ok(Imported { traces: Vec::new(), context, draft: None });
+            let mut removed = RemovedRows::default();
+            removed.add_problems(&context, 0);
+            return Ok(Imported { traces: Vec::new(), context, removed, draft: None });
         }
 
         if let Some(checksum) = options.checksum {
@@ -132,11 +141,56 @@ pub fn import(
     }
 
     let (mut traces, draft) = read_files(importer, &files, options, &mut context);
+    let mut removed = removed_rows(importer, &files, &mut traces, &context);
     drop(files);
-    for trace in &mut traces {
-        trace.header.source.files = source_files(trace, unit, &checksums);
+
+    let mut checked = Vec::with_capacity(traces.len());
+    for mut trace in traces {
+        trace.header.source.files = source_files(&trace, unit, &checksums);
+        let step_count = trace.steps.len();
+        let outcome = check_trace(trace, unit);
+        if outcome.is_err() {
+            removed.add(Removal::Damaged, step_count, unit.paths.first().map_or("", String::as_str), 0);
+        }
+        checked.push(outcome);
     }
-    Ok(Imported { traces: traces.into_iter().map(|trace| check_trace(trace, unit)).collect(), context, draft })
+    Ok(Imported { traces: checked, context, removed, draft })
+}
+
+/// Returns the rows of some files that did not become steps, and takes their list out of the traces.
+fn removed_rows(
+    importer: &Importer,
+    files: &[SourceFile],
+    traces: &mut [Trace],
+    context: &ImportContext,
+) -> RemovedRows {
+    let mut removed = RemovedRows::default();
+    for trace in traces.iter_mut() {
+        removed.take_from(trace);
+    }
+
+    if traces.is_empty() && !context.problems.is_empty() {
+        for file in files {
+            removed.add(Removal::Damaged, count_rows(file), &file.path, 0);
+        }
+    }
+    // The importers of tables and spans count their damaged rows themselves.
+    let has_lost_all = traces.is_empty() && removed.total() == 0;
+    if has_lost_all || (!traces.is_empty() && !completeness::is_general(importer.name)) {
+        removed.add_problems(context, 0);
+    }
+    removed
+}
+
+/// Counts the lines of data in a file that could not be read. Any other file counts as one row.
+fn count_rows(file: &SourceFile) -> usize {
+    let mut lines = file.bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
+    let first_line = lines.next().unwrap_or_default();
+    match TableFormat::infer(&file.bytes) {
+        TableFormat::Json if json::is_value(first_line) => 1 + lines.count(),
+        TableFormat::Csv if !file.bytes.contains(&0) => lines.count().max(1),
+        _ => 1,
+    }
 }
 
 /// Returns the paths and checksums of the files that a trace comes from. These are all files of the unit, unless the
@@ -159,11 +213,11 @@ fn read_files(
     context: &mut ImportContext,
 ) -> (Vec<Trace>, Option<String>) {
     let mut format = importer.name;
-    let mut traces = (importer.read)(files, context);
+    let mut traces = read_by_rules(importer, files, options.rules, context);
     let Some(main) = files.first() else { return (traces, None) };
 
     if options.importer.is_none()
-        && let Some((as_table, table_context)) = completeness::read_lookalike(importer, files, &traces)
+        && let Some((as_table, table_context)) = completeness::read_lookalike(importer, files, &traces, options.rules)
     {
         format = TABLE_FORMAT;
         traces = as_table;
@@ -189,7 +243,7 @@ fn read_files(
 /// Returns true if a mapping could help, because many lines were refused or because the calls lack some fields.
 fn could_use_mapping(format: &str, traces: &[Trace], context: &ImportContext) -> bool {
     // A few invalid lines among good lines are damage, which no mapping repairs.
-    let problem_count = context.problems.list().len() + context.problems.more();
+    let problem_count = context.problem_count();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();
     let is_refused = completeness::is_general(format) && STEPS_PER_DAMAGED_LINE * problem_count >= step_count;
 

@@ -5,7 +5,7 @@
 //! |---|---|
 //! | tell a recording from other files | `evidence.rs`, by the bytes in `file_ends.rs` |
 //! | find the files that belong together | `discover.rs` |
-//! | read the user's mapping | `columns.rs` |
+//! | read the user's mapping, and find the files that it fits | `columns.rs`, `mapping_trial.rs` |
 //! | turn the files into checked traces | `import.rs`, after `banner.rs` |
 //! | notice what the traces lack | `completeness.rs` |
 //! | drop calls that a run copied from an earlier run, and gather notes and problems | `collect.rs` |
@@ -25,12 +25,13 @@ mod file_ends;
 mod hint;
 mod import;
 mod kind;
+mod mapping_trial;
 mod source;
 
 use std::path::PathBuf;
 
 #[doc(hidden)]
-pub use collect::{Collector, Intake, STORED_WARNING};
+pub use collect::{Collector, DAMAGED_ROWS, Intake, STORED_WARNING};
 #[doc(hidden)]
 pub use columns::{columns, mapping_file};
 #[doc(hidden)]
@@ -56,6 +57,7 @@ pub use source::{Entry, Memory, Source};
 
 use crate::problem::{Note, Problems};
 use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// The runs of a recording, with what the user should know about them.
 #[doc(hidden)]
@@ -84,16 +86,21 @@ pub fn runs_with_checksums(source: &dyn Source, name: &str, checksum: fn(&[u8]) 
 
 /// Reads the recording that a scenario names. `mapping` is the value of `workload.columns`.
 #[doc(hidden)]
-pub fn runs_of_scenario(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, Problems> {
-    read_mapped(source, name, mapping).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
+pub fn runs_of_scenario(
+    source: &dyn Source,
+    name: &str,
+    mapping: Option<&str>,
+    rules: ReadingRules,
+) -> Result<Runs, Problems> {
+    read_mapped(source, name, mapping, rules).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
 }
 
-fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, ReadError> {
+fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>, rules: ReadingRules) -> Result<Runs, ReadError> {
     let columns = match mapping {
         Some(value) => columns(source, value)?,
         None => crate::table::ColumnMap::default(),
     };
-    let options = ImportOptions { columns, ..ImportOptions::default() };
+    let options = ImportOptions { columns, rules, ..ImportOptions::default() };
     let inputs = discover(source, &[PathBuf::from(name)], &options)?;
     collect_runs(source, inputs, &options, ImportCaller::Scenario)
 }
@@ -124,6 +131,7 @@ fn collect_runs(
         }
     }
 
-    let Intake { notes, draft, .. } = collector.finish()?;
+    let Intake { notes, draft, mut removed, .. } = collector.finish()?;
+    removed.move_to(&mut traces);
     Ok(Runs { traces, notes: notes.into_iter().map(|note| caller.hint_note(note)).collect(), draft })
 }

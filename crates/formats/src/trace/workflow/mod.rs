@@ -236,6 +236,11 @@ impl Workflow {
         self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_call)
     }
 
+    /// Returns the model calls, and the failed attempts whose tokens are billed.
+    pub fn billed_steps(&self) -> impl Iterator<Item = &WorkflowStep> {
+        self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_billed())
+    }
+
     /// Returns the name of a step's tool, or of the longest tool if the step combines several.
     pub fn tool_name(&self, step: &WorkflowStep) -> Option<&str> {
         Some(&self.tools[step.tool?])

@@ -58,6 +58,8 @@ pub(super) struct SpanNode {
     pub(super) has_call: bool,
     /// True for a single attempt at a call that failed without a reply.
     pub(super) is_failed_call: bool,
+    /// For a single call that failed, with or without a reply, its input tokens. Its retry has the same input.
+    pub(super) failed_input: Option<u64>,
     /// True for a tool, also one that runs an agent.
     pub(super) is_tool: bool,
     /// True if the node's last step is a tool, whose result a later call has to read.
@@ -81,6 +83,16 @@ impl SpanNode {
     /// the first step of `until`.
     pub(super) fn quotes_between(&self, earlier: &SpanNode, until: &SpanNode) -> bool {
         self.quotes.iter().any(|call| (earlier.first..until.first).contains(call))
+    }
+
+    /// Returns the input tokens of the node's first call, or of its failed attempt.
+    pub(super) fn input(&self) -> Option<u64> {
+        self.failed_input.or(self.turn.map(|turn| turn.input))
+    }
+
+    /// Returns true if this node has the role and the input of a call that failed.
+    pub(super) fn repeats_failed(&self, earlier: &SpanNode) -> bool {
+        earlier.failed_input.is_some() && earlier.shape == self.shape && earlier.failed_input == self.input()
     }
 
     /// Returns the start of the step that starts last.

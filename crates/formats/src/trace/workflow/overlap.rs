@@ -17,11 +17,13 @@ const MAX_IDLE_SHARE: f64 = 0.15;
 const MAX_LOOKBACK: usize = 16;
 /// Inputs count as the same if they differ by at most the shortest reply divided by this.
 const SAME_INPUT_DIVISOR: u64 = 10;
+/// A call that starts this soon after another call ended has taken the slot of that call.
+const LONGEST_HANDOVER: Time = Time::from_us(50_000);
 
 /// Cuts siblings into blocks at the moments in which nothing runs.
 ///
-/// Such a moment is not a barrier if all slots merely came free together, or if the last branch continues as the other
-/// branches did.
+/// Such a moment is not a barrier if all slots merely came free together, if the last branch continues as the other
+/// branches did, or if a branch waits to retry a call.
 pub(super) fn blocks(children: &[SpanNode]) -> Vec<&[SpanNode]> {
     let mut blocks = Vec::new();
     let mut block_start = 0;
@@ -45,8 +47,11 @@ pub(super) fn blocks(children: &[SpanNode]) -> Vec<&[SpanNode]> {
         // The last branch continues if the next span does the later work of the other branches, and the last branch
         // has not just done that work itself.
         let continues_branch = later_shapes.contains(&next_shape) && last_shape != Some(next_shape);
-        if !continues_branch && !only_waited_for_slots(wave, next_wave) {
-            blocks.push(&children[block_start..next_start]);
+        let block = &children[block_start..next_start];
+        let mut recent = block.iter().rev().take(MAX_LOOKBACK);
+        let retries_branch = block.len() > 1 && recent.any(|node| next_wave[0].repeats_failed(node));
+        if !continues_branch && !retries_branch && !only_waited_for_slots(wave, next_wave) {
+            blocks.push(block);
             block_start = next_start;
         }
     }
@@ -111,7 +116,8 @@ fn does_same_work(wave: &[SpanNode], next_wave: &[SpanNode]) -> bool {
 /// Splits a block into independent branches. The first rule that applies to a node decides:
 ///
 /// 1. A node that reads a branch's reply or tool continues that branch.
-/// 2. A call that follows a failed call of the same shape continues that call's branch.
+/// 2. A call with the shape and the input of a failed call continues that call's branch. If an input is unknown, the
+///    failed call must be the last of its shape to end.
 /// 3. A node whose shape is a head opens a branch.
 /// 4. Any other node continues the branch that ended last, by preference with the shape that the node usually follows.
 pub(super) fn branches(block: &[SpanNode]) -> Vec<Vec<&SpanNode>> {
@@ -233,9 +239,7 @@ impl<'a> GrowingBranches<'a> {
             }
         }
         // Rule 2: the node retries a failed call.
-        if let Some(index) = latest_branch(Some(node.shape))
-            && self.branches[index].last().is_some_and(|last| last.is_failed_call)
-        {
+        if let Some(index) = self.retried_branch(node) {
             return Some(index);
         }
         // Rule 3: the node opens a branch.
@@ -244,6 +248,22 @@ impl<'a> GrowingBranches<'a> {
         }
         // Rule 4: the node continues the branch that ended last.
         latest_branch(usual_predecessor).or_else(|| latest_branch(None))
+    }
+
+    /// Returns the index of the branch that ends in the failed call which `node` tries again.
+    fn retried_branch(&self, node: &SpanNode) -> Option<usize> {
+        for (age, index) in self.ended_by(node.opened, Some(node.shape)).take(MAX_LOOKBACK).enumerate() {
+            let last = self.branches[index].last()?;
+            let lacks_inputs = last.failed_input.is_none() || node.input().is_none();
+            if node.repeats_failed(last) || (age == 0 && last.is_failed_call && lacks_inputs) {
+                return Some(index);
+            }
+            // In a vote, all calls have the input of the failed call.
+            if node.opened < last.end + LONGEST_HANDOVER && last.input() == node.input() {
+                return None;
+            }
+        }
+        None
     }
 
     /// Adds an empty branch, and returns its index.

@@ -15,6 +15,7 @@ const ROUNDING_DIVISOR: u64 = 10;
 /// A model call, a tool, or time that neither explains.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a step")]
 pub struct WorkflowStep {
     /// Index of the role.
     pub role: usize,
@@ -52,6 +53,8 @@ pub struct WorkflowStep {
     pub max_tokens: Option<u32>,
     /// True if the step ended in an error.
     pub failed: bool,
+    /// True for an attempt that failed without a reply, and whose tokens are billed.
+    pub is_billed_attempt: bool,
     /// Recorded start, from the start of the run.
     pub start: Time,
 }
@@ -77,6 +80,11 @@ impl WorkflowStep {
     /// Returns true for an attempt at a call that failed without a reply.
     pub fn is_attempt(&self) -> bool {
         self.failed && !self.is_call && self.tools == 0
+    }
+
+    /// Returns true for a call, and for a failed attempt with tokens.
+    pub fn is_billed(&self) -> bool {
+        self.is_call || self.is_billed_attempt
     }
 
     /// Returns the part of the step's gap and duration that no call or tool explains.

@@ -529,6 +529,9 @@ impl TreeBuilder<'_> {
         if has_call && !recorded.is_side_call() {
             node.shape = self.shape_of_call(source, role);
             node.turn = Turn::of(&step);
+            if step.failed && !trace.header.has_former_rules() {
+                node.failed_input = step.usage.input.filter(|&tokens| tokens > 0).map(u64::from);
+            }
         }
 
         self.steps.push(step);
@@ -544,7 +547,10 @@ impl TreeBuilder<'_> {
         let is_call = recorded.is_call();
         let is_tool = recorded.operation == Operation::ExecuteTool;
         let tool = is_tool.then(|| recorded.more().tool.map_or("tool", |tool| trace.name(tool)));
-        let model = if is_call { trace.model_of(recorded) } else { None };
+        let is_attempt = matches!(recorded.operation, Operation::Other(_)) && recorded.more().error.is_some();
+        let has_tokens = recorded.usage.input.is_some_and(|tokens| tokens > 0);
+        let is_billed_attempt = is_attempt && has_tokens && !trace.header.has_former_rules();
+        let model = if is_call || is_billed_attempt { trace.model_of(recorded) } else { None };
 
         WorkflowStep {
             role: names.roles.number(role.to_owned()),
@@ -558,6 +564,7 @@ impl TreeBuilder<'_> {
             billing: recorded.billing_details(),
             max_tokens: recorded.max_tokens(),
             failed: recorded.more().error.is_some(),
+            is_billed_attempt,
             start: recorded.start + self.clock_offset,
             ..WorkflowStep::default()
         }

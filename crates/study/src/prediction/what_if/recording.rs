@@ -12,6 +12,7 @@ use crate::prediction::what_if::{Reproduction, WhatIf};
 use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
+use crate::trace::ledger::{Ledger, RemovedRows};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{Trace, TraceStep, native, work_of};
 
@@ -95,6 +96,8 @@ pub struct RunPicker {
     workflows: Vec<Trace>,
     /// The session with the most work so far.
     session: Option<PickedSession>,
+    /// The rows that a workflow does not use.
+    other_rows: Ledger,
     counts: RunCounts,
     built_ins: BuiltIns,
 }
@@ -110,12 +113,18 @@ impl RunPicker {
             self.workflows.push(trace);
             return;
         }
+        self.other_rows.leave_out(&trace);
 
         let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
         let most_work = self.session.as_ref().map_or(Time::ZERO, |session| session.work);
         if work > most_work {
             self.session = Some(PickedSession { work, number: self.counts.all, trace });
         }
+    }
+
+    /// Adds removed rows that none of the runs lists.
+    pub fn add_removed(&mut self, rows: &RemovedRows) {
+        self.other_rows.removed.add_all(rows);
     }
 
     /// Returns the runs that [`RunPicker::recording`] will use.
@@ -132,7 +141,7 @@ impl RunPicker {
     /// # Errors
     ///
     /// If the runs have no successful model calls or no durations, or if their scenario is invalid.
-    pub fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+    pub fn recording(mut self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
@@ -140,17 +149,19 @@ impl RunPicker {
         let count = self.counts.all;
         let has_only_workflows = self.session.is_none() && !self.workflows.is_empty();
         let is_of_workflows = self.counts.is_application() || has_only_workflows;
-        if is_of_workflows && let Some(runs) = RecordedRuns::new(FILE, &self.workflows) {
-            if self.workflows.len() < count {
-                let others = plural(count - self.workflows.len(), "run");
+        let has_replies = self.workflows.iter().flat_map(|run| &run.steps).any(TraceStep::is_call);
+        if is_of_workflows && let Some(mut runs) = RecordedRuns::new(FILE, std::mem::take(&mut self.workflows).into()) {
+            if runs.traces.len() < count {
+                let others = plural(count - runs.traces.len(), "run");
                 notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
             }
-            let file = workflow_scenario(name, &Arc::new(runs), self.workflows, prices)?;
+            runs.other_rows = self.other_rows;
+            let file = workflow_scenario(name, &Arc::new(runs), prices)?;
             return Ok(Recording { file, session: None, notes });
         }
 
         let Some(PickedSession { number, trace, .. }) = self.session else {
-            return Err(self.explain_missing_work(name, is_of_workflows));
+            return Err(self.explain_missing_work(name, is_of_workflows && !has_replies));
         };
 
         if count > 1 {
@@ -170,10 +181,9 @@ impl RunPicker {
     }
 
     /// Returns the error for a recording in which no run can be simulated.
-    fn explain_missing_work(&self, name: &str, is_of_workflows: bool) -> Problems {
+    fn explain_missing_work(&self, name: &str, have_all_failed: bool) -> Problems {
         let untimed = "no step has a recorded duration, so there is no work to simulate";
-        let has_replies = self.workflows.iter().flat_map(|run| &run.steps).any(TraceStep::is_call);
-        let (message, expected) = if is_of_workflows && !has_replies {
+        let (message, expected) = if have_all_failed {
             ("every model call failed", "at least one reply")
         } else if self.counts.has_calls() {
             (untimed, "the times of calls; `brooks replay` counts and prices them without")
@@ -188,9 +198,9 @@ impl RunPicker {
 fn workflow_scenario(
     name: &str,
     runs: &Arc<RecordedRuns>,
-    traces: Vec<Trace>,
     prices: Option<&PriceFile>,
 ) -> Result<ScenarioFile, Problems> {
+    let traces = Arc::clone(&runs.traces);
     let models = traces.iter().flat_map(|trace| trace.steps.iter().filter_map(|step| trace.model_of(step)));
     let embedders = runs.all().flat_map(|run| &run.embeddings).map(|(model, _)| model.as_str());
     let prices = prices.map(|table| table.excerpt(models.chain(embedders).collect::<SortedSet<_>>().into_iter()));

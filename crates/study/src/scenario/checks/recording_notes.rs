@@ -3,7 +3,8 @@
 use crate::problem::Note;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::price_file::PriceFile;
-use crate::trace::BillCheck;
+use crate::trace::ledger::Ledger;
+use crate::trace::{BillCheck, BilledCalls};
 
 impl ScenarioFile {
     /// Returns the notes from importing the recording. Adds notes on the prices of the recorded calls, unless the
@@ -17,6 +18,25 @@ impl ScenarioFile {
         let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
         let caveats = if is_repriced { Vec::new() } else { table.caveats(&runs.billed, "workload.prices") };
         [notes.clone(), Note::from_texts("prices", &caveats)].concat()
+    }
+
+    /// Returns the ledger of the recording. Its cost is that of `brooks replay`, whatever the scenario changes.
+    #[doc(hidden)]
+    pub fn ledger(&self) -> Option<Ledger> {
+        let runs = self.recording()?;
+        let stated_prices = self.root().get("workload.prices").map(PriceFile::of_models);
+        let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
+
+        let mut ledger = Ledger::default();
+        let mut calls = BilledCalls::default();
+        for trace in runs.traces.iter() {
+            let has_bill = calls.add(trace, stated_prices.is_some());
+            ledger.add(trace, has_bill.then(|| table.bill(trace)).as_ref());
+            ledger.stated.add(table.stated_costs(trace, &mut trace.steps.iter()));
+        }
+        ledger.billed_rows += runs.other_rows.billed_rows;
+        ledger.removed.add_all(&runs.other_rows.removed);
+        Some(ledger)
     }
 
     /// Returns notes on how the plan behind the scenario was read, and what could not be used.

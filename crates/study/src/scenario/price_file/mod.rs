@@ -12,7 +12,7 @@ use crate::problem::suggest::suggestion;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
 use crate::team::model_name;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms, Prices};
-use crate::trace::{Bill, Trace, TraceStep};
+use crate::trace::{Bill, StatedRest, Trace, TraceStep};
 
 /// A table with at most this number of models is copied whole into a generated scenario.
 const MAX_INCLUDED: usize = 50;
@@ -208,6 +208,14 @@ impl PriceFile {
     /// Returns the bill of some steps of a recorded run.
     pub fn bill_steps(&self, trace: &Trace, steps: &mut dyn Iterator<Item = &TraceStep>) -> Bill {
         Bill::of_steps(trace, steps, &|model| self.find(model).map(|found| found.prices.clone()))
+    }
+
+    /// Returns the costs that the log states for the steps that cannot be priced from their tokens.
+    #[doc(hidden)]
+    pub fn stated_costs(&self, trace: &Trace, steps: &mut dyn Iterator<Item = &TraceStep>) -> StatedRest {
+        let price =
+            |model: &str| if model.is_empty() { None } else { self.find(model).map(|found| found.prices.clone()) };
+        StatedRest::from_steps(trace, steps, &price)
     }
 
     pub(super) fn names(&self) -> impl Iterator<Item = &str> + Clone {

@@ -147,6 +147,12 @@ impl StepChanges {
         run.tail = scaled(run.tail, span_factor(run.tail_span));
         run.change_steps(&|step| {
             step.gap = scaled(step.gap, span_factor(step.span));
+            if step.is_billed_attempt
+                && let Some(change) = model_changes[step.role]
+            {
+                // The attempt gets the prices of the new model, but fails after the recorded time.
+                move_to_model(step, change, &speeds);
+            }
             let time_factor = if step.is_call {
                 let model_factor = match model_changes[step.role] {
                     Some(change) => move_to_model(step, change, &speeds),

@@ -31,6 +31,7 @@ use crate::scenario::workflow::totals::StepTotals;
 use crate::simulation::{GraphSource, Scenario};
 use crate::spec::{RequestPool, Spec};
 use crate::team::{Batching, Latency, Prices, Profile};
+use crate::trace::ReadingRules;
 use crate::trace::workflow::{OrderReading, StepClass, Workflow, WorkflowStep};
 use crate::workload::{MAX_TASKS, ScriptSlots, TaskGraph};
 
@@ -122,7 +123,7 @@ pub(in crate::scenario) fn known_runs(
     let name = root.get(WORKFLOW_PATH)?.text()?;
     let runs = match known {
         Some(runs) if runs.is_named(name, root) => Arc::clone(runs),
-        _ => Arc::new(RecordedRuns::read(name, root, files).ok().flatten()?),
+        _ => Arc::new(RecordedRuns::read(name, root, files, ReadingRules::Current).ok().flatten()?),
     };
     let servers = if root.key("servers").is_some() { servers::read(root) } else { runs.sharing.fitted() };
     Some(runs.on_servers(servers))
@@ -523,7 +524,7 @@ impl Resolver<'_> {
         if let Some(known) = self.runs.filter(|runs| runs.is_named(name, self.root)) {
             return Some(Arc::clone(known));
         }
-        let runs = match RecordedRuns::read(name, self.root, self.files) {
+        let runs = match RecordedRuns::read(name, self.root, self.files, ReadingRules::Current) {
             Ok(runs) => runs,
             Err(problems) => {
                 // If the file cannot be read, `read_file` reports that at the line of the scenario instead.

@@ -13,9 +13,10 @@ use crate::scenario::library::Files;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
+use crate::trace::ledger::Ledger;
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
-use crate::trace::{BilledCalls, Trace};
+use crate::trace::{BilledCalls, ReadingRules, Trace};
 
 /// One run in its three readings, in this order: likely, as recorded and independent. A reading that equals the likely
 /// reading shares its `Arc`.
@@ -42,6 +43,10 @@ pub struct RecordedRuns {
     pub(in crate::scenario) notes: Option<Vec<Note>>,
     /// The billed calls and embeddings of all traces.
     pub(in crate::scenario) billed: BilledCalls,
+    /// All runs as they were read, including those without calls.
+    pub traces: Arc<[Trace]>,
+    /// The rows of the recording that are not in `traces`.
+    pub(crate) other_rows: Ledger,
 }
 
 /// If some run has parallel branches, falls back to the recorded order in each run whose guesses have no support.
@@ -96,16 +101,22 @@ fn read_as([likely, as_recorded, independent]: &Readings, reading: OrderReading)
 
 impl RecordedRuns {
     /// Reads the recording that a scenario names. Returns `None` if no run has a model call.
-    pub(super) fn read(name: &str, root: &Node, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
+    pub(in crate::scenario) fn read(
+        name: &str,
+        root: &Node,
+        files: &Files,
+        rules: ReadingRules,
+    ) -> Result<Option<RecordedRuns>, Problems> {
         let columns = columns(root);
-        let read::Runs { traces, notes, draft } = read::runs_of_scenario(&CallerFiles::new(&**files), name, columns)?;
+        let read::Runs { traces, notes, draft } =
+            read::runs_of_scenario(&CallerFiles::new(&**files), name, columns, rules)?;
         // If the calls lack their times, the error shows the draft of a column mapping for the user to complete.
         read::require_durations(name, &traces).map_err(|problems| {
             read::ImportCaller::Scenario.hint_problems(problems).with_details(draft.unwrap_or_default())
         })?;
 
         let columns = columns.map(str::to_owned);
-        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns { columns, notes: Some(notes), ..runs }))
+        Ok(RecordedRuns::new(name, traces.into()).map(|runs| RecordedRuns { columns, notes: Some(notes), ..runs }))
     }
 
     /// Returns true if these runs were read from the recording `name`, with the `workload.columns` that `root` states.
@@ -115,7 +126,7 @@ impl RecordedRuns {
     }
 
     /// Collects the runs of imported traces. Returns `None` if no run has a model call.
-    pub fn new(name: &str, traces: &[Trace]) -> Option<RecordedRuns> {
+    pub fn new(name: &str, traces: Arc<[Trace]>) -> Option<RecordedRuns> {
         let mut runs: Vec<Readings> = traces.iter().filter_map(readings).collect();
         drop_refuted_guesses(&mut runs);
 
@@ -125,7 +136,7 @@ impl RecordedRuns {
         let failed_runs: Vec<_> = runs.extract_if(.., |[likely, ..]| has_completed && likely.failed).collect();
 
         let sharing = RecordedSharing::of(&runs.iter().chain(&failed_runs).collect::<Vec<_>>());
-        let billed = BilledCalls::of(traces);
+        let billed = BilledCalls::of(&traces);
         if runs.is_empty() {
             return None;
         }
@@ -140,7 +151,14 @@ impl RecordedRuns {
             sharing,
             notes: None,
             billed,
+            traces,
+            other_rows: Ledger::default(),
         })
+    }
+
+    /// Returns true if the runs were read as an earlier release read them, for the sake of a baseline.
+    pub(crate) fn has_former_rules(&self) -> bool {
+        self.traces.iter().any(|trace| trace.header.has_former_rules())
     }
 
     /// Returns the runs for a scenario with these servers.

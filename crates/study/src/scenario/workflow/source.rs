@@ -163,7 +163,7 @@ impl WorkflowSource {
         }
 
         self.all_runs().any(|run| {
-            let mut billed = run.calls().filter(|step| step.usage.input.is_some_and(|tokens| tokens > 0));
+            let mut billed = run.billed_steps().filter(|step| step.usage.input.is_some_and(|tokens| tokens > 0));
             billed.any(|step| self.prices_of(&run, step, self.change_of(&run.roles[step.role])).is_none())
         })
     }
@@ -252,7 +252,8 @@ impl WorkflowSource {
             is_call: step.is_call,
             is_program: !step.is_call && step.tools == 0,
             is_failed_call: step.is_attempt(),
-            model: step.model.and_then(|model| graph.model(&run.models[model])),
+            is_billed_attempt: step.is_billed_attempt,
+            model: step.model.filter(|_| step.is_call).and_then(|model| graph.model(&run.models[model])),
             gap: step.gap,
             max_tokens: step.max_tokens.unwrap_or(0),
             cache_read: step.usage.cache_read.unwrap_or(0),

@@ -85,7 +85,7 @@ impl StepTotals {
         let mut has_tokens = false;
         let mut lacks_a_price = false;
         for &run in &runs {
-            for call in run.calls().filter(|call| tokens(call) > 0.0) {
+            for call in run.billed_steps().filter(|call| tokens(call) > 0.0) {
                 let cost = cost(source, run, call);
                 let sum = sums.entry((StepClass::Role, &run.roles[call.role])).or_default();
                 *sum = sum.plus(StepTotal { tokens: tokens(call), cost: cost.unwrap_or(0.0), ..StepTotal::default() });
@@ -156,7 +156,7 @@ impl PromptJump {
         let mut jumps_by_cause = SortedMap::new();
         let mut total_weight = 0.0;
         for &run in runs {
-            total_weight += run.calls().map(|call| weight(run, call)).sum::<f64>();
+            total_weight += run.billed_steps().map(|call| weight(run, call)).sum::<f64>();
             record_jumps(run, weight, &mut jumps_by_cause);
         }
 

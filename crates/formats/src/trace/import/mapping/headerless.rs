@@ -6,6 +6,25 @@ use crate::table::{self, CellValue, ImportContext, SourceFile, TableFormat, time
 
 /// Rows that are compared with the first line.
 const MAX_COMPARED: usize = 20;
+/// The start of the key of every column.
+const KEY_PREFIX: &str = "column_";
+
+/// Returns true if a text with time stamps is a table without a header, and not a log in text. The `paths` of a mapping
+/// decide. Without any, the first lines of `head` must have equally many cells, and no labels or sentences.
+pub(super) fn is_meant(head: &str, paths: &[&str]) -> bool {
+    if !paths.is_empty() {
+        return paths.iter().any(|path| path.starts_with(KEY_PREFIX));
+    }
+    let lines: Vec<&str> = head.lines().filter(|line| !line.trim().is_empty()).take(MAX_COMPARED).collect();
+    [',', ';', '\t'].into_iter().any(|separator| has_plain_cells(&lines, separator))
+}
+
+fn has_plain_cells(lines: &[&str], separator: char) -> bool {
+    let widths = lines.iter().map(|line| line.split(separator).count());
+    let is_rectangle = widths.clone().min() == widths.clone().max() && widths.min() > Some(2);
+    let mut cells = lines.iter().flat_map(|line| line.split(separator)).map(|cell| cell.trim().trim_matches('"'));
+    is_rectangle && cells.all(|cell| is_value(cell) || !cell.contains([' ', '=', ':', '{']))
+}
 
 /// Returns true if `names`, the cells of the first line, are values like those below them.
 pub(in crate::trace::import) fn is_headerless(file: &SourceFile, names: &[String]) -> bool {
@@ -38,7 +57,8 @@ pub(super) fn rows(file: &SourceFile, reading: &mut ImportContext) -> Vec<(u32, 
 }
 
 fn object(cells: Vec<String>) -> Value {
-    let keys = cells.into_iter().enumerate().map(|(index, cell)| (format!("column_{}", index + 1), Value::from(cell)));
+    let keys =
+        cells.into_iter().enumerate().map(|(index, cell)| (format!("{KEY_PREFIX}{}", index + 1), Value::from(cell)));
     Value::Object(keys.collect())
 }
 

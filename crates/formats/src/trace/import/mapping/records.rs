@@ -40,7 +40,9 @@ pub(in crate::trace::import) fn read(file: &SourceFile, paths: &[&str], context:
     let list = match TableFormat::infer(&file.bytes) {
         TableFormat::Json if !starts_with_tag(&head) => from_json(file, context),
         TableFormat::Json => from_text(&json::text_of(file, context)),
-        TableFormat::Csv if is_text_log(&head) => from_text(&json::text_of(file, context)),
+        TableFormat::Csv if is_text_log(&head) && !headerless::is_meant(&head, paths) => {
+            from_text(&json::text_of(file, context))
+        }
         TableFormat::Csv | TableFormat::Parquet => return from_table(file, paths, context).unwrap_or_default(),
     };
     Records { list, separator: None }

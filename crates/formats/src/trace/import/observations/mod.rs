@@ -14,6 +14,7 @@ use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// Number of bytes at the start of a file from which its product is recognized.
 const HEAD_BYTES: usize = 1 << 16;
@@ -36,7 +37,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: spans::marks,
-    read,
+    read: |files, context| read(files, ReadingRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -121,7 +122,7 @@ fn is_span_row(shape: &KeyShape) -> bool {
         || (shape.has("startTime") && shape.has_any(&["parentSpanId", "spanContext", "_spanContext"]))
 }
 
-fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ReadingRules, reading: &mut ImportContext) -> Vec<Trace> {
     let start = files.first().map_or(&[][..], |file| &file.bytes);
     let start = start.get(..start.len().min(HEAD_BYTES)).unwrap_or_default();
     let producer = detect_product(&KeyShape::new(start)).map_or("spans", |(producer, _)| producer);
@@ -134,5 +135,5 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
         });
         spans.extend(rows.finish(reading).into_iter().map(|span| Span { file: index, ..span }));
     }
-    spans::traces(ROW.name, producer, files, spans, reading)
+    spans::traces(ROW.name, producer, files, spans, rules, reading)
 }

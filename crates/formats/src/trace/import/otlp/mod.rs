@@ -12,6 +12,7 @@ use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile, json};
 use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -23,7 +24,7 @@ pub(super) static ROW: Importer = Importer {
              MLflow: trace.to_json(), or traces.json among the artifacts of a trace.",
     exact: "Times in microseconds, nesting of spans, model names, token counts, tools, error types, and agents that \
             spans name (gen_ai.agent.name and similar attributes).",
-    inferred: "Of nested model spans, only the innermost counts as a call. Without an agent name, the agent is the service \
+    inferred: "Of nested model spans with one response, only the innermost counts as a call. Without an agent name, the agent is the service \
               or the root span. Concurrent agents with the same name get a number each. Without links, a call follows \
               the previous tools and call of its agent. A call or tool without an end lasts until the next step of its \
               agent. Time in failed calls without output tokens is lost. Files with spans of one trace are one run.",
@@ -32,7 +33,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: spans::marks,
-    read,
+    read: |files, context| read(files, ReadingRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -65,7 +66,7 @@ fn is_protobuf(bytes: &[u8]) -> bool {
     memchr::memmem::find(start, b"\x0a\x0cservice.name\x12").is_some()
 }
 
-fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ReadingRules, reading: &mut ImportContext) -> Vec<Trace> {
     let mut spans = Vec::new();
     let mut product = "opentelemetry";
     for (index, file) in files.iter().enumerate() {
@@ -87,7 +88,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
             span.file = index;
         }
     }
-    spans::traces(ROW.name, product, files, spans, reading)
+    spans::traces(ROW.name, product, files, spans, rules, reading)
 }
 
 /// Adds the spans of a document of OTLP, Tempo, `MLflow` or Jaeger, or of a list of such documents. Returns the product

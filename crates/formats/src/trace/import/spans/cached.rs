@@ -2,10 +2,10 @@
 
 use super::dialects::SpanField;
 use super::group::Remarks;
-use super::kind::SpanKind;
 use super::span::Span;
 use crate::engine::Time;
 use crate::problem::plural;
+use crate::trace::ledger::Removal;
 
 /// A reply from a cache takes less time than this.
 pub(in crate::trace::import) const SLOWEST_CACHE: Time = Time::from_us(500_000);
@@ -14,18 +14,15 @@ const FASTEST_MODEL: f64 = 10_000.0;
 /// Shorter durations count as this many seconds when the speed of a call is judged.
 const MIN_SECONDS: f64 = 0.005;
 
-/// Leaves out the calls that a cache of the client answered, and returns their number. Warns of unmarked calls that are
-/// too fast for a model.
-pub(super) fn leave_out(spans: &mut [Span], remarks: &mut Remarks) -> usize {
-    let mut cached_calls = 0;
+/// Leaves out the calls that a cache of the client answered. Warns of unmarked calls that are too fast for a model.
+pub(super) fn leave_out(spans: &mut [Span], remarks: &mut Remarks) {
     let mut too_fast_calls = 0;
     let mut has_slow_call = false;
     for span in spans.iter_mut().filter(|span| span.kind.is_call() && !span.is_own() && span.end.is_some()) {
         if span.duration() >= SLOWEST_CACHE {
             has_slow_call = true;
         } else if is_marked_as_cached(span) {
-            span.kind = SpanKind::Other;
-            cached_calls += 1;
+            span.remove(Removal::CacheHit);
         } else if is_faster_than_any_model(span) {
             too_fast_calls += 1;
         }
@@ -38,7 +35,6 @@ pub(super) fn leave_out(spans: &mut [Span], remarks: &mut Remarks) -> usize {
             plural(too_fast_calls, "call")
         ));
     }
-    cached_calls
 }
 
 fn is_marked_as_cached(span: &Span) -> bool {

@@ -1,18 +1,18 @@
 //! Decides which model spans count as calls.
 //!
 //! A framework, a client library and a gateway can each write a span for the same call. The innermost span is kept as
-//! the call. The outer ones are left out, by setting their kind to `Other`, so that their tokens are not counted again.
+//! the call. The outer ones are left out, so that their tokens are not counted again.
 //!
 //! A *sending* is a record that a request went out, in a log that records the reply separately.
 
 use super::dialects::SpanField;
-use super::discovery::ASSUMED_RANK;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
 use super::usage;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::trace::import::repeats::CallPhase;
+use crate::trace::ledger::Removal;
 
 /// Shorter response ids can be the constant of a mock model.
 pub(super) const SHORTEST_RANDOM_ID: usize = 20;
@@ -22,11 +22,11 @@ const MAX_UNANSWERED: usize = 64;
 const MAX_END_GAP: Time = Time::from_us(100_000);
 
 /// Keeps the innermost of nested model spans, and the outermost of nested spans of the same tool. Also merges calls
-/// with the same response id. Returns the number of spans left out.
-pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
-    let wrappers = leave_out_wrappers(spans, tree);
-    let nested_tools = leave_out_nested_tools(spans, tree);
-    wrappers + nested_tools + merge_same_response(spans)
+/// with the same response id.
+pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) {
+    leave_out_wrappers(spans, tree);
+    leave_out_nested_tools(spans, tree);
+    merge_same_response(spans);
 }
 
 /// Returns true for a model call that was recorded by a program other than brooks.
@@ -39,11 +39,11 @@ fn is_foreign_tool(span: &Span) -> bool {
 }
 
 /// Leaves out the span `duplicate`, after the span `kept` has taken the facts and texts that it lacks.
-fn merge_into(spans: &mut [Span], kept: usize, duplicate: usize) {
+fn merge_into(spans: &mut [Span], kept: usize, duplicate: usize, reason: Removal) {
     let facts = spans[duplicate].facts.clone();
     let texts = std::mem::take(&mut spans[duplicate].texts);
     spans[kept].fill_missing_from(&facts, texts);
-    spans[duplicate].kind = SpanKind::Other;
+    spans[duplicate].remove(reason);
 }
 
 /// What a span contains, summed over its descendants.
@@ -57,11 +57,10 @@ struct Contents {
     tokens: Tokens,
 }
 
-/// Leaves out the model spans that only wrap calls or add up their tokens, and returns their number.
-fn leave_out_wrappers(spans: &mut [Span], tree: &Tree) -> usize {
+/// Leaves out the model spans that only wrap calls or add up their tokens.
+fn leave_out_wrappers(spans: &mut [Span], tree: &Tree) {
     let empty = Contents { calls: InnerCalls::None, has_call: false, tokens: Tokens::default() };
     let mut contents = vec![empty; spans.len()];
-    let mut left_out = 0;
 
     // Children are visited before their parents.
     for &index in tree.order.iter().rev() {
@@ -69,10 +68,9 @@ fn leave_out_wrappers(spans: &mut [Span], tree: &Tree) -> usize {
         let was_call = spans[index].kind.is_call();
         if is_wrapper(&spans[index], inner) {
             match inner.calls {
-                InnerCalls::One(call) => merge_into(spans, call, index),
-                InnerCalls::None | InnerCalls::Several => spans[index].kind = SpanKind::Other,
+                InnerCalls::One(call) => merge_into(spans, call, index, Removal::Wrapper),
+                InnerCalls::None | InnerCalls::Several => spans[index].remove(Removal::Wrapper),
             }
-            left_out += 1;
         }
 
         // Pass the calls and tokens of this span up to its parent. A span that was left out passes on its contents.
@@ -89,30 +87,27 @@ fn leave_out_wrappers(spans: &mut [Span], tree: &Tree) -> usize {
         outer.tokens.input += passed_tokens.input;
         outer.tokens.output += passed_tokens.output;
     }
-    left_out
 }
 
 /// Returns true for a model span that only repeats the calls inside it.
 fn is_wrapper(span: &Span, inner: Contents) -> bool {
     let wraps_calls = inner.calls != InnerCalls::None;
     // If the span was merely assumed to be a call, its tokens are the sum of all calls below it, at any depth.
-    let is_assumed_call = span.facts.rank(SpanField::Kind) == Some(ASSUMED_RANK);
-    let is_sum = is_assumed_call && inner.has_call;
+    let is_sum = span.is_assumed_call() && inner.has_call;
     let repeats_usage = inner.tokens.input > 0 && inner.tokens == tokens(span);
     is_foreign_call(span) && (wraps_calls || is_sum || repeats_usage)
 }
 
-/// Leaves out each tool span directly inside another span of the same tool, and returns their number.
-fn leave_out_nested_tools(spans: &mut [Span], tree: &Tree) -> usize {
+/// Leaves out each tool span directly inside another span of the same tool.
+fn leave_out_nested_tools(spans: &mut [Span], tree: &Tree) {
     let enclosing = tree.nearest(|index| spans[index].kind != SpanKind::Other);
     let nested: Vec<usize> = (0..spans.len())
         .filter(|&index| enclosing[index].is_some_and(|outer| are_same_tool(&spans[outer], &spans[index])))
         .collect();
 
-    for &index in &nested {
-        spans[index].kind = SpanKind::Other;
+    for index in nested {
+        spans[index].remove(Removal::Wrapper);
     }
-    nested.len()
 }
 
 fn are_same_tool(outer: &Span, inner: &Span) -> bool {
@@ -120,14 +115,12 @@ fn are_same_tool(outer: &Span, inner: &Span) -> bool {
 }
 
 /// Merges calls with the same response id into the first one, since two instrumentations can record a call side by
-/// side. The calls must also overlap and agree on their output, because caches and mocks repeat ids. Returns the number
-/// of spans left out.
-fn merge_same_response(spans: &mut [Span]) -> usize {
+/// side. The calls must also overlap and agree on their output, because caches and mocks repeat ids.
+fn merge_same_response(spans: &mut [Span]) {
     let mut calls: Vec<usize> = (0..spans.len()).filter(|&index| is_foreign_call(&spans[index])).collect();
     calls.order_by_key(|&index| spans[index].start.at);
 
     let mut kept_by_id: SortedMap<String, usize> = SortedMap::new();
-    let mut left_out = 0;
     for index in calls {
         let Some(id) = spans[index].facts.id(SpanField::ResponseId) else { continue };
         let is_random = id.len() >= SHORTEST_RANDOM_ID;
@@ -142,13 +135,11 @@ fn merge_same_response(spans: &mut [Span]) -> usize {
         let is_twin = (is_random || kept.name != span.name) && outputs_agree(kept, span);
         let overlaps = kept.end.is_some_and(|end| span.start.at < end.at);
         if is_twin && overlaps {
-            merge_into(spans, kept_index, index);
-            left_out += 1;
+            merge_into(spans, kept_index, index, Removal::Duplicate);
         } else {
             kept_by_id.insert(id, index);
         }
     }
-    left_out
 }
 
 /// Returns true unless both spans count their output and the counts differ.
@@ -160,15 +151,14 @@ fn outputs_agree(one: &Span, other: &Span) -> bool {
 }
 
 /// Merges the fragments of a streamed turn: overlapping siblings with one name and one prompt, of which the later
-/// starts after a tool that ran during the earlier. Returns the number of spans left out.
-pub(super) fn merge_fragments(spans: &mut [Span]) -> usize {
+/// starts after a tool that ran during the earlier.
+pub(super) fn merge_fragments(spans: &mut [Span]) {
     let mut order: Vec<usize> =
         (0..spans.len()).filter(|&index| spans[index].kind.is_work() && !spans[index].is_own()).collect();
     order.order_by_key(|&index| (&spans[index].parent, spans[index].start.at));
 
     let mut latest_call: Option<usize> = None;
     let mut tool_since_call: Option<usize> = None;
-    let mut left_out = 0;
     for index in order {
         if spans[index].kind == SpanKind::Tool {
             tool_since_call = Some(index);
@@ -181,11 +171,9 @@ pub(super) fn merge_fragments(spans: &mut [Span]) -> usize {
             && let Some(tool) = tool_between
             && are_fragments(&spans[earlier], &spans[tool], &spans[index])
         {
-            spans[earlier].kind = SpanKind::Other;
-            left_out += 1;
+            spans[earlier].remove(Removal::StreamFrame);
         }
     }
-    left_out
 }
 
 /// Returns true if the calls `first` and `second`, between whose starts `tool` ran, are parts of one streamed turn.
@@ -201,8 +189,8 @@ fn are_fragments(first: &Span, tool: &Span, second: &Span) -> bool {
 }
 
 /// Merges the record of a call's sending into that of its reply, if they are siblings with the same usage. A sending
-/// may lack the output. Returns the number of spans left out.
-pub(super) fn merge_sendings(spans: &mut [Span]) -> usize {
+/// may lack the output.
+pub(super) fn merge_sendings(spans: &mut [Span]) {
     // The calls, grouped by their parent and their input tokens.
     let mut groups: SortedMap<(&str, u64), Vec<usize>> = SortedMap::new();
     for (index, span) in spans.iter().enumerate().filter(|(_, span)| is_foreign_call(span)) {
@@ -227,9 +215,8 @@ pub(super) fn merge_sendings(spans: &mut [Span]) -> usize {
         }
         reply.start = sending.start;
         reply.fill_missing_from(&sending.facts, sending.texts);
-        spans[exchange.sending].kind = SpanKind::Other;
+        spans[exchange.sending].remove(Removal::Pair);
     }
-    exchanges.len()
 }
 
 /// The indices of the two spans that record one call.

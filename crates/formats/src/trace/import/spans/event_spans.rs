@@ -8,10 +8,10 @@ use super::kind::SpanKind;
 use super::moment::Moment;
 use super::span::Span;
 use crate::engine::{SortedMap, Time};
+use crate::trace::ledger::Removal;
 
-/// Merges the start and finish events of each call or tool into one span. Returns the number of events that would
-/// otherwise have become steps and are now left out.
-pub(super) fn merge(spans: &mut [Span]) -> usize {
+/// Merges the start and finish events of each call or tool into one span.
+pub(super) fn merge(spans: &mut [Span]) {
     // The time of the first success, finish or error event, by the subject and the number in the event's name.
     let mut ended: SortedMap<(String, String), Time> = SortedMap::new();
     for span in spans.iter() {
@@ -21,15 +21,11 @@ pub(super) fn merge(spans: &mut [Span]) -> usize {
         }
     }
 
-    let mut left_out = 0;
     for span in spans.iter_mut() {
         let Some((subject, event, number)) = split_event_name(&span.name) else { continue };
         let is_start = event == "start" && matches!(span.kind, SpanKind::Call | SpanKind::Tool);
         if !is_start {
-            if span.kind != SpanKind::Other {
-                left_out += 1;
-            }
-            span.kind = SpanKind::Other;
+            span.remove(if span.kind.is_work() { Removal::Pair } else { Removal::NotACall });
             continue;
         }
 
@@ -41,7 +37,6 @@ pub(super) fn merge(spans: &mut [Span]) -> usize {
         let name = subject.split_once('.').map_or(subject, |(_, name)| name).to_owned();
         span.name = name;
     }
-    left_out
 }
 
 /// Splits the name of an event into subject, event and number: `tool.search.start-3` is (`tool.search`, `start`, `3`).

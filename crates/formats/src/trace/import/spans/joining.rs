@@ -9,7 +9,7 @@ use super::enclosing::{Around, Enclosing};
 use super::group::SpanGroup;
 use super::span::Span;
 use super::tree::Tree;
-use super::{remote, split};
+use super::{remote, split, workers};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::trace::hints;
 
@@ -26,6 +26,7 @@ pub(super) fn join_into_runs(mut groups: Vec<SpanGroup>) -> Vec<SpanGroup> {
         let parts_by_host = remote::link(&mut groups);
         merge_into_hosts(&mut groups, &parts_by_host);
         split::warn(&mut groups);
+        workers::warn(&mut groups);
     }
     groups
 }

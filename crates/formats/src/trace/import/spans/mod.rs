@@ -8,10 +8,10 @@
 //! | Guessing the meaning of unknown keys | `discovery`, [`key_words`] |
 //! | Reading files and times | `sniff`, [`position`], [`moment`] |
 //! | The nesting of spans | `tree`, `enclosing`, `nesting` |
-//! | Which spans are model calls | `calls`, `twins`, `cached`, `event_spans` |
+//! | Which spans are model calls | `calls`, `nested_calls`, `twins`, `frames`, `cached`, `event_spans` |
 //! | Which spans are tools | `tools` |
-//! | Which traces form one run | `joining`, `remote`, `split`, `reused_ids` |
-//! | Correcting times | `clocks`, `instant_replies` |
+//! | Which traces form one run | `joining`, `remote`, `split`, `workers`, `reused_ids` |
+//! | Correcting times | `clocks`, `instant_replies`, `stamps` |
 //! | Prompts, replies and tokens | `texts`, `reply`, `usage` |
 //! | Agents and roles | `attribution`, `agents`, `roles` |
 //! | Building the steps and their dependencies | `steps`, `dependencies` |
@@ -30,12 +30,14 @@ mod doubts;
 mod enclosing;
 mod event_spans;
 pub(super) mod facts;
+mod frames;
 mod group;
 mod instant_replies;
 mod joining;
 pub(super) mod key_words;
 pub(super) mod kind;
 pub(super) mod moment;
+mod nested_calls;
 mod nesting;
 pub(super) mod position;
 mod remote;
@@ -46,12 +48,14 @@ mod roles;
 mod sniff;
 mod span;
 mod split;
+mod stamps;
 mod steps;
 mod texts;
 mod tools;
 mod tree;
 mod twins;
 pub(super) mod usage;
+mod workers;
 
 use self::dialects::SpanField;
 pub(super) use self::sniff::KeyShape;
@@ -64,7 +68,9 @@ use crate::trace::hints;
 use crate::trace::import::importer::{mark, values};
 use crate::trace::import::repeats;
 use crate::trace::import::session::folder;
+use crate::trace::ledger::RemovedRows;
 use crate::trace::model::{Trace, TraceStep};
+use crate::trace::rules::ReadingRules;
 
 /// Returns hashes of the trace ids near the start and the end of a file. Files that share such a *mark* are read
 /// together, because the spans of a trace can be in several files: one for each service, page of an export, or hour.
@@ -88,18 +94,37 @@ const SHORTEST_UNIQUE_ID: usize = 16;
 /// Key of an attribute in every export of brooks.
 const BROOKS_KEY: &[u8] = b"\"brooks.trace\"";
 
-/// Returns the traces of a list of spans, in order of their first span.
+/// Returns the traces of a list of spans, in order of their first span. Each problem in `context` stands for a span
+/// that could not be read.
 pub(super) fn traces(
     format: &str,
     producer: &str,
     files: &[SourceFile],
-    mut spans: Vec<Span>,
+    spans: Vec<Span>,
+    rules: ReadingRules,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
-    if reused_ids::are_separate_recordings(&spans) {
-        return traces_of_each_file(format, producer, files, spans, context);
-    }
+    let mut removed = RemovedRows::default();
+    removed.add_problems(context, 0);
 
+    let source = steps::SpanSource { format, producer, prefers_service_name: format == "otlp", files, rules };
+    let mut traces = if reused_ids::are_separate_recordings(&spans) {
+        traces_of_each_file(&source, spans, &mut removed, context)
+    } else {
+        traces_of_recording(&source, spans, &mut removed, context)
+    };
+    removed.move_to(&mut traces);
+    traces
+}
+
+/// Returns the traces of spans in which each trace id has one meaning, and adds the other spans to `removed`.
+fn traces_of_recording(
+    source: &steps::SpanSource<'_>,
+    mut spans: Vec<Span>,
+    removed: &mut RemovedRows,
+    context: &mut ImportContext,
+) -> Vec<Trace> {
+    let files = source.files;
     let file = files.first().map_or("", |file| file.path.as_str());
     assume_calls(file, &mut spans, context);
     assume_calls_in_leaves(file, &mut spans, context);
@@ -113,13 +138,21 @@ pub(super) fn traces(
     let lacks_calls = is_foreign && !spans.iter().any(|span| span.infer_kind().is_call());
     let has_only_roots = spans.iter().all(|span| span.parent.is_empty());
 
-    let mut counts = SpanCounts::default();
-    let source = steps::SpanSource { format, producer, prefers_service_name: format == "otlp", files };
-    let runs = group_into_runs(&source, spans, &mut counts, context);
+    let mut counts = SpanCounts { spans: spans.len(), ..SpanCounts::default() };
+    let mut runs = group_into_runs(source, spans, &mut counts, context);
+    let repairs = if source.rules.is_current() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
 
     let run_count = runs.len();
-    let mut traces: Vec<Trace> =
-        runs.into_iter().filter_map(|group| steps::build_trace(&source, group, &mut counts, context)).collect();
+    let mut traces = Vec::new();
+    for (run, stamps) in runs.into_iter().zip(repairs) {
+        let Some(mut trace) = steps::build_trace(source, run, &mut counts, context) else { continue };
+        if let Some(stamps) = stamps {
+            trace.header.set_stamps(stamps);
+        }
+        traces.push(trace);
+    }
+    debug_assert_eq!(counts.steps + counts.removed.total(), counts.spans, "a span was removed without a reason");
+    removed.add_all(&counts.removed);
     number_duplicates(&mut traces);
     note_counts(files, &counts, run_count, traces.len(), context);
 
@@ -142,11 +175,19 @@ fn group_into_runs(
     counts: &mut SpanCounts,
     context: &mut ImportContext,
 ) -> Vec<group::SpanGroup> {
+    let mut by_trace = group_by_trace(spans);
+    if source.rules.is_current() {
+        by_trace = reused_ids::split_at_restarts(by_trace, source.files, context);
+    }
+
     let mut groups = Vec::new();
-    for trace_spans in group_by_trace(spans) {
+    for trace_spans in by_trace {
         groups.push(steps::classify(source, trace_spans, counts, context));
     }
-    counts.twins += twins::merge(&mut groups);
+    twins::merge(&mut groups);
+    if source.rules.is_current() {
+        frames::merge(&mut groups);
+    }
 
     let mut runs = joining::join_into_runs(groups);
     requests::warn(&mut runs);
@@ -212,12 +253,12 @@ fn note_counts(files: &[SourceFile], counts: &SpanCounts, found: usize, kept: us
 
 /// Reads each file separately, for recordings that reuse the same ids. Each trace names its file, without a checksum.
 fn traces_of_each_file(
-    format: &str,
-    producer: &str,
-    files: &[SourceFile],
+    source: &steps::SpanSource<'_>,
     spans: Vec<Span>,
+    removed: &mut RemovedRows,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
+    let files = source.files;
     let mut by_file: SortedMap<usize, Vec<Span>> = SortedMap::new();
     for span in spans {
         by_file.entry(span.file).or_default().push(Span { file: 0, ..span });
@@ -225,7 +266,8 @@ fn traces_of_each_file(
 
     let mut all_traces = Vec::new();
     for (index, spans) in by_file {
-        for mut trace in traces(format, producer, &files[index..=index], spans, context) {
+        let one_file = steps::SpanSource { files: &files[index..=index], ..*source };
+        for mut trace in traces_of_recording(&one_file, spans, removed, context) {
             trace.header.source.files = vec![(files[index].path.clone(), String::new())];
             all_traces.push(trace);
         }

@@ -12,6 +12,7 @@ use super::moment::Moment;
 use super::reply;
 use super::texts::TextPrints;
 use crate::engine::Time;
+use crate::trace::ledger::{Removal, RemovedRows};
 
 /// Beginnings of the names of tool spans.
 const TOOL_PREFIXES: [&str; 4] = ["execute_tool ", "running tool: ", "tool.", "tool:"];
@@ -47,9 +48,22 @@ pub(in crate::trace) struct Span {
     pub(in crate::trace) texts: TextPrints,
     /// The input tokens of a call to an embedding model. Zero for other spans, and if an enclosing span counts them.
     pub(in crate::trace) embedded: u32,
+    /// Why a span that looked like a step is none.
+    pub(in crate::trace) removal: Option<Removal>,
 }
 
 impl Span {
+    /// Keeps the span from becoming a step.
+    pub(super) fn remove(&mut self, reason: Removal) {
+        self.kind = SpanKind::Other;
+        self.removal = Some(reason);
+    }
+
+    /// Returns true if the span is taken for a call only because no span of its file is marked as one.
+    pub(super) fn is_assumed_call(&self) -> bool {
+        self.facts.rank(SpanField::Kind) == Some(ASSUMED_RANK)
+    }
+
     /// Replaces the input and the output with fingerprints, after reading the usage in a reply. If the span is a row
     /// with columns for the two texts, the caller passes them as `input` and `output`; they override the attributes.
     pub(in crate::trace) fn without_texts(mut self, input: Option<&Value>, output: Option<&Value>) -> Span {
@@ -259,7 +273,7 @@ fn looks_like_model(name: &str) -> bool {
 }
 
 /// Numbers of spans of a file, by what became of them.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug, Default)]
 pub(super) struct SpanCounts {
     /// All spans.
     pub(super) spans: usize,
@@ -267,18 +281,7 @@ pub(super) struct SpanCounts {
     pub(super) steps: usize,
     /// Steps that are agents or workflows.
     pub(super) containers: usize,
-    /// Repeated exports of one span.
-    pub(super) copies: usize,
-    /// Wrappers of a call or a tool that an inner span describes.
-    pub(super) wrappers: usize,
-    /// Second records of a call or a tool, by another instrumentation.
-    pub(super) twins: usize,
-    /// Replies from a cache of the client.
-    pub(super) cached: usize,
-    /// Events that were written as spans.
-    pub(super) events: usize,
-    /// Agents without a call or a tool.
-    pub(super) empty: usize,
+    pub(super) removed: RemovedRows,
     /// Spans without an end.
     pub(super) unended: usize,
 }
@@ -287,24 +290,21 @@ impl SpanCounts {
     /// Returns a note for the user, or `None` if every span is a step with a recorded end. For example:
     ///
     /// ```text
-    /// run.json: 9 of 12 spans are steps (2 for agents); left out: 3 repeated
+    /// run.json: 9 of 12 spans are steps (2 for agents); left out: 3 invalid
     /// ```
-    pub(super) fn note(self, file: &str) -> Option<String> {
+    pub(super) fn note(&self, file: &str) -> Option<String> {
         let mut parts = Vec::new();
-        let explained = self.steps + self.wrappers + self.empty + self.events + self.copies + self.twins + self.cached;
-        let other_spans = self.spans.saturating_sub(explained);
-        for (number, reason) in [
-            (self.wrappers, "wrapping another call or tool span"),
-            (self.twins, "recording the same call or tool as another span"),
-            (self.cached, "for replies from the client's cache, which cost nothing"),
-            (self.empty, "for agents with no calls or tools"),
-            (self.events, "for events"),
-            (self.copies, "repeated"),
-            (other_spans, "of other kinds, such as requests and wrappers"),
-        ] {
-            if number > 0 {
-                parts.push(format!("{number} {reason}"));
-            }
+        for group in self.removed.groups() {
+            let reason = match group.reason {
+                Removal::Wrapper => "wrapping another call or tool span",
+                Removal::Duplicate => "repeating another span",
+                Removal::StreamFrame => "for frames of a stream",
+                Removal::Pair => "recording the same call or tool as another span",
+                Removal::CacheHit => "for replies from the client's cache, which cost nothing",
+                Removal::Damaged => "invalid",
+                _ => "of other kinds, such as requests and wrappers",
+            };
+            parts.push(format!("{} {reason}", group.rows));
         }
         if parts.is_empty() && self.unended == 0 {
             return None;

@@ -17,15 +17,17 @@ use super::moment::{self, Moment, NumberUnit};
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
 use super::{
-    agents, cached, calls, claude_code, clocks, dependencies, doubts, event_spans, instant_replies, nesting, tools,
-    usage,
+    agents, cached, calls, claude_code, clocks, dependencies, doubts, event_spans, instant_replies, nested_calls,
+    nesting, tools, usage,
 };
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::trace::Builder;
 use crate::trace::import::session;
+use crate::trace::ledger::Removal;
 use crate::trace::model::{Class, Operation, Outcome, Quality, Trace, TraceStep, Usage};
+use crate::trace::rules::ReadingRules;
 use crate::trace::stated::THINKING_NOTE;
 
 /// The format, the producer and the files that spans were read from.
@@ -35,6 +37,7 @@ pub(super) struct SpanSource<'a> {
     /// True if a service name in the spans takes the place of `producer`.
     pub(super) prefers_service_name: bool,
     pub(super) files: &'a [SourceFile],
+    pub(super) rules: ReadingRules,
 }
 
 impl SpanSource<'_> {
@@ -51,8 +54,7 @@ pub(super) fn classify(
     counts: &mut SpanCounts,
     context: &mut ImportContext,
 ) -> SpanGroup {
-    counts.spans += spans.len();
-    let mut spans = without_copies(spans, counts);
+    let mut spans = without_copies(source, spans, counts);
     claude_code::translate(&mut spans);
 
     for span in &mut spans {
@@ -60,30 +62,28 @@ pub(super) fn classify(
         reject_negative_duration(span, source, context);
     }
 
-    counts.events += event_spans::merge(&mut spans);
+    event_spans::merge(&mut spans);
     agents::adopt_orphans(&mut spans);
     agents::adopt_siblings(&mut spans);
-    let tree = Tree::new(&spans, |span| {
+    let mut tree = Tree::new(&spans, |span| {
         let path = format!("span {}", span.id);
         context.bad(source.file(span), span.line, &path, "it contains itself", "parents without a cycle");
     });
 
+    if source.rules.is_current() && nested_calls::lift(&mut spans, &tree) {
+        // Any cycles of parents were reported above.
+        tree = Tree::new(&spans, |_| {});
+    }
+
     let mut remarks = Remarks::default();
     clocks::align(&mut spans, &tree, &mut remarks);
     tools::from_lookups(&mut spans, &tree);
-    remove_redundant_calls(&mut spans, &tree, counts);
-    counts.cached += cached::leave_out(&mut spans, &mut remarks);
+    calls::keep_innermost(&mut spans, &tree);
+    calls::merge_fragments(&mut spans);
+    calls::merge_sendings(&mut spans);
+    cached::leave_out(&mut spans, &mut remarks);
     instant_replies::extend(&mut spans, &tree, &mut remarks);
     SpanGroup { spans, tree, remarks }
-}
-
-/// Leaves one span for each call or tool that was recorded several times, and counts the other spans.
-fn remove_redundant_calls(spans: &mut [Span], tree: &Tree, counts: &mut SpanCounts) {
-    // A wrapper is a span around another span of the same call.
-    counts.wrappers += calls::keep_innermost(spans, tree);
-    // A twin is a further record of a call: a fragment of a streamed reply, or the record of sending the request.
-    counts.twins += calls::merge_fragments(spans);
-    counts.twins += calls::merge_sendings(spans);
 }
 
 /// Returns the kind of a span, judged without looking at other spans.
@@ -104,7 +104,7 @@ fn reject_negative_duration(span: &mut Span, source: &SpanSource<'_>, context: &
     {
         let message = format!("it ends {} us before it starts", (span.start.at - end.at).as_us());
         context.bad(source.file(span), span.line, &format!("span {}", span.id), message, "an end after the start");
-        span.kind = SpanKind::Other;
+        span.remove(Removal::Damaged);
         span.end = None;
     }
 }
@@ -120,7 +120,7 @@ pub(super) fn build_trace(
     let SpanGroup { mut spans, tree, remarks } = group;
     tools::from_empty_nodes(&mut spans, &tree);
     agents::nodes_as_agents(&mut spans, &tree);
-    classify_containers(&mut spans, &tree, counts);
+    classify_containers(&mut spans, &tree);
 
     let mut ends = span_ends(&spans, &tree);
     let times: Vec<Time> = ends.iter().map(|end| end.at).collect();
@@ -138,7 +138,7 @@ pub(super) fn build_trace(
         trace.header.set_application();
     }
 
-    counts.steps += trace.steps.len();
+    count_spans(source, &spans, &trace, counts);
     counts.containers += trace.steps.iter().filter(|step| step.operation.is_container()).count();
     for warning in &remarks.warnings {
         trace.header.add_warning(warning);
@@ -150,14 +150,33 @@ pub(super) fn build_trace(
     (!trace.steps.is_empty()).then_some(trace)
 }
 
+/// Counts the spans of a run as steps or as removed rows.
+fn count_spans(source: &SpanSource<'_>, spans: &[Span], trace: &Trace, counts: &mut SpanCounts) {
+    let mut step_spans = 0;
+    for span in spans {
+        if span.kind == SpanKind::Other {
+            counts.removed.add(span.removal.unwrap_or(Removal::NotACall), 1, source.file(span), span.line);
+        } else {
+            step_spans += 1;
+        }
+    }
+
+    // A side call has no span of its own. A span gets no step if its id is taken.
+    let steps = trace.steps.iter().filter(|step| !step.is_side_call()).count();
+    counts.steps += steps;
+    if let Some(first) = spans.first() {
+        counts.removed.add(Removal::Damaged, step_spans - steps, source.file(first), first.line);
+    }
+}
+
 /// Merges the records that have the same span id, because some exporters write a span both at its start and at its end.
 /// The record that ends last is kept.
-fn without_copies(spans: Vec<Span>, counts: &mut SpanCounts) -> Vec<Span> {
+fn without_copies(source: &SpanSource<'_>, spans: Vec<Span>, counts: &mut SpanCounts) -> Vec<Span> {
     let mut index_of: SortedMap<String, usize> = SortedMap::new();
     let mut kept: Vec<Span> = Vec::with_capacity(spans.len());
     for mut span in spans {
         if let Some(known) = index_of.get(&span.id).and_then(|&index| kept.get_mut(index)) {
-            counts.copies += 1;
+            counts.removed.add(Removal::Duplicate, 1, source.file(&span), span.line);
             if span.end.map(|end| end.at) > known.end.map(|end| end.at) {
                 std::mem::swap(known, &mut span);
             }
@@ -189,7 +208,7 @@ fn agent_name(span: &Span) -> Option<&str> {
 }
 
 /// Decides which agent and workflow spans become steps, and of which kind.
-fn classify_containers(spans: &mut [Span], tree: &Tree, counts: &mut SpanCounts) {
+fn classify_containers(spans: &mut [Span], tree: &Tree) {
     // For each container, whether plain steps or agents are directly inside it.
     let enclosing = tree.nearest(|index| is_container(spans[index].kind));
     let mut has_steps = vec![false; spans.len()];
@@ -211,13 +230,13 @@ fn classify_containers(spans: &mut [Span], tree: &Tree, counts: &mut SpanCounts)
     }
 
     if spans.iter().any(is_plain_step) {
-        drop_empty_containers(spans, tree, has_steps, counts);
+        drop_empty_containers(spans, tree, has_steps);
     }
 }
 
 /// Drops the containers without a step, such as the client side of a remote call. `has_steps` tells for each container
 /// whether a plain step is directly inside it.
-fn drop_empty_containers(spans: &mut [Span], tree: &Tree, has_steps: Vec<bool>, counts: &mut SpanCounts) {
+fn drop_empty_containers(spans: &mut [Span], tree: &Tree, has_steps: Vec<bool>) {
     let with_steps = spans.iter().zip(&has_steps).filter(|(_, has_steps)| **has_steps);
     let agents_with_steps: SortedSet<_> = with_steps.map(|(span, _)| agent_name(span)).collect();
 
@@ -241,8 +260,7 @@ fn drop_empty_containers(spans: &mut [Span], tree: &Tree, has_steps: Vec<bool>, 
 
     for (span, is_kept) in spans.iter_mut().zip(is_kept) {
         if is_container(span.kind) && !is_kept && !span.is_own() {
-            span.kind = SpanKind::Other;
-            counts.empty += 1;
+            span.remove(Removal::NotACall);
         }
     }
 }
@@ -716,6 +734,9 @@ fn to_step(span: &Span, end: Moment, builder: &mut Builder) -> TraceStep {
     }
 
     mark_estimated_fields(span, end, &mut step, builder);
+    if span.kind.is_call() && lacks_end(span) {
+        step.set_untimed();
+    }
     // Despite its name, the method `tokens` reads any field that holds a whole number.
     step.round = facts.tokens(SpanField::Round).unwrap_or(0);
     step.task = facts.name(SpanField::Task).map(|task| builder.task(task));

@@ -6,11 +6,11 @@
 use super::calls::SHORTEST_RANDOM_ID;
 use super::dialects::SpanField;
 use super::group::SpanGroup;
-use super::kind::SpanKind;
 use super::roles::names_call;
 use super::span::Span;
 use super::usage;
 use crate::engine::{OrderBy, Time};
+use crate::trace::ledger::Removal;
 
 /// Allowance for rounded times.
 const SLACK: Time = Time::from_us(2000);
@@ -67,14 +67,13 @@ fn dialect(span: &Span) -> Dialect {
     Dialect { operation, standard_kind, kind, model: span.facts.rank(SpanField::Model), input }
 }
 
-/// Keeps the most deeply nested span of each set of twins. Returns the number of spans that were left out.
-pub(super) fn merge(groups: &mut [SpanGroup]) -> usize {
+/// Keeps the most deeply nested span of each set of twins.
+pub(super) fn merge(groups: &mut [SpanGroup]) {
     let mut candidates: Vec<Candidate> =
         groups.iter().enumerate().flat_map(|(index, group)| candidates_in(index, group)).collect();
     candidates.order_by_key(|candidate| (candidate.start, std::cmp::Reverse(candidate.end)));
 
     let mut is_matched = vec![false; candidates.len()];
-    let mut left_out = 0;
     for (index, first) in candidates.iter().enumerate() {
         if is_matched[index] {
             continue;
@@ -86,11 +85,9 @@ pub(super) fn merge(groups: &mut [SpanGroup]) -> usize {
         for twin in twins {
             if !std::ptr::eq(twin, kept) {
                 merge_into(kept, twin, groups);
-                left_out += 1;
             }
         }
     }
-    left_out
 }
 
 /// Returns the candidate at `first_index` and its twins among the later candidates, and marks those twins as matched.
@@ -124,7 +121,7 @@ fn match_twins<'a>(
 /// Leaves out the span of `twin`, and passes its attributes and texts to the span of `kept`.
 fn merge_into(kept: &Candidate, twin: &Candidate, groups: &mut [SpanGroup]) {
     let span = &mut groups[twin.group].spans[twin.span_index];
-    span.kind = SpanKind::Other;
+    span.remove(Removal::Duplicate);
     let facts = span.facts.clone();
     let texts = std::mem::take(&mut span.texts);
     groups[kept.group].spans[kept.span_index].fill_missing_from(&facts, texts);
@@ -182,7 +179,7 @@ fn are_twins(one: &Candidate, other: &Candidate, groups: &[SpanGroup]) -> bool {
 }
 
 /// Returns the response ids of both spans if they have the same prefix, and so belong to the same scheme.
-fn comparable_response_ids<'a>(a: &'a Span, b: &'a Span) -> Option<(&'a str, &'a str)> {
+pub(super) fn comparable_response_ids<'a>(a: &'a Span, b: &'a Span) -> Option<(&'a str, &'a str)> {
     const PREFIX_LENGTH: usize = 4;
     let one = a.facts.text(SpanField::ResponseId)?;
     let other = b.facts.text(SpanField::ResponseId)?;

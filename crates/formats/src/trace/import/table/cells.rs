@@ -3,17 +3,21 @@
 //! Times are the hard part, since a table rarely states their unit. A [`Clock`] holds the units, which are settled once
 //! for the whole table.
 
+use std::cell::RefCell;
+
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::{Note, TimeUnit, quantity};
 use crate::table::json::as_tokens;
 use crate::table::timestamp::LATEST;
-use crate::table::{CellValue, DataTable, ImportContext};
+use crate::table::{CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::naming;
 use crate::trace::import::observations::durations::{agree, agree_in_any_unit, contradiction};
 use crate::trace::import::reported_usage::ReportedUsage;
+use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Usage;
+use crate::trace::rules::ReadingRules;
 use crate::trace::stated::StatedUsage;
 
 /// Message for a time that is negative or beyond [`LATEST`].
@@ -22,6 +26,9 @@ const OUT_OF_RANGE: &str = "the time is out of range";
 /// A table with its map of columns.
 pub(super) struct MappedTable<'a> {
     pub(super) file: &'a str,
+    /// The flat rows that `table` was read from, and the names of all their columns.
+    pub(super) source_file: &'a SourceFile,
+    pub(super) names: &'a [String],
     pub(super) table: &'a DataTable,
     pub(super) map: &'a Map,
     /// Index of the column of each field.
@@ -29,6 +36,9 @@ pub(super) struct MappedTable<'a> {
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
+    pub(super) rules: ReadingRules,
+    /// The rows of `table` that do not become steps.
+    pub(super) removed: RefCell<RemovedRows>,
 }
 
 /// Units and origin of the times of a table.
@@ -56,6 +66,22 @@ struct RowTimes {
 impl MappedTable<'_> {
     pub(super) fn has(&self, field: StepField) -> bool {
         self.map.contains_key(&field)
+    }
+
+    /// Returns true if imperfections of the log are repaired, which only those of an application's log are.
+    pub(super) fn is_repaired(&self) -> bool {
+        self.is_application && self.rules.is_current()
+    }
+
+    /// Records that a row does not become a step.
+    pub(super) fn remove_row(&self, row: usize, reason: Removal) {
+        let line = self.table.positions.get(row).map_or(0, |line| *line as usize);
+        self.removed.borrow_mut().add(reason, 1, self.file, line);
+    }
+
+    /// Returns the name of the column of starts, or else of ends.
+    pub(super) fn stamp_column(&self) -> &str {
+        self.column(if self.has(StepField::Start) { StepField::Start } else { StepField::End })
     }
 
     /// Returns true if a column has the end or the duration of a step.
@@ -333,10 +359,14 @@ impl MappedTable<'_> {
         let has_only_starts = !self.has_ends();
         let has_no_times = has_only_starts && !self.has(StepField::Start);
         match (start, end, duration) {
+            (Some(start), Some(end), Some(duration)) if self.is_repaired() && refines(duration, start, end) => {
+                Some((start, start + duration))
+            }
             (Some(start), Some(end), _) => Some((start, end)),
             (Some(start), None, Some(duration)) => Some((start, start + duration)),
             (None, Some(end), Some(duration)) if duration <= end => Some((end - duration, end)),
             (Some(start), None, None) if has_only_starts => Some((start, start)),
+            (Some(stamp), None, None) | (None, Some(stamp), None) if self.is_repaired() => Some((stamp, stamp)),
             (None, None, None) if has_no_times => Some((Time::ZERO, Time::ZERO)),
             (None, None, duration) if self.lacks_stamps() => Some((Time::ZERO, duration.unwrap_or_default())),
             _ => None,
@@ -459,6 +489,13 @@ impl MappedTable<'_> {
             None => Some(time),
         }
     }
+}
+
+/// Returns true if a start and an end are cut to whole seconds, and `duration` is the exact time between them.
+fn refines(duration: Time, start: Time, end: Time) -> bool {
+    const SECOND_US: u64 = 1_000_000;
+    let are_whole = start.as_us().is_multiple_of(SECOND_US) && end.as_us().is_multiple_of(SECOND_US);
+    are_whole && start <= end && duration > Time::ZERO && duration.as_us().abs_diff((end - start).as_us()) < SECOND_US
 }
 
 /// Guesses the unit of a column of time stamps from the size of its first number. If the size does not tell, an end

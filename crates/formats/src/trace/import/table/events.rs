@@ -11,10 +11,11 @@
 //! `sendings` pairs those rows: the *sending* records the request, and the *reply* records the answer.
 use super::cells::{MappedTable, is_filled};
 use super::map::StepField;
-use super::sendings::sendings;
+use super::sendings::{sendings, tokens};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::CellValue;
 use crate::trace::import::spans::key_words::{has_any, words};
+use crate::trace::ledger::Removal;
 
 // Words that give an event name its meaning, separated by spaces.
 const CALL_WORDS: &str = "llm model chat completion acompletion generation inference";
@@ -369,8 +370,11 @@ impl<'a> EventLog<'a> {
         let Event { row, kind, .. } = event;
         let has_tokens = self.has_tokens(row);
         if self.has_event_names() || self.has_failed(row) {
-            // The row is left out. If it has tokens, it was a call, and the user is warned that the call is missing.
-            return if has_tokens { RowUse::CallWithoutDuration } else { RowUse::Ignored };
+            return match (has_tokens, self.source.is_repaired()) {
+                (true, true) => RowUse::Step(event),
+                (true, false) => RowUse::CallWithoutDuration,
+                (false, _) => RowUse::Ignored,
+            };
         }
 
         let only_names_model = self.has_value(row, StepField::Model) && !has_tokens && !self.states_duration(row);
@@ -415,35 +419,67 @@ impl<'a> EventLog<'a> {
 }
 
 /// The rows of a log that become steps.
-pub(super) struct FoundSteps {
-    pub(super) events: Vec<Event>,
-    /// The number of calls that were left out because they lack a duration.
-    pub(super) calls_without_duration: usize,
+#[derive(Default)]
+struct FoundSteps {
+    events: Vec<Event>,
+    /// The rows of calls that are left out, because they have neither a duration nor a reply.
+    unfinished: Vec<usize>,
+    /// The rows that start a call, and that were not matched with an end.
+    open_starts: Vec<usize>,
 }
 
-/// Finds the steps among the rows of an application's log.
-pub(super) fn find_steps(source: &MappedTable<'_>) -> FoundSteps {
+/// Finds the steps among the rows of an application's log, and records the other rows as removed.
+pub(super) fn find_steps(source: &MappedTable<'_>) -> Vec<Event> {
+    let FoundSteps { events, unfinished, open_starts } = choose_steps(source);
+
+    let mut reasons = vec![Some(Removal::NotACall); source.table.rows()];
+    for row in unfinished {
+        reasons[row] = Some(Removal::Unfinished);
+    }
+
+    // A start with tokens belongs to the call with the same input, even if no name marks that call as its end.
+    let prompt = |row: usize| (source.text(row, StepField::Run), tokens(source, row)[0]);
+    let mut starts_with_tokens = open_starts.into_iter().filter(|&row| tokens(source, row)[0] > 0).peekable();
+    if starts_with_tokens.peek().is_some() {
+        let prompts: SortedSet<_> = events.iter().map(|event| prompt(event.row)).collect();
+        for row in starts_with_tokens {
+            reasons[row] = Some(if prompts.contains(&prompt(row)) { Removal::Pair } else { Removal::Unfinished });
+        }
+    }
+
+    for event in &events {
+        reasons[event.row] = None;
+        if let Some(opening) = event.opening {
+            reasons[opening] = Some(Removal::Pair);
+        }
+    }
+    for (row, reason) in reasons.into_iter().enumerate() {
+        if let Some(reason) = reason {
+            source.remove_row(row, reason);
+        }
+    }
+    events
+}
+
+fn choose_steps(source: &MappedTable<'_>) -> FoundSteps {
     let log = EventLog::new(source);
     let rows = 0..source.table.rows();
     let shows_calls = log.has_named_calls || log.has_models || rows.clone().any(|row| log.has_tokens(row));
     if !shows_calls {
-        return FoundSteps {
-            events: rows.map(|row| Event::from_row(source, row)).collect(),
-            calls_without_duration: 0,
-        };
+        return FoundSteps { events: rows.map(|row| Event::from_row(source, row)).collect(), ..FoundSteps::default() };
     }
 
     let sending_by_reply = log.sendings_by_reply();
     let events = log.unpaired_events(&sending_by_reply);
     let found = pair_starts_with_ends(&log, &events, &sending_by_reply);
-    let has_found_call = found.events.iter().any(|step| step.kind == RowKind::Call);
-    if has_found_call || source.has_ends() {
+    let has_timed_call = found.events.iter().any(|step| step.kind == RowKind::Call && log.is_complete(step));
+    if has_timed_call || source.has_ends() {
         return found;
     }
 
     // The log gives no call a duration, so the rows with tokens are taken for the calls.
     let calls = calls_by_tokens(&log, events);
-    if calls.is_empty() { found } else { FoundSteps { events: calls, calls_without_duration: 0 } }
+    if calls.is_empty() { found } else { FoundSteps { events: calls, ..FoundSteps::default() } }
 }
 
 /// Keeps the events that have tokens and are not tools. If some of them are ends, the starts are dropped, because a
@@ -462,7 +498,7 @@ fn pair_starts_with_ends(
     events: &[Event],
     sending_by_reply: &SortedMap<usize, usize>,
 ) -> FoundSteps {
-    let mut found = FoundSteps { events: Vec::new(), calls_without_duration: 0 };
+    let mut found = FoundSteps::default();
     let mut open_starts = SortedMap::<PairKey, Vec<usize>>::new();
 
     for &event in events {
@@ -478,10 +514,11 @@ fn pair_starts_with_ends(
         match log.choose_use(Event { opening, ..event }) {
             RowUse::Step(step) => found.events.push(step),
             RowUse::OpenStart => open_starts.entry(log.pair_key(row, kind)).or_default().push(row),
-            RowUse::CallWithoutDuration => found.calls_without_duration += 1,
+            RowUse::CallWithoutDuration => found.unfinished.push(row),
             RowUse::Ignored => {}
         }
     }
+    found.open_starts = open_starts.into_values().flatten().collect();
     found
 }
 
@@ -491,7 +528,11 @@ pub(super) fn remove_announcements(source: &MappedTable<'_>, steps: &mut Vec<Eve
     if source.has_ends() || !steps.iter().any(|step| has_amount(source, step.row)) {
         return 0;
     }
-    steps.extract_if(.., |step| is_announcement(source, step)).count()
+    let announcements: Vec<Event> = steps.extract_if(.., |step| is_announcement(source, step)).collect();
+    for announcement in &announcements {
+        source.remove_row(announcement.row, Removal::Unfinished);
+    }
+    announcements.len()
 }
 
 /// Returns true if a row states tokens or a cost, even zero.

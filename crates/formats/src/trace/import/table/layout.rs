@@ -11,6 +11,7 @@ use super::{merging, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
+use crate::trace::ledger::{Removal, RemovedRows};
 
 /// Column for the time of the last row of a call that has several.
 pub(super) const PAIR_END: &str = "(end of pair)";
@@ -32,6 +33,8 @@ pub(super) struct Layout {
     pub(super) preset: Option<&'static TablePreset>,
     /// True for the log of a team, and false for that of an application.
     pub(super) is_team: bool,
+    /// The rows that have left `table`.
+    pub(super) removed: RemovedRows,
     guesses: Guesses,
 }
 
@@ -55,7 +58,8 @@ impl Layout {
         wanted.dedup();
 
         let table = table::read(rows.file, &wanted, context);
-        let mut layout = Layout { map, wanted, table, preset, is_team: false, guesses };
+        let mut layout =
+            Layout { map, wanted, table, preset, is_team: false, removed: RemovedRows::default(), guesses };
         layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
         if !layout.is_team {
             layout.choose_columns(&rows.file.path, should_guess_phase, context);
@@ -177,10 +181,15 @@ impl Layout {
         rows
     }
 
-    /// Removes the rows whose entry in `is_kept` is false.
-    pub(super) fn keep_rows(&mut self, is_kept: &[bool]) {
-        let rows = self.table.positions.iter().zip(is_kept);
-        let lines: Vec<u32> = rows.filter(|(_, is_kept)| !**is_kept).map(|(line, _)| *line).collect();
+    /// Removes some rows of `file`, each for its reason.
+    pub(super) fn remove_rows(&mut self, file: &str, rows: Vec<(usize, Removal)>) {
+        let mut lines = Vec::with_capacity(rows.len());
+        for (row, reason) in rows {
+            let line = self.table.positions[row];
+            self.removed.add(reason, 1, file, line as usize);
+            lines.push(line);
+        }
+        lines.sort_unstable();
         self.table.remove_lines(&lines);
     }
 }

@@ -11,16 +11,22 @@ use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::literal::literal;
 use crate::trace::import::mapping::text::{STAMP_KEY, STAMP_LENGTH, leading_stamp};
+use crate::trace::ledger::{Removal, RemovedRows};
 
 /// Returns the objects at the ends of the lines, or `None` unless the log starts with a time stamp and has such a line.
-pub(super) fn objects(path: &str, bytes: &[u8], context: &mut ImportContext) -> Option<SourceFile> {
+/// The other lines are added to `removed`.
+pub(super) fn objects(
+    path: &str,
+    bytes: &[u8],
+    removed: &mut RemovedRows,
+    context: &mut ImportContext,
+) -> Option<SourceFile> {
     let head = String::from_utf8_lossy(bytes.get(..=STAMP_LENGTH)?);
     leading_stamp(&head)?;
 
     let mut rows = Vec::new();
-    let mut broken_lines = 0;
-    let mut other_lines = 0;
-    for (number, line) in (1..).zip(String::from_utf8_lossy(bytes).lines()) {
+    let mut skipped = RemovedRows::default();
+    for (number, line) in (1_u32..).zip(String::from_utf8_lossy(bytes).lines()) {
         if line.trim().is_empty() {
             continue;
         }
@@ -31,15 +37,18 @@ pub(super) fn objects(path: &str, bytes: &[u8], context: &mut ImportContext) -> 
             }
             rows.push((number, row));
         } else if line.contains("tokens") {
-            broken_lines += 1;
+            skipped.add(Removal::Damaged, 1, path, number as usize);
         } else {
-            other_lines += 1;
+            skipped.add(Removal::NotACall, 1, path, number as usize);
         }
     }
     if rows.is_empty() {
         return None;
     }
 
+    removed.add_all(&skipped);
+    let broken_lines = skipped.count(Removal::Damaged);
+    let other_lines = skipped.count(Removal::NotACall);
     if broken_lines > 0 {
         let lines = plural(broken_lines, "line");
         context.warn(

@@ -11,8 +11,8 @@
 //! - `nested`, `log_lines` and `span_rows` turn lists of calls, text logs and tables of spans into flat rows.
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates` and `durations` read the values of cells.
-//! - `sendings` and `wrappers` find rows that repeat the tokens of a call.
-//! - `events` picks the rows that are calls, `requests` settles their times, and `rows` turns them into steps.
+//! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call.
+//! - `events` picks the rows that are calls, `requests` and `untimed` settle their times, and `rows` makes the steps.
 
 mod cells;
 mod dates;
@@ -27,6 +27,7 @@ mod map;
 mod merging;
 mod nested;
 mod pairs;
+mod repeated;
 mod requests;
 mod reshape;
 mod rows;
@@ -34,9 +35,11 @@ mod running_totals;
 mod sendings;
 mod span_rows;
 mod subject;
+mod untimed;
 mod wrappers;
 
 use std::borrow::Cow;
+use std::cell::RefCell;
 
 use cells::MappedTable;
 use events::EventName;
@@ -59,7 +62,9 @@ use crate::trace::import::{
     adk, atif, claude_code, cline, codex, copilot_cli, gemini_cli, llm_teams, observations, opencode, otlp, pi,
     swe_agent,
 };
+use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// The row of this importer in the table of all importers.
 pub(super) static ROW: Importer = Importer {
@@ -75,13 +80,14 @@ pub(super) static ROW: Importer = Importer {
               every match is reported. In kv-cache-tester, dependencies follow from the order of time, and the start of \
               a subagent from its duration. A log without durations can be priced, but not simulated. A lone time stamp is the start or the \
               end of its call, whichever fits the order of the calls. Without request ids, a pause of ten minutes ends a \
-              request. Time in failed calls without output tokens is lost.",
+              request. Time in failed calls without output tokens is lost. Copies of a row and frames of a stream are \
+              one call, missing durations are estimated, and starts are repaired if stamps are coarse or late.",
     keys: &["start", "end", "duration", "agent"],
     sniff,
     companions: no_companions,
     units: each_alone,
     marks: no_marks,
-    read,
+    read: |files, context| read(files, ReadingRules::Current, context),
 };
 
 /// Minimum columns of a table, for error messages.
@@ -98,7 +104,8 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     }
 
     let ignored = &mut ImportContext::default();
-    let logged_names = log_lines::objects("", head.start, ignored).and_then(|file| table::names(&file, ignored));
+    let logged_names = log_lines::objects("", head.start, &mut RemovedRows::default(), ignored)
+        .and_then(|file| table::names(&file, ignored));
     if logged_names.is_some_and(|names| nested::is_timed_call(&names) || nested::is_priced_call(&names)) {
         return Some("lines of a log that end in the model or tokens of calls");
     }
@@ -222,20 +229,33 @@ pub(crate) const ANY_TABLE: [&str; 2] = [WORKBOOK_EVIDENCE, TIME_COLUMNS_EVIDENC
 const WORKBOOK_EVIDENCE: &str = "an Excel workbook";
 const TIME_COLUMNS_EVIDENCE: &str = "columns of times with common names";
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
     let Some(mapping) = checked_mapping(context) else { return Vec::new() };
 
     let mut traces = Vec::new();
     for file in files {
-        if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
-            traces.extend(kv_cache::read(file, context));
-        } else if let Some(detected) = read_detected(file, &mapping, context) {
-            traces.extend(detected);
+        let earlier_problems = context.problem_count();
+        let mut reading = FileReading { mapping: &mapping, rules, removed: RemovedRows::default(), earlier_problems };
+        let mut own_traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
+            kv_cache::read(file, context).into_iter().collect()
+        } else if let Some(detected) = read_detected(file, &mut reading, context) {
+            detected
         } else {
-            traces.extend(read_reshaped(file, &mapping, context));
-        }
+            read_reshaped(file, &mut reading, context)
+        };
+        reading.removed.move_to(&mut own_traces);
+        traces.extend(own_traces);
     }
     traces
+}
+
+/// How one file is read, and which of its rows are gone so far.
+struct FileReading<'a> {
+    mapping: &'a Mapping,
+    rules: ReadingRules,
+    removed: RemovedRows,
+    /// The number of problems that were reported before the file was opened.
+    earlier_problems: usize,
 }
 
 /// Returns the user's mapping, or `None` after a reported error.
@@ -256,7 +276,8 @@ fn checked_mapping(context: &mut ImportContext) -> Option<Mapping> {
 ///
 /// Returns `None` if the file must go to `read_reshaped` instead. That function can select rows, follow paths, and read
 /// JSON among the lines of a logger or a table without a header.
-fn read_detected(file: &SourceFile, mapping: &Mapping, context: &mut ImportContext) -> Option<Vec<Trace>> {
+fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut ImportContext) -> Option<Vec<Trace>> {
+    let mapping = reading.mapping;
     if !mapping.is_plain() {
         return None;
     }
@@ -266,7 +287,9 @@ fn read_detected(file: &SourceFile, mapping: &Mapping, context: &mut ImportConte
 
     // These notes and problems are reported only if the detected rows are used.
     let mut pending = ImportContext { decimal: context.decimal, ..ImportContext::default() };
-    let mut file = log_lines::objects(&file.path, &file.bytes, &mut pending).map_or(Cow::Borrowed(file), Cow::Owned);
+    let mut other_lines = RemovedRows::default();
+    let objects = log_lines::objects(&file.path, &file.bytes, &mut other_lines, &mut pending);
+    let mut file = objects.map_or(Cow::Borrowed(file), Cow::Owned);
     let Some(mut names) = table::names(&file, context) else { return Some(Vec::new()) };
     if mapping.describes_log() && headerless::is_headerless(&file, &names) {
         return None;
@@ -281,7 +304,8 @@ fn read_detected(file: &SourceFile, mapping: &Mapping, context: &mut ImportConte
             "rows-read-as-spans",
             format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path),
         );
-        return Some((observations::ROW.read)(&[spans], context));
+        reading.removed = other_lines;
+        return Some(observations::read(&[spans], reading.rules, context));
     }
 
     if !mapping.is_team
@@ -296,8 +320,11 @@ fn read_detected(file: &SourceFile, mapping: &Mapping, context: &mut ImportConte
     }
 
     report_pending(pending, context);
-    let layout = Layout::new(&FlatRows { file: &file, names: &names, is_reshaped: false }, mapping, context);
-    Some(read_table(&file.path, &names, layout, mapping, context))
+    reading.removed = other_lines;
+    let flat = FlatRows { file: &file, names: &names, is_reshaped: false };
+    let layout = Layout::new(&flat, mapping, context);
+    reading.removed.add_problems(context, reading.earlier_problems);
+    Some(read_table(&flat, layout, reading, context))
 }
 
 fn report_pending(pending: ImportContext, context: &mut ImportContext) {
@@ -308,7 +335,8 @@ fn report_pending(pending: ImportContext, context: &mut ImportContext) {
 }
 
 /// Reads the rows that a mapping describes.
-fn read_reshaped(file: &SourceFile, mapping: &Mapping, context: &mut ImportContext) -> Vec<Trace> {
+fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut ImportContext) -> Vec<Trace> {
+    let mapping = reading.mapping;
     let records = records::read(file, &mapping.paths(), context);
     if records.list.is_empty() && !context.problems.is_empty() {
         return Vec::new();
@@ -318,10 +346,15 @@ fn read_reshaped(file: &SourceFile, mapping: &Mapping, context: &mut ImportConte
         return Vec::new();
     }
     selection.describe(&file.path, mapping, context);
+    for &(reason, line) in &selection.removed {
+        reading.removed.add(reason, 1, &file.path, line as usize);
+    }
 
     let lines = selection.to_lines(&file.path, mapping);
     let Some(names) = table::names(&lines, context) else { return Vec::new() };
-    let mut layout = Layout::new(&FlatRows { file: &lines, names: &names, is_reshaped: true }, mapping, context);
+    let flat = FlatRows { file: &lines, names: &names, is_reshaped: true };
+    let mut layout = Layout::new(&flat, mapping, context);
+    reading.removed.add_problems(context, reading.earlier_problems);
     layout.table.separator = records.separator;
 
     if mapping.pairs_rows() && !pairs::merge(&file.path, &mut layout, mapping, context) {
@@ -330,7 +363,7 @@ fn read_reshaped(file: &SourceFile, mapping: &Mapping, context: &mut ImportConte
     if let Some(id) = &mapping.pair {
         layout.reconsider_id(id);
     }
-    read_table(&file.path, &names, layout, mapping, context)
+    read_table(&flat, layout, reading, context)
 }
 
 /// Returns the calls of a file as plain rows with their columns, or `None` if the file's rows can be read as they are.
@@ -387,18 +420,20 @@ fn with_token_details(
 /// Checks the chosen columns, converts their dates and numbers, and reads the rows as traces. Returns no traces if a
 /// check fails.
 fn read_table(
-    file: &str,
-    names: &[String],
+    flat: &FlatRows<'_>,
     mut layout: Layout,
-    mapping: &Mapping,
+    reading: &mut FileReading<'_>,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
+    let FlatRows { file: source_file, names, .. } = *flat;
+    let file = source_file.path.as_str();
+    let mapping = reading.mapping;
     if !prepare_columns(file, names, &mut layout, mapping, context) || !check_has_rows(file, &layout.table, context) {
         return Vec::new();
     }
 
     let columns = layout.indices();
-    drop_totals(file, &columns, &mut layout.table, context);
+    drop_totals(file, &columns, &mut layout, context);
     let mut dates = dates::DateColumns { file, table: &mut layout.table, map: &mut layout.map, columns: &columns };
     if !dates.convert_texts(context) || !settle_numbers(file, &columns, &layout.wanted, dates.table, context) {
         return Vec::new();
@@ -410,7 +445,26 @@ fn read_table(
 
     let Layout { map, table, preset, is_team, .. } = &layout;
     let is_application = !is_team && describes_calls(map);
-    rows::read(&MappedTable { file, table, map, columns, preset: *preset, is_application }, context)
+    let source = MappedTable {
+        file,
+        source_file,
+        names,
+        table,
+        map,
+        columns,
+        preset: *preset,
+        is_application,
+        rules: reading.rules,
+        removed: RefCell::default(),
+    };
+    let traces = rows::read(&source, context);
+
+    let removed = source.removed.into_inner();
+    let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();
+    debug_assert_eq!(step_count + removed.total(), table.rows(), "a row was removed without a reason");
+    reading.removed.add_all(&layout.removed);
+    reading.removed.add_all(&removed);
+    traces
 }
 
 /// Unmaps the unusable columns of times, and checks that the remaining columns suffice. Returns false after a reported
@@ -527,13 +581,14 @@ fn is_final_sum(table: &DataTable, row: usize, column: usize) -> bool {
 }
 
 /// Removes the rows of totals.
-fn drop_totals(file: &str, columns: &SortedMap<StepField, usize>, table: &mut DataTable, context: &mut ImportContext) {
+fn drop_totals(file: &str, columns: &SortedMap<StepField, usize>, layout: &mut Layout, context: &mut ImportContext) {
     let Some(&column) = columns.get(&StepField::Start).or(columns.get(&StepField::End)) else { return };
-    let rows = table.positions.iter().enumerate().filter(|&(row, _)| is_total_row(table, row, column));
-    let lines: Vec<u32> = rows.map(|(_, line)| *line).collect();
-    if !lines.is_empty() {
+    let table = &layout.table;
+    let rows: Vec<usize> = (0..table.rows()).filter(|&row| is_total_row(table, row, column)).collect();
+    if !rows.is_empty() {
+        let lines: Vec<u32> = rows.iter().map(|&row| table.positions[row]).collect();
         context.remark("total-rows", format!("{file}: {}", table::totals::left_out(&lines)));
-        table.remove_lines(&lines);
+        layout.remove_rows(file, rows.into_iter().map(|row| (row, Removal::NotACall)).collect());
     }
 }
 

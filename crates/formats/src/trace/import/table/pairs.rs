@@ -11,6 +11,7 @@ use crate::engine::SortedMap;
 use crate::problem::{Note, plural};
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::mapping::parts::{Condition, Mapping};
+use crate::trace::ledger::Removal;
 
 /// The calls with one id.
 #[derive(Default)]
@@ -46,21 +47,24 @@ pub(super) fn merge(file: &str, layout: &mut Layout, mapping: &Mapping, context:
 
     let times = map_times(layout);
     let has_tokens = (0..layout.table.rows()).any(|row| has_usage(layout, row));
-    let mut is_kept = vec![false; layout.table.rows()];
+    let mut removed = Vec::new();
 
     for rows in &calls {
         let first = rows[0];
-        if rows.len() == 1 && !accept_single_row(layout, first, has_tokens, &mut irregular) {
+        if rows.len() == 1
+            && let Some(reason) = reject_single_row(layout, first, has_tokens, &mut irregular)
+        {
+            removed.push((first, reason));
             continue;
         }
         if has_conflict(layout, rows) {
             irregular.conflicts += 1;
         }
         merge_rows(layout, rows, times);
-        is_kept[first] = true;
+        removed.extend(rows[1..].iter().map(|&row| (row, Removal::Pair)));
     }
 
-    layout.keep_rows(&is_kept);
+    layout.remove_rows(file, removed);
     irregular.report(file, layout.table.rows(), context);
     true
 }
@@ -141,25 +145,32 @@ fn are_all_other_rows_ends(layout: &Layout) -> bool {
     rows - starts <= starts && !(0..rows).any(|row| has_reply(layout, row))
 }
 
-/// Returns true if a row without a partner is kept as a call. Counts a missing start or end in `irregular`.
-fn accept_single_row(layout: &Layout, row: usize, log_has_tokens: bool, irregular: &mut Irregularities) -> bool {
+/// Returns why a row without a partner is left out, or `None` if it is a call. Counts a missing start or end in
+/// `irregular`.
+fn reject_single_row(
+    layout: &Layout,
+    row: usize,
+    log_has_tokens: bool,
+    irregular: &mut Irregularities,
+) -> Option<Removal> {
     let has = |field| !is_blank(layout.cell(row, field));
     let is_timed = has(StepField::Duration) || (has(StepField::Start) && has(StepField::End));
     if is_timed {
-        return true;
+        return None;
     }
     if has_reply(layout, row) {
         irregular.without_start += 1;
-        return true;
+        return None;
     }
 
     let may_be_start = pair_id(layout, row).is_some() && (has(StepField::Model) || !log_has_tokens);
     if starts_call(layout, row) || may_be_start || has_usage(layout, row) {
         irregular.without_end += 1;
+        Some(Removal::Unfinished)
     } else {
         irregular.other_rows += 1;
+        Some(Removal::NotACall)
     }
-    false
 }
 
 /// Returns true if the rows of one call state different numbers of output tokens.

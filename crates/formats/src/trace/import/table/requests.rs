@@ -4,9 +4,13 @@
 //! Both readings are tried, and the one with fewer overlaps and shorter pauses wins. A *group* holds the steps that
 //! share a run id. Subtraction of times stops at zero.
 
+use std::ops::Range;
+
+use super::cells::MappedTable;
 use super::events::{Event, RowKind};
 use crate::engine::{OrderBy, Time, math};
 use crate::table::timestamp::LATEST;
+use crate::trace::ledger::Removal;
 
 /// In a log without request ids, a pause longer than this ends a request.
 const LONGEST_PAUSE: Time = Time::from_us(600_000_000);
@@ -20,6 +24,8 @@ const MIN_LOG_PAUSE_GAIN: f64 = 0.4;
 const LOG_PAUSE_MARGIN: f64 = 1.0;
 /// Limit on the calls inside a row that are added up to see whether the row is their sum.
 const MAX_SUMMED: usize = 500;
+/// Limit on the steps at the start of a request whose roles are compared with those of another request.
+const MAX_OPENING_STEPS: usize = 64;
 
 /// A step with its times.
 #[derive(Clone, Copy)]
@@ -27,6 +33,29 @@ pub(super) struct TimedRow {
     pub(super) event: Event,
     pub(super) start: Time,
     pub(super) end: Time,
+    /// True if the row has only the end of the step, from which its start is computed.
+    pub(super) is_stamped_at_end: bool,
+    /// True for a call without a duration, in a log that has durations.
+    pub(super) is_untimed: bool,
+    /// For the last frame of a stream, an earlier row that has the input tokens.
+    pub(super) first_frame: Option<usize>,
+}
+
+impl MappedTable<'_> {
+    /// Removes the steps for which `is_removed` is true, and returns their number.
+    pub(super) fn remove_rows(
+        &self,
+        rows: &mut Vec<TimedRow>,
+        reason: Removal,
+        is_removed: impl Fn(&TimedRow) -> bool,
+    ) -> usize {
+        let mut count = 0;
+        for row in rows.extract_if(.., |row| is_removed(row)) {
+            self.remove_row(row.event.row, reason);
+            count += 1;
+        }
+        count
+    }
 }
 
 impl TimedRow {
@@ -37,11 +66,11 @@ impl TimedRow {
         if self.event.opening.is_some() || duration > self.start {
             return self;
         }
-        TimedRow { start: self.start - duration, end: self.start, ..self }
+        TimedRow { start: self.start - duration, end: self.start, is_stamped_at_end: true, ..self }
     }
 }
 
-pub(super) fn is_whole_second(time: Time) -> bool {
+fn is_whole_second(time: Time) -> bool {
     time.as_us().is_multiple_of(SECOND.as_us())
 }
 
@@ -90,7 +119,8 @@ impl Misfit {
     fn measure(groups: &[Vec<TimedRow>], slack: Time, read: fn(TimedRow) -> TimedRow) -> Misfit {
         let mut misfit = Misfit { overlaps: 0, log_pauses: 0.0 };
         for group in groups {
-            let steps = group.iter().filter(|row| row.event.kind != RowKind::Timed).map(|row| read(*row));
+            let timed_steps = group.iter().filter(|row| row.event.kind != RowKind::Timed && !row.is_untimed);
+            let steps = timed_steps.map(|row| read(*row));
             let (mut starts, mut ends): (Vec<Time>, Vec<Time>) = steps.map(|row| (row.start, row.end)).unzip();
             starts.sort_unstable();
             ends.sort_unstable();
@@ -114,7 +144,8 @@ impl Misfit {
     }
 }
 
-/// Delays steps that overlap only because their stamps were rounded, so that they run one after another.
+/// Delays steps that overlap only because their stamps were rounded, so that they run one after another. This is
+/// the repair of brooks 0.8.0, which its baselines need.
 pub(super) fn undo_rounding(rows: &mut [TimedRow]) {
     let mut busy_until = Time::ZERO;
     for row in rows {
@@ -139,17 +170,22 @@ pub(super) fn chain(rows: &mut [TimedRow]) {
 
 /// Sorts the steps, and removes the rows that stand for whole requests or stages. Such a row is either a `Timed` event
 /// with a call inside it, or has the sum of the tokens of the calls inside it.
-pub(super) fn drop_wrappers(rows: &mut Vec<TimedRow>, are_rounded: bool, tokens: impl Fn(&TimedRow) -> u64) {
+pub(super) fn drop_wrappers(
+    source: &MappedTable<'_>,
+    rows: &mut Vec<TimedRow>,
+    are_rounded: bool,
+    tokens: impl Fn(&TimedRow) -> u64,
+) {
     rows.order_by_key(|row| row.start);
     let slack = if are_rounded { SECOND } else { SLACK };
     let calls: Vec<TimedRow> = rows.iter().filter(|row| row.event.kind == RowKind::Call).copied().collect();
 
-    rows.retain(|row| {
-        let calls_from_start = &calls[calls.partition_point(|call| call.start + slack < row.start)..];
-        let is_wrapper =
-            row.event.kind == RowKind::Timed && calls_from_start.first().is_some_and(|call| encloses(row, call, slack));
-        let is_sum = row.event.may_be_sum && sums_calls(row, calls_from_start, slack, &tokens);
-        !is_wrapper && !is_sum
+    let calls_from = |row: &TimedRow| &calls[calls.partition_point(|call| call.start + slack < row.start)..];
+    source.remove_rows(rows, Removal::NotACall, |row| {
+        row.event.kind == RowKind::Timed && calls_from(row).first().is_some_and(|call| encloses(row, call, slack))
+    });
+    source.remove_rows(rows, Removal::Wrapper, |row| {
+        row.event.may_be_sum && sums_calls(row, calls_from(row), slack, &tokens)
     });
 }
 
@@ -166,14 +202,14 @@ fn sums_calls(row: &TimedRow, calls_from_start: &[TimedRow], slack: Time, tokens
 }
 
 /// The steps of a group, cut at long pauses.
-pub(super) struct CutGroup<'a> {
-    pub(super) parts: Vec<&'a [TimedRow]>,
+pub(super) struct CutGroup {
+    pub(super) parts: Vec<Range<usize>>,
     /// True if the parts together are idle for longer than they are busy.
     pub(super) is_mostly_idle: bool,
 }
 
 /// Cuts sorted steps at each pause that is longer than `LONGEST_PAUSE`.
-pub(super) fn cut_at_pauses(rows: &[TimedRow]) -> CutGroup<'_> {
+pub(super) fn cut_at_pauses(rows: &[TimedRow]) -> CutGroup {
     let mut parts = Vec::new();
     let mut part_start = 0;
     let mut busy_until = rows.first().map_or(Time::ZERO, |row| row.start);
@@ -182,7 +218,7 @@ pub(super) fn cut_at_pauses(rows: &[TimedRow]) -> CutGroup<'_> {
 
     for (index, row) in rows.iter().enumerate() {
         if row.start - busy_until > LONGEST_PAUSE {
-            parts.push(&rows[part_start..index]);
+            parts.push(part_start..index);
             part_start = index;
         } else {
             idle += row.start - busy_until;
@@ -191,6 +227,31 @@ pub(super) fn cut_at_pauses(rows: &[TimedRow]) -> CutGroup<'_> {
         busy_until = busy_until.max(row.end);
     }
 
-    parts.push(&rows[part_start..]);
+    parts.push(part_start..rows.len());
     CutGroup { parts, is_mostly_idle: idle > busy }
+}
+
+/// Joins each of the `parts` of a run with the part before it, unless it opens with a role that opened the run. `role`
+/// returns the role of a step.
+pub(super) fn join_continuations(
+    rows: &[TimedRow],
+    parts: Vec<Range<usize>>,
+    role: impl Fn(&TimedRow) -> Option<String>,
+) -> Vec<Range<usize>> {
+    // Rounded stamps can put the second step of a request before the first.
+    let opening_roles = |part: &Range<usize>| -> Vec<Option<String>> {
+        let opening = rows[part.clone()].iter().take_while(|row| row.start <= rows[part.start].start + SECOND);
+        opening.take(MAX_OPENING_STEPS).map(&role).collect()
+    };
+    let first_roles = parts.first().map(opening_roles).unwrap_or_default();
+
+    let mut requests: Vec<Range<usize>> = Vec::new();
+    for part in parts {
+        let starts_again = opening_roles(&part).iter().any(|role| first_roles.contains(role));
+        match requests.last_mut() {
+            Some(request) if !starts_again => request.end = part.end,
+            _ => requests.push(part),
+        }
+    }
+    requests
 }

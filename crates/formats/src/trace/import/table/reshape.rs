@@ -15,6 +15,7 @@ use crate::trace::import::mapping::records::Records;
 use crate::trace::import::mapping::rows::{self, Row};
 use crate::trace::import::mapping::survey::KeySurvey;
 use crate::trace::import::spans::key_words::{has_any, words};
+use crate::trace::ledger::Removal;
 
 /// Column with the id that the rows of a call share.
 pub(super) const PAIR: &str = "(pair)";
@@ -31,6 +32,8 @@ pub(super) struct Selection<'a> {
     pub(super) all: Vec<Row<'a>>,
     /// The rows that pass the filters `keep`, `drop` and `unique`.
     pub(super) kept: Vec<Row<'a>>,
+    /// The reason and the line of each of the other rows.
+    pub(super) removed: Vec<(Removal, u32)>,
 }
 
 /// A part of a mapping that matches no row.
@@ -44,11 +47,19 @@ impl<'a> Selection<'a> {
     pub(super) fn new(records: &'a Records, mapping: &Mapping) -> Selection<'a> {
         let path = mapping.rows.clone().unwrap_or_else(|| rows::guess(&records.list, &mapping.paths()));
         let all = rows::at(&records.list, &path);
-        let mut kept: Vec<Row<'a>> = all.iter().filter(|row| is_kept(row, mapping)).cloned().collect();
-        if let Some(expression) = &mapping.unique {
-            drop_repeats(&mut kept, expression);
+        let mut seen = SortedSet::new();
+        let mut kept = Vec::new();
+        let mut removed = Vec::new();
+        for row in &all {
+            if !is_kept(row, mapping) {
+                removed.push((Removal::Filtered, row.line));
+            } else if unique_value(row, mapping).is_some_and(|value| !seen.insert(value)) {
+                removed.push((Removal::Duplicate, row.line));
+            } else {
+                kept.push(row.clone());
+            }
         }
-        Selection { path, all, kept }
+        Selection { path, all, kept, removed }
     }
 
     /// Reports the parts of the mapping that match no row. Returns true if every part matches.
@@ -165,13 +176,10 @@ fn is_kept(row: &Row<'_>, mapping: &Mapping) -> bool {
     mapping.keep.iter().all(holds) && !mapping.drop.iter().any(holds)
 }
 
-/// Keeps the first of the rows that have the same value. Rows without a value stay.
-fn drop_repeats(rows: &mut Vec<Row<'_>>, expression: &str) {
-    let mut seen: SortedSet<String> = SortedSet::new();
-    rows.retain(|row| {
-        let value = path::evaluate(expression, false, &|path| row.find(path));
-        value.is_none_or(|value| seen.insert(path::text_of(&value)))
-    });
+/// Returns the value of a row that the part `unique` allows only once, if there is one.
+fn unique_value(row: &Row<'_>, mapping: &Mapping) -> Option<String> {
+    let value = path::evaluate(mapping.unique.as_ref()?, false, &|path| row.find(path))?;
+    Some(path::text_of(&value))
 }
 
 /// Returns the rare labels of a plain-text log. They usually come from a quoted prompt, so no field is guessed from

@@ -3,32 +3,31 @@
 //! The rows are first given a start and an end, and grouped by the id of their run. The log of an application needs
 //! more cleaning than other tables: it also has rows that are not calls, and its time stamps may mark starts or ends.
 
+use std::ops::Range;
+
 use compact_str::CompactString;
 
 use super::cells::{Clock, MappedTable, is_filled, whole_count};
-use super::events::{self, Event, FoundSteps, RowKind};
+use super::events::{self, Event, RowKind};
 use super::guesses::{is_reusable, is_session};
 use super::map::{self, MappedColumn, StepField};
 use super::requests::{self, CutGroup, TimedRow};
-use super::wrappers;
+use super::sendings::tokens;
+use super::{repeated, untimed, wrappers};
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
 use crate::team::AgentId;
 use crate::trace::Builder;
 use crate::trace::import::spans::cached::SLOWEST_CACHE;
+use crate::trace::import::times::{self, WrittenRequest, WrittenStep, role_key};
 use crate::trace::import::{naming, repeats, session};
+use crate::trace::ledger::{Removal, Stamps};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
 use crate::trace::stated::THINKING_NOTE;
 
 /// The advice in the error about a repeated id.
 const UNIQUE_IDS: &str = "unique ids, or --columns unique=KEY to drop repeated rows";
-/// Fewest repeated rows that cause a warning, since a few equal rows can be parallel calls.
-const FEWEST_REPEATS: usize = 3;
-/// Repeated rows cause a warning only if they are at least this percentage of the steps.
-const MIN_REPEATED_PERCENT: u64 = 10;
-/// A table with fewer rows than this is not checked for having every row twice.
-const FEWEST_DOUBLED_ROWS: usize = 5;
 
 /// A run under construction.
 struct TableRun {
@@ -47,6 +46,13 @@ struct StepsByRun {
     is_stamped_at_end: bool,
 }
 
+/// The steps that become one trace.
+struct TableRequest {
+    name: String,
+    rows: Vec<TimedRow>,
+    stamps: Option<Stamps>,
+}
+
 /// Returns the traces of a table, one per run, in order of their first rows.
 pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec<Trace> {
     let clock = source.clock(context);
@@ -60,13 +66,18 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         source.group_by_run(events, &clock, context)
     };
-    let traces = source.build_traces(&steps, &clock, context);
+    let is_stamped_at_end = steps.is_stamped_at_end;
+    let mut requests = source.split_runs(steps, context);
+    if source.is_repaired() && source.has_timed_stamps(&requests) {
+        source.repair_times(&mut requests);
+    }
+    let traces = source.build_traces(requests, is_stamped_at_end, &clock, context);
 
     if traces.is_empty() && context.problems.is_empty() {
         context.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
     }
     if source.is_application {
-        source.check_repeats(&steps.groups, &traces, context);
+        repeats::warn_of_pairs(file, &traces, context);
     }
 
     // The times of all rows were checked before the other cells, so the problems are out of order.
@@ -77,36 +88,107 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec
 impl MappedTable<'_> {
     /// Finds the steps in the log of an application, settles their times, and reports the rows that are left out.
     fn application_steps(&self, clock: &Clock, context: &mut ImportContext) -> StepsByRun {
-        let FoundSteps { mut events, calls_without_duration } = events::find_steps(self);
-        let announcement_count = self.drop_announcements(&mut events, context);
+        let mut events = events::find_steps(self);
+        let unfinished_calls = self.removed.borrow().count(Removal::Unfinished);
+        self.drop_announcements(&mut events, context);
         let mut steps = self.group_by_run(events, clock, context);
-        let cached_count = self.drop_cached(&mut steps.groups, context);
-        let remaining_rows = self.table.rows() - announcement_count - cached_count;
+        if self.is_repaired() {
+            repeated::merge(self, &mut steps.groups, context);
+        }
+        self.drop_cached(&mut steps.groups, context);
 
         self.check_totals(&steps.groups, context);
         steps.is_stamped_at_end = self.settle_times(&mut steps.groups, context);
         self.note_embeddings(&steps.groups, context);
-        self.report_omissions(&steps.groups, remaining_rows, calls_without_duration, context);
+        self.report_omissions(&steps.groups, unfinished_calls, context);
         steps
     }
 
-    /// Builds a trace for each run. If a run id covers several requests, they are named `ID`, `ID 2` and so on.
-    fn build_traces(&self, steps: &StepsByRun, clock: &Clock, context: &mut ImportContext) -> Vec<Trace> {
-        let mut traces = Vec::new();
-        for (id, rows) in steps.ids.iter().zip(&steps.groups) {
-            let parts = self.split_run(id.is_some(), rows, context);
-            let name = id.clone().unwrap_or_else(|| naming::stem(self.file));
-            for (number, part) in (1..).zip(parts) {
-                let part_name = if number == 1 { name.clone() } else { format!("{name} {number}") };
-                let mut run = self.begin_run(&part_name);
-                if steps.is_stamped_at_end {
-                    run.builder.quality("start_us", Quality::Inferred);
-                }
-                for row in part {
-                    self.add_step(*row, clock, &mut run, context);
-                }
-                traces.extend(self.finish(run, clock, context));
+    /// Cuts each run into its requests. If a run id covers several, they are named `ID`, `ID 2` and so on.
+    fn split_runs(&self, steps: StepsByRun, context: &mut ImportContext) -> Vec<TableRequest> {
+        let mut requests = Vec::new();
+        for (id, rows) in steps.ids.into_iter().zip(steps.groups) {
+            let parts = self.split_run(id.is_some(), &rows, context);
+            let name = id.unwrap_or_else(|| naming::stem(self.file));
+            if parts.len() <= 1 {
+                requests.push(TableRequest { name, rows, stamps: None });
+                continue;
             }
+            for (number, part) in (1..).zip(parts) {
+                let name = if number == 1 { name.clone() } else { format!("{name} {number}") };
+                requests.push(TableRequest { name, rows: rows[part].to_vec(), stamps: None });
+            }
+        }
+        requests
+    }
+
+    /// Returns true if the steps have time stamps, and some have a duration.
+    fn has_timed_stamps(&self, requests: &[TableRequest]) -> bool {
+        !self.lacks_stamps() && requests.iter().flat_map(|request| &request.rows).any(|row| row.end > row.start)
+    }
+
+    fn repair_times(&self, requests: &mut [TableRequest]) {
+        let mut written = Vec::with_capacity(requests.len());
+        for request in requests.iter() {
+            let steps = request.rows.iter().map(|row| self.written_step(row)).collect();
+            written.push(WrittenRequest { steps, is_nested: false });
+        }
+        let has_opening_rows = requests.iter().flat_map(|request| &request.rows).any(|row| row.event.opening.is_some());
+        let has_both_columns = self.has(StepField::Start) && self.has(StepField::End);
+        let results = times::repair(&mut written, has_both_columns || (has_opening_rows && !self.has_ends()));
+
+        for ((request, written), stamps) in requests.iter_mut().zip(written).zip(results) {
+            request.stamps = stamps;
+            for (row, step) in request.rows.iter_mut().zip(written.steps) {
+                row.start = step.start;
+                row.end = step.end;
+            }
+        }
+    }
+
+    fn written_step(&self, row: &TimedRow) -> WrittenStep {
+        let event = row.event;
+        let is_call = event.kind == RowKind::Call;
+        let role_fields =
+            if is_call { [StepField::Agent, StepField::Model] } else { [StepField::Tool, StepField::Kind] };
+        let role = role_fields.into_iter().find_map(|field| self.event_text(event, field));
+        WrittenStep {
+            role: role_key(&role.unwrap_or_default(), is_call),
+            start: row.start,
+            end: row.end,
+            is_stamped_at_end: row.is_stamped_at_end,
+            position: event.row,
+            tokens: tokens(self, event.row),
+            is_call,
+            has_failed: is_call && self.error(event.row).is_some(),
+            is_untimed: row.is_untimed,
+        }
+    }
+
+    /// Builds a trace for each request. `is_stamped_at_end` is true if no step has a recorded start.
+    fn build_traces(
+        &self,
+        requests: Vec<TableRequest>,
+        is_stamped_at_end: bool,
+        clock: &Clock,
+        context: &mut ImportContext,
+    ) -> Vec<Trace> {
+        let mut traces = Vec::new();
+        for request in requests {
+            let mut run = self.begin_run(&request.name);
+            if is_stamped_at_end {
+                run.builder.quality("start_us", Quality::Inferred);
+            }
+            if let Some(stamps) = request.stamps {
+                run.builder.header().set_stamps(stamps);
+                if stamps.moved_calls > 0 {
+                    run.builder.quality("start_us", Quality::Estimated);
+                }
+            }
+            for row in request.rows {
+                self.add_step(row, clock, &mut run, context);
+            }
+            traces.extend(self.finish(run, clock, context));
         }
         traces
     }
@@ -117,7 +199,11 @@ impl MappedTable<'_> {
         let mut groups = Vec::<Vec<TimedRow>>::new();
         let mut index_of: SortedMap<Option<String>, usize> = SortedMap::new();
 
-        for row in events.into_iter().filter_map(|event| self.timed_row(event, clock, context)) {
+        for event in events {
+            let Some(row) = self.timed_row(event, clock, context) else {
+                self.remove_row(event.row, Removal::Damaged);
+                continue;
+            };
             let id = self.event_text(row.event, StepField::Run).map(|id| naming::name(&id));
             let index = *index_of.entry(id).or_insert_with_key(|id| {
                 ids.push(id.clone());
@@ -130,21 +216,12 @@ impl MappedTable<'_> {
     }
 
     /// Reports the rows of an application's log that did not become steps, and missing durations.
-    fn report_omissions(
-        &self,
-        groups: &[Vec<TimedRow>],
-        rows: usize,
-        without_duration: usize,
-        context: &mut ImportContext,
-    ) {
+    fn report_omissions(&self, groups: &[Vec<TimedRow>], unfinished_calls: usize, context: &mut ImportContext) {
         let file = self.file;
-        // A step that has an opening row uses two rows.
-        let used: usize = groups.iter().flatten().map(|row| if row.event.opening.is_some() { 2 } else { 1 }).sum();
-        if used < rows && context.problems.is_empty() {
-            context.remark(
-                "other-events",
-                format!("{file}: left out {} of other events than calls and tools", plural(rows - used, "row")),
-            );
+        let other_events = self.removed.borrow().count(Removal::NotACall);
+        if other_events > 0 && context.problems.is_empty() {
+            let rows = plural(other_events, "row");
+            context.remark("other-events", format!("{file}: left out {rows} of other events than calls and tools"));
         }
 
         if groups.iter().flatten().all(|row| row.start == row.end) {
@@ -155,40 +232,81 @@ impl MappedTable<'_> {
                 ),
             );
         }
-        if without_duration > 0 {
-            let rows = plural(without_duration, "row");
+        if unfinished_calls > 0 {
+            let rows = plural(unfinished_calls, "row");
             context.warn(
                 "calls-without-duration",
-                format!("{file}: left out {rows} of calls without a duration, so calls and costs may be too low"),
+                format!(
+                    "{file}: left out {rows} of calls without a duration or a reply, so calls and costs may be too low"
+                ),
             );
         }
     }
 
-    /// Splits the steps that share a run id into requests, if the id does not identify a single request.
-    fn split_run<'r>(&self, has_id: bool, rows: &'r [TimedRow], context: &mut ImportContext) -> Vec<&'r [TimedRow]> {
+    /// Splits the steps that share a run id into requests, if the id does not identify a single request. An empty list
+    /// stands for one request.
+    fn split_run(&self, has_id: bool, rows: &[TimedRow], context: &mut ImportContext) -> Vec<Range<usize>> {
         if !self.is_application {
-            return vec![rows];
+            return Vec::new();
         }
         // Without an id, or with only a guessed session id, the requests are found by the pauses between them.
         let Some(id_column) = self.map.get(&StepField::Run) else { return self.cut_into_requests(rows, context) };
-        let is_guessed_session = !id_column.is_explicit && is_session(id_column);
-        if !has_id || is_guessed_session {
+        if !has_id || (!id_column.is_explicit && is_session(id_column)) {
             return self.cut_into_requests(rows, context);
         }
 
-        if !id_column.is_explicit && is_reusable(id_column) {
-            let parts = requests::cut_at_pauses(rows).parts;
-            if parts.len() > 1 {
-                let file = self.file;
-                let name = &id_column.name;
-                let text = format!(
-                    "{file}: a {name} that returns after ten minutes is read as a new request; to keep it as one, use --columns run={name}"
-                );
-                context.tell(Note::new("request-split", text).with_key("--columns"));
-                return parts;
-            }
+        let parts = requests::cut_at_pauses(rows).parts;
+        if parts.len() <= 1 {
+            return parts;
         }
-        vec![rows]
+        if !id_column.is_explicit && is_reusable(id_column) {
+            let file = self.file;
+            let name = &id_column.name;
+            let text = format!(
+                "{file}: a {name} that returns after ten minutes is read as a new request; to keep it as one, use --columns run={name}"
+            );
+            context.tell(Note::new("request-split", text).with_key("--columns"));
+            return parts;
+        }
+        // Without durations, the pauses have no effect on any figure.
+        let has_durations = rows.iter().any(|row| row.end > row.start);
+        if self.is_repaired() && has_durations {
+            self.split_reused_id(id_column, rows, parts, context)
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Starts a new request where the first role of a run returns after a long pause, and warns of any long pause.
+    /// `parts` are the steps between such pauses.
+    fn split_reused_id(
+        &self,
+        id_column: &MappedColumn,
+        rows: &[TimedRow],
+        parts: Vec<Range<usize>>,
+        context: &mut ImportContext,
+    ) -> Vec<Range<usize>> {
+        let file = self.file;
+        let name = &id_column.name;
+        let part_count = parts.len();
+        // The user has mapped a column that would have been cut at its pauses, in order to keep its runs whole.
+        let stays_whole = is_session(id_column) || is_reusable(id_column);
+        let role = |row: &TimedRow| self.event_text(row.event, StepField::Agent);
+        let requests = if stays_whole { Vec::new() } else { requests::join_continuations(rows, parts, role) };
+
+        if requests.len() > 1 {
+            let text =
+                format!("{file}: a {name} starts again after ten idle minutes; each time counts as a new request");
+            context.warn("reused-run-id", text);
+        }
+        if requests.len() < part_count {
+            let text = format!(
+                "{file}: a request pauses for over ten minutes, which counts as its own time; if it does not wait that \
+                 long, give each part a {name} of its own"
+            );
+            context.warn("long-pause", text);
+        }
+        requests
     }
 
     /// Returns a field of a step from its main row, or else from the row that opened it.
@@ -202,7 +320,19 @@ impl MappedTable<'_> {
             Some(opening) => self.times_of_two_rows(opening, event.row, clock, context)?,
             None => self.times(event.row, clock, context)?,
         };
-        Some(TimedRow { event, start, end })
+
+        let has = |field| !self.cell(event.row, field).is_nothing();
+        let is_single_row = event.opening.is_none();
+        let lacks_duration = !has(StepField::Duration) && (!has(StepField::Start) || !has(StepField::End));
+        let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.is_repaired();
+        Some(TimedRow {
+            event,
+            start,
+            end,
+            is_stamped_at_end: is_single_row && has(StepField::End) && !has(StepField::Start),
+            is_untimed: is_single_row && lacks_duration && is_call_in_timed_log,
+            first_frame: None,
+        })
     }
 
     /// Returns the start and the end of a step that has an opening and a closing row, or `None` after a reported error.
@@ -256,8 +386,8 @@ impl MappedTable<'_> {
         total.max(input + output)
     }
 
-    /// Removes the rows that only name a model, and returns their number.
-    fn drop_announcements(&self, events: &mut Vec<Event>, context: &mut ImportContext) -> usize {
+    /// Removes the rows that only name a model.
+    fn drop_announcements(&self, events: &mut Vec<Event>, context: &mut ImportContext) {
         let removed = events::remove_announcements(self, events);
         if removed > 0 {
             let rows = plural(removed, "row");
@@ -268,12 +398,12 @@ impl MappedTable<'_> {
             );
             context.tell(Note::warning("rows-without-tokens", message).with_key("--columns"));
         }
-        removed
     }
 
-    /// Removes the calls that a cache of the client answered, and returns their number.
-    fn drop_cached(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> usize {
-        let cached = groups.iter_mut().map(|rows| rows.extract_if(.., |row| self.is_cached(row)).count()).sum();
+    /// Removes the calls that a cache of the client answered.
+    fn drop_cached(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
+        let cached: usize =
+            groups.iter_mut().map(|rows| self.remove_rows(rows, Removal::CacheHit, |row| self.is_cached(row))).sum();
         if cached > 0 {
             let calls = plural(cached, "call");
             let name = self.column(StepField::CacheHit);
@@ -282,7 +412,6 @@ impl MappedTable<'_> {
                 format!("{}: left out {calls} that the client's cache answered, according to {name}", self.file),
             );
         }
-        cached
     }
 
     fn is_cached(&self, row: &TimedRow) -> bool {
@@ -290,63 +419,6 @@ impl MappedTable<'_> {
         let is_marked = mark.is_some_and(|mark| mark == "1" || mark.eq_ignore_ascii_case("true"));
         // A slow call with this mark only hit the provider's prompt cache.
         is_marked && row.event.kind == RowKind::Call && self.has_ends() && row.end - row.start < SLOWEST_CACHE
-    }
-
-    /// Returns true if the table consists of pairs of equal rows.
-    fn has_every_row_twice(&self) -> bool {
-        // In a table of pairs, rows 0 and 2 belong to different calls. If even these rows start at the same time, equal
-        // neighbours are no sign of doubling.
-        let starts_vary = self.cell(0, StepField::Start) != self.cell(2, StepField::Start);
-        starts_vary
-            && self.table.rows() >= FEWEST_DOUBLED_ROWS
-            && self.columns.values().all(|&column| self.has_every_cell_twice(column))
-    }
-
-    fn has_every_cell_twice(&self, column: usize) -> bool {
-        self.table.column(column).chunks(2).all(|pair| pair.first() == pair.get(1))
-    }
-
-    /// Warns if rows occur twice, as when a logger has two handlers, or if the token counts of every call occur twice.
-    fn check_repeats(&self, groups: &[Vec<TimedRow>], traces: &[Trace], context: &mut ImportContext) {
-        let neighbours = groups.iter().flat_map(|rows| rows.windows(2));
-        let repeated = neighbours.filter(|pair| self.is_repeat(&pair[0], &pair[1])).count();
-        let steps: usize = groups.iter().map(Vec::len).sum();
-        let has_many_repeats =
-            repeated >= FEWEST_REPEATS && 100 * repeated as u64 >= MIN_REPEATED_PERCENT * steps as u64;
-        if self.has_every_row_twice() {
-            let message = format!(
-                "{}: every row occurs twice; if the logger repeats them, calls and costs are doubled; \
-                 --columns unique=KEY drops them",
-                self.file
-            );
-            context.tell(Note::warning("doubled-rows", message).with_key("--columns"));
-        } else if has_many_repeats {
-            let stamp = self.stamp_column();
-            let input = self.column(StepField::InputTokens);
-            let message = format!(
-                "{}: {repeated} rows have the time and the tokens of the row before; if the logger repeats \
-                 them, calls and costs are too high; --columns unique={stamp}+{input} drops them",
-                self.file
-            );
-            context.tell(Note::warning("repeated-rows", message).with_key("--columns"));
-        } else {
-            repeats::warn_of_pairs(self.file, traces, context);
-        }
-    }
-
-    /// Returns the name of the column of starts, or else of ends.
-    fn stamp_column(&self) -> &str {
-        self.column(if self.has(StepField::Start) { StepField::Start } else { StepField::End })
-    }
-
-    /// Returns true if two rows with tokens agree in every field. Rows with stamps in whole seconds do not count,
-    /// because such stamps often agree by chance.
-    fn is_repeat(&self, first: &TimedRow, second: &TimedRow) -> bool {
-        let is_equal =
-            |&column: &usize| self.table.cell(first.event.row, column) == self.table.cell(second.event.row, column);
-        let has_tokens = self.tokens_or_zero(first.event.row, StepField::InputTokens) > 0;
-        let is_precise = !self.lacks_stamps() && !requests::is_whole_second(first.start);
-        has_tokens && is_precise && self.columns.values().all(is_equal)
     }
 
     /// Warns of calls whose tokens are only in the column of totals.
@@ -388,8 +460,11 @@ impl MappedTable<'_> {
     /// Gives the steps their final times and order, and removes the rows that only enclose other steps. Returns true if
     /// the column of starts turns out to hold only ends.
     fn settle_times(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> bool {
-        if self.lacks_stamps() && groups.iter().any(|rows| rows.len() > 1) {
-            self.assume_sequential_steps(groups, context);
+        if self.lacks_stamps() {
+            untimed::estimate(self, groups, context);
+            if groups.iter().any(|rows| rows.len() > 1) {
+                self.assume_sequential_steps(groups, context);
+            }
         }
 
         let are_rounded = self.are_stamps_rounded(groups);
@@ -401,10 +476,13 @@ impl MappedTable<'_> {
             is_stamped_at_end = self.read_stamps_as_ends(stamp, groups, context);
         }
 
+        if !self.lacks_stamps() {
+            untimed::estimate(self, groups, context);
+        }
         for rows in groups {
-            requests::drop_wrappers(rows, are_rounded, |row| self.total_tokens(row.event.row));
+            requests::drop_wrappers(self, rows, are_rounded, |row| self.total_tokens(row.event.row));
             wrappers::remove(self, rows);
-            if are_rounded {
+            if are_rounded && !self.rules.is_current() {
                 requests::undo_rounding(rows);
             }
         }
@@ -470,7 +548,7 @@ impl MappedTable<'_> {
     }
 
     /// Cuts the steps of a session, or of a log without ids, into requests.
-    fn cut_into_requests<'r>(&self, rows: &'r [TimedRow], context: &mut ImportContext) -> Vec<&'r [TimedRow]> {
+    fn cut_into_requests(&self, rows: &[TimedRow], context: &mut ImportContext) -> Vec<Range<usize>> {
         let CutGroup { parts, is_mostly_idle } = requests::cut_at_pauses(rows);
         let lacks_id = rows.first().is_some_and(|row| self.event_text(row.event, StepField::Run).is_none());
         let cause = if self.has(StepField::Run) && lacks_id {
@@ -517,21 +595,29 @@ impl MappedTable<'_> {
     /// Adds the step of a row to a run.
     fn add_step(
         &self,
-        TimedRow { event, start, end }: TimedRow,
+        TimedRow { event, start, end, is_untimed, first_frame, .. }: TimedRow,
         clock: &Clock,
         run: &mut TableRun,
         context: &mut ImportContext,
     ) {
         let row = event.row;
-        let Some(round) = self.read_round(row, run, context) else { return };
-        let Some(id) = self.claim_step_id(row, run, context) else { return };
+        let Some(round) = self.read_round(row, run, context) else { return self.remove_row(row, Removal::Damaged) };
+        let Some(id) = self.claim_step_id(row, run, context) else { return self.remove_row(row, Removal::Damaged) };
 
         let builder = &mut run.builder;
         let agent = self.register_agent(event, builder);
 
-        let usage = self.usage(row, context);
+        let mut usage = self.usage(row, context);
+        if let Some(frame) = first_frame {
+            usage = largest_counts(usage, self.usage(frame, context));
+        }
         let mut step = TraceStep { id, agent, start, end, usage, ..TraceStep::default() };
-        let model = self.event_text(event, StepField::Model).map(|model| naming::model(&model));
+        if is_untimed {
+            step.set_untimed();
+            builder.quality("end_us", Quality::Estimated);
+        }
+        let model = self.event_text(event, StepField::Model).or_else(|| self.text(first_frame?, StepField::Model));
+        let model = model.map(|model| naming::model(&model));
         step.model = model.as_deref().map(|model| builder.name(model));
         step.task = self.text(row, StepField::Task).map(|task| builder.task(&naming::id(&task)));
         step.round = round;
@@ -600,8 +686,9 @@ impl MappedTable<'_> {
     fn claim_step_id(&self, row: usize, run: &mut TableRun, context: &mut ImportContext) -> Option<CompactString> {
         let line = self.table.positions.get(row).copied().unwrap_or_default();
         let stated_id = self.text(row, StepField::Id).map(|id| naming::id(&id));
-        // The events of one span share an id, so a repeated id is replaced if the table has a column of event kinds.
-        let usable_id = stated_id.filter(|id| !self.has(StepField::Kind) || !run.ids.contains(id.as_str()));
+        // The events of one span share an id, and in an application the rows of one call are merged by now.
+        let replaces_repeated_ids = self.has(StepField::Kind) || self.is_repaired();
+        let usable_id = stated_id.filter(|id| !replaces_repeated_ids || !run.ids.contains(id.as_str()));
         let id: CompactString = usable_id.unwrap_or_else(|| format!("row-{line}")).into();
 
         if !run.ids.insert(id.clone()) {
@@ -740,6 +827,15 @@ impl MappedTable<'_> {
             let path = self.column(StepField::Parent);
             context.bad(self.file, 0, path, "a parent is no row or leads back to itself", "ids of other rows");
         }
+    }
+}
+
+fn largest_counts(one: Usage, other: Usage) -> Usage {
+    Usage {
+        input: one.input.max(other.input),
+        output: one.output.max(other.output),
+        cache_read: one.cache_read.max(other.cache_read),
+        cache_write: one.cache_write.max(other.cache_write),
     }
 }
 

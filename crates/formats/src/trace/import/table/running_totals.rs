@@ -9,6 +9,7 @@ use crate::engine::SortedMap;
 use crate::problem::{Note, plural};
 use crate::table::{CellValue, ImportContext};
 use crate::trace::import::mapping::parts::Mapping;
+use crate::trace::ledger::Removal;
 
 /// A column that falls in more than one in this many rows probably mixes several totals, or is not a total.
 const RARE_RESTARTS: usize = 5;
@@ -28,24 +29,25 @@ pub(super) fn subtract(file: &str, layout: &mut Layout, mapping: &Mapping, conte
         fields.push(field);
     }
 
-    let mut is_kept = vec![true; layout.table.rows()];
+    let mut unchanged_rows = Vec::new();
     for rows in &counters {
         let mut previous_totals = vec![0.0; fields.len()];
         for &row in rows {
             if restarts[row] {
                 previous_totals.fill(0.0);
             }
-            is_kept[row] = subtract_row(layout, row, &fields, &mut previous_totals);
+            if !subtract_row(layout, row, &fields, &mut previous_totals) {
+                unchanged_rows.push((row, Removal::Duplicate));
+            }
         }
     }
 
     report_restarts(file, &restarts, context);
-    let unchanged_rows = is_kept.iter().filter(|is_kept| !**is_kept).count();
-    if unchanged_rows > 0 {
-        let rows = plural(unchanged_rows, "row");
+    if !unchanged_rows.is_empty() {
+        let rows = plural(unchanged_rows.len(), "row");
         context.remark("unchanged-totals", format!("{file}: left out {rows} in which no total grew"));
     }
-    layout.keep_rows(&is_kept);
+    layout.remove_rows(file, unchanged_rows);
 }
 
 /// Tells the user how often the totals restart, with a warning if that is frequent. `restarts` has an entry per row.

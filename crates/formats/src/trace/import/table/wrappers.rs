@@ -7,6 +7,7 @@ use super::requests::{SLACK, TimedRow};
 use super::sendings::tokens;
 use crate::engine::SortedMap;
 use crate::trace::import::spans::key_words::{has_any, words};
+use crate::trace::ledger::Removal;
 
 /// Words of the names that client libraries give to their calls.
 const CLIENTS: &str = "llm chat completion completions acompletion generation openai anthropic litellm";
@@ -23,16 +24,11 @@ pub(super) fn remove(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
         }
     }
 
-    rows.retain(|row| {
+    source.remove_rows(rows, Removal::Wrapper, |row| {
         if row.event.kind != RowKind::Call {
-            return true;
+            return false;
         }
-        let is_wrapper = if children.is_empty() {
-            wraps_client(source, row, &calls)
-        } else {
-            wraps_children(source, row, &children)
-        };
-        !is_wrapper
+        if children.is_empty() { wraps_client(source, row, &calls) } else { wraps_children(source, row, &children) }
     });
 }
 

@@ -145,16 +145,20 @@ impl WorkflowSteps {
         let bill = &mut cx.world.attempts[id].bill;
         size.call_us = (size.call_us - step.gap.as_us() as f64).max(0.0);
         let is_skipped = self.requests[step.request as usize].has_failed;
-        if step.is_call && !is_skipped {
+        if (step.is_call || step.is_billed_attempt) && !is_skipped {
             bill.cached_tokens = bill.cached_tokens.max(step.cache_read).min(bill.input_tokens);
             bill.parts.cache_write = step.cache_write.min(bill.input_tokens - bill.cached_tokens);
-            return;
+        } else {
+            for tokens in bill.tokens_mut() {
+                *tokens = 0;
+            }
         }
 
-        // A skipped step takes no time, and all the time of a tool is tool time. Neither uses tokens.
-        *size = if is_skipped { Size::default() } else { Size { tool_us: size.call_us, ..Size::default() } };
-        for tokens in bill.tokens_mut() {
-            *tokens = 0;
+        // A skipped step takes no time, and all the time of any other step but a call is tool time.
+        if is_skipped {
+            *size = Size::default();
+        } else if !step.is_call {
+            *size = Size { tool_us: size.call_us, ..Size::default() };
         }
     }
 

@@ -19,6 +19,7 @@ mod sampling;
 mod servers;
 mod slots;
 mod slow_requests;
+mod stamps;
 mod suggestions;
 
 #[doc(hidden)]
@@ -45,6 +46,7 @@ pub use suggestions::{Suggestion, Suggestions, WorkflowChange};
 use self::question::Question;
 use self::reading::GraphReading;
 use self::servers::ServerFindings;
+use self::stamps::StampErrors;
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::replication::runner;
@@ -53,6 +55,7 @@ use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::problem::Problems;
 use crate::scenario::{Baseline, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
 use crate::trace::BillCheck;
+use crate::trace::ledger::Ledger;
 use crate::trace::workflow::Workflow;
 use std::sync::Arc;
 
@@ -104,6 +107,8 @@ pub struct WorkflowAnswer {
     pub is_unpriced: Vec<bool>,
     /// The reasons to doubt the recorded cost.
     pub bill: BillCheck,
+    /// `None` for a handwritten workflow.
+    pub ledger: Option<Ledger>,
 }
 
 /// The time of a request for two numbers of items, each with a concurrency equal to its items. Gustafson's law assumes
@@ -132,6 +137,10 @@ impl WorkflowAnswer {
 
         let mut rows = interpret_rows(question, result, recording.map(Arc::as_ref))?;
         let servers = ServerFindings::new(question, recording.map(Arc::as_ref), &mut rows);
+        let ledger = file.ledger();
+        if let Some((runs, ledger)) = recording.zip(ledger.as_ref()) {
+            add_stamp_ranges(runs, ledger, result, &mut rows);
+        }
 
         let recorded_concurrency = recording.map_or(1, |runs| runs.width());
         let CurveChoices { curves, best } = choose_rows(result, &rows, recorded_concurrency);
@@ -160,6 +169,7 @@ impl WorkflowAnswer {
             diagnosis: None,
             suggestions: None,
             bill: file.check_bill(),
+            ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
             reading: recording.map(|runs| GraphReading::new(question, runs)).unwrap_or_default(),
             servers,
@@ -293,6 +303,15 @@ fn interpret_rows(
     let numbers: Vec<usize> = (0..result.rows.len()).collect();
     let rows = runner::map(&numbers, |&number| WorkflowRow::new(question, number, &result.rows[number], recording));
     rows.into_iter().collect()
+}
+
+/// Gives each row the ranges that follow from coarse time stamps, if the recording has such.
+fn add_stamp_ranges(runs: &RecordedRuns, ledger: &Ledger, result: &SweepResult, rows: &mut [WorkflowRow]) {
+    let Some(stamps) = ledger.stamps.filter(|stamps| stamps.is_coarse()) else { return };
+    let errors = StampErrors::new(runs, stamps);
+    for (row, point) in rows.iter_mut().zip(&result.rows) {
+        errors.apply_to(row, point.agents);
+    }
 }
 
 /// The values for the fields of `WorkflowAnswer` with the same names.

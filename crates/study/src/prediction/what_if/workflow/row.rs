@@ -32,6 +32,8 @@ pub struct WorkflowRow {
     /// The range of each time that the user is shown. It combines all uncertainties that matter: `ranges` if there is a
     /// `doubt`, and the effect of servers that may be shared. `None` for a time that is not in doubt.
     pub bounds: TimeRanges,
+    /// The range of each time that results from coarse time stamps. It is part of `bounds` only if it is wide.
+    pub(super) stamp_ranges: TimeRanges,
     /// The number of requests that arrive per minute. `None` without load.
     pub rate: Option<f64>,
     /// What the requests demand of each pool, tool, server and rate limit.
@@ -83,6 +85,7 @@ impl WorkflowRow {
             ranges,
             doubt,
             bounds: TimeRanges::default(),
+            stamp_ranges: TimeRanges::default(),
             rate,
             demands: Demand::all(&scenario, PoolTime::UnderLoad),
             rare_step: undersampled_step(&scenario, row.runs as u64),
@@ -98,13 +101,17 @@ impl WorkflowRow {
 
     /// Extends the bounds of each time to include `ranges`, which come from a question that the recording leaves open.
     pub(crate) fn widen(&mut self, ranges: TimeRanges) {
-        for (bound, range) in self.bounds.iter_mut().zip(ranges) {
-            let Some((low, high)) = range else { continue };
-            *bound = match *bound {
-                Some((old_low, old_high)) => Some((old_low.min(low), old_high.max(high))),
-                None => range,
-            };
-        }
+        self.bounds = union(self.bounds, ranges);
+    }
+
+    /// Returns the range of each time for programs: `bounds`, and also the narrow ranges of coarse time stamps.
+    pub fn all_bounds(&self) -> TimeRanges {
+        union(self.bounds, self.stamp_ranges)
+    }
+
+    /// Returns the range that coarse time stamps give to the time that the row is judged by.
+    pub fn stamp_range(&self) -> Option<(f64, f64)> {
+        self.stamp_ranges[main_time(self.has_percentiles)]
     }
 
     /// Returns the entry of `bounds` for the time that the row is judged by. `None` if that time is not in doubt.
@@ -146,6 +153,13 @@ impl WorkflowRow {
     pub fn is_overloaded(&self) -> bool {
         self.exceeds_capacity() || self.fails_too_often()
     }
+}
+
+fn union(one: TimeRanges, other: TimeRanges) -> TimeRanges {
+    std::array::from_fn(|index| match (one[index], other[index]) {
+        (Some((low, high)), Some((other_low, other_high))) => Some((low.min(other_low), high.max(other_high))),
+        (one, other) => one.or(other),
+    })
 }
 
 /// Returns the share of requests in which a loop was cut off. The runs must have no simulated errors, because then

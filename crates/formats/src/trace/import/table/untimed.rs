@@ -1,0 +1,74 @@
+//! Estimates the durations of calls that have none, in a log in which other calls have one.
+
+use super::cells::MappedTable;
+use super::events::RowKind;
+use super::map::StepField;
+use super::requests::TimedRow;
+use super::sendings::tokens;
+use crate::engine::{SortedMap, Time};
+use crate::problem::plural;
+use crate::table::ImportContext;
+use crate::table::timestamp::LATEST;
+
+/// The sums over some timed calls.
+#[derive(Clone, Copy, Default)]
+struct Pace {
+    calls: f64,
+    seconds: f64,
+    output_tokens: f64,
+}
+
+impl Pace {
+    fn add(&mut self, seconds: f64, output_tokens: u64) {
+        self.calls += 1.0;
+        self.seconds += seconds;
+        self.output_tokens += output_tokens as f64;
+    }
+
+    /// Returns the time for a reply of this length, or the mean time of a call if a length is unknown.
+    fn duration(self, output_tokens: u64) -> Time {
+        if output_tokens > 0 && self.output_tokens > 0.0 {
+            return Time::from_secs(self.seconds / self.output_tokens * output_tokens as f64);
+        }
+        Time::from_secs(self.seconds / self.calls.max(1.0))
+    }
+}
+
+/// Gives each untimed call the time that its role needs for its output, and warns of that.
+pub(super) fn estimate(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
+    let untimed_calls = groups.iter().flatten().filter(|row| row.is_untimed).count();
+    if untimed_calls == 0 {
+        return;
+    }
+
+    let mut overall = Pace::default();
+    let mut by_role: SortedMap<Option<String>, Pace> = SortedMap::new();
+    for call in groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call && row.end > row.start) {
+        let row = call.event.row;
+        // The time of a failed call is often a timeout, which says nothing about the model's speed.
+        if source.error(row).is_none() {
+            let seconds = (call.end - call.start).as_secs();
+            let [_, output] = tokens(source, row);
+            overall.add(seconds, output);
+            by_role.entry(source.text(row, StepField::Agent)).or_default().add(seconds, output);
+        }
+    }
+
+    for call in groups.iter_mut().flatten().filter(|row| row.is_untimed) {
+        let pace = by_role.get(&source.text(call.event.row, StepField::Agent)).unwrap_or(&overall);
+        let [_, output] = tokens(source, call.event.row);
+        if call.is_stamped_at_end {
+            call.start = call.end - pace.duration(output);
+        } else {
+            call.end = (call.start + pace.duration(output).min(LATEST)).min(LATEST);
+        }
+    }
+
+    let treatment = if overall.calls > 0.0 {
+        "their times are estimated from the seconds per token of other calls"
+    } else {
+        "no other call gives an estimate, so their time counts as the program's"
+    };
+    let calls = plural(untimed_calls, "call");
+    context.warn("untimed-calls", format!("{}: billed {calls} without a duration; {treatment}", source.file));
+}

@@ -1,0 +1,124 @@
+//! The ledger of a recording: every row is billed, merged into another row, or left out for a named reason.
+//!
+//! A *row* is a data line of a table, or a span. In any other format, each step counts as a row.
+
+mod removed;
+mod stamps;
+
+#[doc(hidden)]
+pub use removed::{Removal, RemovedGroup, RemovedRows};
+pub(in crate::trace) use stamps::JITTER;
+#[doc(hidden)]
+pub use stamps::Stamps;
+
+use crate::trace::bill::Bill;
+use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::stated::StatedRest;
+use crate::trace::summary::API_ERROR;
+use crate::trace::workflow::is_of_application;
+
+/// The rows of some runs, with the tokens and the cost of those that are billed.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct Ledger {
+    /// The rows that became steps, including tools and agents.
+    pub billed_rows: usize,
+    /// Model calls, including failed and untimed ones.
+    pub calls: usize,
+    pub failed_calls: usize,
+    pub untimed_calls: usize,
+    pub input_tokens: u64,
+    pub output_tokens: u64,
+    /// The sum of all bills, if any run has one.
+    pub bill: Option<Bill>,
+    /// The costs that the log states for the calls without a price.
+    pub stated: StatedRest,
+    pub removed: RemovedRows,
+    /// Set if the stamps are coarse, or were repaired.
+    pub stamps: Option<Stamps>,
+    /// The calls of the runs that have no bill, or a bill without calls.
+    calls_without_bill: usize,
+    /// True if a request of an application has a failed call, or a call whose duration is estimated.
+    has_imperfect_calls: bool,
+}
+
+impl Ledger {
+    /// Adds a run with its bill, if it has one.
+    pub fn add(&mut self, trace: &Trace, bill: Option<&Bill>) {
+        self.removed.add_all(&RemovedRows::stored_in(trace));
+        if let Some(stamps) = trace.header.stamps() {
+            self.stamps = Some(self.stamps.unwrap_or_default().combined_with(stamps));
+        }
+
+        self.add_steps(trace);
+
+        if let Some(bill) = bill {
+            self.bill.get_or_insert_default().add(bill);
+        }
+        if bill.is_none_or(|bill| bill.calls == 0) {
+            self.calls_without_bill += trace.steps.iter().filter(|step| step.is_call()).count();
+        }
+    }
+
+    fn add_steps(&mut self, trace: &Trace) {
+        let is_request = is_of_application(trace);
+        let lacks_durations = is_request && trace.steps.iter().all(|step| step.start == step.end);
+
+        for step in &trace.steps {
+            // In spans, a side call holds the excess tokens of an agent's span, which is a row already.
+            self.billed_rows += usize::from(!(is_request && step.is_side_call()));
+            self.input_tokens += u64::from(step.usage.input.unwrap_or(0));
+            self.output_tokens += u64::from(step.usage.output.unwrap_or(0));
+            if !is_call_or_attempt(trace, step) {
+                continue;
+            }
+
+            let has_failed = step.more().error.is_some();
+            self.calls += 1;
+            self.failed_calls += usize::from(has_failed);
+            self.untimed_calls += usize::from(lacks_durations || step.is_untimed());
+            self.has_imperfect_calls |= is_request && (has_failed || step.is_untimed());
+        }
+    }
+
+    /// Adds a run that the command does not use.
+    pub fn leave_out(&mut self, trace: &Trace) {
+        let costs_nothing = !trace.steps.iter().any(|step| step.is_call() || !step.embeddings().is_empty());
+        if costs_nothing {
+            return self.add(trace, None);
+        }
+        self.removed.add_all(&RemovedRows::stored_in(trace));
+        let file = trace.header.source.files.first().map_or(&trace.header.trace, |(path, _)| path);
+        self.removed.add(Removal::OtherRun, trace.steps.len(), file, 0);
+    }
+
+    pub fn rows(&self) -> usize {
+        self.billed_rows.saturating_add(self.removed.total())
+    }
+
+    /// Returns the sum of all bills, if any run has one. The calls of a run without a bill count as unpriced.
+    pub fn total_bill(&self) -> Option<Bill> {
+        let mut total = self.bill.clone()?;
+        if self.calls_without_bill > 0 {
+            total.calls += self.calls_without_bill;
+            total.unpriced += self.calls_without_bill;
+            total.unknown.insert(String::new());
+        }
+        Some(total)
+    }
+
+    /// Returns the cost of all calls, or `None` if a call has neither a price nor a stated cost.
+    pub fn cost(&self) -> Option<f64> {
+        self.stated.total_with(self.total_bill().as_ref())
+    }
+
+    /// Returns true if reports should show the ledger: a row is merged, damaged, failed or untimed.
+    pub fn is_notable(&self) -> bool {
+        let mut reasons = self.removed.groups().iter().map(|group| group.reason);
+        self.has_imperfect_calls || reasons.any(|reason| reason.is_merge() || reason == Removal::Damaged)
+    }
+}
+
+fn is_call_or_attempt(trace: &Trace, step: &TraceStep) -> bool {
+    step.is_call() || matches!(step.operation, Operation::Other(name) if trace.name(name) == API_ERROR)
+}

@@ -1,0 +1,65 @@
+//! The rules by which a recording is read. A baseline is comparable only with a recording that is read as its own was.
+
+use serde_json::Value;
+
+use crate::engine::Digest;
+use crate::trace::model::{Header, Trace};
+use crate::trace::workflow::is_workflow;
+
+/// Header key that asks for the former rules when a trace is turned into a workflow or into tasks.
+const FORMER_RULES: &str = "x.former_rules";
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum ReadingRules {
+    #[default]
+    Current,
+    /// As in brooks 0.8.0. Times are not repaired, repeated rows stay, calls without a duration are left out, any model
+    /// span around another is a wrapper, a run id is one request, and a workflow does not bill failed attempts.
+    Model9,
+    /// As `Model9`, but a mapping does not apply to a file of a known format.
+    Model8,
+}
+
+impl ReadingRules {
+    /// Returns the rules of the releases with a model version.
+    pub fn for_model(model: u32) -> ReadingRules {
+        match model {
+            0..=8 => ReadingRules::Model8,
+            9 => ReadingRules::Model9,
+            _ => ReadingRules::Current,
+        }
+    }
+
+    pub fn is_current(self) -> bool {
+        self == ReadingRules::Current
+    }
+}
+
+/// A summary of some runs. Two readings of a recording with equal marks give the same results.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct ReadingMark(Digest);
+
+impl ReadingMark {
+    pub fn add(&mut self, trace: &Trace) {
+        let bills_failures = is_workflow(trace) && !trace.header.has_former_rules();
+        self.0.add(trace.steps.len() as u64);
+        for step in &trace.steps {
+            let [input, output] = [step.usage.input, step.usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));
+            let is_billed_failure = bills_failures && input > 0 && step.more().error.is_some();
+            self.0.add_all([step.start.as_us(), step.end.as_us(), input, output, is_billed_failure.into()]);
+        }
+    }
+}
+
+impl Header {
+    #[doc(hidden)]
+    pub fn has_former_rules(&self) -> bool {
+        self.extra.get(FORMER_RULES) == Some(&Value::Bool(true))
+    }
+
+    pub(super) fn set_former_rules(&mut self) {
+        self.extra.set(FORMER_RULES, true);
+    }
+}

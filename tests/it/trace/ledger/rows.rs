@@ -1,0 +1,138 @@
+//! Every row is billed, merged or left out, and all commands agree on the bill.
+
+use serde_json::{Value, json};
+
+use super::{CALLS, Call, REQUESTS, alarms, answer, calls, csv, run};
+use crate::support::binary::brooks;
+use crate::support::files::project;
+use crate::support::json::{assert_near, lines, number};
+
+/// Asserts the two laws of the ledger, and that exactly the calls in `billed` are billed. Returns the ledger.
+#[track_caller]
+fn checked_ledger(log: &str, options: &str, billed: &[Call]) -> Value {
+    let replay = answer(&format!("replay{options}"), log);
+    let sweep = answer(&format!("sweep -n 3{options}"), log);
+    let ledger = &replay["ledger"];
+    assert_eq!(ledger, &sweep["ledger"]);
+
+    let groups = ["merged", "left_out"].into_iter().flat_map(|key| ledger[key].as_array().expect("a list"));
+    let removed: f64 = groups.map(|group| number(&group["rows"])).sum();
+    assert_eq!(ledger["rows"], log.lines().count() - 1);
+    assert_near(&ledger["rows"], number(&ledger["billed"]["rows"]) + removed, 1e-9);
+
+    let cost: f64 = billed.iter().map(Call::cost).sum();
+    assert_eq!(ledger["billed"]["calls"], billed.len());
+    assert_near(&ledger["billed"]["cost"], cost, 1e-9);
+    assert_near(&replay["summary"]["cost"], cost, 1e-9);
+    assert_near(&sweep["rows"][0]["request_cost.mean"], cost / number(&sweep["recorded"]["runs"]), 1e-6);
+    ledger.clone()
+}
+
+#[test]
+fn a_clean_log_has_a_ledger_but_no_line_and_no_warning() {
+    let log = csv(&calls());
+    let ledger = checked_ledger(&log, "", &calls());
+    assert_eq!(ledger["stamps"]["moved_calls"], 0);
+    assert!(alarms(&answer("sweep", &log)).is_empty());
+    assert!(!run("replay", &log).done().contains("billed"));
+}
+
+#[test]
+fn failed_calls_keep_their_tokens() {
+    let mut calls = calls();
+    let attempt = |call: &Call| {
+        let id = format!("{}-failed", call.id);
+        Call { id, start: call.start - 3.0, seconds: Some(3.0), output: 0, error: "timeout", ..call.clone() }
+    };
+    let attempts: Vec<Call> = calls.iter().filter(|call| call.role == "planner").map(attempt).collect();
+    calls.extend(attempts);
+
+    let ledger = checked_ledger(&csv(&calls), "", &calls);
+    assert_eq!(ledger["billed"]["failed_calls"], REQUESTS);
+}
+
+#[test]
+fn untimed_calls_are_billed_with_a_warning() {
+    let mut calls = calls();
+    calls[3].seconds = None;
+    let log = csv(&calls);
+    assert_eq!(checked_ledger(&log, "", &calls)["billed"]["untimed_calls"], 1);
+    assert_eq!(alarms(&answer("replay", &log)), ["untimed-calls"]);
+}
+
+#[test]
+fn frames_and_copies_are_one_call() {
+    let calls = calls();
+    let mut rows = Vec::new();
+    for call in &calls {
+        rows.extend([Call { seconds: Some(0.3), output: 4, ..call.clone() }, call.clone()]);
+    }
+    rows.push(calls[0].clone());
+
+    let ledger = checked_ledger(&csv(&rows), "", &calls);
+    let copy = json!({ "reason": "duplicate", "rows": 1, "first": format!("calls.csv:{}", rows.len() + 1) });
+    let frames = json!({ "reason": "stream_frame", "rows": CALLS, "first": "calls.csv:2" });
+    assert_eq!(ledger["merged"], json!([copy, frames]));
+}
+
+#[test]
+fn skipped_rows_are_named_by_every_command() {
+    let calls = calls();
+    let log = csv(&calls) + "r0,late,writer,gpt-4.1,yesterday,1.5,10,10,\n";
+    let ledger = checked_ledger(&log, " --skip-bad", &calls);
+    assert_eq!(ledger["left_out"], json!([{ "reason": "damaged", "rows": 1, "first": "calls.csv:110" }]));
+
+    let folder = project(&[("calls.csv", &log)]);
+    let command = |line: &str| brooks(&format!("{line} calls.csv --skip-bad")).within(&folder).run();
+    command("baseline record").done();
+    for name in ["replay", "sweep", "check"] {
+        let screen = command(name).done();
+        assert!(screen.contains("109 rows: 108 calls billed") && screen.contains("1 left out (damaged)"), "{screen}");
+    }
+    assert_eq!(command("check --format json").json()["scenarios"][0]["ledger"], ledger);
+    assert_eq!(alarms(&command("sweep --format json").json()), ["damaged-rows"]);
+}
+
+#[test]
+fn a_run_id_that_returns_after_two_days_is_a_new_request() {
+    let mut calls = calls();
+    for call in calls.iter_mut().filter(|call| call.request == 1) {
+        call.request = 0;
+        call.start += 2.0 * 86_400.0;
+    }
+    let replay = answer("replay", &csv(&calls));
+    assert_eq!(replay["summary"]["runs"], REQUESTS);
+    assert_eq!(alarms(&replay), ["reused-run-id"]);
+}
+
+/// Returns a model span that starts after `number` milliseconds, and is the child of the span before it.
+fn nested_span(number: u64, response: &str, output: u64) -> Value {
+    let text = |key: &str, value: &str| json!({ "key": key, "value": { "stringValue": value } });
+    let count = |key: &str, value: u64| json!({ "key": key, "value": { "intValue": value } });
+    let start = 1_772_000_000_000_000_000 + number * 1_000_000;
+    let span = json!({
+        "traceId": "ab".repeat(16), "spanId": format!("{number:016x}"), "name": "chat gpt-4.1",
+        "parentSpanId": if number == 1 { String::new() } else { format!("{:016x}", number - 1) },
+        "startTimeUnixNano": start.to_string(), "endTimeUnixNano": (start + 3_000_000_000 - number * 2_000_000).to_string(),
+        "attributes": [
+            text("gen_ai.operation.name", "chat"), text("gen_ai.request.model", "gpt-4.1"),
+            text("gen_ai.response.id", response), count("gen_ai.usage.input_tokens", 1000),
+            count("gen_ai.usage.output_tokens", output),
+        ],
+    });
+    json!({ "resourceSpans": [{ "scopeSpans": [{ "spans": [span] }] }] })
+}
+
+#[test]
+fn nested_model_spans_are_one_call_only_if_they_have_one_response() {
+    let ledger_of = |spans: &[Value]| {
+        let folder = project(&[("spans.jsonl", &lines(spans))]);
+        brooks("replay spans.jsonl --format json").within(&folder).run().json()["ledger"].clone()
+    };
+    let separate = ledger_of(&[nested_span(1, "resp-a", 100), nested_span(2, "resp-b", 200)]);
+    assert_eq!(separate["billed"]["output_tokens"], 300);
+
+    let wrapped = ledger_of(&[nested_span(1, "resp-a", 100), nested_span(2, "resp-a", 100)]);
+    assert_eq!(wrapped["billed"]["output_tokens"], 100);
+    assert_eq!(wrapped["merged"][0]["reason"], "wrapper");
+}
