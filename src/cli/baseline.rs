@@ -173,7 +173,10 @@ impl NewBaseline<'_> {
             self.bytes.div_ceil(1000),
             self.metrics.join(", ")
         );
-        if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
+        if self.details.workflow.is_some() {
+            text +=
+                "After an edit, it simulates both versions, and also compares the p95 and the success of a request.\n";
+        } else if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
             let _ = writeln!(
                 text,
                 "With this seed it detects any change; with another, only changes in time of over {} % (raise --reps).",
@@ -495,6 +498,11 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         notes.push(note);
     }
     let relabelled = scenario.as_ref().and_then(|scenario| relabel_points(scenario, &stored, new));
+    let recorded = comparable.as_ref().unwrap_or(old);
+    let checked = scenario
+        .as_ref()
+        .and_then(|scenario| review_edited_workflow(scenario, &stored, recorded, new))
+        .unwrap_or_else(|| baseline::review(recorded, relabelled.as_ref().unwrap_or(new)));
 
     let scenario = CheckedScenario {
         scenario: new.scenario.clone(),
@@ -503,12 +511,31 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         axes: old.axes.clone(),
         replications: old.replications,
         seed: old.seed,
-        checked: Some(baseline::review(comparable.as_ref().unwrap_or(old), relabelled.as_ref().unwrap_or(new))),
+        checked: Some(checked),
         claims: Vec::new(),
         notes,
         advice: Vec::new(),
     };
     Ok(Some(CheckResult::new(scenario, steps)))
+}
+
+/// Judges the edit of a handwritten workflow as the check did, because the recorded runs may never reach it. `recorded`
+/// is the comparable part of `old`. Returns `None` for any other change, or if `new` is out of date.
+fn review_edited_workflow(
+    scenario: &Prepared,
+    old: &StoredBaseline,
+    recorded: &RecordedBaseline,
+    new: &RecordedBaseline,
+) -> Option<baseline::Checked> {
+    let file = &scenario.file;
+    let grid = Grid::new(file).ok().filter(|grid| grid.identity() == new.identity)?;
+    let edit = baseline::WorkflowEdit::find(old, file, &grid)?;
+
+    let counterparts = Alignment::is_needed(recorded, &grid).then(|| Alignment::new(file, &grid, old).counterparts().0);
+    let points = counterparts.as_ref().unwrap_or(&grid);
+    let (checked, _) =
+        baseline::check_edit(file, recorded, points, &baseline::Settings::default(), Some(&edit), &|_| ());
+    Some(checked)
 }
 
 /// Returns notes on the differences between two baselines other than their results.

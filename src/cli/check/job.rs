@@ -25,6 +25,7 @@ use crate::experiment::baseline::{
     self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, OverriddenEdits, ScenarioSource, Settings,
     SweepEdits, TermChange, WAITING_TIMES, stated_assertions, usual_replications,
 };
+use crate::experiment::requests::RequestFigure;
 use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
@@ -592,7 +593,9 @@ fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failur
     let record = job.record_command(None);
     let compared_metrics = Held::for_scenario(&job.now.file, &settings.tolerances);
     // The fraction of completed runs is available in every baseline.
-    let is_in_baseline = |metric: &str| metric == COMPLETED || recorded.has(metric);
+    // The p95 of a handwritten workflow is compared by simulating both versions.
+    let is_simulated = |metric: &str| metric == RequestFigure::P95.name() && job.now.file.is_handwritten_workflow();
+    let is_in_baseline = |metric: &str| metric == COMPLETED || recorded.has(metric) || is_simulated(metric);
     let missing_metrics = compared_metrics.iter().map(|held| held.metric).filter(|metric| !is_in_baseline(metric));
     let (required, optional): (Vec<&str>, Vec<&str>) =
         missing_metrics.partition(|metric| has_explicit_tolerance(metric, settings, &job.now.file));

@@ -7,6 +7,7 @@ mod advice;
 mod as_recorded;
 mod claims;
 mod coverage;
+mod edited_workflow;
 mod errors;
 mod explanation;
 mod job;
@@ -29,7 +30,9 @@ use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{self, AssertOutcome, Held, Overall, Settings, usual_replications};
+use crate::experiment::baseline::{
+    self, AssertOutcome, EditDoubt, Held, Overall, Settings, WorkflowEdit, usual_replications,
+};
 use crate::problem::suggest::suggestion;
 use crate::report::check::{self as report, CheckedScenario};
 use crate::report::checks::result::{Allowed, CheckResult};
@@ -301,6 +304,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
         result.skip("makespan_s", "the arrivals changed");
     }
     if let Some(stored) = stored {
+        edited_workflow::add_doubts(job, &curve.doubts, &mut result);
         add_changes_since_baseline(job, stored, settings, &judge, &mut result);
     }
     result
@@ -313,6 +317,8 @@ struct CurveComparison {
     outcome: Option<baseline::Checked>,
     /// A note for the user if the arrivals of requests have changed. The makespan is then not compared.
     arrivals_note: Option<String>,
+    /// What the runs may have missed about the edit of a handwritten workflow.
+    doubts: Vec<EditDoubt>,
 }
 
 /// Simulates the points of the baseline again, and compares the results with the recorded ones.
@@ -329,15 +335,13 @@ fn compare_curve(
     }
 
     let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
-    let compare_with =
-        |recorded: &baseline::RecordedBaseline| baseline::check(&job.now.file, recorded, grid, &settings, on_progress);
+    let edit = WorkflowEdit::find(stored, &job.now.file, &job.grid);
     // If the arrivals have changed, only a part of the baseline can still be compared.
-    match baseline::traffic::for_other_arrivals(stored, &job.now.details) {
-        Some((comparable_part, note)) => {
-            CurveComparison { outcome: Some(compare_with(&comparable_part)), arrivals_note: Some(note) }
-        }
-        None => CurveComparison { outcome: Some(compare_with(&stored.recorded)), arrivals_note: None },
-    }
+    let (comparable_part, arrivals_note) = baseline::traffic::for_other_arrivals(stored, &job.now.details).unzip();
+    let recorded = comparable_part.as_ref().unwrap_or(&stored.recorded);
+
+    let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, edit.as_ref(), on_progress);
+    CurveComparison { outcome: Some(outcome), arrivals_note, doubts }
 }
 
 /// Returns the scenario's name for the reports. If the former version of a built-in scenario is checked, the reports

@@ -103,6 +103,7 @@ fn figure_name(metric: &str) -> String {
     match metric {
         "makespan_s" => "time".to_owned(),
         "response_s" => "response time".to_owned(),
+        "request_mean_s" => "mean time of a request".to_owned(),
         "request_p95_s" => "p95".to_owned(),
         other => other.replace('_', " "),
     }

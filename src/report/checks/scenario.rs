@@ -298,9 +298,11 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
 /// Formats a `value` of `metric` for people, in the metric's unit: a duration, money, a percentage or tokens.
 pub fn shown(metric: &str, value: f64) -> String {
     match metric {
-        "makespan_s" | "response_s" | "request_p95_s" => number::seconds(value),
+        "makespan_s" | "response_s" | "request_mean_s" | "request_p95_s" => number::seconds(value),
         "cost" => number::money(value),
-        "quality" | COMPLETED | FAILED_REQUESTS => format!("{} %", number::significant(100.0 * value)),
+        "quality" | "request_success" | COMPLETED | FAILED_REQUESTS => {
+            format!("{} %", number::significant(100.0 * value))
+        }
         "input_tokens" | "output_tokens" => number::tokens(value),
         _ => number::significant(value),
     }

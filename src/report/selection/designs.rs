@@ -54,6 +54,7 @@ fn verdict(comparison: &DesignComparison) -> Vec<String> {
     }
 
     lines.extend(comparison.rows.iter().filter_map(overload_warning));
+    lines.extend(comparison.rows.iter().filter_map(|row| failure_warning(comparison, row)));
 
     let mut winners = Vec::new();
     for measure in [Measure::Time, Measure::Cost] {
@@ -66,12 +67,49 @@ fn verdict(comparison: &DesignComparison) -> Vec<String> {
 
     lines.extend(longer_tail_warning(comparison));
     lines.extend(winners.into_iter().filter_map(|winner| lower_success_warning(&comparison.rows, winner)));
+    lines.extend(comparison.rows.iter().filter_map(failed_requests_note));
     lines.extend(timing_mismatch_warning(&comparison.rows));
     for row in &comparison.rows {
         let Some(step) = &row.rare_step else { continue };
         lines.push(format!("{}: {}", one_line(&row.label), rare_step_warning(step)));
     }
     lines
+}
+
+/// Warns of a design that mostly fails, if it is a workflow or would otherwise lead the answer as the fastest.
+fn failure_warning(comparison: &DesignComparison, row: &DesignRow) -> Option<String> {
+    let is_fastest = clear_winner(comparison, Measure::Time) == Some(row.label.as_str());
+    let has_runs = row.mean(Measure::Time).is_some();
+    if !row.mostly_fails() || !has_runs || !(row.is_workflow || is_fastest) {
+        return None;
+    }
+
+    let consequence = if comparison.is_unranked(row) { ", so its time and cost are not ranked" } else { "" };
+    Some(format!(
+        "{} succeeds in only {} of the cases{consequence}.",
+        one_line(&row.label),
+        number::percent(row.success?)
+    ))
+}
+
+/// Says how the time and the cost of a design treat its failures.
+fn failed_requests_note(row: &DesignRow) -> Option<String> {
+    row.mean(Measure::Time)?;
+    let figures = if row.mean(Measure::Cost).is_some() { "time and cost" } else { "times" };
+    let label = one_line(&row.label);
+    if row.left_out > 0.0 {
+        let is_request = row.is_workflow && row.timed == Timed::Run;
+        let failures = if is_request { "requests that failed" } else { "runs that did not complete" };
+        return Some(format!(
+            "The {figures} of {label} leave out the {} of its {failures}.",
+            number::percent_of(row.left_out)
+        ));
+    }
+
+    (row.failed_under_load > 0.0).then(|| {
+        let share = number::percent_of(row.failed_under_load);
+        format!("The {figures} of {label} include the {share} of its requests that failed, up to their failure.")
+    })
 }
 
 fn overload_warning(row: &DesignRow) -> Option<String> {
@@ -89,7 +127,8 @@ fn longer_tail_warning(comparison: &DesignComparison) -> Option<String> {
     let ranking = comparison.ranking(Measure::Time).filter(|ranking| ranking.lead == Lead::Clear)?;
     let fastest = &comparison.rows[ranking.first];
     let fastest_p95 = fastest.p95()?;
-    let stable_rows = comparison.rows.iter().filter(|row| row.has_figure(Measure::Time));
+    let stable_rows =
+        comparison.rows.iter().filter(|row| row.has_figure(Measure::Time) && !comparison.is_unranked(row));
     let tails = stable_rows.filter_map(|row| row.p95().map(|p95| (row, p95)));
     let (other, lowest_p95) = tails.min_by(|(_, a), (_, b)| a.total_cmp(b))?;
     if fastest_p95 < NOTABLE_TAIL * lowest_p95 {

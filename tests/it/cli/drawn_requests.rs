@@ -15,12 +15,14 @@ workload:
   requests: { count: 6, interarrival: 4s, slots: 2 }
 ";
 
-/// Three searches share two slots, so the third waits from 4 s to 12 s.
+/// Two searches take both slots, so the lookup waits from 4 s to 12 s.
 const FAN: &str = r"
 workload:
   workflow:
     - { role: plan, time: 4s, input: 500, output: 50 }
-    - { role: search, time: 8s, input: 800, output: 300, items: 3 }
+    - parallel:
+        - { role: search, time: 8s, input: 800, output: 300, items: 2 }
+        - { role: lookup, time: 8s, input: 800, output: 300 }
     - { role: fetch, time: 2s, returns: 100 }
 team: { agents: 2 }
 ";
@@ -70,7 +72,7 @@ fn a_single_request_has_lanes_for_its_roles() {
     let header: Value = serde_json::from_str(folder.read("t.steps.jsonl").lines().next().unwrap()).unwrap();
     let lanes: Vec<&Value> =
         header["agents"].as_array().unwrap().iter().map(|agent| &agent["gen_ai.agent.name"]).collect();
-    assert_eq!(lanes, ["plan", "search", "search (2)", "fetch"]);
+    assert_eq!(lanes, ["plan", "search", "search (2)", "lookup", "fetch"]);
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod blocks;
 mod check;
 mod check_contract;
 mod check_edited_sweeps;
+mod check_edited_workflows;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;

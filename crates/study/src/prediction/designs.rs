@@ -19,6 +19,11 @@ const FEWEST_RUNS: u64 = 2;
 /// Differences below this share of the lowest mean are rounding errors.
 const ROUNDING_ERROR: f64 = 1e-9;
 
+/// A design mostly fails if a smaller share of its runs or requests succeeds.
+const MOSTLY_FAILING: f64 = 0.5;
+/// A workflow that mostly fails is not ranked if another design's success is higher by at least this much.
+const CLEARLY_MORE_SUCCESS: f64 = 0.1;
+
 /// One side of a comparison.
 #[doc(hidden)]
 pub struct Contender<'a> {
@@ -87,6 +92,10 @@ pub struct DesignRow {
     pub timed: Timed,
     /// The share of the runs or requests that finish with a right result.
     pub success: Option<f64>,
+    /// The share of the runs or requests that failed, and that the time and the cost leave out.
+    pub left_out: f64,
+    /// The share of the requests of a load that failed. The time and the cost include them up to their failure.
+    pub failed_under_load: f64,
     pub overload: Option<Overload>,
     /// A step that matters, and that the runs drew too rarely.
     pub rare_step: Option<RareStep>,
@@ -110,6 +119,9 @@ impl DesignRow {
             }
         }
         self.success = Some(recording.answered_share());
+        if recording.answered_share() > 0.0 {
+            self.left_out = 1.0 - recording.answered_share();
+        }
         self.is_recorded = true;
         self
     }
@@ -128,8 +140,14 @@ impl DesignRow {
         self.runs.iter().flatten()
     }
 
-    fn has_only_completed_simulations(&self) -> bool {
-        !self.is_recorded && self.runs.iter().all(Option::is_some)
+    /// Returns true if both designs are simulated, and the same replications completed in both.
+    fn has_runs_paired_with(&self, other: &DesignRow) -> bool {
+        let completes_alike = self.runs.iter().map(Option::is_some).eq(other.runs.iter().map(Option::is_some));
+        !self.is_recorded && !other.is_recorded && completes_alike
+    }
+
+    pub fn mostly_fails(&self) -> bool {
+        self.success.is_some_and(|success| success < MOSTLY_FAILING)
     }
 
     fn mean_of(&self, figure: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
@@ -187,14 +205,14 @@ impl DesignRow {
         Some(self.mean_of_requests(RequestFigure::Tokens, |run| run.tokens)?.estimate)
     }
 
-    /// Returns by how much this design exceeds another. If both are simulated and all runs completed, the runs are
+    /// Returns by how much this design exceeds another. If both are simulated and the same runs completed, they are
     /// compared in pairs, unless both means are exact. Otherwise the two means are treated as independent.
     pub fn excess_over(&self, other: &DesignRow, measure: Measure) -> Option<Interval> {
         let mean = self.mean(measure)?;
         let base = other.mean(measure)?;
         let is_exact = |row: &DesignRow| row.request_figure(measure.request_figure()).is_some_and(Estimate::is_exact);
         let are_exact = self.is_workflow && other.is_workflow && is_exact(self) && is_exact(other);
-        if !are_exact && self.has_only_completed_simulations() && other.has_only_completed_simulations() {
+        if !are_exact && self.has_runs_paired_with(other) {
             let pairs = self.completed().zip(other.completed());
             return paired_difference(pairs.map(|(a, b)| (measure.value_in(a), measure.value_in(b))));
         }
@@ -264,26 +282,35 @@ impl DesignComparison {
             let reseeded =
                 if file.seed() == seed { None } else { Some(file.with(&[("seed".to_owned(), seed.to_string())])?) };
             let file = reseeded.as_ref().unwrap_or(file);
-            let mut scenario = file.scenario()?;
-            if let Some(workflow) = file.workflow() {
-                workflow.share_draws(&mut scenario, file.root(), &mut shared);
-            }
-            scenarios.push(scenario);
+            scenarios.push(file.aligned_at(&[], &mut shared)?);
         }
         Ok(scenarios)
     }
 
-    /// Ranks the designs. An overloaded design is the slowest. Returns `None` unless all of them have the measure, or
-    /// if all are overloaded.
+    /// Returns true for a workflow that mostly fails while another design does clearly better. Giving up is fast and
+    /// cheap, so its time and cost are not ranked.
+    pub fn is_unranked(&self, row: &DesignRow) -> bool {
+        let rival_success = row.success.unwrap_or(1.0) + CLEARLY_MORE_SUCCESS;
+        let has_better_rival = self.rows.iter().filter_map(|other| other.success).any(|other| other >= rival_success);
+        row.is_workflow && row.mostly_fails() && has_better_rival
+    }
+
+    /// Ranks the designs. An overloaded design is the slowest. Returns `None` unless all ranked designs have the
+    /// measure, if all are overloaded, or if fewer than two are ranked.
     pub fn ranking(&self, measure: Measure) -> Option<Ranking> {
-        let mut means = Vec::new();
-        for row in &self.rows {
-            let mean = row.mean(measure)?.estimate;
-            means.push(if row.has_figure(measure) { mean } else { f64::INFINITY });
+        let mut ranked = Vec::new();
+        let mut means = vec![f64::INFINITY; self.rows.len()];
+        for (index, row) in self.rows.iter().enumerate() {
+            if !row.has_figure(measure) {
+                ranked.push(index);
+            } else if !self.is_unranked(row) {
+                ranked.push(index);
+                means[index] = row.mean(measure)?.estimate;
+            }
         }
         let by_mean = |a: &usize, b: &usize| means[*a].total_cmp(&means[*b]);
-        let first = (0..means.len()).min_by(by_mean).filter(|&row| means[row].is_finite())?;
-        let others = || (0..means.len()).filter(|&row| row != first);
+        let first = ranked.iter().copied().min_by(by_mean).filter(|&row| means[row].is_finite())?;
+        let others = || ranked.iter().copied().filter(|&row| row != first);
         let excess = |row: usize| self.rows[row].excess_over(&self.rows[first], measure);
 
         // The lead is clear only if it is clear over every other design.
@@ -353,6 +380,8 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         is_recorded: false,
         timed,
         success: None,
+        left_out: 0.0,
+        failed_under_load: 0.0,
         overload: Overload::of(scenario),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
         rare_step: None,
@@ -377,6 +406,11 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
     let sample = simulate(scenario, replications);
     row.runs = figures_by_run(&sample, timed);
     row.requests = RequestFigure::ALL.map(|figure| sample.request_figure(figure));
+    row.left_out = 1.0 - row.completed().count() as f64 / replications.max(1) as f64;
+    if timed == Timed::RequestUnderLoad {
+        let failed_requests: f64 = sample.completed("failed_requests").iter().sum();
+        row.failed_under_load = failed_requests / sample.requests().count().max(1) as f64;
+    }
     row.rare_step = undersampled_step(scenario, replications);
     // The `sum` of no runs would be -0.0.
     let successes = row.completed().fold(0.0, |sum, run| sum + run.success);

@@ -43,7 +43,7 @@ use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, cano
 use crate::scenario::syntax::step_paths;
 use crate::scenario::syntax::{commas, read, short_paths, shorthands, typed_numbers};
 use crate::scenario::work::{stated_times, task_times};
-use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize};
+use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize, SharedSteps};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::table::SourceFile;
@@ -348,6 +348,12 @@ impl ScenarioFile {
         self.workflow().is_some_and(|workflow| workflow.recording().is_some())
     }
 
+    /// Returns true if the work is a workflow whose steps the scenario lists.
+    #[doc(hidden)]
+    pub fn is_handwritten_workflow(&self) -> bool {
+        self.workflow().is_some_and(|workflow| workflow.recording().is_none())
+    }
+
     /// Returns the plan that this scenario was made from, or that it names as `workload.file`.
     pub fn plan(&self) -> Option<&Plan> {
         self.plan.as_deref()
@@ -525,7 +531,7 @@ impl ScenarioFile {
     }
 
     /// Returns a copy with another document, which is checked and resolved anew.
-    pub(super) fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
+    pub(crate) fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
         let inputs = Inputs {
             file: &self.file,
             files: &self.files,
@@ -780,9 +786,30 @@ impl ScenarioFile {
     ///
     /// All errors of this point.
     pub fn at(&self, point: &[(&str, &Node)]) -> Result<Scenario, Problems> {
+        self.at_with(point, &mut |_, _| ())
+    }
+
+    /// Like [`ScenarioFile::at`], but a handwritten workflow shares its random numbers with the others in `shared`.
+    pub(crate) fn aligned_at(&self, point: &[(&str, &Node)], shared: &mut SharedSteps) -> Result<Scenario, Problems> {
+        self.at_with(point, &mut |workflow, scenario| workflow.share_draws(scenario, &self.root, shared))
+    }
+
+    /// Builds the scenario at a point. If the workload is a workflow, `adjust` may change the result.
+    fn at_with(
+        &self,
+        point: &[(&str, &Node)],
+        adjust: &mut dyn FnMut(&ResolvedWorkflow, &mut Scenario),
+    ) -> Result<Scenario, Problems> {
         let PointSettings { agents, protocol, mut other_settings } = self.split_settings(point);
+        let build = |parts: &Parts, root: &Node| -> Result<Scenario, Problems> {
+            let mut scenario = parts.scenario(self.document(root), agents, protocol)?;
+            if let Some(workflow) = parts.workflow() {
+                adjust(workflow, &mut scenario);
+            }
+            Ok(scenario)
+        };
         if other_settings.is_empty() {
-            return self.parts.scenario(self.document(&self.root), agents, protocol);
+            return build(&self.parts, &self.root);
         }
 
         // The team's members are checked against the size in the file or in the point, whichever is larger. A smaller
@@ -804,7 +831,7 @@ impl ScenarioFile {
 
         let resolved = self.resolve_memoised(&other_settings)?;
         let root = resolved.root.as_ref().unwrap_or(&self.root);
-        resolved.parts.scenario(self.document(root), agents, protocol)
+        build(&resolved.parts, root)
     }
 
     /// Separates the team size and the protocol of a point from its other settings.

@@ -3,16 +3,22 @@
 //! Each point (one team of the sweep) is run again, and each "held" figure (a metric with a tolerance) is compared with
 //! the recorded one. Points whose verdict is inconclusive get more replications.
 
-use crate::engine::Digest;
+use std::mem::discriminant;
+
+use crate::engine::{Digest, SortedMap};
 use crate::experiment::Replications;
 use crate::experiment::baseline::curve::{self, RuleOutcome};
 use crate::experiment::baseline::difference::{Difference, DifferenceMethod, Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::{CAN_BE_HELD, CheckVerdict, DEFAULT_TOLERANCE, figure_of};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
+use crate::experiment::baseline::versions::{Judged, Versions};
+use crate::experiment::baseline::workflow_edit::WorkflowEdit;
+use crate::experiment::requests::undersampled_step;
 use crate::record::Ending;
 use crate::scaling::benjamini_hochberg;
-use crate::scenario::ScenarioFile;
+use crate::scenario::{RareStep, ScenarioFile};
+use crate::simulation::Scenario;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline_check::*;
@@ -65,6 +71,35 @@ pub fn check(
     settings: &Settings,
     done: &(dyn Fn(u64) + Sync),
 ) -> Checked {
+    let (checked, _) = check_edit(file, recorded, grid, settings, None, done);
+    checked
+}
+
+/// A reason why the runs of a check may have missed the edit of a workflow.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub enum EditDoubt {
+    /// Both versions were simulated, but they drew an edited step too rarely.
+    RareInBothVersions(RareStep),
+    /// Only the recorded runs could be compared, and they draw a step that matters too rarely.
+    RareInBaseline(RareStep),
+    /// Only the recorded runs could be compared, and the edit changes none of them.
+    NeverDrawn,
+    /// Only the recorded runs could be compared. They have no percentile of all requests.
+    OnlyRecordedRuns,
+}
+
+/// Like [`check`], for a scenario that may be an edited handwritten workflow. Also returns the first doubt of each kind
+/// that remains about the `edit`.
+#[doc(hidden)]
+pub fn check_edit(
+    file: &ScenarioFile,
+    recorded: &RecordedBaseline,
+    grid: &Grid,
+    settings: &Settings,
+    edit: Option<&WorkflowEdit<'_>>,
+    done: &(dyn Fn(u64) + Sync),
+) -> (Checked, Vec<EditDoubt>) {
     let seed = settings.seed.unwrap_or(recorded.seed);
     let shares_seed = seed == recorded.seed;
     let held = held_figures(file, recorded, settings);
@@ -83,15 +118,25 @@ pub fn check(
         let sample = samples[grid_index].clone();
         points.push(compare_runs(&recorded.points[recorded_index], grid_points[grid_index], sample));
     }
+
+    let requested_limit = settings.max_replications.or(file.max_replications());
+    let doubts = match edit {
+        Some(edit) => {
+            let held = held_figures_of_versions(file, recorded, settings);
+            let judge_versions = |both| Versions::new(both).judge(&held, recorded.replications, requested_limit, done);
+            let restore = |indices: &[usize]| edit.versions(indices, seed, done);
+            judge_edited_points(&mut points, &pairs, grid, &restore, &judge_versions)
+        }
+        None => Vec::new(),
+    };
     judge(&mut points);
 
     // Double the replications of the inconclusive points until all are decided or the limit is reached.
-    let requested_limit = settings.max_replications.or(file.max_replications());
     let limit = requested_limit.unwrap_or(MAX_REPLICATION_FACTOR * recorded.replications).max(recorded.replications);
     let mut replications = recorded.replications;
-    while replications < limit && points.iter().any(TestedPoint::is_inconclusive) {
+    while replications < limit && points.iter().any(TestedPoint::needs_more_runs) {
         replications = (2 * replications).min(limit);
-        let inconclusive: Vec<usize> = (0..points.len()).filter(|&index| points[index].is_inconclusive()).collect();
+        let inconclusive: Vec<usize> = (0..points.len()).filter(|&index| points[index].needs_more_runs()).collect();
         let grid_point_of = |index: usize| {
             let (_, grid_index) = pairs[index];
             grid_points[grid_index]
@@ -107,9 +152,55 @@ pub fn check(
 
     let mut checked = Checked::new(seed, shares_seed, &points);
     checked.rules = curve::compare_with_grid(file, recorded, grid, &samples, &checked.points, seed);
-    checked.enough = required_replications(&checked.points, recorded.replications);
+    // More recorded runs do not help a point that was judged by simulating both versions.
+    let by_recorded_runs = points.iter().filter(|point| point.paired_runs.is_none());
+    checked.enough = required_replications(by_recorded_runs.flat_map(|point| &point.metrics), recorded.replications);
     checked.samples = samples;
-    checked
+    (checked, doubts)
+}
+
+/// Compares the edited ones among `points` anew. `pairs` has the recorded and the present index of each point, and
+/// `restore` returns both versions of recorded points.
+fn judge_edited_points(
+    points: &mut [TestedPoint<'_>],
+    pairs: &[(usize, usize)],
+    grid: &Grid,
+    restore: &dyn Fn(&[usize]) -> SortedMap<usize, [Scenario; 2]>,
+    judge_versions: &dyn Fn([Scenario; 2]) -> Judged,
+) -> Vec<EditDoubt> {
+    let mut edited = Vec::new();
+    for (point, &(index, grid_index)) in points.iter_mut().zip(pairs) {
+        if point.recorded.identity != grid.points[grid_index].identity.whole() {
+            edited.push((index, point, &grid.points[grid_index]));
+        }
+    }
+    let mut versions = restore(&edited.iter().map(|(index, ..)| *index).collect::<Vec<_>>());
+
+    let mut doubts: Vec<EditDoubt> = Vec::new();
+    for (index, point, grid_point) in edited {
+        let doubt = match versions.remove(&index) {
+            Some(both) => point.adopt(judge_versions(both)),
+            None => Some(point.doubt_recorded_runs(grid_point)),
+        };
+        if let Some(doubt) = doubt
+            && doubts.iter().all(|known| discriminant(known) != discriminant(&doubt))
+        {
+            doubts.push(doubt);
+        }
+    }
+    doubts
+}
+
+/// Returns the held figures of a workflow whose recorded version is simulated again, and so needs no stored values.
+fn held_figures_of_versions(file: &ScenarioFile, recorded: &RecordedBaseline, settings: &Settings) -> Vec<Held> {
+    let mut held = held_figures(file, recorded, settings);
+    for figure in Held::for_scenario(file, &settings.tolerances) {
+        // A baseline lacks the cost if it has no prices, and the makespan if the arrivals have changed.
+        if !matches!(figure.metric, "cost" | "makespan_s") && held.iter().all(|held| held.metric != figure.metric) {
+            held.push(figure);
+        }
+    }
+    held
 }
 
 /// Returns the figures that the scenario holds to a tolerance, and that the baseline has recorded.
@@ -239,6 +330,8 @@ struct TestedPoint<'a> {
     recorded: &'a RecordedPoint,
     now: Side<'a>,
     metrics: Vec<MetricOutcome>,
+    /// The number of runs of each version, if `metrics` come from simulating both versions of a workflow.
+    paired_runs: Option<u64>,
 }
 
 impl<'a> TestedPoint<'a> {
@@ -252,11 +345,34 @@ impl<'a> TestedPoint<'a> {
     ) -> TestedPoint<'a> {
         let is_identical = shares_seed && now.digest() == before.digest();
         let metrics = held.iter().map(|&held| compare_metric(held, before, &now, shares_seed, is_identical)).collect();
-        TestedPoint { recorded, now, metrics }
+        TestedPoint { recorded, now, metrics, paired_runs: None }
     }
 
-    fn is_inconclusive(&self) -> bool {
-        self.metrics.iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
+    /// Replaces the comparison with the recorded runs by that of both versions.
+    fn adopt(&mut self, judged: Judged) -> Option<EditDoubt> {
+        self.metrics = judged.metrics;
+        self.paired_runs = Some(judged.runs);
+        judged.rare_step.map(EditDoubt::RareInBothVersions)
+    }
+
+    /// Returns what the recorded runs may miss about an edit. Equal runs no longer count as identical.
+    fn doubt_recorded_runs(&mut self, point: &GridPoint) -> EditDoubt {
+        let mut has_equal_runs = false;
+        for metric in self.metrics.iter_mut().filter(|metric| metric.verdict == CheckVerdict::Identical) {
+            metric.verdict = CheckVerdict::Equivalent;
+            metric.difference = Some(Difference::exact(0.0, 0.0, Scale::Absolute));
+            has_equal_runs = true;
+        }
+
+        match undersampled_step(&point.scenario, self.now.runs() as u64) {
+            Some(step) => EditDoubt::RareInBaseline(step),
+            None if has_equal_runs => EditDoubt::NeverDrawn,
+            None => EditDoubt::OnlyRecordedRuns,
+        }
+    }
+
+    fn needs_more_runs(&self) -> bool {
+        self.paired_runs.is_none() && self.metrics.iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
     }
 
     fn outcome(&self) -> PointOutcome {
@@ -266,7 +382,7 @@ impl<'a> TestedPoint<'a> {
             agents: recorded.agents,
             architecture: recorded.architecture.clone(),
             verdict: self.metrics.iter().map(|metric| metric.verdict).max().unwrap_or(CheckVerdict::Identical),
-            runs: self.now.runs(),
+            runs: self.paired_runs.map_or(self.now.runs(), |runs| runs as usize),
             metrics: self.metrics.clone(),
         }
     }
@@ -358,9 +474,8 @@ fn judge(points: &mut [TestedPoint<'_>]) {
 
 /// Returns the number of recorded replications that would shrink the half-width of the least certain figure to a third
 /// of its tolerance, rounded up to a multiple of 100. The width falls with the square root of the replications.
-fn required_replications(points: &[PointOutcome], replications: u64) -> Option<u64> {
-    let open =
-        points.iter().flat_map(|point| &point.metrics).filter(|metric| metric.verdict == CheckVerdict::Inconclusive);
+fn required_replications<'a>(metrics: impl Iterator<Item = &'a MetricOutcome>, replications: u64) -> Option<u64> {
+    let open = metrics.filter(|metric| metric.verdict == CheckVerdict::Inconclusive);
     let factors = open.filter_map(|metric| {
         let difference = metric.difference?;
         // This is the factor by which the interval must shrink. Its half-width is half of `width`.

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use crate::engine::{Digest, OrderBy};
 use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::problem::one_line;
-use crate::scenario::{Node, ScenarioFile, UsedBuiltIns};
+use crate::scenario::{Node, NodeKind, ScenarioFile, UsedBuiltIns, to_yaml};
 use crate::trace::workflow::RequestRecord;
 
 /// Settings that are left out of the settings fingerprint of a recorded application. They either change no run, or
@@ -35,7 +35,7 @@ const WITHOUT_EFFECT: [&str; 8] = ["measured", "name", "about", "question", "ass
 /// A longer value is stored as a fingerprint, which starts with [`FINGERPRINT_PREFIX`].
 const MAX_VALUE_LENGTH: usize = 60;
 const FINGERPRINT_PREFIX: char = '#';
-const NOT_SET: &str = "(not set)";
+pub(super) const NOT_SET: &str = "(not set)";
 /// A longer list or map counts as one value.
 const MAX_ITEMS: usize = 50;
 
@@ -64,6 +64,8 @@ pub struct BaselineDetails {
     pub contract: Option<ContractTerms>,
     /// The built-in profiles and prices that the scenario resolved. Since brooks 0.8.0.
     pub built_in: UsedBuiltIns,
+    /// The settings of a handwritten workflow as YAML, so that a check can simulate that version. Since brooks 0.9.0.
+    pub workflow: Option<String>,
 }
 
 impl BaselineDetails {
@@ -71,7 +73,8 @@ impl BaselineDetails {
     pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> BaselineDetails {
         let settings = if requests.is_empty() { String::new() } else { fingerprint_settings(file).to_string() };
         let values = values_of(file);
-        BaselineDetails { tasks: file.task_names(), settings, requests, values, ..BaselineDetails::default() }
+        let workflow = file.is_handwritten_workflow().then(|| to_yaml(&document_of(file)));
+        BaselineDetails { tasks: file.task_names(), settings, requests, values, workflow, ..BaselineDetails::default() }
     }
 
     /// Returns the value at a path, unless it was not set or only its fingerprint was kept.
@@ -88,19 +91,6 @@ impl BaselineDetails {
         values
     }
 
-    /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
-    pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
-        if self.values.is_empty() {
-            return Vec::new();
-        }
-
-        // Values from profile files are compared only if both baselines are new enough to hold them.
-        let knows_files = self.contract.is_some() && now.contract.is_some();
-        let [old, new] =
-            [self, now].map(|details| if knows_files { details.all_values() } else { details.values.clone() });
-        changed_paths(&old, &new).into_iter().map(|path| describe_change(path, old.get(path), new.get(path))).collect()
-    }
-
     /// Returns the changes to tolerances and assertions. The list is empty if the baseline is too old to hold them.
     pub fn term_changes(&self, now: &BaselineDetails) -> Vec<TermChange> {
         match (&self.contract, &now.contract) {
@@ -109,11 +99,14 @@ impl BaselineDetails {
         }
     }
 
-    /// Returns the [changed settings](Self::changed_settings) that are prices, and are set both before and now.
-    pub fn changed_prices(&self, now: &BaselineDetails) -> Vec<String> {
-        let mut changes = self.changed_settings(now);
-        changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
-        changes
+    /// Returns false if the stored workflow lists its roles in another order than `file`.
+    pub(super) fn has_same_order(&self, file: &ScenarioFile) -> bool {
+        self.roles_in_order().is_none_or(|roles| roles == roles_in(file.root()))
+    }
+
+    /// Returns the roles of the stored workflow, if there is one.
+    pub(super) fn roles_in_order(&self) -> Option<Vec<String>> {
+        Some(roles_in(&parse_yaml(self.workflow.as_ref()?)?))
     }
 }
 
@@ -129,6 +122,23 @@ pub(super) fn leaves_of(file: &ScenarioFile) -> Vec<(String, &Node)> {
         add_leaves(key.name.clone(), node, &mut leaves);
     }
     leaves
+}
+
+/// Returns the settings that affect the runs of a scenario.
+pub(super) fn document_of(file: &ScenarioFile) -> Node {
+    let entries = file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str()));
+    Node::new(NodeKind::Map(entries.cloned().collect()))
+}
+
+pub(super) fn parse_yaml(yaml: &str) -> Option<Node> {
+    let (_, node) = ScenarioFile::setting("workload", yaml).ok()?;
+    Some(node)
+}
+
+/// Lists the roles under a node in the order of the file.
+pub(super) fn roles_in(node: &Node) -> Vec<String> {
+    let inner = node.items().iter().chain(node.entries().iter().map(|(_, value)| value));
+    node.key("role").map(Node::to_string).into_iter().chain(inner.flat_map(roles_in)).collect()
 }
 
 /// Returns a value as text, or its fingerprint if it is long.

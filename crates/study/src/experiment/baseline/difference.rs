@@ -8,6 +8,8 @@ pub use crate::compat::paths::experiment_baseline_difference::*;
 
 /// The degrees of freedom of a difference without any error, where they have no effect.
 const PLACEHOLDER_DF: f64 = 1.0;
+/// An exact difference of at most this size is a rounding error.
+const ROUNDING: f64 = 1e-9;
 /// Values of a figure by replication; `None` where the run did not complete.
 pub type Values = [Option<f64>];
 
@@ -74,6 +76,35 @@ impl Difference {
             return if beyond > 0.0 { 0.0 } else { 1.0 };
         }
         t_upper(beyond / self.error, self.df)
+    }
+
+    /// Returns the difference of two values that have no sampling error.
+    pub(super) fn exact(recorded: f64, now: f64, scale: Scale) -> Difference {
+        let estimate = match scale {
+            Scale::Relative if recorded == 0.0 => {
+                return Difference::from_zero_mean(now, PLACEHOLDER_DF, DifferenceMethod::Paired);
+            }
+            Scale::Relative => now / recorded - 1.0,
+            Scale::Absolute => now - recorded,
+        };
+        let estimate = if estimate.abs() <= ROUNDING { 0.0 } else { estimate };
+        Difference::new(estimate, 0.0, PLACEHOLDER_DF, DifferenceMethod::Paired)
+    }
+
+    /// Returns the relative difference of a recorded and a present value, with the error of the delete-a-group
+    /// jackknife. `partial` has both values for each batch of paired runs, computed without that batch.
+    pub(super) fn by_jackknife([recorded, now]: [f64; 2], partial: &[[f64; 2]]) -> Difference {
+        let whole = Difference::exact(recorded, now, Scale::Relative);
+        if recorded == 0.0 {
+            return whole;
+        }
+
+        // This is the error of the ratio to first order, which stays finite if a partial value is 0.
+        let ratio = now / recorded;
+        let residuals: Welford = partial.iter().map(|[before, after]| (after - ratio * before) / recorded).collect();
+        let df = (partial.len() - 1) as f64;
+        let variance = residuals.variance() * df * df / partial.len() as f64;
+        Difference::new(whole.estimate, variance, df, DifferenceMethod::Paired)
     }
 
     fn new(estimate: f64, variance: f64, df: f64, method: DifferenceMethod) -> Difference {

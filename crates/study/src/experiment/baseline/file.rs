@@ -88,6 +88,9 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
     if !details.built_in.is_empty() {
         fields.push(format!("\"built_in\": {}", json!(details.built_in)));
     }
+    if let Some(workflow) = &details.workflow {
+        fields.push(format!("\"workflow\": {}", text(workflow)));
+    }
     if !details.requests.is_empty() {
         fields.push(format!("\"settings\": {}", text(&details.settings)));
         fields.push(list_field("requests", details.requests.iter().map(|request| json!(request))));

@@ -8,6 +8,9 @@
 //!    all points and figures (Benjamini and Hochberg).
 //!
 //! The remaining points get more replications up to a limit, and are then *inconclusive*. This module does no file I/O.
+//!
+//! An edited handwritten workflow is never identical. Its recorded version is restored (`earlier`), and both versions are
+//! simulated (`versions`).
 
 mod alignment;
 mod best_team;
@@ -16,6 +19,7 @@ pub mod contract;
 pub mod curve;
 mod details;
 pub mod difference;
+mod earlier;
 pub mod file;
 pub mod grid;
 pub mod identity;
@@ -27,18 +31,23 @@ mod recorded;
 mod recording;
 #[doc(hidden)]
 pub mod requests;
+mod setting_edits;
 mod settings_text;
 mod successors;
 mod terms;
 #[doc(hidden)]
 pub mod traffic;
 pub mod values;
+mod versions;
+mod workflow_edit;
 
 #[doc(hidden)]
 pub use alignment::{Alignment, SweepEdits};
 #[doc(hidden)]
 pub use best_team::BestTeam;
 pub use check::{Checked, Settings, check, review};
+#[doc(hidden)]
+pub use check::{EditDoubt, check_edit};
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
 #[doc(hidden)]
@@ -55,6 +64,8 @@ pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, Recor
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
+#[doc(hidden)]
+pub use workflow_edit::WorkflowEdit;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline::*;

@@ -8,6 +8,7 @@ use crate::engine::SortedMap;
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::difference::Difference;
+use crate::experiment::requests::RequestFigure;
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 
@@ -23,6 +24,7 @@ pub const WAITING_TIMES: [&str; 2] = ["response_s", "request_p95_s"];
 /// The two `WAITING_TIMES`, by name.
 const RESPONSE_TIME: &str = WAITING_TIMES[0];
 const REQUEST_P95_TIME: &str = WAITING_TIMES[1];
+const REQUEST_SUCCESS: &str = RequestFigure::Success.name();
 
 /// A smaller tolerance counts as this one in a division.
 const MIN_TOLERANCE: f64 = 1e-6;
@@ -108,13 +110,18 @@ impl Held {
 
     /// Returns true if more of the figure is better.
     pub fn more_is_better(&self) -> bool {
-        matches!(self.metric, "quality" | COMPLETED)
+        matches!(self.metric, "quality" | COMPLETED | REQUEST_SUCCESS)
     }
 
     /// Returns true for a fraction, whose differences are absolute.
     #[doc(hidden)]
     pub fn is_fraction(&self) -> bool {
-        matches!(self.metric, COMPLETED | FAILED_REQUESTS)
+        matches!(self.metric, COMPLETED | FAILED_REQUESTS | REQUEST_SUCCESS)
+    }
+
+    /// Returns true for a metric that grows with the number of requests or tasks that arrive in a run.
+    pub(super) fn is_total(metric: &str) -> bool {
+        matches!(metric, "cost" | "llm_calls" | "input_tokens" | "output_tokens")
     }
 }
 

@@ -3,15 +3,13 @@
 
 use crate::experiment::baseline::details::{BaselineDetails, Values};
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::outcome::WAITING_TIMES;
+use crate::experiment::baseline::outcome::{Held, WAITING_TIMES};
 use crate::experiment::baseline::recorded::RecordedBaseline;
 
 const COUNTS: [&str; 2] = ["workload.requests.count", "workload.stream.tasks"];
 /// The default of `workload.requests.count`. A stream has no default.
 const DEFAULT_REQUESTS: &str = "100";
 const INTERVALS: [&str; 2] = ["workload.requests.interarrival", "workload.stream.interarrival"];
-/// The figures that grow with the number of arrivals.
-const TOTALS: [&str; 4] = ["cost", "llm_calls", "input_tokens", "output_tokens"];
 
 /// Returns the part of a baseline that can be compared under the arrivals of `now`, and a note that says so. Returns
 /// `None` if the arrivals are as recorded.
@@ -30,7 +28,7 @@ pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Opt
     recorded.curves.clear();
     for point in &mut recorded.points {
         point.columns.retain(|column| column.metric != "makespan_s");
-        for column in point.columns.iter_mut().filter(|column| TOTALS.contains(&column.metric.as_str())) {
+        for column in point.columns.iter_mut().filter(|column| Held::is_total(&column.metric)) {
             column.mean *= factor;
             column.sd *= factor;
             column.range = (factor * column.range.0, factor * column.range.1);

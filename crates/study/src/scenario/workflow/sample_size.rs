@@ -27,9 +27,14 @@ pub(crate) struct SampleSize {
 impl SampleSize {
     /// Returns the size for one of the `points` of a sweep, or `None` if the workflow is not handwritten.
     pub(crate) fn new(script: &Script, points: usize) -> Option<SampleSize> {
+        let rarest_chance = rarest_step(script.expected()?).map_or(1.0, |step| step.chance);
+        SampleSize::for_chance(script, rarest_chance, points)
+    }
+
+    /// Like [`SampleSize::new`], if the rarest step that matters has this chance.
+    pub(crate) fn for_chance(script: &Script, rarest_chance: f64, points: usize) -> Option<SampleSize> {
         let expected = script.expected()?;
         let requests_per_run = script.requests.len() as f64;
-        let rarest_chance = rarest_step(expected).map_or(1.0, |step| step.chance);
         let requests = FEWEST_REQUESTS.max(WANTED_DRAWS / rarest_chance).round();
 
         // The end of a request is a step too.
@@ -65,10 +70,14 @@ pub struct RareStep {
 impl RareStep {
     /// Returns the rarest step that matters, if `runs` runs draw it too rarely.
     pub fn among(script: &Script, runs: u64) -> Option<RareStep> {
-        let step = rarest_step(script.expected()?).filter(|step| step.chance < 1.0)?;
+        RareStep::of(script, rarest_step(script.expected()?)?, runs)
+    }
+
+    /// Returns a step of the script, if `runs` runs draw it too rarely.
+    pub(crate) fn of(script: &Script, step: &ExpectedStep, runs: u64) -> Option<RareStep> {
         let draws = step.chance * script.requests.len() as f64 * runs as f64;
-        let wanted_runs = SampleSize::new(script, 1)?.wanted;
-        (draws < FEWEST_DRAWS).then(|| RareStep { role: step.role.clone(), draws, wanted_runs })
+        let wanted_runs = SampleSize::for_chance(script, step.chance, 1)?.wanted;
+        (step.chance < 1.0 && draws < FEWEST_DRAWS).then(|| RareStep { role: step.role.clone(), draws, wanted_runs })
     }
 }
 

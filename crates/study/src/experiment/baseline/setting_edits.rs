@@ -1,0 +1,145 @@
+//! Describes the edits of a scenario since its baseline.
+//!
+//! In a handwritten workflow, the path of a value contains the positions of the groups around it, so one inserted step changes the paths of many
+//! values. Steps are therefore matched by their roles, and groups by the roles within them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::experiment::baseline::details::{
+    BaselineDetails, NOT_SET, Values, changed_paths, describe_change, is_within,
+};
+use crate::problem::one_line;
+
+const WORKFLOW: &str = "workload.workflow";
+
+impl BaselineDetails {
+    /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
+    pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
+        if self.values.is_empty() {
+            return Vec::new();
+        }
+
+        // Values from profile files are compared only if both baselines are new enough to hold them.
+        let knows_files = self.contract.is_some() && now.contract.is_some();
+        let [old, new] =
+            [self, now].map(|details| if knows_files { details.all_values() } else { details.values.clone() });
+        let (step_paths, other_paths): (Vec<_>, Vec<_>) =
+            changed_paths(&old, &new).into_iter().partition(|path| is_in_step(path));
+        let mut edits: Vec<String> =
+            other_paths.into_iter().map(|path| describe_change(path, old.get(path), new.get(path))).collect();
+
+        let step_edits = describe_steps(&old, &new);
+        let has_other_order = self.roles_in_order().zip(now.roles_in_order()).is_some_and(|(old, new)| old != new);
+        if step_edits.is_empty() && (has_other_order || !step_paths.is_empty()) {
+            edits.push(format!("{WORKFLOW}: the order of the steps changed"));
+        }
+        edits.extend(step_edits);
+        edits
+    }
+
+    /// Returns the [changed settings](Self::changed_settings) that are prices, and are set both before and now.
+    pub fn changed_prices(&self, now: &BaselineDetails) -> Vec<String> {
+        let mut changes = self.changed_settings(now);
+        changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
+        changes
+    }
+}
+
+/// Returns true for the path of a value within a listed step or group.
+fn is_in_step(path: &str) -> bool {
+    path.strip_prefix(WORKFLOW).is_some_and(|rest| rest.starts_with('['))
+}
+
+/// A step, or a group that has settings of its own.
+struct Part<'a> {
+    path: &'a str,
+    role: Option<&'a str>,
+    /// The values apart from the role, by their paths within the part.
+    settings: Values,
+    /// The roles in the part, at any depth.
+    roles: BTreeSet<&'a str>,
+}
+
+impl Part<'_> {
+    /// Returns the kinds of the groups around the part, outermost first.
+    fn nesting(&self) -> Vec<&str> {
+        self.path.split("].").skip(1).filter_map(|level| level.split('[').next()).collect()
+    }
+
+    fn name(&self) -> String {
+        match self.role {
+            Some(role) => format!("step {role}"),
+            None => format!("the group of {}", self.roles.iter().copied().collect::<Vec<_>>().join(", ")),
+        }
+    }
+}
+
+/// The tests for a matching part, from the surest to the least sure.
+const MATCHES: [fn(&Part<'_>, &Part<'_>) -> bool; 5] = [
+    |a, b| a.role == b.role && a.roles == b.roles && a.settings == b.settings,
+    |a, b| a.role == b.role && a.roles == b.roles,
+    |a, b| a.role == b.role && !a.roles.is_disjoint(&b.roles),
+    // These two find a renamed step, and the group around it.
+    |a, b| a.role.is_some() == b.role.is_some() && a.settings == b.settings,
+    |a, b| a.role.is_none() && b.role.is_none() && a.path == b.path,
+];
+
+/// Describes how the steps in `new` differ from those in `old`.
+fn describe_steps(old: &Values, new: &Values) -> Vec<String> {
+    let mut unmatched = parts(old);
+    let present = parts(new);
+    let mut partners: Vec<Option<Part<'_>>> = present.iter().map(|_| None).collect();
+    for is_match in MATCHES {
+        for (part, partner) in present.iter().zip(&mut partners).filter(|(_, partner)| partner.is_none()) {
+            *partner = unmatched.iter().position(|former| is_match(former, part)).map(|index| unmatched.remove(index));
+        }
+    }
+
+    let mut edits = Vec::new();
+    for (part, partner) in present.iter().zip(&partners) {
+        match partner {
+            Some(former) => edits.extend(differences(former, part)),
+            None => edits.push(format!("{WORKFLOW}: {} added", part.name())),
+        }
+    }
+    edits.extend(unmatched.iter().map(|part| format!("{WORKFLOW}: {} removed", part.name())));
+
+    edits.iter().map(|edit| one_line(edit).into_owned()).collect()
+}
+
+fn differences(former: &Part<'_>, part: &Part<'_>) -> Vec<String> {
+    let mut edits = Vec::new();
+    if former.role != part.role {
+        edits.push(format!("{WORKFLOW}: {} renamed to {}", former.name(), part.role.unwrap_or_default()));
+    }
+    if part.role.is_some() && former.nesting() != part.nesting() {
+        edits.push(format!("{WORKFLOW}: {} moved to another group", part.name()));
+    }
+    for key in changed_paths(&former.settings, &part.settings) {
+        edits.push(describe_change(&format!("{}.{key}", part.path), former.settings.get(key), part.settings.get(key)));
+    }
+    edits
+}
+
+fn parts(values: &Values) -> Vec<Part<'_>> {
+    let mut by_path: BTreeMap<&str, Part<'_>> = BTreeMap::new();
+    for (path, value) in values.iter().filter(|(path, _)| is_in_step(path)) {
+        let Some(end) = path.rfind("].") else { continue };
+        let key = &path[end + "].".len()..];
+        let path = &path[..=end];
+        let part =
+            by_path.entry(path).or_insert(Part { path, role: None, settings: Values::new(), roles: BTreeSet::new() });
+        if key == "role" {
+            part.role = Some(value);
+        } else {
+            part.settings.insert(key.to_owned(), value.clone());
+        }
+    }
+
+    let roles: Vec<(&str, &str)> = by_path.values().filter_map(|part| Some((part.path, part.role?))).collect();
+    let mut parts: Vec<Part<'_>> = by_path.into_values().collect();
+    for part in &mut parts {
+        part.roles = roles.iter().filter(|(path, _)| is_within(path, part.path)).map(|&(_, role)| role).collect();
+    }
+    parts
+}

@@ -1,0 +1,264 @@
+//! Judges an edit of a handwritten workflow at one point, by simulating both versions on the same random numbers.
+//!
+//! The few runs in a baseline would miss a rare step, and give no percentile of single requests. Here, all runs are
+//! paired, a figure that follows from the probabilities is not sampled, and the rarest step that matters in either
+//! version sets the number of runs.
+
+use crate::experiment::Replications;
+use crate::experiment::baseline::difference::{Difference, Scale, difference};
+use crate::experiment::baseline::outcome::{
+    COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, figure_of,
+};
+use crate::experiment::replication::runner;
+use crate::experiment::requests::{BATCHES, RequestFigure, exact, needed_runs};
+use crate::record::Ending;
+use crate::scaling::Welford;
+use crate::scenario::{RareStep, SampleSize};
+use crate::simulation::Scenario;
+use crate::workload::{ExpectedStep, Script};
+
+/// By default, an undecided point gets at most this many times the runs that its rarest step needs.
+const MAX_RUNS_FACTOR: u64 = 8;
+/// No further runs are made for a figure whose p-value is below this. It is well below the level of the final test,
+/// because the runs are inspected several times.
+const DECISIVE_P_VALUE: f64 = 0.005;
+/// An edited step must be drawn often enough if it changes a figure by this share of the figure's tolerance.
+const NOTABLE_SHARE_OF_TOLERANCE: f64 = 0.25;
+
+/// The recorded and the present version of a point, and their runs so far.
+pub(super) struct Versions {
+    scenarios: [Scenario; 2],
+    samples: [Replications; 2],
+}
+
+/// The result of comparing two versions.
+pub(super) struct Judged {
+    /// A difference beyond its tolerance is still inconclusive, because all points of a check are tested together.
+    pub(super) metrics: Vec<MetricOutcome>,
+    pub(super) runs: u64,
+    /// An edited step that the runs drew too rarely for a pass.
+    pub(super) rare_step: Option<RareStep>,
+}
+
+impl Versions {
+    /// Takes the recorded and the present scenario, whose random numbers must be aligned.
+    pub(super) fn new(scenarios: [Scenario; 2]) -> Versions {
+        Versions { scenarios, samples: Default::default() }
+    }
+
+    /// Compares the `held` figures and those of a request. `fewest_runs` suffice if exact figures decide, and
+    /// `max_runs` is the user's limit.
+    pub(super) fn judge(
+        mut self,
+        held: &[Held],
+        fewest_runs: u64,
+        max_runs: Option<u64>,
+        done: &(dyn Fn(u64) + Sync),
+    ) -> Judged {
+        let held = self.with_request_figures(held);
+        let within_limit = |runs: u64| runs.min(max_runs.unwrap_or(u64::MAX)).max(fewest_runs);
+        self.run_to(fewest_runs, done);
+        let mut metrics = self.compare(&held);
+        if metrics.iter().any(|metric| self.exact_values(metric.held.metric).is_some() && is_clearly_worse(metric)) {
+            return Judged { metrics, runs: fewest_runs, rare_step: None };
+        }
+
+        let edited_step = self.rarest_edited_step(&metrics).map(|(script, step)| (script.clone(), step.clone()));
+        let for_edit = edited_step.as_ref().and_then(|(script, step)| SampleSize::for_chance(script, step.chance, 1));
+        let for_versions = self.scenarios.iter().filter_map(needed_runs);
+        let mut needed = for_versions.chain(for_edit.map(SampleSize::runs)).fold(fewest_runs, u64::max);
+        // The user's limit replaces the default limit on the steps of a point.
+        let rare_step_in = |runs| edited_step.as_ref().and_then(|(script, step)| RareStep::of(script, step, runs));
+        if max_runs.is_some()
+            && let Some(step) = rare_step_in(needed)
+        {
+            needed = step.wanted_runs;
+        }
+
+        let limit = within_limit(max_runs.unwrap_or(MAX_RUNS_FACTOR * needed));
+        let mut runs = within_limit(needed);
+        loop {
+            self.run_to(runs, done);
+            metrics = self.compare(&held);
+            if runs >= limit || metrics.iter().any(is_clearly_worse) || metrics.iter().all(is_decided) {
+                break;
+            }
+            runs = (2 * runs).min(limit);
+        }
+
+        Judged { metrics, runs, rare_step: rare_step_in(runs) }
+    }
+
+    fn run_to(&mut self, runs: u64, done: &(dyn Fn(u64) + Sync)) {
+        let made = self.samples[0].endings.len() as u64;
+        if runs > made {
+            let more = runner::more(&self.scenarios.each_ref(), made..runs, done);
+            for (sample, more) in self.samples.iter_mut().zip(more) {
+                sample.append(more);
+            }
+        }
+    }
+
+    /// Returns the number of requests in a run of each version.
+    fn requests(&self) -> [f64; 2] {
+        self.scenarios
+            .each_ref()
+            .map(|scenario| scenario.graph.script().map_or(1, |script| script.requests.len()) as f64)
+    }
+
+    fn has_load(&self) -> bool {
+        self.requests().iter().any(|&requests| requests > 1.0)
+    }
+
+    /// Adds the mean, the p95 and the success of a request to the held figures. Each takes the tolerance of the held
+    /// figures that it resembles.
+    fn with_request_figures(&self, held: &[Held]) -> Vec<Held> {
+        let widest_tolerance = |metrics: &[&str]| {
+            let tolerances = held.iter().filter(|held| metrics.contains(&held.metric)).map(|held| held.tolerance);
+            tolerances.reduce(f64::max).unwrap_or(DEFAULT_TOLERANCE)
+        };
+        let [mean, p95, success] =
+            [RequestFigure::Mean, RequestFigure::P95, RequestFigure::Success].map(RequestFigure::name);
+
+        let mut all = held.to_vec();
+        // The time of a single request is the makespan.
+        if self.has_load() {
+            all.push(Held { metric: mean, tolerance: widest_tolerance(&["makespan_s", p95]) });
+        }
+        if held.iter().all(|held| held.metric != p95) {
+            all.push(Held { metric: p95, tolerance: widest_tolerance(&["makespan_s"]) });
+        }
+        all.push(Held { metric: success, tolerance: widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]) });
+        all
+    }
+
+    fn compare(&self, held: &[Held]) -> Vec<MetricOutcome> {
+        held.iter().map(|&held| self.compare_figure(held)).collect()
+    }
+
+    fn compare_figure(&self, held: Held) -> MetricOutcome {
+        let scale = if held.is_fraction() { Scale::Absolute } else { Scale::Relative };
+        let ([recorded, now], difference) = if let Some([recorded, now]) = self.exact_values(held.metric) {
+            ([Some(recorded), Some(now)], Some(Difference::exact(recorded, now, scale)))
+        } else if let Some(share) = RequestFigure::named(held.metric).and_then(RequestFigure::share) {
+            self.compare_percentile(share)
+        } else {
+            let [recorded, now] = [0, 1].map(|version| self.values(version, held.metric));
+            ([mean(&recorded), mean(&now)], difference(&recorded, &now, true, scale))
+        };
+
+        // If no run completes in either version, nothing has changed. Completion is checked as a separate figure.
+        let is_equivalent =
+            difference.map_or(recorded.is_none() && now.is_none(), |found| found.is_within(held.tolerance));
+        let verdict = if is_equivalent { CheckVerdict::Equivalent } else { CheckVerdict::Inconclusive };
+        MetricOutcome { held, recorded, now, difference, verdict }
+    }
+
+    /// Returns the values of a metric in both versions, if both follow from the probabilities.
+    fn exact_values(&self, metric: &str) -> Option<[f64; 2]> {
+        // Totals refer to the present number of requests.
+        let [_, requests] = self.requests();
+        let (figure, factor) = match metric {
+            "makespan_s" if !self.has_load() => (RequestFigure::Mean, 1.0),
+            "cost" => (RequestFigure::Cost, requests),
+            "llm_calls" => (RequestFigure::Calls, requests),
+            _ => (RequestFigure::named(metric)?, 1.0),
+        };
+        let value_of = |version: usize| {
+            // The probabilities do not apply if a limit has cut off some runs.
+            let estimate = self.samples[version].request_figure(figure)?;
+            exact(&self.scenarios[version], figure).filter(|_| estimate.is_exact())
+        };
+        Some([factor * value_of(0)?, factor * value_of(1)?])
+    }
+
+    /// Returns the value of a metric in each run of a version; `None` where the run gives none.
+    fn values(&self, version: usize, metric: &str) -> Vec<Option<f64>> {
+        let sample = &self.samples[version];
+        if metric == COMPLETED {
+            return sample.endings.iter().map(|&ending| Some(f64::from(ending == Ending::Completed))).collect();
+        }
+
+        let values = figure_of(sample, &self.scenarios[version], metric).into_iter();
+        if metric == RequestFigure::Success.name() {
+            // A single request that fails leaves its run incomplete.
+            return values.map(|value| Some(value.unwrap_or(0.0))).collect();
+        }
+        let requests = self.requests();
+        let factor = if Held::is_total(metric) { requests[1] / requests[version] } else { 1.0 };
+        values.map(|value| value.map(|value| factor * value)).collect()
+    }
+
+    /// Returns a percentile of all requests in both versions, and its relative difference.
+    fn compare_percentile(&self, share: f64) -> ([Option<f64>; 2], Option<Difference>) {
+        let requests = self.samples.each_ref().map(Replications::requests);
+        let values = requests.map(|requests| requests.percentile(share).map(|estimate| estimate.value));
+        let [Some(recorded), Some(now)] = values else { return (values, None) };
+
+        // The requests of a run depend on each other, so whole batches of runs are left out in turn.
+        let batches = BATCHES.min(self.samples[0].endings.len());
+        let without_batch = |batch| {
+            let [recorded, now] = requests.map(|requests| requests.percentile_without(batch, share));
+            Some([recorded?, now?])
+        };
+        let partial_values: Option<Vec<[f64; 2]>> = (0..batches).map(without_batch).collect();
+        (values, partial_values.map(|partial_values| Difference::by_jackknife([recorded, now], &partial_values)))
+    }
+
+    /// Returns the rarest step whose edit can move a sampled figure notably, with the script that has the step.
+    fn rarest_edited_step(&self, metrics: &[MetricOutcome]) -> Option<(&Script, &ExpectedStep)> {
+        let [Some(recorded), Some(now)] = self.scenarios.each_ref().map(|scenario| scenario.graph.script()) else {
+            return None;
+        };
+        let [_, requests] = self.requests();
+
+        let mut edited = Vec::new();
+        for metric in metrics.iter().filter(|metric| self.exact_values(metric.held.metric).is_none()) {
+            let Some(part) = step_part(metric.held.metric, self.has_load()) else { continue };
+            let divisor = if Held::is_total(metric.held.metric) { requests } else { 1.0 };
+            let notable = NOTABLE_SHARE_OF_TOLERANCE * metric.held.tolerance * metric.recorded.unwrap_or(0.0) / divisor;
+
+            for (script, other) in [(recorded, now), (now, recorded)] {
+                let others = steps_of(other);
+                // A step without a counterpart is compared with doing nothing.
+                let is_edited = |step: &&ExpectedStep| {
+                    let same_role = others.iter().filter(|other| other.role == step.role).map(part);
+                    same_role.chain([0.0]).all(|other| (part(step) - other).abs() > notable)
+                };
+                edited.extend(steps_of(script).iter().filter(is_edited).map(|step| (script, step)));
+            }
+        }
+        edited.into_iter().min_by(|(_, a), (_, b)| a.chance.total_cmp(&b.chance))
+    }
+}
+
+fn steps_of(script: &Script) -> &[ExpectedStep] {
+    script.expected().map_or(&[], |expected| &expected.steps)
+}
+
+/// Returns the function for a step's contribution to a metric, per request, if the metric is a sum over steps.
+fn step_part(metric: &str, has_load: bool) -> Option<fn(&ExpectedStep) -> f64> {
+    let mean_time = if has_load { RequestFigure::Mean.name() } else { "makespan_s" };
+    match metric {
+        "cost" => Some(|step| step.cost),
+        "input_tokens" => Some(|step| step.input),
+        "output_tokens" => Some(|step| step.output),
+        _ if metric == mean_time => Some(|step| step.seconds),
+        _ => None,
+    }
+}
+
+fn mean(values: &[Option<f64>]) -> Option<f64> {
+    let moments: Welford = values.iter().flatten().copied().collect();
+    (moments.n() > 0).then(|| moments.mean())
+}
+
+fn is_decided(metric: &MetricOutcome) -> bool {
+    metric.verdict == CheckVerdict::Equivalent
+        || metric.difference.is_some_and(|difference| difference.p_outside(metric.held.tolerance) < DECISIVE_P_VALUE)
+}
+
+fn is_clearly_worse(metric: &MetricOutcome) -> bool {
+    let has_worsened = metric.difference.is_some_and(|found| (found.estimate > 0.0) != metric.held.more_is_better());
+    metric.verdict != CheckVerdict::Equivalent && has_worsened && is_decided(metric)
+}
