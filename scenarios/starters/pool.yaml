@@ -7,8 +7,9 @@ workload:
     - { role: fetch, time: "lognormal(mean=2s, cv=0.5)", returns: 2000 }
     - { role: answer, time: "lognormal(mean=9s, cv=0.4)", input: 1000, output: 400 }
   requests:
-    count: 2000
+    count: 500
     interarrival: exponential(mean=2s)      # 30 requests a minute, at random
     slots: 10                 # workers; each holds a request from its first step to its last
 prices: { input: 3, output: 15 }            # dollars per million tokens
+replications: 20
 sweep: { requests.slots: [6, 8, 9, 10, 11, 12, 16] }

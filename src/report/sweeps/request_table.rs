@@ -32,6 +32,8 @@ pub(crate) struct RequestRow {
     pub(crate) load: Option<Load>,
     /// The tightest resource as the subject of a sentence, such as `8 workers`.
     pub(crate) resource: String,
+    /// The same resource without its size, such as `pool of workers`. `None` for a stream, whose team is measured whole.
+    pub(crate) resource_kind: Option<String>,
     pub(crate) is_overloaded: bool,
 }
 
@@ -46,6 +48,7 @@ impl RequestRow {
             rate: None,
             load: None,
             resource: String::new(),
+            resource_kind: None,
             is_overloaded: false,
         }
     }
@@ -92,7 +95,8 @@ pub(crate) fn time_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
     columns
 }
 
-/// Returns the share of successful requests unless all succeed, the utilisation, and the capacity.
+/// Returns the share of successful requests unless all succeed, the utilisation, the capacity, and the
+/// tightest resource if that varies.
 pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
     let mut columns = Vec::new();
     if rows.iter().any(|row| row.success.is_some_and(|share| share < 1.0)) {
@@ -107,12 +111,17 @@ pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
         number::whole_percent,
     ));
     if common(rows, capacity_key).is_none() {
-        let mut capacity = sparse_column(("sustained", "capacity"), rows, |row| Some(row.load?.sustained), rate_number);
+        let mut capacity =
+            sparse_column(("sustained", "most a minute"), rows, |row| Some(row.load?.sustained), rate_number);
         // Where it is known, the utilisation tells the same in less room.
         if rows.iter().any(|row| row.rate.is_some()) {
             capacity.role = Spare(SpareColumn::Speedup);
         }
         columns.push(capacity);
+    }
+    if common(rows, |row| row.resource_kind.clone()).is_none() {
+        let kinds = rows.iter().map(|row| row.resource_kind.clone().map_or_else(Cell::default, Cell::text));
+        columns.push(FigureColumn::new("resource", "tightest", Spare(SpareColumn::Cost), kinds.collect()));
     }
     columns
 }
@@ -146,10 +155,10 @@ pub(crate) fn describe_load(rows: &[RequestRow], noun: &str) -> Option<String> {
     let first = rows.first()?;
     let rate = common(rows, |row| row.rate.map(rate_number));
     let Some(load) = first.load.filter(|_| common(rows, capacity_key).is_some()) else {
-        let has_capacities = rows.iter().any(|row| row.load.is_some());
-        let meaning =
-            if has_capacities { " The capacity is the most that the tightest resource can serve." } else { "" };
-        return rate.map(|rate| format!("The load is {} a minute.{meaning}", plural(rate, noun)));
+        let rate = rate.map(|rate| format!("The load is {} a minute.", plural(rate, noun)));
+        let kind =
+            common(rows, |row| row.resource_kind.clone()).map(|kind| format!("The tightest resource is the {kind}."));
+        return [rate, kind].into_iter().flatten().reduce(|rate, kind| format!("{rate} {kind}"));
     };
 
     let capacity = format!("{} can serve at most {}", first.resource, per_minute(load.sustained, noun));

@@ -118,6 +118,12 @@ fn errors_make_the_figures_sampled() {
 }
 
 #[test]
+fn an_error_rate_in_the_file_changes_the_default_profile() {
+    let in_file = rows(&format!("{TREE}team: {{ profile: {{ error_rate: 0.1 }} }}"), "-r 50");
+    assert_eq!(in_file, rows(TREE, "-r 50 --set team.profile.error_rate=0.1"));
+}
+
+#[test]
 fn a_workflow_and_a_stream_match_the_theory_of_a_queue() {
     let theory = [("mean", 2.0), ("p50", 2.0 * 2_f64.ln()), ("p95", 2.0 * 20_f64.ln()), ("p99", 2.0 * 100_f64.ln())];
     for scenario in [QUEUE, STREAM] {

@@ -106,7 +106,10 @@ impl SerialShare {
         let mut graph = Arc::clone(&scenario.graph);
         // Without a source of graphs, the loop measures the scenario's own graph once.
         let source = if replications > 0 { spec.graphs } else { None };
-        let graph_count = if source.is_some() { replications.min(PLANNED) } else { 1 };
+        // Under load, one graph already averages over many requests.
+        let requests_per_graph = graph.script().map_or(1, |script| script.requests.len().max(1));
+        let most_graphs = PLANNED.div_ceil(requests_per_graph as u64);
+        let graph_count = if source.is_some() { replications.min(most_graphs) } else { 1 };
 
         let mut serial = 0.0;
         let mut work = 0.0;

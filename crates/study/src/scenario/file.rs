@@ -869,7 +869,7 @@ impl ScenarioFile {
 
         let resolved = self.resolve(settings)?;
         let has_own_workload = resolved.root.is_some();
-        let tasks = if has_own_workload { resolved.parts.tasks() } else { 0 };
+        let tasks = if has_own_workload { resolved.graph_weight() } else { 0 };
 
         // Changes to the steps of a workflow are mostly tried once each, so few of them are kept.
         let changes_steps = settings.iter().any(|(path, _)| path.starts_with("roles.") || path.starts_with("tools."));
@@ -910,7 +910,7 @@ impl ScenarioFile {
         let root = has_own_workload.then(|| expanded.into_owned());
         let resolved = Arc::new(ResolvedSettings { parts, root });
         if can_share_graph && earlier_point.is_none() {
-            self.workloads.keep(workload_key, Arc::clone(&resolved), resolved.parts.tasks());
+            self.workloads.keep(workload_key, Arc::clone(&resolved), resolved.graph_weight());
         }
         Ok(resolved)
     }
@@ -1041,6 +1041,13 @@ pub fn given_by(argument: &str, path: Option<&str>, mut errors: Problems) -> Pro
 pub fn about(built_in: &BuiltIn) -> String {
     let tree = read::read(built_in.path, built_in.text.as_bytes());
     tree.ok().and_then(|root| Some(root.key("about")?.text()?.trim().to_owned())).unwrap_or_default()
+}
+
+impl ResolvedSettings {
+    /// Returns the weight of the graph in a [`Memo`]. A step of a workflow takes about twice the memory of a task.
+    fn graph_weight(&self) -> usize {
+        if self.parts.workflow().is_some() { 2 * self.parts.tasks() } else { self.parts.tasks() }
+    }
 }
 
 fn is_workload_axis(axis: &Axis) -> bool {

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::engine::SortedMap;
 
-/// A cache is full when its entries weigh more than this. The unit is the memory of one task in a graph.
+/// A cache with several entries weighs at most about this much. The unit is the memory of one task in a graph.
 const MAX_WEIGHT: usize = 200_000;
 /// Weight of an entry without its graph.
 const ENTRY_WEIGHT: usize = 50;
@@ -41,7 +41,7 @@ impl<K: Ord, V: Clone> Memo<K, V> {
     /// Keeps a value whose graph weighs as much as `tasks` tasks.
     pub(super) fn keep(&self, key: K, value: V, tasks: usize) {
         let mut contents = self.contents.lock().unwrap_or_else(PoisonError::into_inner);
-        if contents.weight > MAX_WEIGHT {
+        if contents.weight + tasks > MAX_WEIGHT {
             contents.values.clear();
             contents.weight = 0;
         }

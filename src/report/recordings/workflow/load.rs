@@ -12,6 +12,7 @@ use crate::record::IncidentKind;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
 use crate::report::sweeps::request_table::{self, RequestRow, rate_number};
+use crate::report::wording::bill_check::bounded_cost;
 use crate::report::wording::conditions::capitalised;
 
 /// Failures raise an alarm if each of the best rows is overloaded, or has more than this share of failed requests.
@@ -52,6 +53,7 @@ fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) 
         rate: row.rate.filter(|rate| rate.is_finite()),
         load: tightest.and_then(|_| Load::on_tightest(&row.demands)),
         resource: tightest.map(|demand| capitalised(&name_resource(row, demand))).unwrap_or_default(),
+        resource_kind: tightest.map(|demand| bottleneck_name(&demand.bottleneck)),
         is_overloaded: row.is_overloaded(),
         ..requests
     }
@@ -89,7 +91,25 @@ pub(super) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
 
 /// States the load and the capacity, as far as all rows share them and the warning of an overload does not.
 pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
-    if are_all_beyond_capacity(answer) { None } else { request_table::describe_load(&request_rows(answer), "request") }
+    if are_all_beyond_capacity(answer) {
+        return None;
+    }
+
+    let rows = request_rows(answer);
+    let mut sentences = Vec::from_iter(request_table::describe_load(&rows, "request"));
+    // The advice on slots names no cost, and a column shows only what varies.
+    if !answer.slots.advice.is_empty() {
+        sentences.extend(describe_common_cost(answer));
+        sentences.extend(request_table::describe_success(&rows, "request"));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+fn describe_common_cost(answer: &WorkflowAnswer) -> Option<String> {
+    let stable_rows = answer.rows.iter().filter(|row| !row.is_overloaded());
+    let mut costs = stable_rows.map(|row| row.figures.cost.map(|cost| bounded_cost(cost, &answer.bill)));
+    let first = costs.next()??;
+    costs.all(|cost| cost.as_ref() == Some(&first)).then(|| format!("A request costs {first}."))
 }
 
 pub(super) fn are_all_beyond_capacity(answer: &WorkflowAnswer) -> bool {

@@ -21,7 +21,7 @@ pub(crate) struct FigureColumn {
 /// Decides when a column is shown.
 ///
 /// A column with the role `Kept`, `Spare` or `SingleAxis` appears only if its values differ between points, or if there
-/// is a single point. For `Kept`, a blank cell also counts as a difference.
+/// is a single point. For `Kept` and `Spare`, a blank cell also counts as a difference.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ColumnRole {
     /// The time by which points are judged. The marks of the points follow this column.
@@ -81,7 +81,7 @@ impl FigureColumn {
             ColumnRole::Main => true,
             ColumnRole::Law | ColumnRole::Measured => has_values,
             // A figure that only some points have tells those points apart from the others.
-            ColumnRole::Kept if has_blanks => has_values,
+            ColumnRole::Kept | ColumnRole::Spare(_) if has_blanks => has_values,
             _ => has_values && (is_single_point || self.constant().is_none()),
         }
     }

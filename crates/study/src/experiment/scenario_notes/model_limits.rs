@@ -19,11 +19,27 @@ const NOT_MODELLED: &str = "not-modelled";
 const TRIAL_RUNS: u64 = 2;
 /// Scenarios with more tasks than this get no trial runs.
 const MAX_TRIAL_TASKS: usize = 2_000;
+/// The points of a workflow with more steps in a run than this do not keep a graph each.
+const MAX_KEPT_STEPS: usize = 10_000;
+
+/// Builds the scenarios of the sampled points. Under a large load, the steps of the first stand for those of all.
+fn sampled_scenarios(question: &Question) -> Vec<Scenario> {
+    let mut scenarios: Vec<Scenario> = Vec::new();
+    for mut scenario in question.sample().iter().filter_map(|point| scenario_at(&question.file, point)) {
+        let is_large_load = scenario.graph.script().is_some() && scenario.graph.len() > MAX_KEPT_STEPS;
+        if is_large_load && let Some(first) = scenarios.first() {
+            scenario.graph.clone_from(&first.graph);
+            scenario.graphs.clone_from(&first.graphs);
+        }
+        scenarios.push(scenario);
+    }
+    scenarios
+}
 
 /// Returns the notes on the sampled points of a question. Most follow from the settings, and a few need trial runs.
 pub(super) fn notes(question: &Question) -> Vec<Note> {
     let file = &question.file;
-    let scenarios: Vec<Scenario> = question.sample().iter().filter_map(|point| scenario_at(file, point)).collect();
+    let scenarios = sampled_scenarios(question);
     let specs: Vec<Spec<'_>> = scenarios.iter().map(Spec::of).collect();
 
     let mut notes: Vec<Note> = unused_network_note(&specs).into_iter().collect();

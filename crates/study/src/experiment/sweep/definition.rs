@@ -210,15 +210,16 @@ impl<'a> Sweep<'a> {
     /// Returns a warning if some axis values lie outside the data from which a profile was learned: see
     /// [`extrapolation::outside`]. Values are checked one by one, not in combination.
     pub fn outside(&self) -> Option<String> {
-        extrapolation::outside(&self.sample_scenarios().iter().collect::<Vec<_>>(), None)
+        let is_learned = |scenario: &Scenario| scenario.team.iter().any(|agent| agent.profile.learned.is_some());
+        let scenarios: Vec<Scenario> = self.sample_scenarios().filter(is_learned).collect();
+        extrapolation::outside(&scenarios.iter().collect::<Vec<_>>(), None)
     }
 
     /// Returns the learned profile of the teams, or `None` if there is none, or if points differ in it.
     pub fn learned(&self) -> Option<Arc<Learned>> {
-        let sample_scenarios = self.sample_scenarios();
-        let mut profiles =
-            sample_scenarios.iter().flat_map(|scenario| &scenario.team).map(|agent| &agent.profile.learned);
-        let first = profiles.next()?.clone()?;
+        let agents = self.sample_scenarios().flat_map(|scenario| scenario.team);
+        let mut profiles = agents.map(|agent| agent.profile.learned.clone());
+        let first = profiles.next()??;
         profiles.all(|learned| learned.as_ref() == Some(&first)).then_some(first)
     }
 
@@ -231,8 +232,9 @@ impl<'a> Sweep<'a> {
         focus
     }
 
-    /// Returns a sample of the sweep's scenarios in which the [`checked_values`] of every axis occur.
-    pub(super) fn sample_scenarios(&self) -> Vec<Scenario> {
+    /// Returns a sample of the sweep's scenarios in which the [`checked_values`] of every axis occur. They are built
+    /// one at a time, because each may have a large graph of its own.
+    pub(super) fn sample_scenarios(&self) -> impl Iterator<Item = Scenario> {
         // Start from the first point, and vary one axis at a time.
         let first = if self.points() > 0 { self.point(0) } else { PointValues::new() };
         let mut points = vec![first.clone()];
@@ -246,7 +248,7 @@ impl<'a> Sweep<'a> {
                 }
             }
         }
-        points.iter().filter_map(|point| self.file.at(point).ok()).collect()
+        points.into_iter().filter_map(|point| self.file.at(&point).ok())
     }
 
     /// Returns the result without its rows.

@@ -32,7 +32,7 @@ impl QueueNames {
                 sweep.make(&sweep.point(number)).map(|scenario| resource_names(&scenario)).unwrap_or_default()
             })
         } else {
-            sweep.sample_scenarios().iter().map(resource_names).collect()
+            sweep.sample_scenarios().map(|scenario| resource_names(&scenario)).collect()
         };
 
         let mut queues = QueueNames::default();

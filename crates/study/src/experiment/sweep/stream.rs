@@ -35,10 +35,10 @@ use crate::spec::Spec;
 
 /// Greatest number of points of a block.
 const MAX_POINTS: usize = 2048;
-/// Greatest number of points of a block if they have requests, whose histograms take up to a megabyte each.
+/// Greatest number of points of a block per four threads if they have requests, whose histograms take up to a megabyte each.
 const MAX_POINTS_WITH_REQUESTS: usize = 64;
-/// The graphs of such a block have at most this many tasks, unless a thread would be idle.
-const MAX_TASKS_WITH_REQUESTS: usize = 50_000;
+/// The graphs of such a block have at most this many tasks per four threads, unless one point has more.
+const MAX_TASKS_WITH_REQUESTS: usize = 100_000;
 /// Memory limit of kept baselines, bytes.
 const BASELINE_BYTES: usize = 64 << 20;
 /// An adaptive point is expected to take this multiple of its first replications.
@@ -197,7 +197,8 @@ impl Sweep<'_> {
         let Some(scenario) = first.filter(|scenario| RequestSample::new(&Spec::of(scenario)).has_requests()) else {
             return MAX_POINTS;
         };
-        (MAX_TASKS_WITH_REQUESTS / scenario.graph.len()).min(MAX_POINTS_WITH_REQUESTS).max(runner::threads())
+        (MAX_TASKS_WITH_REQUESTS / scenario.graph.len()).clamp(1, MAX_POINTS_WITH_REQUESTS)
+            * runner::threads().div_ceil(4)
     }
 
     /// Returns the number of points that a budget of runs allows.

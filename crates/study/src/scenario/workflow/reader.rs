@@ -138,6 +138,13 @@ pub(in crate::scenario) fn add_defaults(root: &mut Node, runs: Option<&RecordedR
     for (path, text) in DEFAULTS {
         set_default(root, path, text);
     }
+    // A profile that states only some settings, such as an error rate, changes the default profile.
+    let is_partial_profile =
+        root.get("team.profile").is_some_and(|profile| !profile.entries().is_empty() && profile.key("base").is_none());
+    if is_partial_profile {
+        set_default(root, "team.profile.name", "recorded");
+        set_default(root, "team.profile.latency", "recorded");
+    }
 
     let Some(runs) = runs else { return };
     set_default(root, "team.agents", &runs.width().to_string());
