@@ -30,6 +30,13 @@ def test_recording_has_notes_and_survives_pickling(tmp_path):
     assert brooks.simulate(pickle.loads(pickled))["digest"] == brooks.simulate(loaded)["digest"]
 
 
+def test_real_run_warns_and_gives_its_recording():
+    with pytest.warns(brooks.BrooksWarning) as caught:
+        table = brooks.sweep(ROOT / "traces/decentralized.steps.jsonl", agents=[1, 3], reps=5)
+    assert {"reproduction", "unpredicted"} <= {warning.message.code for warning in caught}
+    assert list(table.to_pandas()["makespan_s.mean"]) == pytest.approx([33.817508] * 2)
+
+
 def test_forecast_takes_the_line_of_the_tasks():
     plan = "# Tasks\n\n- [ ] a\n- [ ] b\n- [ ] c\n\n# Notes\n\n1. Write x\n2. Write y\n"
     assert "2 open tasks" in brooks.forecast(plan, tasks_at=9, reps=10)["text"]

@@ -301,7 +301,7 @@ fn read_recording(
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
-    let picker = RunPicker::with_built_ins(built_ins.clone());
+    let picker = RunPicker::for_baseline(built_ins.clone());
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
     Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))

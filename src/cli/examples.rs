@@ -1,8 +1,10 @@
-//! Copies of two files of the repository, so that the commands in the help also run outside a clone.
+//! Copies of a few files of the repository, so that the commands in the help also run outside a clone.
 
 use std::path::Path;
 
-const EXAMPLES: [(&str, &[u8]); 2] = [
+const EXAMPLES: [(&str, &[u8]); 4] = [
+    ("traces/centralized.steps.jsonl", include_bytes!("../../traces/centralized.steps.jsonl")),
+    ("traces/decentralized.steps.jsonl", include_bytes!("../../traces/decentralized.steps.jsonl")),
     ("traces/research.steps.jsonl", include_bytes!("../../traces/research.steps.jsonl")),
     ("scenarios/plans/web-shop.md", brooks_scenarios::WEB_SHOP_PLAN.as_bytes()),
 ];

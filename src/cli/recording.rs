@@ -80,9 +80,12 @@ impl Recording {
     }
 
     fn scenario_notes(&self, changed_scenario: &ScenarioFile) -> Vec<Note> {
-        let reproduction = self.scenario.session.as_ref().and_then(|session| session.reproduction_in(changed_scenario));
         let mut notes = Note::from_texts("recording", &self.scenario.notes);
-        notes.extend(reproduction.as_ref().map(reproduction_note));
+        if let Some(session) = &self.scenario.session
+            && let Some(reproduction) = session.reproduction_in(changed_scenario)
+        {
+            notes.push(reproduction_note(session, &reproduction));
+        }
         notes
     }
 

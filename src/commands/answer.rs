@@ -19,7 +19,7 @@ use crate::experiment::measured::{MeasuredComparison, PaperReproduction};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
 use crate::report::VERSION;
-use crate::report::answer::{Advice, Audience, PaperAdvice, TeamsAdvice};
+use crate::report::answer::{Advice, Audience, PaperAdvice, TeamsAdvice, UnpredictedAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, notes};
 use crate::report::measured::advice::MeasuredHeadline;
@@ -145,6 +145,10 @@ impl<'a> Answer<'a> {
     pub(crate) fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
         let findings = Findings::of_teams(&result, &focus.with_overloads(&result));
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
+        if let Some(run) = focus.subject.real_run().filter(|run| run.is_repeated) {
+            let answer = Answer::new(UnpredictedAdvice { teams: advice, run }, command);
+            return answer.with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows();
+        }
         let paper = findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured));
 
         let answer = match paper {

@@ -21,7 +21,7 @@ use crate::commands::answer::{Answer, CauseVisibility};
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
 use crate::engine::OrderBy;
-use crate::experiment::advice::{Focus, Subject};
+use crate::experiment::advice::{Focus, RealRun, Subject};
 use crate::experiment::doubts::{self, FigureDoubt};
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
@@ -155,11 +155,14 @@ impl Job {
     fn from_runs(name: &str, Runs { traces, mut notes, .. }: Runs, files: Files) -> Result<Job, Problems> {
         let (recording, price_notes) = pick_recording(name, traces)?;
         let file = recording.with_sizes()?.with_more_files(files);
-        let reproduction = recording.session.as_ref().and_then(|session| session.reproduction.as_ref());
 
         notes.extend(Note::from_texts("prices", &price_notes));
         notes.extend(Note::from_texts("recording", &recording.notes));
-        notes.extend(reproduction.map(reproduction_note));
+        if let Some(session) = &recording.session
+            && let Some(reproduction) = &session.reproduction
+        {
+            notes.push(reproduction_note(session, reproduction));
+        }
         Ok(Job::new(file, recording.session).with_notes(notes))
     }
 
@@ -201,10 +204,11 @@ impl Job {
 
         // The changes may select other architectures, which reproduce the recording differently.
         let mut notes = self.recording_notes.clone();
-        if let Some(reproduction) = &job.reproduction
+        if let Some(session) = &job.session
+            && let Some(reproduction) = &job.reproduction
             && let Some(outdated) = notes.iter_mut().find(|note| note.code() == REPRODUCTION)
         {
-            *outdated = reproduction_note(reproduction);
+            *outdated = reproduction_note(session, reproduction);
         }
         Ok(Job { voting_scenario, command: self.command.clone(), ..job }.with_notes(notes))
     }
@@ -270,13 +274,24 @@ impl Job {
     /// to find the settings that have no effect.
     #[doc(hidden)]
     pub fn notes_on(&self, sweep: &Sweep<'_>) -> Vec<Note> {
-        [self.input_and_measurement_notes(), Question::of_sweep(&self.file, sweep).notes()].concat()
+        [self.notes_without_answer(), Question::of_sweep(&self.file, sweep).notes()].concat()
     }
 
     /// Returns the notes that follow from the settings alone, without runs that test which keys have an effect.
     #[doc(hidden)]
     pub fn early_notes(&self) -> Vec<Note> {
-        [self.input_and_measurement_notes(), Question::of_file(&self.file).reasoned_notes()].concat()
+        [self.notes_without_answer(), Question::of_file(&self.file).reasoned_notes()].concat()
+    }
+
+    /// Returns the notes on the input for a caller that gets bare rows, and so never sees the doubts of an answer.
+    fn notes_without_answer(&self) -> Vec<Note> {
+        let mut notes = self.input_and_measurement_notes();
+        if self.unpredicted_run().is_some() {
+            let text = "one run cannot show whether another size is faster, so a sweep repeats the recorded time and \
+                        tokens for every size";
+            notes.push(Note::warning("unpredicted", text));
+        }
+        notes
     }
 
     /// Returns the notes on the input, including the notes on a table of measurements.
@@ -315,8 +330,15 @@ impl Job {
     /// Plans the sweep of the job, for a caller that runs it in parts and hands the rows to [`Job::answer`].
     ///
     /// Without `replications`, the scenario determines how many runs each point gets, and whether they are adaptive. An
-    /// adaptive sweep stops at `max_replications` runs per point.
+    /// adaptive sweep stops at `max_replications` runs per point. The rows of a real run in rounds are scaled to the
+    /// recording.
     pub fn plan(&self, replications: Option<ReplicationCount>, max_replications: u64) -> Sweep<'_> {
+        let sweep = self.plan_runs(replications, max_replications);
+        let anchor = self.session.as_ref().and_then(|session| session.anchor(&self.file, sweep.replications()));
+        sweep.with_anchor(anchor)
+    }
+
+    fn plan_runs(&self, replications: Option<ReplicationCount>, max_replications: u64) -> Sweep<'_> {
         // Reports need extra data to tell a tie from a win. A sweep keeps that data if it is adaptive or `with_ties`.
         if let Some(count) = replications {
             let placeholder_count = 1;
@@ -370,7 +392,9 @@ impl Job {
         let prediction_ranges = session.what_if.answer(&self.file, sweep, result.clone())?;
         let findings = Findings::of_teams(&result, focus);
         let teams = TeamsAdvice { result, findings: findings.clone(), command: command.clone() };
-        let advice = SessionAdvice { session, reproduction: self.reproduction, ranges: prediction_ranges, teams };
+        let anchor = sweep.anchor().cloned();
+        let advice =
+            SessionAdvice { session, reproduction: self.reproduction, anchor, ranges: prediction_ranges, teams };
         Ok(Answer::new(advice, command).with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows())
     }
 
@@ -452,8 +476,18 @@ impl Job {
     /// they can be answered later.
     pub(crate) fn focus(&self, sweep: &Sweep<'_>) -> Focus {
         let mut focus = sweep.focus();
-        focus.subject = self.subject;
+        focus.subject = self.subject_of(sweep);
         focus
+    }
+
+    /// Returns the subject of a sweep, whose rows may be scaled to a real run.
+    fn subject_of(&self, sweep: &Sweep<'_>) -> Subject {
+        sweep.anchor().map_or(self.subject, |anchor| self.subject.scaled_to(anchor.run))
+    }
+
+    /// Returns the real run in rounds that this job is about, if a sweep of the job predicts no other team size.
+    pub(crate) fn unpredicted_run(&self) -> Option<RealRun> {
+        self.session.as_ref()?.real_run_in(&self.file).filter(|run| run.is_repeated)
     }
 
     /// Returns the subject for a comparison of `variants`. The subject of a recorded session includes how well the
@@ -487,7 +521,9 @@ impl Job {
         if let Some(workflow) = self.file.workflow() {
             known_doubts.extend(speed_doubt(&workflow.unknown_speeds(self.file.root(), sweep.axes())));
         }
-        known_doubts.extend(doubts::of_reproduction(self.subject));
+        let subject = self.subject_of(sweep);
+        known_doubts.extend(doubts::of_reproduction(subject));
+        known_doubts.extend(doubts::of_real_run(subject));
         known_doubts
     }
 

@@ -228,6 +228,7 @@ impl Job {
         let is_about_quality = false;
         let mut found = doubts::of_teams(&self.file, (point_count, &no_settings), advised_point, is_about_quality);
         found.extend(doubts::of_reproduction(self.subject));
+        found.extend(doubts::of_real_run(self.subject));
         found.extend(doubts::of_task_order(self.subject, scenario.team.len() as u32));
         found
     }

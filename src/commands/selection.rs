@@ -318,7 +318,11 @@ impl Job {
         };
 
         let subject = self.subject_for_variants(variants);
-        let policy = selection_policy(result, selected_index, workflow.as_ref(), subject);
+        let asks_like_sweep = is_default_question(&result.question) && *variants == default_variants(&self.file);
+        let policy = match self.unpredicted_run() {
+            Some(run) if asks_like_sweep => Policy::Unpredicted(run),
+            _ => selection_policy(result, selected_index, workflow.as_ref(), subject),
+        };
         let advised_index = if shows_workflow && let Some(workflow) = &workflow {
             advised_size(workflow).and_then(|size| team_of_size(result, size))
         } else {
@@ -356,6 +360,7 @@ impl Job {
     ) -> Vec<FigureDoubt> {
         let choice = advised_team.and_then(|team| team_choice(&question.variants, team));
         let mut found = self.variant_doubts(question, choice);
+        found.extend(doubts::of_real_run(subject));
         if let Some(team) = advised_team {
             found.extend(doubts::of_task_order(subject, team.agents));
         }
@@ -498,6 +503,7 @@ fn team_under_policy(result: &OptimalResult, policy: &Policy, selected: Option<u
     match policy {
         Policy::OneAgent => team_of_size(result, 1),
         Policy::Unreproduced(_) => None,
+        Policy::Unpredicted(run) => team_of_size(result, run.default_size()?),
         _ => selected,
     }
 }

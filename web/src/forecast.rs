@@ -187,7 +187,7 @@ fn log_answer(logs: &mut Logs) -> Result<Value, Failure> {
         "advice": headline,
         "findings": findings,
         "assumptions": page.method,
-        "teams": result.rows.iter().filter_map(point).collect::<Value>(),
+        "teams": result.rows.iter().filter(|row| answer.covers_size(row.agents)).filter_map(point).collect::<Value>(),
         "table": page.tables.first().map(|(_, teams)| table(teams)),
         "pictures": page.pictures.iter().filter(|(heading, _)| heading != SESSION_PICTURES).collect::<Vec<_>>(),
         "graph": task_graph::to_svg(&TaskSchedule::new(&scenario, None)),

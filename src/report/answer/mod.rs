@@ -6,6 +6,7 @@ mod paper;
 mod run;
 mod session;
 mod teams;
+mod unpredicted;
 mod votes;
 mod workflow;
 
@@ -19,6 +20,7 @@ pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
 pub(crate) use session::SessionAdvice;
 pub(crate) use teams::TeamsAdvice;
+pub(crate) use unpredicted::UnpredictedAdvice;
 pub(crate) use votes::VotesAdvice;
 pub(crate) use workflow::{WorkflowAdvice, WorkflowView};
 

@@ -1,7 +1,10 @@
 //! The answer for a recorded session of an agent: how teams of other sizes would do the same work.
 
+use std::sync::Arc;
+
 use serde_json::Value;
 
+use crate::experiment::anchor::Anchor;
 use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::what_if::{RecordedSession, Reproduction, WhatIfAnswer};
 use crate::report::answer::{Advice, TeamsAdvice};
@@ -15,6 +18,8 @@ pub(crate) struct SessionAdvice<'a> {
     pub(crate) session: &'a RecordedSession,
     /// How closely the simulation reproduces the recorded team.
     pub(crate) reproduction: Option<Reproduction>,
+    /// The real run that the rows are scaled to, if any.
+    pub(crate) anchor: Option<Arc<Anchor>>,
     pub(crate) ranges: WhatIfAnswer,
     pub(crate) teams: TeamsAdvice,
 }
@@ -25,6 +30,7 @@ impl SessionAdvice<'_> {
         SessionReport {
             teams: WhatIfReport { trace, what_if, answer: &self.ranges },
             reproduction: self.reproduction,
+            anchor: self.anchor.as_deref(),
             findings: self.teams.findings.clone(),
             command: &self.teams.command,
         }
@@ -63,6 +69,7 @@ impl Advice for SessionAdvice<'_> {
     }
 
     fn chart(&self) -> Option<String> {
-        self.teams.chart()
+        let is_repeated = self.anchor.as_ref().is_some_and(|anchor| anchor.run.is_repeated);
+        if is_repeated { None } else { self.teams.chart() }
     }
 }

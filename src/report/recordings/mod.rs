@@ -6,6 +6,7 @@ pub mod calibrate;
 pub mod import;
 pub mod paper;
 pub mod replay;
+pub(crate) mod real_run;
 pub(crate) mod reproduction;
 pub(crate) mod session;
 pub mod validate;

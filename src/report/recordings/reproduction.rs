@@ -2,19 +2,22 @@
 
 use serde_json::Value;
 
-use crate::prediction::what_if::Reproduction;
+use crate::prediction::what_if::{RecordedSession, Reproduction};
 use crate::problem::{Note, plural};
 use crate::report::render::number;
 use crate::report::wording::advice;
 
 /// Compares a recording with a simulation of the recorded team.
-pub(crate) fn reproduction_line(reproduction: &Reproduction) -> String {
+fn reproduction_line(session: &RecordedSession, reproduction: &Reproduction) -> String {
     let (recorded_seconds, simulated_seconds) = reproduction.seconds;
     let (recorded_cost, simulated_cost) = reproduction.cost.unzip();
-    let warning = if reproduction.misses() {
-        ". That is more than a third off, so the results are unreliable"
-    } else if reproduction.is_close() {
+    let warning = if reproduction.is_close() {
         ""
+    } else if session.real_run.is_some() {
+        // A sweep scales such a run to the recording, and may show no simulated figure at all.
+        ". That is more than 10 % off, so treat simulated results as rough"
+    } else if reproduction.misses() {
+        ". That is more than a third off, so the results are unreliable"
     } else {
         ". That is more than 10 % off, so treat the results as rough"
     };
@@ -49,7 +52,8 @@ pub(super) fn mark_unreliable(document: &mut Value, is_unreliable: bool) {
 /// The code of [`reproduction_note`].
 pub(crate) const REPRODUCTION: &str = "reproduction";
 
-/// Returns the note on how closely the recorded team is simulated.
-pub(crate) fn reproduction_note(reproduction: &Reproduction) -> Note {
-    Note::new(REPRODUCTION, reproduction_line(reproduction))
+/// Returns the note on how closely the recorded team is simulated. It is a warning unless the two are close.
+pub(crate) fn reproduction_note(session: &RecordedSession, reproduction: &Reproduction) -> Note {
+    let line = reproduction_line(session, reproduction);
+    if reproduction.is_close() { Note::new(REPRODUCTION, line) } else { Note::warning(REPRODUCTION, line) }
 }

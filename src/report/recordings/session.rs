@@ -6,17 +6,20 @@
 
 use std::sync::Arc;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use crate::experiment::advice::RunEvidence;
+use crate::experiment::anchor::Anchor;
 use crate::experiment::doubts::{FigureDoubt, sentences};
 use crate::experiment::sweep::Sweep;
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::Reproduction;
+use crate::prediction::what_if::{REAL_RUN_LOG_SD, Reproduction};
 use crate::problem::plural;
 use crate::report::answer::data;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
+use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_scaling};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport};
 use crate::report::render::table::Table;
@@ -38,6 +41,8 @@ pub(crate) struct SessionReport<'a> {
     /// The predictions for other teams.
     pub(crate) teams: WhatIfReport<'a>,
     pub(crate) reproduction: Option<Reproduction>,
+    /// The real run that the rows are scaled to, if any.
+    pub(crate) anchor: Option<&'a Anchor>,
     pub(crate) findings: Arc<Findings>,
     pub(crate) command: &'a str,
 }
@@ -47,8 +52,32 @@ impl SessionReport<'_> {
         SweepAnswer::of(&self.teams.answer.result, &self.findings)
     }
 
+    /// Returns the report that replaces this one if the recording predicts no other team size.
+    fn unpredicted(&self) -> Option<UnpredictedReport<'_>> {
+        let anchor = self.anchor.filter(|anchor| anchor.run.is_repeated)?;
+        Some(UnpredictedReport { answer: self.answer(), run: anchor.run, anchor: self.anchor, command: self.command })
+    }
+
+    /// Says how the rows were scaled to a real run, and how well such rows predicted other runs.
+    fn scaling_lines(&self) -> Vec<String> {
+        let Some(anchor) = self.anchor else { return Vec::new() };
+        let mut lines = vec![describe_scaling(anchor)];
+        if anchor.run.evidence == RunEvidence::Assigned {
+            lines.push(CURVE_EVIDENCE.to_owned());
+        }
+        lines
+    }
+
+    fn assumptions(&self) -> Vec<String> {
+        self.teams.assumptions(self.anchor.is_some())
+    }
+
     /// Returns the advice, or why there is none, and the ranges of the fastest teams.
     pub(crate) fn headline(&self) -> Vec<String> {
+        if let Some(report) = self.unpredicted() {
+            return report.headline();
+        }
+
         // Only the first line of a sweep's headline is kept, which is the advice.
         let mut lines = self.answer().headline();
         lines.truncate(1);
@@ -66,14 +95,18 @@ impl SessionReport<'_> {
     }
 
     pub(crate) fn page(&self) -> AnswerPage {
+        if let Some(report) = self.unpredicted() {
+            return report.page();
+        }
+
         let teams = &self.teams;
         let result = &self.teams.answer.result;
         AnswerPage {
             title: teams.title(),
-            verdict: [self.headline(), teams.method().to_vec()].concat(),
+            verdict: [self.headline(), teams.method().to_vec(), self.scaling_lines()].concat(),
             pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
             tables: self.tables(usize::MAX),
-            method: teams.assumptions(),
+            method: self.assumptions(),
             footer: footer(result.seed, self.command),
         }
     }
@@ -118,6 +151,7 @@ impl SessionReport<'_> {
             job: vec![format!("{} {}", teams.describe_recording(), teams.describe_architectures())],
             points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
             legend,
+            warnings: self.scaling_lines(),
             laws,
             findings,
             ..Screen::default()
@@ -126,7 +160,7 @@ impl SessionReport<'_> {
 
     /// Lists up to `MAX_ASSUMPTIONS` assumptions, and says how many more there are.
     fn add_first_assumptions(&self, document: &mut Document) {
-        let mut assumptions = self.teams.assumptions();
+        let mut assumptions = self.assumptions();
         // This assumption explains a slow team and names a remedy, so it comes first.
         if assumptions.last().is_some_and(|last| last == LOST_CLAIMS_ASSUMPTION) {
             assumptions.rotate_right(1);
@@ -142,6 +176,9 @@ impl SessionReport<'_> {
 
 impl Report for SessionReport<'_> {
     fn document(&self, detail: Detail) -> Document {
+        if let Some(report) = self.unpredicted() {
+            return report.document();
+        }
         let has_limited_width = detail.width < usize::MAX;
         if detail.is_screen() && has_limited_width {
             return self.screen(detail);
@@ -163,7 +200,7 @@ impl Report for SessionReport<'_> {
         }
 
         document.paragraphs(self.answer().told(usize::MAX).iter().map(ToldFinding::joined));
-        document.paragraphs(teams.method()).list("Assumed:", &teams.assumptions());
+        document.paragraphs(teams.method()).paragraphs(self.scaling_lines()).list("Assumed:", &self.assumptions());
         document.footer(&footer(result.seed, self.command));
         document
     }
@@ -178,7 +215,18 @@ impl Report for SessionReport<'_> {
         let (recorded_seconds, simulated_seconds) = self.reproduction.map(|reproduction| reproduction.seconds).unzip();
         document["recorded"]["active_s"] = recorded_seconds.into();
         document["recorded"]["simulated_s"] = simulated_seconds.into();
-        mark_unreliable(&mut document, self.reproduction.is_some_and(|reproduction| reproduction.misses()));
+        document["assumptions"] = self.assumptions().into();
+        if let Some(anchor) = self.anchor {
+            let factors = anchor.factors;
+            document["recorded"]["predicts_other_sizes"] = (!anchor.run.is_repeated).into();
+            document["recorded"]["scaled_by"] = json!({
+                "time": factors.time, "input_tokens": factors.input_tokens, "output_tokens": factors.output_tokens,
+            });
+            document["learned"]["sigma_of_ranges"] = json!(REAL_RUN_LOG_SD);
+        }
+
+        let misses_recording = self.anchor.is_none() && self.reproduction.is_some_and(|result| result.misses());
+        mark_unreliable(&mut document, misses_recording);
         document
     }
 }
@@ -190,7 +238,7 @@ impl WhatIfReport<'_> {
         let mut focus = Sweep::new(&self.what_if.file, 1).focus();
         focus.subject = self.what_if.subject(None);
         let findings = Findings::of_teams(&self.answer.result, &focus);
-        SessionReport { teams: WhatIfReport { ..*self }, reproduction: None, findings, command }
+        SessionReport { teams: WhatIfReport { ..*self }, reproduction: None, anchor: None, findings, command }
     }
 
     /// Returns text for a terminal.

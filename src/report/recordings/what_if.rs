@@ -19,7 +19,8 @@ use crate::engine::Time;
 use crate::experiment::doubts::of_task_order;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
-    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
+    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, REAL_RUN_LOG_SD, RESAMPLES, TEAMWORK_LOG_SD, WhatIf,
+    WhatIfAnswer,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
@@ -260,7 +261,8 @@ impl WhatIfReport<'_> {
     }
 
     /// Returns all assumptions: those of the model, the errors behind the intervals, and last any about lost claims.
-    pub(super) fn assumptions(&self) -> Vec<String> {
+    /// `is_anchored` is true if the rows are scaled to a real run in rounds.
+    pub(super) fn assumptions(&self, is_anchored: bool) -> Vec<String> {
         let mut assumptions = Vec::new();
         if let Basis::WorkSegments(..) = self.what_if.basis {
             assumptions.extend(self.what_if.work.assumptions.clone());
@@ -271,18 +273,25 @@ impl WhatIfReport<'_> {
             assumptions.extend(POLICY_ASSUMPTIONS.map(str::to_owned));
         }
 
-        assumptions.push(format!(
-            "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
-        ));
+        let predicted = if is_anchored {
+            let [claimed_sigma, usual_sigma] = REAL_RUN_LOG_SD;
+            assumptions.push(format!(
+                "another run differs by a lognormal factor with sigma {usual_sigma} ({claimed_sigma} if agents claim their tasks)"
+            ));
+            "predicted speedups"
+        } else {
+            assumptions.push(format!(
+                "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
+            ));
+            "predictions for teams"
+        };
         let sigma = if self.what_if.has_tool_loops() {
             TEAMWORK_LOG_SD.to_string()
         } else {
             let [usual_sigma, assigned_sigma] = PREDICTION_LOG_SD;
             format!("{usual_sigma} ({assigned_sigma} if tasks are assigned)")
         };
-        assumptions.push(format!(
-            "predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"
-        ));
+        assumptions.push(format!("{predicted} have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"));
 
         if self.has_lost_claims() {
             assumptions.push(LOST_CLAIMS_ASSUMPTION.to_owned());
@@ -331,12 +340,11 @@ impl WhatIfReport<'_> {
         }
     }
 
-    /// Adds the prediction intervals, the recording and the assumptions to the JSON of a sweep.
+    /// Adds the prediction intervals, the recording and the model to the JSON of a sweep.
     pub(super) fn extend_sweep_json(&self, mut document: Value) -> Value {
         self.put_intervals_in_rows(&mut document);
         document["recorded"] = self.recording_json();
         document["learned"] = self.learning_json();
-        document["assumptions"] = self.assumptions().into();
         document
     }
 

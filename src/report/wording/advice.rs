@@ -3,8 +3,9 @@
 //! Most of them explain why a team was chosen. By default, the advised team is the cheapest one whose time is within a
 //! tolerance of the fastest; a budget, a deadline or a value of time changes that rule.
 
-use crate::experiment::advice::{AdviceGoal, FastestAmong, Mismatch, Policy, TeamChoice, is_reliable};
+use crate::experiment::advice::{AdviceGoal, FastestAmong, Mismatch, Policy, RealRun, TeamChoice, is_reliable};
 use crate::experiment::{Laws, PointResult};
+use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::terms::Terms;
 use crate::scaling::bounds;
@@ -78,7 +79,7 @@ fn budget_phrase(goal: &AdviceGoal) -> String {
     }
 }
 
-/// Returns the sentence that replaces the advice on teams if the `policy` is to use one agent, or to give no advice.
+/// Returns the sentence that replaces the advice on teams if the `policy` imposes a size, or gives no advice.
 pub(in crate::report) fn of_policy(policy: &Policy, terms: Terms) -> Option<String> {
     match policy {
         Policy::OneAgent => {
@@ -88,8 +89,19 @@ pub(in crate::report) fn of_policy(policy: &Policy, terms: Terms) -> Option<Stri
         Policy::Unreproduced(mismatch) => {
             Some(unreproduced(mismatch, if terms.is_workflow { "a concurrency of" } else { "a team of" }))
         }
+        Policy::Unpredicted(run) => Some(unpredicted(*run)),
         Policy::Teams | Policy::Concurrency { .. } => None,
     }
+}
+
+/// Returns the advice on a real run that predicts no other team size.
+fn unpredicted(run: RealRun) -> String {
+    let advice = match run.default_size() {
+        Some(size) if size == run.agents => format!("Use {}, as recorded", plural(size, "agent")),
+        Some(size) => format!("Use {}", plural(size, "agent")),
+        None => "No advice: the recorded run did not finish".to_owned(),
+    };
+    format!("{advice}. One run cannot show whether another size is faster.")
 }
 
 /// Reports that the simulation misses the recorded time. `team` precedes the recorded size.

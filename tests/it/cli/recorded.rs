@@ -54,7 +54,7 @@ fn commands_that_read_recordings_report_errors_with_exit_codes() {
         2,
         "no run has this value; expected one of ",
     );
-    fails(&["analyze", "traces", "--as", "paper"], 2, "no run has the label");
+    fails(&["analyze", SELF_CLAIM, "--as", "paper"], 2, "no run has the label");
     assert!(names(folder.path()).is_empty(), "a command that fails leaves nothing behind");
 }
 

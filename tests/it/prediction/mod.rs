@@ -6,6 +6,7 @@ mod calibrate_sessions;
 mod corrections;
 mod forecast_history;
 mod reach;
+mod real_runs;
 mod shared_servers;
 mod shipped_profiles;
 mod subagents;

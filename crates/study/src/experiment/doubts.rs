@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::experiment::advice::Subject;
+use crate::experiment::advice::{RunEvidence, Subject};
 use crate::experiment::independent_errors::assumes_independence;
 use crate::problem::one_line;
 use crate::scaling::votes::shared_difficulty::TYPICAL_CORRELATION;
@@ -224,6 +224,33 @@ pub fn of_reproduction(subject: Subject) -> Option<FigureDoubt> {
     let Subject::Session { mismatch: Some(_), .. } = subject else { return None };
     let text = "These figures are unreliable: the simulation does not reproduce the recorded time to within a third.";
     Some(FigureDoubt::about_time("unreproduced", text))
+}
+
+/// Returns a doubt if the subject is a real run that supports no prediction of other teams.
+#[doc(hidden)]
+pub fn of_real_run(subject: Subject) -> Option<FigureDoubt> {
+    let run = subject.real_run()?;
+    if run.is_repeated {
+        let text = "One run cannot show whether another size is faster, so every row repeats the recorded time and \
+                    tokens.";
+        return Some(FigureDoubt::about_time("unpredicted", text));
+    }
+
+    let reason = match run.evidence {
+        RunEvidence::Assigned => return None,
+        RunEvidence::Claimed => "for claiming agents, no simulation predicted real teams better than \"no change\"",
+        RunEvidence::Unlisted => "the task list is missing, so the tasks and their order are guessed",
+        RunEvidence::Unassigned => "the recording does not say that its tasks were assigned",
+        RunEvidence::Unfinished => "the recorded run did not finish, so the whole job takes longer",
+    };
+    Some(FigureDoubt::about_time("unconfirmed", &format!("One run cannot confirm these simulated figures: {reason}.")))
+}
+
+/// Returns the doubt about a single agent that often fails under a policy that was learned from one session.
+pub(crate) fn of_learned_single_agent() -> FigureDoubt {
+    let text = "The policy that was learned from this run may not cover an agent that works alone, so its failures \
+                say nothing about a real agent.";
+    FigureDoubt::about_time("learned_alone", text)
 }
 
 /// Returns the doubt about a deadline for tasks that arrive over time. The deadline applies to all tasks together, but

@@ -18,6 +18,8 @@
 //! | fit scaling laws to a table of measurements | [`measured_curves`] |
 
 pub mod advice;
+#[doc(hidden)]
+pub mod anchor;
 pub mod assumptions;
 pub mod attribution;
 pub mod baseline;

@@ -92,6 +92,7 @@ struct Search<'a> {
 enum SkipReason {
     Hidden,
     Untimed,
+    Summary,
     Irregular,
     Unrelated,
     UnknownFormat,
@@ -103,6 +104,7 @@ impl SkipReason {
         match self {
             SkipReason::Hidden => ("skipped-hidden", "hidden"),
             SkipReason::Untimed => ("skipped-untimed", "no durations, unlike the other recordings"),
+            SkipReason::Summary => ("skipped-summary", "a summary of whole runs, which brooks fit reads"),
             SkipReason::Irregular => ("skipped-irregular", "not a regular file"),
             SkipReason::Unrelated => ("skipped-unrelated", "not part of a run"),
             SkipReason::UnknownFormat => ("skipped-unknown-format", "unknown format"),
@@ -130,8 +132,8 @@ struct FoundFiles {
     /// continue each other, and are read together.
     marks: SortedMap<String, Vec<u64>>,
     formats: Vec<FormatLine>,
-    /// Logs without durations that were found in folders.
-    untimed: SortedSet<String>,
+    /// Files in folders that are read only if there is no other recording, with the reason.
+    secondary: SortedMap<String, SkipReason>,
     /// Files that the mapping was tried on without success. Each has a note that says why.
     misfits: SortedSet<String>,
 }
@@ -143,21 +145,21 @@ struct FormatLine {
 }
 
 impl FoundFiles {
-    /// Skips the logs without durations if there are other recordings. Such logs usually repeat the calls of the
-    /// others.
-    fn skip_untimed_logs(&mut self) {
-        let untimed = std::mem::take(&mut self.untimed);
-        let has_timed_foreign_file = self.foreign.values().flatten().any(|path| !untimed.contains(path));
-        if self.native.is_empty() && !has_timed_foreign_file {
+    /// Skips logs without durations and summaries of whole runs if there are other recordings, which such files usually
+    /// repeat.
+    fn skip_secondary_files(&mut self) {
+        let secondary = std::mem::take(&mut self.secondary);
+        let has_other_foreign_file = self.foreign.values().flatten().any(|path| !secondary.contains_key(path));
+        if self.native.is_empty() && !has_other_foreign_file {
             return;
         }
 
         for paths in self.foreign.values_mut() {
-            paths.retain(|path| !untimed.contains(path));
+            paths.retain(|path| !secondary.contains_key(path));
         }
-        self.formats.retain(|line| !untimed.contains(&line.path));
-        for path in untimed {
-            self.skip(SkipReason::Untimed, path.into());
+        self.formats.retain(|line| !secondary.contains_key(&line.path));
+        for (path, reason) in secondary {
+            self.skip(reason, path.into());
         }
     }
 
@@ -281,8 +283,11 @@ impl Search<'_> {
             }
             // The importer of tables gives this fixed text as its evidence for a log that has no durations.
             let lacks_durations = evidence == WITHOUT_DURATIONS;
-            if lacks_durations && origin == Origin::FoundInFolder {
-                self.found.untimed.insert(name.to_owned());
+            let is_in_folder = origin == Origin::FoundInFolder;
+            if is_in_folder && lacks_durations {
+                self.found.secondary.insert(name.to_owned(), SkipReason::Untimed);
+            } else if is_in_folder && format == TABLE_FORMAT && ends.team_runs_hint(name).is_some() {
+                self.found.secondary.insert(name.to_owned(), SkipReason::Summary);
             }
         }
         if self.ignores_mapping(format) {
@@ -438,7 +443,7 @@ impl Search<'_> {
 
     /// Groups the files into units.
     fn finish(mut self, name: String) -> TraceInputs {
-        self.found.skip_untimed_logs();
+        self.found.skip_secondary_files();
         let FoundFiles { mut native, foreign, mut skipped, mut notes, marks, formats, .. } = self.found;
 
         native.sort();

@@ -25,7 +25,7 @@ pub use groups::{SweepAdvice, group_rows, is_choice};
 #[doc(hidden)]
 pub use outcome::TeamOutcome;
 #[doc(hidden)]
-pub use policy::{Contest, Mismatch, Policy, Subject, TimeMetric};
+pub use policy::{Contest, Mismatch, Policy, RealRun, RunEvidence, Subject, TimeMetric};
 pub(crate) use race::TeamRace;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 #[doc(hidden)]

@@ -25,6 +25,12 @@ pub enum Subject {
         /// The team size that the recording itself shows to be possible. Set only if the dependencies of the recorded
         /// agents' tasks are inferred rather than recorded.
         proven_agents: Option<u32>,
+        /// True if the agents follow a policy that was learned from the session.
+        #[serde(default)]
+        is_learned: bool,
+        /// Set if the session is a real run of a team in rounds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        real_run: Option<RealRun>,
     },
     /// Votes among agents, simulated from a pilot: a small recorded trial of their answers.
     Votes,
@@ -37,6 +43,45 @@ pub struct Mismatch {
     pub agents: u32,
     pub recorded_s: f64,
     pub simulated_s: f64,
+}
+
+/// A real run of a team in rounds.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RealRun {
+    pub agents: u32,
+    pub evidence: RunEvidence,
+    /// True if nothing is predicted, so that the rows of all team sizes repeat the recording.
+    pub is_repeated: bool,
+}
+
+impl RealRun {
+    /// Returns the size to advise without a prediction. In the runs of arXiv 2603.12229, larger teams that claimed
+    /// their tasks used more tokens and saved no time.
+    pub fn default_size(self) -> Option<u32> {
+        match self.evidence {
+            RunEvidence::Claimed => Some(1),
+            RunEvidence::Unfinished => None,
+            RunEvidence::Assigned | RunEvidence::Unlisted | RunEvidence::Unassigned => Some(self.agents),
+        }
+    }
+}
+
+/// What a real run says about other team sizes. Only `Assigned` supports a prediction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum RunEvidence {
+    /// The tasks are listed, and were assigned to the agents.
+    Assigned,
+    /// The agents claimed their tasks.
+    Claimed,
+    /// The list of tasks is missing.
+    Unlisted,
+    /// The tasks are listed, but the architecture is unknown or does not assign them.
+    Unassigned,
+    /// The run ended before its work was done.
+    Unfinished,
 }
 
 impl Subject {
@@ -56,6 +101,24 @@ impl Subject {
 
     pub fn is_workflow(self) -> bool {
         matches!(self, Subject::Workflow { .. })
+    }
+
+    /// Returns the real run in rounds that the question is about, if any.
+    pub fn real_run(self) -> Option<RealRun> {
+        if let Subject::Session { real_run, .. } = self { real_run } else { None }
+    }
+
+    /// Returns the subject of rows that are scaled to `run`, and therefore no longer miss the recorded time.
+    #[must_use]
+    pub fn scaled_to(self, run: RealRun) -> Subject {
+        let Subject::Session { is_coding, proven_agents, is_learned, .. } = self else { return self };
+        let proven_agents = if run.is_repeated { None } else { proven_agents };
+        Subject::Session { is_coding, mismatch: None, proven_agents, is_learned, real_run: Some(run) }
+    }
+
+    /// Returns true if the agents follow a policy that was learned from one session.
+    pub(crate) fn is_learned(self) -> bool {
+        matches!(self, Subject::Session { is_learned: true, .. })
     }
 
     pub(crate) fn is_teams(&self) -> bool {
@@ -108,6 +171,8 @@ pub enum Policy {
     OneAgent,
     /// The simulation does not reproduce the session, so nothing is advised.
     Unreproduced(Mismatch),
+    /// One real run cannot show whether another size is faster, so its [`RealRun::default_size`] is advised.
+    Unpredicted(RealRun),
     /// The choices that the rule for workflows made, and the metric that it used. There is one choice for each curve,
     /// which is a set of rows that differ only in their size.
     Concurrency { metric: &'static str, curves: Vec<Contest> },
@@ -116,7 +181,10 @@ pub enum Policy {
 impl Policy {
     /// Returns the policy for teams of agents. `speedups` holds the speedup of each team with two or more agents.
     pub fn for_teams(subject: Subject, speedups: impl Iterator<Item = f64>) -> Policy {
-        let Subject::Session { is_coding, mismatch, .. } = subject else { return Policy::Teams };
+        let Subject::Session { is_coding, mismatch, real_run, .. } = subject else { return Policy::Teams };
+        if let Some(run) = real_run.filter(|run| run.is_repeated) {
+            return Policy::Unpredicted(run);
+        }
         if let Some(mismatch) = mismatch {
             return Policy::Unreproduced(mismatch);
         }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
+use crate::experiment::anchor::Anchor;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
 use crate::experiment::result::{SweepResult, is_agents};
@@ -55,6 +56,8 @@ pub struct Sweep<'a> {
     pub(super) adaptive: Option<u64>,
     /// True if the rows carry the data that reports need to tell a tie between two teams from a win.
     pub(super) has_ties: bool,
+    /// The real run that the rows are scaled to, if any.
+    anchor: Option<Arc<Anchor>>,
 }
 
 impl<'a> Sweep<'a> {
@@ -69,6 +72,7 @@ impl<'a> Sweep<'a> {
             chosen: None,
             adaptive: None,
             has_ties: false,
+            anchor: None,
         }
     }
 
@@ -89,6 +93,18 @@ impl<'a> Sweep<'a> {
     /// `PointResult::incident`, and not from that field.
     pub fn with_ties(self) -> Sweep<'a> {
         Sweep { has_ties: true, ..self }
+    }
+
+    /// Scales the rows to a real run.
+    #[doc(hidden)]
+    pub fn with_anchor(self, anchor: Option<Anchor>) -> Sweep<'a> {
+        Sweep { anchor: anchor.map(Arc::new), ..self }
+    }
+
+    /// Returns the real run that the rows are scaled to, if any.
+    #[doc(hidden)]
+    pub fn anchor(&self) -> Option<&Arc<Anchor>> {
+        self.anchor.as_ref()
     }
 
     /// Returns true if the runs are adaptive.

@@ -299,6 +299,9 @@ impl Sweep<'_> {
         let mut sums = std::mem::take(&mut job.sums);
         let mut row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, work)
             .with_serial_share(&job.scenario, self.is_scaled_at(point));
+        if let Some(anchor) = self.anchor() {
+            row = anchor.scale(row, job.scenario.prices);
+        }
 
         let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
         let has_requests = sums.incidents.requests.has_requests();

@@ -61,8 +61,9 @@ impl Decision {
     ) -> (Decision, SweepSummary) {
         let (metric, by_settings) = match &policy {
             Policy::Teams => return Decision::for_teams(sweep, team_advice, summarise(None)),
-            Policy::OneAgent => (team_advice.metric.as_str(), contests_won_by_one_agent(sweep)),
-            Policy::Unreproduced(_) => (team_advice.metric.as_str(), contests_without_advice(sweep)),
+            Policy::OneAgent => (team_advice.metric.as_str(), contests_won_by_size(sweep, Some(1))),
+            Policy::Unreproduced(_) => (team_advice.metric.as_str(), contests_won_by_size(sweep, None)),
+            Policy::Unpredicted(run) => (team_advice.metric.as_str(), contests_won_by_size(sweep, run.default_size())),
             Policy::Concurrency { metric, curves } => (*metric, curves.clone()),
         };
 
@@ -150,12 +151,12 @@ impl Decision {
         self.overruled().next().is_some()
     }
 
-    /// Returns the team size of an advised row. One agent can be advised although only teams were simulated.
+    /// Returns the team size of an advised row. A policy can advise a size that was not simulated.
     pub fn size(&self, sweep: &SweepResult, row: Option<usize>) -> Option<u32> {
-        if self.policy == Policy::OneAgent && !self.is_overruled() {
-            Some(1)
-        } else {
-            row.map(|row| sweep.rows[row].agents)
+        match self.policy {
+            Policy::OneAgent if !self.is_overruled() => Some(1),
+            Policy::Unpredicted(run) if !self.is_overruled() => run.default_size(),
+            _ => row.map(|row| sweep.rows[row].agents),
         }
     }
 }
@@ -234,19 +235,14 @@ fn winner_of_only_contest(team_advice: &SweepAdvice, summary: &SweepSummary, adv
     choice.map(|choice| choice.team)
 }
 
-/// Returns the contests of a sweep, each with its first row of one agent as the advised row, if it has such a row.
-fn contests_won_by_one_agent(sweep: &SweepResult) -> Vec<Contest> {
+/// Returns the contests of a sweep, each with its first row of this size as the advised row, if it has such a row.
+fn contests_won_by_size(sweep: &SweepResult, size: Option<u32>) -> Vec<Contest> {
     let mut contests = Vec::new();
     for rows in group_by_settings(sweep) {
-        let one_agent_row = rows.iter().copied().find(|&row| sweep.rows[row].agents == 1);
-        contests.push((rows, one_agent_row));
+        let winner = rows.iter().copied().find(|&row| Some(sweep.rows[row].agents) == size);
+        contests.push((rows, winner));
     }
     contests
-}
-
-/// Returns the contests of a sweep, none of which has an advised row.
-fn contests_without_advice(sweep: &SweepResult) -> Vec<Contest> {
-    group_by_settings(sweep).into_iter().map(|rows| (rows, None)).collect()
 }
 
 /// Groups the rows that differ only in size and architecture.

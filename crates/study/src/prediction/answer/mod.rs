@@ -7,7 +7,7 @@ mod decision;
 
 use std::sync::{Arc, OnceLock};
 
-use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
+use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice, is_reliable};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
@@ -43,6 +43,7 @@ pub struct Findings {
     agreement: Option<Finding>,
     /// The rows of the curves whose measured speedups are far from the simulated ones.
     refuted_rows: Vec<usize>,
+    single_agent_rows: Vec<usize>,
 }
 
 /// The row whose bottleneck is diagnosed.
@@ -65,8 +66,21 @@ enum SupportedFindings {
     /// The times are not compared with a scaling law: they rest on a guess about the recording, or the workflow has no
     /// steps that can run at once.
     WithoutLaws,
-    /// The simulation does not reproduce the recording.
+    /// The simulation does not reproduce the recording, or the recording predicts no other team.
     None,
+}
+
+impl SupportedFindings {
+    fn of_sweep(sweep: &SweepResult, focus: &Focus, policy: &Policy) -> SupportedFindings {
+        if matches!(policy, Policy::Unreproduced(_) | Policy::Unpredicted(_)) {
+            return SupportedFindings::None;
+        }
+
+        let is_unconfirmed = focus.subject.real_run().is_some_and(|run| run.evidence != RunEvidence::Assigned);
+        let lacks_speedups = sweep.rows.iter().all(|row| row.speedup.is_none());
+        let lacks_learned_baseline = focus.subject.is_learned() && (lacks_speedups || single_agent_fails(sweep));
+        if is_unconfirmed || lacks_learned_baseline { SupportedFindings::WithoutLaws } else { SupportedFindings::All }
+    }
 }
 
 /// What the curves behind the verdicts rest on.
@@ -115,17 +129,20 @@ impl Findings {
     }
 
     fn decide(sweep: &SweepResult, focus: &Focus, policy: Policy) -> Findings {
-        let support =
-            if matches!(policy, Policy::Unreproduced(_)) { SupportedFindings::None } else { SupportedFindings::All };
+        let support = SupportedFindings::of_sweep(sweep, focus, &policy);
         let teams = SweepAdvice::new(sweep, focus);
-        // A workflow's answer has its own diagnosis.
-        let row_to_diagnose =
-            if matches!(policy, Policy::Concurrency { .. }) { None } else { choose_row_to_diagnose(sweep, &teams) };
+        // A workflow's answer has its own diagnosis, and rows that repeat a recording need none.
+        let row_to_diagnose = if matches!(policy, Policy::Concurrency { .. } | Policy::Unpredicted(_)) {
+            None
+        } else {
+            choose_row_to_diagnose(sweep, &teams)
+        };
         let (mut decision, mut summary) =
             Decision::new(sweep, policy, &teams, |ruling| SweepSummary::new(sweep, focus, ruling));
 
-        let measured =
-            focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table, focus.source.scenario()));
+        // Further team sizes would not be scaled to a real run as the rows are, so none are simulated for it.
+        let file = if focus.subject.real_run().is_some() { None } else { focus.source.scenario() };
+        let measured = focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table, file));
         let comparisons = measured.as_ref().map(|measured| compare_advice(sweep, measured, &decision, &teams, focus));
         if let Some(ruling) = decision.apply_measurements(comparisons.unwrap_or_default()) {
             summary = SweepSummary::new(sweep, focus, Some(&ruling));
@@ -135,6 +152,7 @@ impl Findings {
             doubts: collect_doubts(sweep, focus, decision.only),
             agreement: measured.as_ref().and_then(|measured| agreement_finding(sweep, measured)),
             refuted_rows: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
+            single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
             focus: focus.clone(),
             decision,
@@ -149,7 +167,8 @@ impl Findings {
     }
 
     /// Returns true if the times may be compared with scaling laws. They may not if they rest on a guess about a
-    /// recording, if the simulation does not reproduce the recording, or if a workflow is sequential.
+    /// recording, if the simulation does not reproduce the recording, if a real run predicts no other team, or if a
+    /// workflow is sequential.
     pub fn supports_laws(&self) -> bool {
         self.support == SupportedFindings::All
     }
@@ -165,6 +184,8 @@ impl Findings {
     pub fn verdict_basis(&self) -> Option<VerdictBasis> {
         match self.support {
             SupportedFindings::None => None,
+            // The curves of a session lack either the evidence or the single agent that a verdict needs.
+            SupportedFindings::WithoutLaws if !self.focus.subject.is_workflow() => None,
             SupportedFindings::WithoutLaws => Some(VerdictBasis::Guessed),
             SupportedFindings::All if self.refuted_rows.is_empty() => Some(VerdictBasis::Simulated),
             SupportedFindings::All => Some(VerdictBasis::Contradicted),
@@ -184,12 +205,25 @@ impl Findings {
             });
         }
 
+        // A policy that was learned from a team may have no call for an agent that is alone.
+        if self.focus.subject.is_learned() {
+            found.retain(|finding| !self.says_single_agent_fails(finding));
+        }
+
         // A law that only the simulation follows is not a finding about the job.
         found.retain(|finding| !self.is_refuted_law(finding));
         if let Some(agreement) = &self.agreement {
             found.insert(0, agreement.clone());
         }
         found
+    }
+
+    fn says_single_agent_fails(&self, finding: &Finding) -> bool {
+        match finding.claim {
+            Claim::NoBaseline { .. } => true,
+            Claim::Failure { .. } => finding.rows.first().is_some_and(|row| self.single_agent_rows.contains(row)),
+            _ => false,
+        }
     }
 
     /// Returns true if a finding compares a curve with a scaling law, and the measurements contradict that curve.
@@ -235,8 +269,19 @@ fn collect_doubts(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>
     };
 
     let largest_team = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
-    let task_order_doubt = doubts::of_task_order(focus.subject, largest_team);
-    task_order_doubt.into_iter().chain(team_doubts).collect()
+    let mut found = Vec::from_iter(doubts::of_real_run(focus.subject));
+    found.extend(doubts::of_task_order(focus.subject, largest_team));
+    let is_repeated = focus.subject.real_run().is_some_and(|run| run.is_repeated);
+    if focus.subject.is_learned() && !is_repeated && single_agent_fails(sweep) {
+        found.push(doubts::of_learned_single_agent());
+    }
+    found.extend(team_doubts);
+    found
+}
+
+/// Returns true if a row of one agent completes too few of its runs to be advised.
+fn single_agent_fails(sweep: &SweepResult) -> bool {
+    sweep.rows.iter().any(|row| row.agents == 1 && !is_reliable(row))
 }
 
 /// Examines the sweep's scenario file for doubts about its teams. Returns `None` if the scenario is not available.

@@ -11,7 +11,7 @@ use crate::experiment::Replications;
 use crate::experiment::advice::Mismatch;
 use crate::prediction::what_if::coding_session::{CodingSession, is_delegated};
 use crate::prediction::what_if::recorded_scenario::mean;
-use crate::prediction::what_if::{Basis, WhatIf};
+use crate::prediction::what_if::{WhatIf, learned_policy};
 use crate::problem::Problems;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
 use crate::trace::replay::replay;
@@ -116,23 +116,45 @@ impl WhatIf {
             (preferred, reproduction) = reordered;
         }
 
-        let has_policy = matches!(preferred.basis, Basis::LearnedPolicy(_));
-        if !has_policy || reproduction.is_some_and(|reproduction| reproduction.is_close()) {
+        if !preferred.has_policy() || reproduction.is_some_and(|reproduction| reproduction.is_close()) {
             return Ok((preferred, reproduction));
         }
 
-        let (fallback, fallback_reproduction) = WhatIf::from_segments(trace, bill)?;
+        let (fallback, fallback_reproduction) = WhatIf::from_segments(trace, bill, "it does not repeat the recording")?;
         if time_error(fallback_reproduction) < time_error(reproduction) {
             return Ok((fallback, fallback_reproduction));
         }
         Ok((preferred, reproduction))
     }
 
+    /// Like [`WhatIf::as_workload`], for a real run in rounds. Its policy is used only if teams of all sizes up to
+    /// `largest` finish with it, since a policy can lack the calls that another size needs.
+    pub(super) fn of_real_run(
+        trace: &Trace,
+        bill: &Bill,
+        largest: u32,
+    ) -> Result<(WhatIf, Option<Reproduction>), Problems> {
+        let (mut what_if, reproduction) = WhatIf::as_workload(trace, bill)?;
+        if !what_if.has_policy() {
+            return Ok((what_if, reproduction));
+        }
+        if !learned_policy::completes_at_every_size(&what_if.file, largest) {
+            return WhatIf::from_segments(trace, bill, "they do not carry over to other team sizes");
+        }
+
+        // The policy knows only the recorded architecture, so one agent under that architecture is the baseline.
+        what_if.file = what_if.file.with(&[("baseline".to_owned(), "self".to_owned())])?;
+        Ok((what_if, reproduction))
+    }
+
     /// Builds the variant that uses segments in place of a learned policy, and compares it with the recording.
-    fn from_segments(trace: &Trace, bill: &Bill) -> Result<(WhatIf, Option<Reproduction>), Problems> {
+    fn from_segments(
+        trace: &Trace,
+        bill: &Bill,
+        why_no_policy: &str,
+    ) -> Result<(WhatIf, Option<Reproduction>), Problems> {
         // `WhatIf::new` uses segments if it is given a reason in place of a policy.
-        let why_no_policy = "it does not repeat the recording".to_owned();
-        let mut variant = WhatIf::new(trace, None, Err(why_no_policy))?;
+        let mut variant = WhatIf::new(trace, None, Err(why_no_policy.to_owned()))?;
         variant.set_prices(trace, bill)?;
         let reproduction = variant.simulate_recorded_team(trace, bill.total())?;
         Ok((variant, reproduction))

@@ -11,8 +11,8 @@ use crate::prediction::what_if::recorded_scenario::{AttachedFile, PROFILE, build
 use crate::prediction::what_if::work_segments::MIN_RESIDUALS;
 use crate::problem::Problems;
 use crate::record::{Ending, TimeBudget};
-use crate::scenario::ScenarioFile;
 use crate::scenario::learned_profile::SamplingMethod;
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 use crate::team::RecordedCall;
 use crate::trace::replay::replay;
 use crate::trace::{Trace, TraceSummary};
@@ -109,6 +109,15 @@ fn scenario(
     let limits = json!({ "rounds": round_limit, "calls": call_limit });
     let profile_file = AttachedFile { name: PROFILE, contents: text };
     build_scenario(trace, &json!({ "tasks": tasks }), &profile, Some(&limits), seed, profile_file)
+}
+
+/// Returns true if nearly all simulated runs complete with each valid team size up to `largest`.
+pub(super) fn completes_at_every_size(file: &ScenarioFile, largest: u32) -> bool {
+    let mut scenarios = (1..=largest).filter_map(|size| file.at(&[(TEAM_SIZE, &Node::from(size))]).ok());
+    scenarios.all(|scenario| {
+        let runs = Replications::run(&scenario, 0..SELF_CHECK_RUNS, &Samplers::default());
+        runs.count(Ending::Completed) >= MIN_COMPLETED
+    })
 }
 
 /// Simulates the recorded team on the recorded work, and fails if the result is far from the recording. Such a policy

@@ -7,11 +7,13 @@
 //!   are tool loops, and teams incur the overheads of `teamwork`.
 //!
 //! A workflow is simulated call by call instead (`workflow.rs`). `recording.rs` chooses between these, and
-//! `uncertainty.rs` adds prediction intervals. See docs/mechanisms/replay.md.
+//! `uncertainty.rs` adds prediction intervals. `real_run.rs` limits what a real team in rounds predicts. See
+//! docs/mechanisms/replay.md.
 
 mod as_workload;
 mod coding_session;
 mod learned_policy;
+mod real_run;
 mod recorded_scenario;
 mod recording;
 mod uncertainty;
@@ -23,9 +25,9 @@ pub use as_workload::{Reproduction, SavedScenario};
 pub use recorded_scenario::scenario;
 #[doc(hidden)]
 pub use recording::{RecordedSession, Recording, RunPicker};
-#[doc(hidden)]
-pub use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
+#[doc(hidden)]
+pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 #[doc(hidden)]
 pub use workflow::{
     Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, NARROW, Overload, RANGED, RecordedWorkflow, RequestFigures,
@@ -127,7 +129,12 @@ impl WhatIf {
     pub fn subject(&self, mismatch: Option<Mismatch>) -> Subject {
         // If the dependencies are only inferred, the recording proves no more parallel work than its own agents did.
         let proven_agents = self.work.has_inferred_order().then_some(self.data.agents.max(1) as u32);
-        Subject::Session { is_coding: self.has_tool_loops(), mismatch, proven_agents }
+        let is_coding = self.has_tool_loops();
+        Subject::Session { is_coding, mismatch, proven_agents, is_learned: self.has_policy(), real_run: None }
+    }
+
+    fn has_policy(&self) -> bool {
+        matches!(self.basis, Basis::LearnedPolicy(_))
     }
 
     /// Bills the simulated teams at the mean prices of the recording, if its `bill` is complete.

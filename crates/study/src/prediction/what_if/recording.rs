@@ -1,14 +1,16 @@
 //! Builds the scenario that every what-if question starts from, out of the runs in a recording.
 //!
 //! A recording is either a workflow, whose runs are the requests of an application and are all used, or a session of
-//! coding agents or a task board, of which only the run with the most work is used.
+//! coding agents or a task board, of which only one run is used: the median of real runs in rounds, or else the run
+//! with the most work.
 
 use std::sync::Arc;
 
 use crate::engine::{SortedSet, Time};
-use crate::experiment::advice::Subject;
+use crate::experiment::advice::{RealRun, RunEvidence, Subject};
+use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::as_workload::error;
-use crate::prediction::what_if::{Reproduction, WhatIf};
+use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
@@ -22,6 +24,10 @@ const FILE: &str = "recorded.steps.jsonl";
 const LARGEST_TEAM: u32 = 8;
 /// A sweep of a workflow doubles the concurrency up to here, or until more cannot help.
 const HIGHEST_CONCURRENCY: u32 = 128;
+
+const DIVIDED_TOKENS: &str =
+    "only the run's total tokens are recorded, so they are divided among its calls: input equally, output by duration";
+const TASK_LIST_HINT: &str = "; import the run again with the folder tasks/ beside it";
 
 /// The scenario of a recording, with the team as it was recorded.
 #[doc(hidden)]
@@ -39,6 +45,8 @@ pub struct RecordedSession {
     pub what_if: WhatIf,
     /// `None` if no simulated run of the recorded team completes.
     pub reproduction: Option<Reproduction>,
+    /// Set for a real run of a team in rounds.
+    pub real_run: Option<RealRun>,
 }
 
 impl RecordedSession {
@@ -76,7 +84,41 @@ impl RecordedSession {
 
     /// Returns the subject of a question about this session. It notes a `reproduction` that is far from the recording.
     pub fn subject(&self, reproduction: Option<Reproduction>) -> Subject {
-        self.what_if.subject(reproduction.filter(Reproduction::misses).map(|missed| missed.as_mismatch()))
+        let mismatch = reproduction.filter(Reproduction::misses).map(|missed| missed.as_mismatch());
+        let mut subject = self.what_if.subject(mismatch);
+        if let Subject::Session { real_run, .. } = &mut subject {
+            *real_run = self.real_run;
+        }
+        subject
+    }
+
+    /// Returns the real run in rounds, if this is one, as a sweep of `file` treats it.
+    pub fn real_run_in(&self, file: &ScenarioFile) -> Option<RealRun> {
+        let run = self.real_run?;
+        let is_repeated = run.evidence != RunEvidence::Assigned && real_run::is_as_recorded(file, &self.what_if);
+        Some(RealRun { is_repeated, ..run })
+    }
+
+    /// Returns the anchor for a sweep of `file`, if this is a real run in rounds. This simulates the recorded team.
+    pub fn anchor(&self, file: &ScenarioFile, replications: u64) -> Option<Anchor> {
+        real_run::anchor(&self.trace, &self.what_if, self.real_run_in(file)?, file, replications)
+    }
+
+    /// Prepares a real run in rounds, and adds the notes on what it lacks.
+    fn of_real_run(trace: Trace, prices: &PriceFile, notes: &mut Vec<String>) -> Result<RecordedSession, Problems> {
+        let divided = real_run::with_divided_tokens(&trace);
+        let with_tokens = divided.as_ref().unwrap_or(&trace);
+        let (what_if, reproduction) = WhatIf::of_real_run(with_tokens, &prices.bill(with_tokens), LARGEST_TEAM)?;
+
+        if divided.is_some() {
+            notes.push(DIVIDED_TOKENS.to_owned());
+        }
+        if !real_run::has_task_list(&trace, &what_if.work) {
+            let hint = if trace.header.source.format == "llm-teams" { TASK_LIST_HINT } else { "" };
+            notes.push(format!("the task list is missing, so the tasks and their order are guessed{hint}"));
+        }
+        let real_run = Some(real_run::classify(&trace, &what_if.work));
+        Ok(RecordedSession { trace, what_if, reproduction, real_run })
     }
 }
 
@@ -89,13 +131,17 @@ struct PickedSession {
     trace: Trace,
 }
 
-/// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the session with the most work.
+/// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the sessions that it may pick.
 #[derive(Default)]
 #[doc(hidden)]
 pub struct RunPicker {
     workflows: Vec<Trace>,
-    /// The session with the most work so far.
+    /// Of the sessions that are not in `real_runs`, the one with the most work so far.
     session: Option<PickedSession>,
+    /// The real runs in rounds.
+    real_runs: Vec<PickedSession>,
+    /// True if real runs in rounds are treated like any other session.
+    is_for_baseline: bool,
     /// The rows that a workflow does not use.
     other_rows: Ledger,
     counts: RunCounts,
@@ -104,8 +150,11 @@ pub struct RunPicker {
 
 impl RunPicker {
     /// Returns a picker that bills a session at the list prices in `built_ins`, such as the prices of a stored result.
-    pub fn with_built_ins(built_ins: BuiltIns) -> RunPicker {
-        RunPicker { built_ins, ..RunPicker::default() }
+    ///
+    /// A baseline compares unscaled simulations, and stored ones must keep their run and their scenario. So the rules
+    /// for real runs in rounds do not apply.
+    pub fn for_baseline(built_ins: BuiltIns) -> RunPicker {
+        RunPicker { built_ins, is_for_baseline: true, ..RunPicker::default() }
     }
 
     pub fn add(&mut self, trace: Trace) {
@@ -117,8 +166,12 @@ impl RunPicker {
 
         let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
         let most_work = self.session.as_ref().map_or(Time::ZERO, |session| session.work);
-        if work > most_work {
-            self.session = Some(PickedSession { work, number: self.counts.all, trace });
+        let is_real_run = !self.is_for_baseline && real_run::is_real_run(&trace);
+        let session = PickedSession { work, number: self.counts.all, trace };
+        if is_real_run && work > Time::ZERO {
+            self.real_runs.push(session);
+        } else if work > most_work {
+            self.session = Some(session);
         }
     }
 
@@ -127,10 +180,38 @@ impl RunPicker {
         self.other_rows.removed.add_all(rows);
     }
 
+    /// Returns the index of the median among the real runs in rounds, unless another session has more work than it.
+    fn picked_real_run(&self) -> Option<usize> {
+        let traces: Vec<&Trace> = self.real_runs.iter().map(|run| &run.trace).collect();
+        let median = real_run::median_run(&traces)?;
+        self.session.as_ref().is_none_or(|other| other.work <= self.real_runs[median].work).then_some(median)
+    }
+
+    /// Says which of several real runs is used, and whether they differ in their teams.
+    fn describe_median(&self, median: usize) -> String {
+        let PickedSession { number, trace, .. } = &self.real_runs[median];
+        let kind = if real_run::is_finished(trace) { "completed run" } else { "run" };
+        let is_same_team = |other: &PickedSession| {
+            let header = &other.trace.header;
+            header.agents.len() == trace.header.agents.len() && header.architecture == trace.header.architecture
+        };
+        let hint = if self.real_runs.iter().all(is_same_team) {
+            ""
+        } else {
+            ". The runs have different teams, which brooks analyze compares"
+        };
+        format!(
+            "using run {number} of {}, the {kind} of median length ({}); pass FILE#N for another{hint}",
+            self.counts.all,
+            one_line(&trace.header.trace)
+        )
+    }
+
     /// Returns the runs that [`RunPicker::recording`] will use.
     pub fn picked(&self) -> &[Trace] {
         // A recording counts as an application if at least half of its runs are requests.
-        match &self.session {
+        let median = self.picked_real_run().map(|index| &self.real_runs[index]);
+        match median.or(self.session.as_ref()) {
             Some(session) if !self.counts.is_application() => std::slice::from_ref(&session.trace),
             _ => &self.workflows,
         }
@@ -147,7 +228,7 @@ impl RunPicker {
 
         let mut notes = Vec::new();
         let count = self.counts.all;
-        let has_only_workflows = self.session.is_none() && !self.workflows.is_empty();
+        let has_only_workflows = self.session.is_none() && self.real_runs.is_empty() && !self.workflows.is_empty();
         let is_of_workflows = self.counts.is_application() || has_only_workflows;
         let has_replies = self.workflows.iter().flat_map(|run| &run.steps).any(TraceStep::is_call);
         if is_of_workflows && let Some(mut runs) = RecordedRuns::new(FILE, std::mem::take(&mut self.workflows).into()) {
@@ -158,6 +239,15 @@ impl RunPicker {
             runs.other_rows = self.other_rows;
             let file = workflow_scenario(name, &Arc::new(runs), prices)?;
             return Ok(Recording { file, session: None, notes });
+        }
+
+        if let Some(median) = self.picked_real_run() {
+            if count > 1 {
+                notes.push(self.describe_median(median));
+            }
+            let trace = self.real_runs.swap_remove(median).trace;
+            let session = RecordedSession::of_real_run(trace, prices.unwrap_or(self.built_ins.prices()), &mut notes)?;
+            return Ok(Recording::of_session(session, notes));
         }
 
         let Some(PickedSession { number, trace, .. }) = self.session else {
@@ -173,11 +263,7 @@ impl RunPicker {
 
         let bill = prices.unwrap_or(self.built_ins.prices()).bill(&trace);
         let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
-        Ok(Recording {
-            file: what_if.file.clone(),
-            session: Some(Arc::new(RecordedSession { trace, what_if, reproduction })),
-            notes,
-        })
+        Ok(Recording::of_session(RecordedSession { trace, what_if, reproduction, real_run: None }, notes))
     }
 
     /// Returns the error for a recording in which no run can be simulated.
@@ -220,6 +306,10 @@ fn workflow_scenario(
 }
 
 impl Recording {
+    fn of_session(session: RecordedSession, notes: Vec<String>) -> Recording {
+        Recording { file: session.what_if.file.clone(), session: Some(Arc::new(session)), notes }
+    }
+
     /// Returns the scenario with an axis of team sizes that includes the recorded one.
     ///
     /// # Errors

@@ -5,8 +5,11 @@
 //! - The same work takes a different time in another session ([`BETWEEN_RUNS`]). This affects times but not speedups.
 //! - The simulation misjudges teamwork ([`PREDICTION_LOG_SD`]). This error is the same for all teams and absent for one
 //!   agent, so it affects the speedup over one agent.
+//!
+//! The times of a real run in rounds have one measured factor in place of both ([`REAL_RUN_LOG_SD`]).
 
 use crate::engine::{Dist, math};
+use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::{PointResult, Sweep, SweepResult, WorkBounds};
 use crate::prediction::what_if::{Basis, WhatIf};
 use crate::problem::Problems;
@@ -31,6 +34,12 @@ pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 /// Log standard deviation of the prediction error for a team of agents that work in tool loops. See docs/accuracy.md.
 #[doc(hidden)]
 pub const TEAMWORK_LOG_SD: f64 = 0.3;
+
+/// Log standard deviation of the time of another real run, around the time that one run in rounds gives for its team
+/// size. The first value is for agents that claim tasks, the second for all others. Chosen on the runs of arXiv
+/// 2603.12229; see docs/accuracy.md.
+#[doc(hidden)]
+pub const REAL_RUN_LOG_SD: [f64; 2] = [0.65, 1.1];
 
 /// The 97.5th percentile of the standard normal distribution.
 const Z_95: f64 = 1.96;
@@ -84,8 +93,11 @@ impl WhatIf {
         for (number, row) in result.rows.iter().enumerate() {
             let scenario = file.at(&sweep.point(number))?;
             let log_sd = error_log_sd(&scenario);
-            let has_tool_loops = Spec::of(&scenario).has_tool_loops();
-            metrics.push(metric_intervals(row, log_sd, has_tool_loops));
+            let spread = match sweep.anchor() {
+                Some(anchor) => Spread::of_real_run(anchor.run, &scenario),
+                None => Spread::of_session(&scenario, log_sd),
+            };
+            metrics.push((0..METRICS.len()).map(|metric| spread.interval(row, metric)).collect());
             speedups.push(self.speedup_interval(row, log_sd));
 
             let factors = error_factors(log_sd);
@@ -133,37 +145,76 @@ fn error_factors(log_sd: f64) -> Vec<f64> {
 
 /// Returns the log standard deviation of the prediction error of a team.
 fn error_log_sd(scenario: &Scenario) -> f64 {
-    let architecture = scenario.architecture.spec();
     if scenario.team.len() == 1 {
         0.0
     } else if Spec::of(scenario).has_tool_loops() {
         TEAMWORK_LOG_SD
     } else {
         let [when_claimed, when_assigned] = PREDICTION_LOG_SD;
-        if architecture.assigned.is_some() || architecture.has_lead { when_assigned } else { when_claimed }
+        if assigns_tasks(scenario) { when_assigned } else { when_claimed }
     }
 }
 
-/// Returns the interval of each metric of a row, in the order of `METRICS`.
-fn metric_intervals(row: &PointResult, error_log_sd: f64, has_tool_loops: bool) -> Vec<Option<PredictionInterval>> {
-    (0..METRICS.len()).map(|metric| metric_interval(row, metric, error_log_sd, has_tool_loops)).collect()
+fn assigns_tasks(scenario: &Scenario) -> bool {
+    let architecture = scenario.architecture.spec();
+    architecture.assigned.is_some() || architecture.has_lead
 }
 
-/// Returns the interval of a metric's mean. In a tool loop, calls, tokens and cost vary with the time. Other counts
-/// have only the error of the simulation.
-fn metric_interval(
-    row: &PointResult,
-    metric: usize,
-    error_log_sd: f64,
-    has_tool_loops: bool,
-) -> Option<PredictionInterval> {
-    let summary = row.metrics.get(metric).copied().flatten()?;
-    let name = METRICS[metric].name;
-    let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
-    let varies_with_time = METRICS[metric].unit == "s" || (has_tool_loops && is_usage);
-    if varies_with_time {
-        let factor = math::exp(Z_95 * (BETWEEN_RUNS * BETWEEN_RUNS + error_log_sd * error_log_sd).sqrt());
-        return Some((summary.mean / factor, summary.mean * factor));
+/// Returns the interval for the time of another run of a job that took `seconds` in a real run in rounds.
+#[doc(hidden)]
+pub fn range_of_real_run(evidence: RunEvidence, seconds: f64) -> PredictionInterval {
+    lognormal_interval(seconds, real_run_log_sd(evidence == RunEvidence::Claimed))
+}
+
+fn real_run_log_sd(claims_tasks: bool) -> f64 {
+    let [when_claimed, otherwise] = REAL_RUN_LOG_SD;
+    if claims_tasks { when_claimed } else { otherwise }
+}
+
+fn lognormal_interval(value: f64, log_sd: f64) -> PredictionInterval {
+    let factor = math::exp(Z_95 * log_sd);
+    (value / factor, value * factor)
+}
+
+/// How far the real figures of a team may be from its row.
+struct Spread {
+    /// The log standard deviation of its times.
+    log_sd: f64,
+    /// True if calls, tokens and cost vary as much as the times. Other counts have only the error of the simulation.
+    includes_usage: bool,
+    /// True if nothing but the times has an interval. The tokens of real runs in rounds vary more than their times.
+    has_only_times: bool,
+}
+
+impl Spread {
+    fn of_session(scenario: &Scenario, error_log_sd: f64) -> Spread {
+        Spread {
+            log_sd: (BETWEEN_RUNS * BETWEEN_RUNS + error_log_sd * error_log_sd).sqrt(),
+            includes_usage: Spec::of(scenario).has_tool_loops(),
+            has_only_times: false,
+        }
     }
-    Some((summary.mean - summary.half_width, summary.mean + summary.half_width))
+
+    fn of_real_run(run: RealRun, scenario: &Scenario) -> Spread {
+        Spread {
+            log_sd: real_run_log_sd(run.evidence == RunEvidence::Claimed && !assigns_tasks(scenario)),
+            includes_usage: false,
+            has_only_times: true,
+        }
+    }
+
+    /// Returns the interval of a metric's mean, by its index in `METRICS`.
+    fn interval(&self, row: &PointResult, metric: usize) -> Option<PredictionInterval> {
+        let summary = row.metrics.get(metric).copied().flatten()?;
+        let name = METRICS[metric].name;
+        let is_time = METRICS[metric].unit == "s";
+        let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
+        if self.has_only_times && !is_time {
+            None
+        } else if is_time || (self.includes_usage && is_usage) {
+            Some(lognormal_interval(summary.mean, self.log_sd))
+        } else {
+            Some((summary.mean - summary.half_width, summary.mean + summary.half_width))
+        }
+    }
 }

@@ -1,0 +1,54 @@
+//! The answer from the stored rows of a real run that predicts no other team size.
+
+use serde_json::Value;
+
+use crate::experiment::advice::RealRun;
+use crate::experiment::doubts::FigureDoubt;
+use crate::report::answer::{Advice, TeamsAdvice};
+use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report};
+use crate::report::recordings::real_run::UnpredictedReport;
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+
+pub(crate) struct UnpredictedAdvice {
+    pub(crate) teams: TeamsAdvice,
+    pub(crate) run: RealRun,
+}
+
+impl UnpredictedAdvice {
+    fn report(&self) -> UnpredictedReport<'_> {
+        UnpredictedReport { answer: self.teams.answer(), run: self.run, anchor: None, command: &self.teams.command }
+    }
+}
+
+impl Report for UnpredictedAdvice {
+    fn document(&self, _: Detail) -> Document {
+        self.report().document()
+    }
+
+    fn json(&self) -> Value {
+        self.teams.json()
+    }
+
+    fn csv(&self) -> String {
+        self.teams.csv()
+    }
+}
+
+impl Advice for UnpredictedAdvice {
+    fn doubts(&self) -> Vec<FigureDoubt> {
+        self.teams.doubts()
+    }
+
+    fn headline(&self) -> Vec<String> {
+        self.report().headline()
+    }
+
+    fn sweep(&self) -> Option<SweepAnswer<'_>> {
+        Some(self.teams.answer().with_headline(self.headline()))
+    }
+
+    fn outline(&self, _: bool) -> AnswerPage {
+        self.report().page()
+    }
+}
