@@ -88,7 +88,7 @@ fn describe_advised_team(wording: &Wording<'_>, findings: &Findings) -> Option<S
     }
     // `as_fast` names a smaller team that was measured to be about as fast.
     if let Some(near_tie) = contest.as_fast {
-        sentences.push(wording.describe_near_tie(near_tie));
+        sentences.push(wording.describe_near_tie(near_tie, contest.row));
     }
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
@@ -237,10 +237,15 @@ impl<'a> Wording<'a> {
     }
 
     /// Says that the advised team was measured as not clearly faster than a rival, but with too few runs to decide.
-    fn describe_near_tie(&self, rivals: MeasuredRivals) -> String {
+    fn describe_near_tie(&self, rivals: MeasuredRivals, advised: usize) -> String {
         let [value, rival_value] = measured_values(rivals);
+        let subject = if rivals.row == advised {
+            "It".to_owned()
+        } else {
+            format!("The nearest size, {},", self.size_name(rivals.row))
+        };
         format!(
-            "It was measured as {} {} ({value} against {rival_value}), but there are too few runs to rule out the \
+            "{subject} was measured as {} {} ({value} against {rival_value}), but there are too few runs to rule out the \
              simulated gain.",
             comparative(rivals),
             self.team_name_versus(rivals.rival, rivals.row)

@@ -121,9 +121,9 @@ fn added_sizes(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Str
         let point = &sweep.rows[row];
         if let (Some(time), Some(prediction)) = (measured.value(row, TIME), simulated(point, TIME)) {
             let curve = curve_of(&sweep.axes, &point.axes);
-            let curve = if curve.is_empty() { curve } else { format!(" with {}", one_line(&curve)) };
+            let curve = if curve.is_empty() { curve } else { format!(" and {}", one_line(&curve)) };
             let [time, prediction] = [time, prediction].map(number::seconds);
-            teams.push(format!("{}{curve} {time} (simulated {prediction})", plural(point.agents, "agent")));
+            teams.push(format!("{time} with {}{curve} (simulated {prediction})", plural(point.agents, "agent")));
         }
     }
     if teams.len() > MAX_ADDED_TEAMS {

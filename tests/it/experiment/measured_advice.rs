@@ -278,3 +278,9 @@ fn team_that_took_longer_is_called_slower() {
     let words = headline("agents,seconds\n1,240\n2,120\n4,125\n8,130\n", "");
     assert!(words.contains("slower than") && !words.contains("hardly"), "{words}");
 }
+
+#[test]
+fn headline_says_that_the_nearest_measured_size_gained_nothing() {
+    let words = headline("agents,seconds\n4,40\n4,80\n6,45\n6,85\n", "");
+    assert!(words.contains("Use 8 agents") && words.contains("slower than 4 agents"), "{words}");
+}

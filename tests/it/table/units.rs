@@ -21,6 +21,11 @@ const UNITS: [(f64, &str); 6] = [
     (3600.0, "h hr hrs hours"),
 ];
 
+/// Converts whole quarters of an hour to another unit, without a rounding error.
+fn in_unit(seconds: f64, unit_seconds: f64) -> f64 {
+    (4.0 * seconds / unit_seconds).round() / 4.0
+}
+
 fn recording(text: &str) -> TraceSummary {
     let head = Head { path: "log.csv", start: text.as_bytes(), end: text.as_bytes() };
     let importer = IMPORTERS.iter().find(|importer| (importer.sniff)(&head).is_some()).expect(text);
@@ -74,12 +79,12 @@ fn assert_all_read(column: &str, cell: &str, expected: f64) {
 #[test]
 fn common_spellings_of_units_mean_the_same_to_every_reader() {
     for (unit_seconds, spellings) in UNITS {
-        let number = (7200.0 / unit_seconds).round();
+        let number = in_unit(1800.0, unit_seconds);
         for spelling in spellings.split(' ') {
-            assert_all_read(&format!("duration_{spelling}"), &number.to_string(), 7200.0);
+            assert_all_read(&format!("duration_{spelling}"), &number.to_string(), 1800.0);
             let summary = SummaryFigures::read(&file("s.csv", format!("tasks,time_{spelling}\n1,{number}\n")));
-            assert!((summary.expect(spelling).agent_seconds - 7200.0).abs() < 1e-6, "{spelling}");
-            assert!((quantity::duration(&format!("{number} {spelling}")).expect(spelling) - 7200.0).abs() < 1e-6);
+            assert!((summary.expect(spelling).agent_seconds - 1800.0).abs() < 1e-6, "{spelling}");
+            assert!((quantity::duration(&format!("{number} {spelling}")).expect(spelling) - 1800.0).abs() < 1e-6);
         }
     }
 }
@@ -90,12 +95,12 @@ proptest! {
         unit in 0..UNITS.len(),
         spelling in any::<prop::sample::Index>(),
         form in 0..6_usize,
-        hours in 1..5_u32,
+        quarters in 1..4_u32,
     ) {
         let (unit_seconds, _) = UNITS[unit];
         let spelling = spelling.get(TimeUnit::ALL[unit].spellings());
-        let seconds = f64::from(hours) * 3600.0;
-        let number = (seconds / unit_seconds).round().to_string();
+        let seconds = f64::from(quarters) * 900.0;
+        let number = in_unit(seconds, unit_seconds).to_string();
 
         let (column, cell) = match form {
             0 => (format!("duration_{spelling}"), number),

@@ -132,7 +132,7 @@ impl MeasuredComparison {
             advised_added: advised.filter(|&advised| self.is_added(advised)),
             is_gap_in_sweep: matches!(contradiction, Some(Contradiction::Slower(pair)) if !judge.is_unexpected(&pair)),
             left_out: if time == TIME { self.left_out_rival(sweep, advised.unwrap_or(row)) } else { None },
-            as_fast: if is_upheld { judge.smallest_as_fast(row, &contest) } else { None },
+            as_fast: if is_upheld { judge.smallest_as_fast(&contest) } else { None },
         }
     }
 
@@ -330,12 +330,13 @@ impl Judge<'_> {
         self.sweep.rows[row].agents
     }
 
-    /// Returns the smallest team that was measured to be about as fast as `row`, although the simulation finds it
-    /// clearly slower.
-    fn smallest_as_fast(&self, row: usize, contest: &[usize]) -> Option<MeasuredRivals> {
+    /// Returns the smallest team that was measured to be about as fast as the advised one, or as the nearest measured
+    /// size, although the simulation finds it clearly slower than the advised team.
+    fn smallest_as_fast(&self, contest: &[usize]) -> Option<MeasuredRivals> {
+        let row = self.nearest_measured(self.simulated_choice)?;
         let rivals = contest.iter().copied().filter(|&other| self.is_comparable(other, row));
         let pairs = rivals.filter_map(|other| self.pair(row, other));
-        pairs.filter(|pair| self.promised_time(pair).is_some()).min_by_key(|pair| self.agents(pair.rival))
+        pairs.filter(|pair| self.lacks_gain(pair, self.simulated_choice)).min_by_key(|pair| self.agents(pair.rival))
     }
 
     fn completion(&self, row: usize) -> f64 {
@@ -432,21 +433,25 @@ impl Judge<'_> {
     /// Returns true if the simulation promises a clear gain over a smaller team, and the measurements rule that gain
     /// out.
     fn is_no_faster(&self, pair: &MeasuredRivals) -> bool {
-        let Some(expected_time) = self.promised_time(pair) else { return false };
+        let Some(ratio) = self.simulated_ratio(pair.row, pair.rival) else { return false };
+        if !self.lacks_gain(pair, pair.row) {
+            return false;
+        }
+
+        let expected_time = ratio * pair.rival_pace();
         let margin = self.noise(pair).unwrap_or((CLEARLY_SLOWER - 1.0) * expected_time);
         pair.time - expected_time > margin
     }
 
-    /// Returns the time that the row should have taken, going by its rival's measured time and the simulated ratio of
-    /// the two. Returns `None` unless the rival is smaller, was simulated to be clearly slower, and was measured about
-    /// as fast.
-    fn promised_time(&self, pair: &MeasuredRivals) -> Option<f64> {
-        let ratio = self.simulated_ratio(pair.row, pair.rival)?;
+    /// Returns true if the rival is smaller than the row and was measured about as fast, although it was simulated to
+    /// be clearly slower than the row `favoured`.
+    fn lacks_gain(&self, pair: &MeasuredRivals, favoured: usize) -> bool {
+        let ratio = self.simulated_ratio(favoured, pair.rival);
         let is_rival_smaller = self.agents(pair.rival) < self.agents(pair.row);
-        let is_simulated_faster = ratio * tolerated_slowdown() < 1.0;
+        let is_simulated_faster = ratio.is_some_and(|ratio| ratio * tolerated_slowdown() < 1.0);
         let is_rival_as_fast = pair.rival_pace() <= tolerated_slowdown() * pair.time;
 
-        (is_rival_smaller && is_simulated_faster && is_rival_as_fast).then_some(ratio * pair.rival_pace())
+        is_rival_smaller && is_simulated_faster && is_rival_as_fast
     }
 
     /// Returns the simulated time of a row divided by the simulated time of its rival for the same work.
