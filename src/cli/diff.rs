@@ -102,6 +102,7 @@ fn diff_variants(console: &Console, command: &DiffCommand, scenario: &OpenedScen
     let args = &command.args;
     let OpenedScenario { input, file } = scenario;
     let [first, second] = &parse_two_variants(file, between)?;
+    console.tell_later(file.unused_measurements("brooks diff"));
     console.tell_later(scenario_notes(console, args, input));
 
     let sides = [simulate_side(args, file, first)?, simulate_side(args, file, second)?];

@@ -63,12 +63,13 @@ pub(crate) fn design_assumptions(contenders: &[Contender<'_>]) -> Option<Vec<Ass
     StudiedTeams::assumptions_of_each(&teams)
 }
 
-/// Returns the notes on a design's keys, and on what the comparison ignores: its sweep, and a seed other than `seed`.
-/// Each note starts with the label of the design.
+/// Returns the notes on a design's keys, and on what the comparison ignores: its sweep, its measurements, and a
+/// seed other than `seed`. Each note starts with the label of the design.
 pub(crate) fn design_notes(design: &Contender<'_>, is_recording: bool, seed: u64) -> Result<Vec<Note>, Problems> {
     let file = design.file;
     let scenario = file.scenario()?;
     let mut notes = file.key_notes(&[Spec::of(&scenario)]);
+    notes.extend(file.unused_measurements("this comparison"));
     if !is_recording {
         notes.extend(unswept_axes_note(file, scenario.team.len()));
         if file.seed() != seed {
