@@ -163,6 +163,7 @@ fn loss_text(loss: &Loss, team: &str, describe: &dyn Fn(&Cause) -> String) -> St
             let DiagnosedTeam { completed, runs, .. } = loss.team;
             bottleneck_text(format!("{completed} of {runs} runs finish; {} would", completed_after(loss.team, effect)))
         }
+        RemedyGoal::Time if loss.team.is_overloaded => format!("Bottleneck{team}: {subject}."),
         RemedyGoal::Time => bottleneck_text(time_saving_clause(loss.team, effect)),
     }
 }
@@ -313,7 +314,11 @@ impl Changes {
 
 fn list_changes(team: DiagnosedTeam, effect: &PairedEffect) -> Changes {
     let mut changes = Changes::default();
-    changes.add_saving(effect.time.estimate, &time_words(team));
+    if team.is_overloaded && effect.time.estimate >= NEGLIGIBLE {
+        changes.gains.push(time_words(team).decrease.to_owned());
+    } else {
+        changes.add_saving(effect.time.estimate, &time_words(team));
+    }
     changes.add_saving(effect.cost.estimate, &spending_words(team));
     if team.has_arrivals && effect.makespan.estimate <= -NEGLIGIBLE {
         changes.losses.push(format!("the whole job takes {} longer", percent(-effect.makespan.estimate)));

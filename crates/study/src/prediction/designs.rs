@@ -411,7 +411,9 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         let failed_requests: f64 = sample.completed("failed_requests").iter().sum();
         row.failed_under_load = failed_requests / sample.requests().count().max(1) as f64;
     }
-    row.rare_step = undersampled_step(scenario, replications);
+    if row.overload.is_none() {
+        row.rare_step = undersampled_step(scenario, replications);
+    }
     // The `sum` of no runs would be -0.0.
     let successes = row.completed().fold(0.0, |sum, run| sum + run.success);
     let pooled_success = row.request_figure(RequestFigure::Success).map(|success| success.value);

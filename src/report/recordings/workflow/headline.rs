@@ -341,13 +341,13 @@ impl WorkflowWording<'_> {
         let p50 = number::seconds(self.answer.rows[row].figures.p50().unwrap_or(0.0));
         let p95 = self.shown_time(row);
         let cost_clause =
-            self.cost(row).map_or(String::new(), |cost| format!(", and cost {} on average", self.format_cost(cost)));
+            self.cost(row).map_or(String::new(), |cost| format!(", and costs {} on average", self.format_cost(cost)));
         let load = if rate.is_finite() {
-            format!("at {}, they", load::per_minute(rate))
+            format!("at {}", load::per_minute(rate))
         } else {
-            "requests that arrive together".to_owned()
+            "if all arrive together".to_owned()
         };
-        format!("{load} take {p50} (median) and {p95} (p95){cost_clause}")
+        format!("{load}, a request takes {p50} (median) and {p95} (p95){cost_clause}")
     }
 
     /// Chooses the figures to compare a row with. If a role or tool was changed, the row is compared with the

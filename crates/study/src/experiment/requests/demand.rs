@@ -132,19 +132,17 @@ impl Demand {
         let mut demands = meter.tools();
         demands.extend(meter.servers());
         demands.extend(meter.limits());
-        demands.extend(meter.pool(pool_time));
+        // The wait for an overloaded resource fills the pool too, by an amount that grows with the length of the run.
+        let has_inner_overload = demands.iter().any(|demand| demand.is_overloaded && demand.sustained > 0.0);
+        demands.extend(meter.pool(if has_inner_overload { PoolTime::Alone } else { pool_time }));
         // An unused resource sustains any load, and a limit sustains none if every call fails.
         demands.retain(|demand| demand.sustained.is_finite() && demand.sustained > 0.0);
         demands
     }
 
-    /// Returns the demand that limits the load. Waiting for another overloaded resource also fills the pool, so the
-    /// pool is then passed over.
+    /// Returns the demand that limits the load.
     pub fn tightest(demands: &[Demand]) -> Option<&Demand> {
-        let is_pool = |demand: &Demand| demand.bottleneck == Bottleneck::Pool;
-        let has_inner_overload = demands.iter().any(|demand| demand.is_overloaded && !is_pool(demand));
-        let candidates = demands.iter().filter(|demand| !(has_inner_overload && is_pool(demand)));
-        candidates.min_by(|a, b| b.is_overloaded.cmp(&a.is_overloaded).then(a.sustained.total_cmp(&b.sustained)))
+        demands.iter().min_by(|a, b| b.is_overloaded.cmp(&a.is_overloaded).then(a.sustained.total_cmp(&b.sustained)))
     }
 
     /// Returns the allowances of rate limits among some demands.

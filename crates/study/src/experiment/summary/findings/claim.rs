@@ -8,7 +8,7 @@
 //! one condition. A lead is an agent that coordinates the team and does no tasks.
 
 use crate::experiment::causes::{
-    Cause, ComparedTime, DeclineCauses, Diagnosis, NOTABLE, PairedEffect, RemedyGoal, StoppingLimit,
+    Cause, ComparedTime, DeclineCauses, Diagnosis, NOTABLE, PairedEffect, RemedyGoal, StoppingLimit, StreamWarning,
 };
 use crate::experiment::measured::Agreement;
 use crate::scaling::Interval;
@@ -248,6 +248,8 @@ pub struct DiagnosedTeam {
     /// True if tasks or requests arrive during a run, so that times are response times.
     pub has_arrivals: bool,
     pub is_workflow: bool,
+    /// True if the queue keeps growing, so that the size of a time saving depends on the length of the run.
+    pub is_overloaded: bool,
 }
 
 impl DiagnosedTeam {
@@ -258,6 +260,7 @@ impl DiagnosedTeam {
             has_prices: diagnosis.has_prices,
             has_arrivals: diagnosis.has_arrivals,
             is_workflow: !diagnosis.roles.is_empty(),
+            is_overloaded: matches!(diagnosis.stream, Some(StreamWarning::Overloaded { .. })),
         }
     }
 }
