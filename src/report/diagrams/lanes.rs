@@ -208,12 +208,20 @@ impl LaneArea {
 
             let from = self.x(longest.start);
             let room = ((self.x(longest.end) - from - LABEL_INDENT) / TASK_CHARACTER) as usize;
-            if let Some(label) = task_label(run.facts, step, room) {
+            let label = if run.has_workflow_lanes() { step_label } else { task_label };
+            if let Some(label) = label(run.facts, step, room) {
                 let class = Paint::new(&run.lanes, longest).text_class();
                 svg.text(class, from + LABEL_INDENT, y + height / 2.0 + 3.5, &label);
             }
         }
     }
+}
+
+/// Returns the name of a workflow's step in at most `room` characters. Its number, as in `plan #12`, is left out.
+fn step_label(facts: &Facts, step: &Step, room: usize) -> Option<String> {
+    let name = facts.task(step.task?);
+    let name = name.rsplit_once(" #").map_or(name, |(name, _number)| name);
+    (room >= MIN_LABEL).then(|| cut(name, room))
 }
 
 /// Returns the name of a step's task in at most `room` characters.

@@ -92,6 +92,7 @@ fn a_request_that_runs_out_of_retries_is_narrated_as_failed() {
     let failing = "--set api_errors.rate=1 --set retry.attempts=1 --narrate";
     let story = folder.run(&format!("run desk.yaml {failing}")).stdout;
     assert_eq!(story.matches("has failed after").count(), 6, "{story}");
+    assert_eq!(story.matches("starts \"triage").count(), 6, "{story}");
     assert!(!story.contains("starts \"answer"), "{story}");
     assert!(folder.run(&format!("run fan.yaml {failing}")).stdout.contains("the request has failed"));
 }

@@ -2,11 +2,11 @@
 //!
 //! The agents that simulate a workflow are anonymous slots, which take whichever step is ready. A reader wants to
 //! follow a request instead. A single request therefore gets a lane for each role, and a load gets a lane for each
-//! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and the
-//! time for which a ready step found no free slot is added as a wait.
+//! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and so
+//! are the steps that a failed request skips. The time for which a ready step found no free slot is added as a wait.
 
 use crate::engine::{SortedSet, Time};
-use crate::record::entry::{Entry, Start, TaskEventKind, Wait, WaitCause};
+use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCause, Write};
 use crate::record::facts::{AgentFacts, Facts};
 use crate::record::incident::IncidentKind;
 use crate::record::log::Log;
@@ -67,6 +67,8 @@ struct Attempt {
     /// The time from which the attempt waited for a slot. This is its start if it did not wait.
     ready: Time,
     start: Time,
+    /// True if the simulator only passes over the step, because its request has failed.
+    is_skipped: bool,
 }
 
 /// Reads a log in order, and gives each attempt the first free lane of its group.
@@ -84,8 +86,6 @@ struct Layout<'a> {
     ended: Vec<Option<(usize, Time)>>,
     /// For each request, the time at which it failed.
     failures: Vec<Option<Time>>,
-    /// For each task, true if it began after its request had failed.
-    is_skipped: Vec<bool>,
 }
 
 impl<'a> Layout<'a> {
@@ -109,7 +109,6 @@ impl<'a> Layout<'a> {
             running: vec![None; slots],
             ended: vec![None; graph.len()],
             failures: vec![None; requests],
-            is_skipped: vec![false; graph.len()],
         }
     }
 
@@ -138,7 +137,7 @@ impl<'a> Layout<'a> {
             return None;
         }
         let has_failed = self.failures[self.request_of(task)].is_some();
-        self.is_skipped[task.index()] = has_failed;
+        let is_skipped = has_failed && !self.is_end(task);
 
         let group = self.group_of(task);
         let lanes = &mut self.groups[group].free_since;
@@ -149,12 +148,17 @@ impl<'a> Layout<'a> {
         let free_since = lanes[lane].take()?;
 
         let ready = if has_failed { start.at } else { self.ready_at(task).max(free_since).min(start.at) };
-        self.attempts.push(Attempt { task, group, lane, ready, start: start.at });
+        self.attempts.push(Attempt { task, group, lane, ready, start: start.at, is_skipped });
         Some(())
     }
 
     fn request_of(&self, task: TaskId) -> usize {
         self.script.steps[task.index()].request as usize
+    }
+
+    /// Returns true for the last task of a request.
+    fn is_end(&self, task: TaskId) -> bool {
+        task.get() + 1 == self.script.requests[self.request_of(task)].tasks.end
     }
 
     /// Returns the group and the end of the attempt that a task waited for last: on a dependency, or on itself.
@@ -217,13 +221,12 @@ impl<'a> Layout<'a> {
     }
 
     fn meaning(&self, task: TaskId) -> TaskMeaning {
-        let index = self.request_of(task);
-        let request = &self.script.requests[index];
-        if task.get() + 1 < request.tasks.end {
-            let is_hidden = self.is_skipped[task.index()] || self.role_of(task).is_none();
-            return if is_hidden { TaskMeaning::Bookkeeping } else { TaskMeaning::Step };
+        if !self.is_end(task) {
+            return if self.role_of(task).is_some() { TaskMeaning::Step } else { TaskMeaning::Bookkeeping };
         }
 
+        let index = self.request_of(task);
+        let request = &self.script.requests[index];
         let is_capped = self.script.steps[task.index()].is_cut_off;
         match (self.failures[index], self.ended[task.index()]) {
             (Some(at), _) => TaskMeaning::End(RequestEnding::Failed, at - request.arrival),
@@ -276,23 +279,14 @@ impl<'a> Mover<'a> {
             match entry {
                 Entry::Task(event) if event.kind == TaskEventKind::Claimed => claims.push(event),
                 Entry::Start(start) => {
-                    let attempt = self.layout.attempts[self.started];
-                    let agent = self.lane_of(attempt);
-                    self.started += 1;
-                    self.latest[start.agent.index()] = Some(attempt);
-                    self.is_running[start.agent.index()] = true;
-                    self.task_lanes[attempt.task.index()] = Some(agent);
-
-                    if attempt.ready < start.at {
-                        let cause = WaitCause::FREE_SLOT;
-                        entries.push(Entry::Wait(Wait { agent, cause, start: attempt.ready, end: start.at }));
-                    }
-                    for mut claim in claims.extract_if(.., |claim| claim.agent == start.agent) {
-                        claim.agent = agent;
-                        entries.push(Entry::Task(claim));
-                    }
-                    entries.push(Entry::Start(Start { agent, ..start }));
+                    let own_claims = claims.extract_if(.., |claim| claim.agent == start.agent).collect();
+                    self.begin(start, own_claims, &mut entries);
                 }
+                Entry::Task(TaskEvent { agent, kind: TaskEventKind::Completed { .. }, .. })
+                | Entry::Write(Write { agent, .. })
+                | Entry::Input(agent, _)
+                    if self.is_skipping(agent) => {}
+                Entry::Step(step) if self.is_skipping(step.agent) => self.is_running[step.agent.index()] = false,
                 Entry::Step(mut step) => {
                     self.is_running[step.agent.index()] = false;
                     // The simulator logs a tool without its task.
@@ -307,10 +301,37 @@ impl<'a> Mover<'a> {
         entries
     }
 
+    /// Opens the next attempt, and appends its wait, its claims and its start to `entries`.
+    fn begin(&mut self, start: Start, claims: Vec<TaskEvent>, entries: &mut Vec<Entry>) {
+        let attempt = self.layout.attempts[self.started];
+        let agent = self.lane_of(attempt);
+        self.started += 1;
+        self.latest[start.agent.index()] = Some(attempt);
+        self.is_running[start.agent.index()] = true;
+        if attempt.is_skipped {
+            return;
+        }
+
+        self.task_lanes[attempt.task.index()] = Some(agent);
+        if attempt.ready < start.at {
+            entries.push(Entry::Wait(Wait { agent, cause: WaitCause::FREE_SLOT, start: attempt.ready, end: start.at }));
+        }
+        entries.extend(claims.into_iter().map(|claim| Entry::Task(TaskEvent { agent, ..claim })));
+        entries.push(Entry::Start(Start { agent, ..start }));
+    }
+
+    /// Returns the attempt that a slot is running.
+    fn running(&self, slot: AgentId) -> Option<Attempt> {
+        if *self.is_running.get(slot.index())? { self.latest[slot.index()] } else { None }
+    }
+
+    fn is_skipping(&self, slot: AgentId) -> bool {
+        self.running(slot).is_some_and(|attempt| attempt.is_skipped)
+    }
+
     /// Returns true for a wait within a step, as opposed to the idle time of a slot.
     fn holds_up_step(&self, wait: &Wait) -> bool {
-        let slot = wait.agent.index();
-        self.is_running.get(slot) == Some(&true) && self.latest[slot].is_some_and(|attempt| wait.start >= attempt.start)
+        self.running(wait.agent).is_some_and(|attempt| wait.start >= attempt.start)
     }
 
     fn lane_of(&self, attempt: Attempt) -> AgentId {

@@ -29,7 +29,7 @@ pub enum RequestEnding {
 pub enum TaskMeaning {
     /// A call, a tool or program code.
     Step,
-    /// A join of branches, or a step that was skipped because its request had failed.
+    /// A join of branches, or the end of a request that never ended.
     Bookkeeping,
     /// The end of a request, with the time since the request arrived.
     End(RequestEnding, Time),
