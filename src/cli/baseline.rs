@@ -27,13 +27,14 @@ use crate::experiment::baseline::{
     self, Alignment, Grid, Held, OverriddenEdits, RecordedBaseline, RecordedPoint, ScenarioSource, file,
     usual_replications,
 };
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario, first_few};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms;
 use crate::report::document::Document;
 use crate::report::render::number;
+use crate::scenario::ScenarioFile;
 use crate::scenario::library::is_former_version;
 
 /// Suffix of the baseline that a failed check writes.
@@ -98,6 +99,9 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
 
     let replications = args.reps.unwrap_or_else(|| usual_replications(&scenario));
     let grid = Grid::new(&scenario)?;
+    if let Some(warning) = overload_warning(&scenario, &grid) {
+        console.tell(Note::warning("overloaded", warning));
+    }
     let progress = Progress::new(console, grid.points.len() as u64 * replications);
     let recorded = on_threads(args.threads, || {
         baseline::record(&scenario, &grid, source, replications, VERSION, &|runs| progress.add(runs))
@@ -119,6 +123,15 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
     };
     new_baseline.print(console);
     Ok(())
+}
+
+/// Returns a warning if a handwritten workflow is overloaded at some of its points.
+pub(super) fn overload_warning(file: &ScenarioFile, grid: &Grid) -> Option<String> {
+    let overloaded = if file.is_handwritten_workflow() { grid.overloaded_points() } else { 0 };
+    (overloaded > 0).then(|| {
+        let points = plural(grid.points.len(), "point");
+        format!("overloaded at {overloaded} of {points}, where the times depend on the number of requests")
+    })
 }
 
 /// A baseline that has just been written, with the figures that `record` reports about it.

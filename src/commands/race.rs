@@ -2,6 +2,7 @@
 //! teams' runs of it side by side.
 
 use crate::experiment::LoggedRun;
+use crate::experiment::requests::Load;
 use crate::record::{Ending, Metrics, Observer, Stats, WorkflowTotals};
 use crate::report::diagrams::race::{RacePicture, RacedTeam};
 use crate::simulation::{Scenario, Simulator, simulate};
@@ -118,6 +119,7 @@ impl RaceRuns {
             size: entrant.scenario.team.len() as u32,
             is_workflow: entrant.scenario.graph.script().is_some(),
             has_load: entrant.has_load(),
+            is_overloaded: entrant.has_load() && Load::of(&entrant.scenario).is_some_and(|load| load.is_overloaded),
             metrics: runs[replication as usize],
         });
 

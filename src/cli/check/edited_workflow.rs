@@ -1,15 +1,20 @@
 //! Reports what the runs of a check may have missed about the edit of a handwritten workflow.
 
 use super::job::CheckJob;
+use crate::cli::baseline::overload_warning;
 use crate::experiment::baseline::{EditDoubt, Overall};
 use crate::problem::one_line;
 use crate::report::checks::result::CheckResult;
 use crate::report::render::number;
 use crate::scenario::RareStep;
 
-/// Adds each doubt to the result, with advice on how to remove it.
+/// Adds each doubt to the result, with advice on how to remove it. Also warns of an overload.
 pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut CheckResult) {
     let name = result.scenario.clone();
+    if let Some(warning) = overload_warning(&job.now.file, &job.grid) {
+        result.annotate(format!("{name}: {warning}"));
+    }
+
     let mut lacks_recorded_version = false;
     for doubt in doubts {
         let reservation = match doubt {

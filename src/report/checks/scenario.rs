@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, point_name};
 use crate::experiment::baseline::{
     AssertOutcome, COMPLETED, CheckVerdict, Checked, ClaimStatus, Difference, FAILED_REQUESTS, MetricOutcome, Overall,
-    PointOutcome, RuleOutcome,
+    PointOutcome, RuleOutcome, UTILISATION,
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
@@ -101,6 +101,12 @@ impl CheckedScenario {
         let (size, _) = size_and_interval(metric)?;
         let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_CURVE_NAME;
         let location = if is_long { plural(point.agents, "agent") } else { self.place(point) };
+        // The utilisation has no tolerance if exactly one version is overloaded.
+        if name == UTILISATION && metric.held.tolerance == 0.0 {
+            let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
+            let [recorded, now] = [metric.recorded?, metric.now?].map(number::percent);
+            return Some(format!("{change} overloaded: utilisation {recorded} -> {now} at {location}"));
+        }
         Some(format!("largest change: {name} {size} at {location}"))
     }
 
@@ -300,7 +306,7 @@ pub fn shown(metric: &str, value: f64) -> String {
     match metric {
         "makespan_s" | "response_s" | "request_mean_s" | "request_p95_s" => number::seconds(value),
         "cost" => number::money(value),
-        "quality" | "request_success" | COMPLETED | FAILED_REQUESTS => {
+        "quality" | "request_success" | COMPLETED | FAILED_REQUESTS | UTILISATION => {
             format!("{} %", number::significant(100.0 * value))
         }
         "input_tokens" | "output_tokens" => number::tokens(value),

@@ -55,8 +55,11 @@ impl<'a> DrawnRun<'a> {
         self.log.workflow_lanes().is_some()
     }
 
-    /// Draws all waiting in one colour, whatever its cause.
+    /// Draws all waiting of a team in one colour, whatever its cause. The few waits of a workflow keep their causes.
     pub(super) fn without_causes(mut self) -> DrawnRun<'a> {
+        if self.has_workflow_lanes() {
+            return self;
+        }
         for span in self.lanes.lanes.iter_mut().flatten() {
             span.cause = None;
         }

@@ -49,6 +49,7 @@ pub(crate) struct RacedTeam {
     pub(crate) is_workflow: bool,
     /// True for a workflow with many requests.
     pub(crate) has_load: bool,
+    pub(crate) is_overloaded: bool,
 }
 
 /// The same replication of several teams.
@@ -148,7 +149,9 @@ impl RacePicture {
     fn figures(&self, team: &RacedTeam, run: &DrawnRun<'_>) -> String {
         let metrics = &team.metrics;
         let mut figures = vec![ending(run)];
-        if team.has_load {
+        if team.is_overloaded {
+            figures.push("overloaded, so the waits keep growing".to_owned());
+        } else if team.has_load {
             figures.push(format!("a request takes {} on average in this run", number::seconds(metrics.response_s)));
         } else if self.is_stream && !team.is_workflow && metrics.response_s > 0.0 {
             figures.push(format!("mean response time {}", number::seconds(metrics.response_s)));

@@ -20,10 +20,12 @@ pub(super) fn request_line(facts: &Facts, lanes: &WorkflowLanes, entry: &Entry) 
     match *entry {
         Entry::Start(start) => {
             let task = start.task?;
-            if lanes.meaning(task) != TaskMeaning::Step {
-                return Some(RequestLine::Silent);
-            }
-            Some(RequestLine::Action(start.at, start.agent, format!("starts \"{}\"", facts.task(task))))
+            let verb = match lanes.meaning(task) {
+                TaskMeaning::Step => "starts",
+                TaskMeaning::QueuedStep => "queues for",
+                TaskMeaning::Bookkeeping | TaskMeaning::End(..) => return Some(RequestLine::Silent),
+            };
+            Some(RequestLine::Action(start.at, start.agent, format!("{verb} \"{}\"", facts.task(task))))
         }
         Entry::Task(event) => match event.kind {
             TaskEventKind::Claimed => Some(RequestLine::Silent),
@@ -39,8 +41,10 @@ pub(super) fn request_line(facts: &Facts, lanes: &WorkflowLanes, entry: &Entry) 
 
 fn completion(facts: &Facts, lanes: &WorkflowLanes, event: &TaskEvent, is_right: bool) -> RequestLine {
     let phrase = match lanes.meaning(event.task) {
-        TaskMeaning::Step if is_right => format!("finishes \"{}\"", facts.task(event.task)),
-        TaskMeaning::Step => format!("finishes \"{}\" with a wrong result", facts.task(event.task)),
+        TaskMeaning::Step | TaskMeaning::QueuedStep if is_right => format!("finishes \"{}\"", facts.task(event.task)),
+        TaskMeaning::Step | TaskMeaning::QueuedStep => {
+            format!("finishes \"{}\" with a wrong result", facts.task(event.task))
+        }
         TaskMeaning::End(ending, time) if lanes.subject == LaneSubject::Request => match ending {
             RequestEnding::Answered => format!("is answered after {time}"),
             RequestEnding::Capped => format!("is answered after {time}, but a loop reached its cap"),

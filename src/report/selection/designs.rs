@@ -351,6 +351,10 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
         lines.push("Under load, the figures are those of one request, with its waits.".to_owned());
     }
 
+    if rows.iter().any(|row| row.timed == Timed::TaskOfStream) {
+        lines.push("In a stream, the times are those of one task; cost, calls and tokens are of all tasks.".to_owned());
+    }
+
     let mut gaps = rows.iter().skip(1).filter_map(|row| row.excess_over(&rows[0], Measure::Time));
     let brackets = if gaps.any(|gap| has_interval(gap.half_width)) { " Brackets are 95 % intervals." } else { "" };
     lines.push(format!(

@@ -104,9 +104,19 @@ fn a_wider_spread_fails_by_its_p95_without_a_load() {
 fn an_edited_step_with_too_few_draws_is_named_and_does_not_pass() {
     let load = "  requests: { count: 10, interarrival: 20s, slots: 1 }\n";
     let job = Job::recorded(&scenario(&[ANSWER], load));
-    job.write("job.yaml", &scenario(&[ANSWER, "{ role: approve, probability: 0.000001, time: 9000000s }"], load));
+    job.write("job.yaml", &scenario(&[ANSWER, "{ role: approve, probability: 0.000001, time: 5000000s }"], load));
     let text = flat(&job.run("check job.yaml --max-reps 50").exits(4).stdout);
     assert!(text.contains("unlikely to take the step approve"), "{text}");
+}
+
+#[test]
+fn an_edit_that_overloads_a_rate_limit_fails_although_its_burst_hides_that() {
+    let load = "  requests: { count: 10, interarrival: 2s }\nrate_limits: [{ requests_per_minute: 40 }]\n";
+    let job = Job::recorded(&scenario(&[ANSWER], load));
+    job.write("job.yaml", &scenario(&[ANSWER], &load.replace("40", "25")));
+    let text = flat(&job.run("check job.yaml").exits(1).stdout);
+    assert!(text.contains("now overloaded: utilisation 75 % -> 120 %"), "{text}");
+    assert!(!text.contains("request_p95_s"), "{text}");
 }
 
 #[test]

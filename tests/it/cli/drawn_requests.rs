@@ -63,6 +63,14 @@ fn a_load_has_a_lane_for_each_request_with_its_wait() {
 }
 
 #[test]
+fn a_wait_for_a_tool_is_narrated_when_it_ends() {
+    let folder = Folder::new();
+    let story = flat(&folder.run("run fan.yaml -n 3 --set fetch.items=2 --set tools.fetch.slots=1 --narrate").stdout);
+    let (_, later) = story.split_once("12.0 s fetch (2) queues for").unwrap_or_else(|| panic!("{story}"));
+    assert!(later.contains("14.0 s fetch (2) has waited 2.0 s for a slot of the tool"), "{story}");
+}
+
+#[test]
 fn a_single_request_has_lanes_for_its_roles() {
     let folder = Folder::new();
     let story = flat(&folder.run("run fan.yaml --narrate --trace-out t.steps.jsonl").stdout);
@@ -100,9 +108,11 @@ fn a_request_that_runs_out_of_retries_is_narrated_as_failed() {
 #[test]
 fn the_picture_of_a_comparison_gives_the_time_of_a_whole_request() {
     let folder = Folder::new();
-    folder.run("compare desk.yaml fan.yaml --timeline t.svg");
+    // All six requests arrive at once, so the two workers have no arrival rate to keep up with.
+    std::fs::write(folder.0.path().join("desk.yaml"), DESK.replace("interarrival: 4s, ", "")).unwrap();
+    folder.run("compare desk.yaml fan.yaml -r 2 --timeline t.svg");
     let svg = folder.read("t.svg");
-    // The requests wait 0, 0, 4, 4, 8 and 8 s.
-    assert!(svg.contains("a request takes 16.0 s on average"), "{svg}");
+    // The requests wait 0, 0, 12, 12, 24 and 24 s.
+    assert!(svg.contains("a request takes 24.0 s on average"), "{svg}");
     assert!(!svg.contains("agent"), "{svg}");
 }

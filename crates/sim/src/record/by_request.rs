@@ -5,7 +5,7 @@
 //! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and so
 //! are the steps that a failed request skips. The time for which a ready step found no free slot is added as a wait.
 
-use crate::engine::{SortedSet, Time};
+use crate::engine::{OrderBy, SortedSet, Time};
 use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCause, Write};
 use crate::record::facts::{AgentFacts, Facts};
 use crate::record::incident::IncidentKind;
@@ -37,9 +37,21 @@ pub fn by_request(graph: &TaskGraph, facts: &Facts, log: &Log) -> Option<(Facts,
     }
 
     let agents = layout.lane_names();
-    let entries = Mover::new(&layout, log.agents()).moved_entries(log);
+    let entries = in_order_of_time(Mover::new(&layout, log.agents()).moved_entries(log));
     let log = log.on_lanes(agents.len(), entries, layout.meanings());
     Some((Facts { agents, ..facts.clone() }, log))
+}
+
+/// Moves each wait to the time at which it ends. The simulator logs a wait within a step only when the step ends.
+fn in_order_of_time(entries: Vec<Entry>) -> Vec<Entry> {
+    let mut now = Time::ZERO;
+    let mut timed = Vec::with_capacity(entries.len());
+    for entry in entries {
+        now = now.max(entry.time().unwrap_or(now));
+        timed.push((if let Entry::Wait(wait) = entry { wait.end } else { now }, entry));
+    }
+    timed.order_by_key(|&(at, _)| at);
+    timed.into_iter().map(|(_, entry)| entry).collect()
 }
 
 fn has_team_events(log: &Log) -> bool {
@@ -86,6 +98,8 @@ struct Layout<'a> {
     ended: Vec<Option<(usize, Time)>>,
     /// For each request, the time at which it failed.
     failures: Vec<Option<Time>>,
+    /// For each task, true if it began with a wait for a tool or a server.
+    is_queued: Vec<bool>,
 }
 
 impl<'a> Layout<'a> {
@@ -109,6 +123,7 @@ impl<'a> Layout<'a> {
             running: vec![None; slots],
             ended: vec![None; graph.len()],
             failures: vec![None; requests],
+            is_queued: vec![false; graph.len()],
         }
     }
 
@@ -120,6 +135,12 @@ impl<'a> Layout<'a> {
                 let attempt = self.attempts[self.running.get_mut(step.agent.index())?.take()?];
                 self.groups[attempt.group].free_since[attempt.lane] = Some(step.end);
                 self.ended[attempt.task.index()] = Some((attempt.group, step.end));
+            }
+            Entry::Wait(wait) if matches!(wait.cause, WaitCause::TOOL_SLOT | WaitCause::MODEL_SERVER) => {
+                if let Some(&Some(index)) = self.running.get(wait.agent.index()) {
+                    let attempt = self.attempts[index];
+                    self.is_queued[attempt.task.index()] |= wait.start == attempt.start;
+                }
             }
             Entry::Incident(incident) if incident.kind == IncidentKind::RetriesExhausted => {
                 let request = self.request_of(incident.task?);
@@ -221,6 +242,9 @@ impl<'a> Layout<'a> {
     }
 
     fn meaning(&self, task: TaskId) -> TaskMeaning {
+        if self.is_queued[task.index()] {
+            return TaskMeaning::QueuedStep;
+        }
         if !self.is_end(task) {
             return if self.role_of(task).is_some() { TaskMeaning::Step } else { TaskMeaning::Bookkeeping };
         }

@@ -29,6 +29,8 @@ pub enum RequestEnding {
 pub enum TaskMeaning {
     /// A call, a tool or program code.
     Step,
+    /// A call or a tool that first has to wait for a slot of its server or tool.
+    QueuedStep,
     /// A join of branches, or the end of a request that never ended.
     Bookkeeping,
     /// The end of a request, with the time since the request arrived.

@@ -123,7 +123,8 @@ pub fn check_edit(
     let doubts = match edit {
         Some(edit) => {
             let held = held_figures_of_versions(file, recorded, settings);
-            let judge_versions = |both| Versions::new(both).judge(&held, recorded.replications, requested_limit, done);
+            let judge_versions =
+                |both| Versions::new(both).judge(&held, recorded.replications, requested_limit, pairs.len(), done);
             let restore = |indices: &[usize]| edit.versions(indices, seed, done);
             judge_edited_points(&mut points, &pairs, grid, &restore, &judge_versions)
         }

@@ -5,6 +5,7 @@ use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::baseline::identity::{Identifier, Identity};
 use crate::experiment::replication::runner;
+use crate::experiment::requests::Load;
 use crate::experiment::result::{PointResult, is_agents};
 use crate::experiment::sweep::{baseline_settings, label, with};
 use crate::experiment::work_bounds::WorkBounds;
@@ -97,6 +98,12 @@ impl Grid {
             values_without_size(&axes, a).cmp(values_without_size(&axes, b)).then(a.agents.cmp(&b.agents))
         });
         problems.or(Grid { axes, points })
+    }
+
+    /// Returns the number of points whose requests arrive faster than they can be served.
+    #[doc(hidden)]
+    pub fn overloaded_points(&self) -> usize {
+        self.points.iter().filter(|point| Load::of(&point.scenario).is_some_and(|load| load.is_overloaded)).count()
     }
 
     /// Fingerprints of all points together.

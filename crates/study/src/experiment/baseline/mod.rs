@@ -57,7 +57,7 @@ pub use grid::Grid;
 pub use identity::Identity;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};
 #[doc(hidden)]
-pub use outcome::{FAILED_REQUESTS, WAITING_TIMES};
+pub use outcome::{FAILED_REQUESTS, UTILISATION, WAITING_TIMES};
 #[doc(hidden)]
 pub use overrides::OverriddenEdits;
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};

@@ -17,6 +17,9 @@ pub const COMPLETED: &str = "completed";
 /// Name of the fraction of a workflow's requests that fail.
 #[doc(hidden)]
 pub const FAILED_REQUESTS: &str = "failed_requests";
+/// Name of the utilisation of the tightest resource. It is compared only if a version of a workflow is overloaded.
+#[doc(hidden)]
+pub const UTILISATION: &str = "utilisation";
 /// The times that replace the makespan in the advice. The first is the response time of tasks that arrive over time,
 /// and the second is the 95th percentile of the request times of a workflow under load.
 #[doc(hidden)]
@@ -116,7 +119,7 @@ impl Held {
     /// Returns true for a fraction, whose differences are absolute.
     #[doc(hidden)]
     pub fn is_fraction(&self) -> bool {
-        matches!(self.metric, COMPLETED | FAILED_REQUESTS | REQUEST_SUCCESS)
+        matches!(self.metric, COMPLETED | FAILED_REQUESTS | REQUEST_SUCCESS | UTILISATION)
     }
 
     /// Returns true for a metric that grows with the number of requests or tasks that arrive in a run.

@@ -7,10 +7,10 @@
 use crate::experiment::Replications;
 use crate::experiment::baseline::difference::{Difference, Scale, difference};
 use crate::experiment::baseline::outcome::{
-    COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, figure_of,
+    COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, UTILISATION, figure_of,
 };
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{BATCHES, RequestFigure, exact, needed_runs};
+use crate::experiment::requests::{BATCHES, Load, RequestFigure, exact, undersampled_step};
 use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
@@ -47,46 +47,91 @@ impl Versions {
     }
 
     /// Compares the `held` figures and those of a request. `fewest_runs` suffice if exact figures decide, and
-    /// `max_runs` is the user's limit.
+    /// `max_runs` is the user's limit. The default limit is shared by this number of `points`.
     pub(super) fn judge(
         mut self,
         held: &[Held],
         fewest_runs: u64,
         max_runs: Option<u64>,
+        points: usize,
         done: &(dyn Fn(u64) + Sync),
     ) -> Judged {
-        let held = self.with_request_figures(held);
-        let within_limit = |runs: u64| runs.min(max_runs.unwrap_or(u64::MAX)).max(fewest_runs);
+        let mut held = self.with_request_figures(held);
+        let overload = self.compare_overload();
+        if overload.is_some() {
+            // The times of an overloaded version depend on the length of its run.
+            held.retain(|held| !is_time(held.metric));
+        }
+        let compare = |versions: &Versions| {
+            let figures = held.iter().map(|&held| versions.compare_figure(held));
+            figures.chain(overload.clone()).collect::<Vec<_>>()
+        };
+
         self.run_to(fewest_runs, done);
-        let mut metrics = self.compare(&held);
-        if metrics.iter().any(|metric| self.exact_values(metric.held.metric).is_some() && is_clearly_worse(metric)) {
+        let mut metrics = compare(&self);
+        let is_exact = |metric: &str| metric == UTILISATION || self.exact_values(metric).is_some();
+        if metrics.iter().any(|metric| is_exact(metric.held.metric) && is_clearly_worse(metric)) {
             return Judged { metrics, runs: fewest_runs, rare_step: None };
         }
 
         let edited_step = self.rarest_edited_step(&metrics).map(|(script, step)| (script.clone(), step.clone()));
-        let for_edit = edited_step.as_ref().and_then(|(script, step)| SampleSize::for_chance(script, step.chance, 1));
-        let for_versions = self.scenarios.iter().filter_map(needed_runs);
-        let mut needed = for_versions.chain(for_edit.map(SampleSize::runs)).fold(fewest_runs, u64::max);
-        // The user's limit replaces the default limit on the steps of a point.
         let rare_step_in = |runs| edited_step.as_ref().and_then(|(script, step)| RareStep::of(script, step, runs));
+        let for_edit =
+            edited_step.as_ref().and_then(|(script, step)| SampleSize::for_chance(script, step.chance, points));
+        let for_versions =
+            self.scenarios.iter().filter_map(|scenario| SampleSize::new(scenario.graph.script()?, points));
+        let size = for_versions.chain(for_edit).reduce(SampleSize::shared_with);
+
+        let mut needed = size.map_or(0, SampleSize::runs);
+        // The user's limit replaces the default limit on the steps of a point.
         if max_runs.is_some()
             && let Some(step) = rare_step_in(needed)
         {
             needed = step.wanted_runs;
         }
+        let default_limit = size.map_or(0, |size| size.runs_up_to(MAX_RUNS_FACTOR));
+        let limit = max_runs.unwrap_or(default_limit).max(fewest_runs);
+        let needed = needed.min(limit);
 
-        let limit = within_limit(max_runs.unwrap_or(MAX_RUNS_FACTOR * needed));
-        let mut runs = within_limit(needed);
-        loop {
-            self.run_to(runs, done);
-            metrics = self.compare(&held);
-            if runs >= limit || metrics.iter().any(is_clearly_worse) || metrics.iter().all(is_decided) {
+        // A failure needs only a few dozen draws of each rare step, while a pass needs all the runs of the rarest.
+        let mut runs = fewest_runs;
+        while runs < limit {
+            let has_draws = rare_step_in(runs).is_none()
+                && self.scenarios.iter().all(|scenario| undersampled_step(scenario, runs).is_none());
+            let has_failed = has_draws && runs > fewest_runs && metrics.iter().any(is_clearly_worse);
+            if has_failed || (runs >= needed && metrics.iter().all(is_decided)) {
                 break;
             }
-            runs = (2 * runs).min(limit);
+            runs = (2 * runs).min(if runs < needed { needed } else { limit });
+            self.run_to(runs, done);
+            metrics = compare(&self);
+        }
+        Judged { metrics, runs, rare_step: rare_step_in(runs) }
+    }
+
+    /// Compares the utilisation of the tightest resource, if either version is overloaded. A short run can hide an
+    /// overload, so the step into or out of it has no tolerance.
+    fn compare_overload(&self) -> Option<MetricOutcome> {
+        let loads = self.scenarios.each_ref().map(Load::of);
+        let [was_overloaded, is_overloaded] = loads.map(|load| load.is_some_and(|load| load.is_overloaded));
+        if !was_overloaded && !is_overloaded {
+            return None;
         }
 
-        Judged { metrics, runs, rare_step: rare_step_in(runs) }
+        let [recorded, now] = loads.map(|load| load.and_then(|load| load.utilisation).unwrap_or(0.0));
+        let tolerance = if was_overloaded == is_overloaded { DEFAULT_TOLERANCE } else { 0.0 };
+        let difference = Difference::exact(recorded, now, Scale::Absolute);
+        Some(MetricOutcome {
+            held: Held { metric: UTILISATION, tolerance },
+            recorded: Some(recorded),
+            now: Some(now),
+            difference: Some(difference),
+            verdict: if difference.is_within(tolerance) {
+                CheckVerdict::Equivalent
+            } else {
+                CheckVerdict::Inconclusive
+            },
+        })
     }
 
     fn run_to(&mut self, runs: u64, done: &(dyn Fn(u64) + Sync)) {
@@ -130,10 +175,6 @@ impl Versions {
         }
         all.push(Held { metric: success, tolerance: widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]) });
         all
-    }
-
-    fn compare(&self, held: &[Held]) -> Vec<MetricOutcome> {
-        held.iter().map(|&held| self.compare_figure(held)).collect()
     }
 
     fn compare_figure(&self, held: Held) -> MetricOutcome {
@@ -230,6 +271,10 @@ impl Versions {
         }
         edited.into_iter().min_by(|(_, a), (_, b)| a.chance.total_cmp(&b.chance))
     }
+}
+
+fn is_time(metric: &str) -> bool {
+    ["makespan_s", RequestFigure::Mean.name(), RequestFigure::P95.name()].contains(&metric)
 }
 
 fn steps_of(script: &Script) -> &[ExpectedStep] {

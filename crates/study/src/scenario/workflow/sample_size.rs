@@ -52,7 +52,12 @@ impl SampleSize {
     }
 
     pub(crate) fn runs(self) -> u64 {
-        self.wanted.min(self.affordable).max(1)
+        self.runs_up_to(1)
+    }
+
+    /// Returns `factor` times the wanted runs, as far as they are affordable.
+    pub(crate) fn runs_up_to(self, factor: u64) -> u64 {
+        self.wanted.saturating_mul(factor).min(self.affordable).max(1)
     }
 }
 
