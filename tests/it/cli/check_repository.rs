@@ -71,7 +71,8 @@ fn check_of_a_load_scenario_compares_p95_latency_and_failed_requests() {
     run(&folder, "check --tolerance request_p95_s=90%").done();
     write(&folder, &format!("{LOAD}api_errors: {{ rate: 0.2 }}\nretry: {{ attempts: 1 }}\n"));
     let json: Value = serde_json::from_str(&run(&folder, "check --format json").exits(1).stdout).unwrap();
-    let failed = json["points"][0]["metrics"].as_array().unwrap().last().unwrap();
+    let metrics = json["points"][0]["metrics"].as_array().unwrap();
+    let failed = metrics.iter().find(|metric| metric["metric"] == "failed_requests").unwrap();
     assert_eq!([&failed["metric"], &failed["verdict"]], ["failed_requests", "worse"]);
     assert!((failed["now"].as_f64().unwrap() - 0.2).abs() < 0.05, "{failed}");
 }

@@ -92,6 +92,10 @@ fn exported_traces_of_a_load_replay_with_every_call() {
         assert!(replay.contains("calls 12 "), "{replay}");
         assert!(replay.contains("replayed in 40.0 s, recorded 40.0 s"), "{replay}");
     }
+
+    // A request does not wait before it arrives or after its answer.
+    let replay = flat(&folder.run("replay t.steps.jsonl").stdout);
+    assert!(replay.contains("request 3 16.0 s 12.0 s (75 %) 4.0 s (25 %)"), "{replay}");
 }
 
 #[test]

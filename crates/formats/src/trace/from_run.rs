@@ -113,6 +113,9 @@ impl Trace {
 
         trace.header.extra = run_times::header(&run.facts, &header_times);
         trace.header.extra.set("x.model_version", crate::engine::MODEL_VERSION);
+        if log.workflow_lanes().is_some() {
+            trace.header.extra.set(run_times::WORKFLOW_LANES, true);
+        }
         header_events.write((&run.facts, log.agents()), None, &mut trace.header.extra);
         if let Some(periods) = leads::of_run(&run.facts, log) {
             trace.header.extra.set(leads::LEADS, periods);

@@ -14,6 +14,8 @@ use crate::trace::model::{Extra, Trace};
 
 /// Key of the waits of an agent since its last step.
 pub(super) const WAITS: &str = "x.waits";
+/// Key of the mark on a header whose agents are the roles or the requests of a workflow.
+pub(super) const WORKFLOW_LANES: &str = "x.workflow_lanes";
 /// Key of the services of an agent since its last step.
 pub(super) const SERVICES: &str = "x.services";
 /// Key of the names of the resources.

@@ -5,6 +5,7 @@ use crate::record::Metrics;
 use crate::team::AgentId;
 use crate::trace::model::Trace;
 use crate::trace::replay::counts::Counted;
+use crate::trace::run_times::{WAITS, WORKFLOW_LANES};
 
 /// Result of a replay.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -63,7 +64,12 @@ impl Replay {
     /// Counts as waiting all the time in which an agent was present, but was not busy, blocked or waiting for a person.
     pub(super) fn fill_waiting_times(&mut self, trace: &Trace) {
         let end = self.replayed;
-        let is_fixed_team = trace.header.barrier || trace.header.source.format == "simulation";
+        // A role or a request is present only from its first wait to its last step.
+        let has_workflow_lanes = trace.header.extra.get(WORKFLOW_LANES).is_some();
+        let is_fixed_team = !has_workflow_lanes && (trace.header.barrier || trace.header.source.format == "simulation");
+        if has_workflow_lanes {
+            self.include_first_waits(trace);
+        }
 
         let mut present = Time::ZERO;
         for agent in &mut self.agents {
@@ -85,6 +91,18 @@ impl Replay {
         let budget = &mut self.metrics.budget;
         let active = budget.total() - budget.waiting;
         budget.set_waiting(present - active);
+    }
+
+    /// Moves the arrival of each agent back to the start of its first recorded wait.
+    fn include_first_waits(&mut self, trace: &Trace) {
+        for step in &trace.steps {
+            let first_wait = step.more().extra.get(WAITS).and_then(|waits| waits[0]["start_us"].as_u64());
+            if let Some(start) = first_wait
+                && let Some(agent) = self.agents.get_mut(step.agent.index())
+            {
+                agent.from = agent.from.min(Time::from_us(start));
+            }
+        }
     }
 
     /// Returns the error of the replayed duration, in percent of the recorded one.
