@@ -95,7 +95,8 @@ fn first_table(output: &str) -> String {
     from_table.take_while(|line| is_indented(line)).collect()
 }
 
-/// Returns the lines that contain `word`. An indented line after a line of prose continues that line.
+/// Returns the lines and the whole tables that contain `word`. An indented line after a line of prose continues that
+/// line.
 fn lines_containing(output: &str, word: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     for line in output.lines() {
@@ -108,7 +109,9 @@ fn lines_containing(output: &str, word: &str) -> String {
         }
     }
 
-    lines.into_iter().filter(|line| line.contains(word)).map(|line| line + "\n").collect()
+    let blocks = lines.chunk_by(|line, next| is_indented(line) && is_indented(next));
+    let matching = blocks.filter(|block| block.iter().any(|line| line.contains(word)));
+    matching.flatten().flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Puts the recorded time and share of finished runs beside the simulated ones, for each row of a sweep.

@@ -279,8 +279,14 @@ impl Table {
     /// Breaks the cells of `row` to the given widths, and adds one row for each line. Only the first of these rows
     /// keeps the raw texts and the colours.
     fn push_wrapped(&mut self, row: &[Cell], widths: &[usize]) {
-        let lines_by_cell: Vec<Vec<String>> =
-            row.iter().zip(widths).map(|(cell, &room)| broken(&cell.shown, room)).collect();
+        // A cell that fits keeps its spaces, which may indent it.
+        let lines_by_cell: Vec<Vec<String>> = (row.iter().zip(widths))
+            .map(
+                |(cell, &room)| {
+                    if cell.shown.width() <= room { vec![cell.shown.clone()] } else { broken(&cell.shown, room) }
+                },
+            )
+            .collect();
         let line_count = lines_by_cell.iter().map(Vec::len).max().unwrap_or(0);
 
         for line in 0..line_count {

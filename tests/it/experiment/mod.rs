@@ -23,3 +23,4 @@ mod serial_share;
 mod stacks;
 mod streams;
 mod sweeps;
+mod verdicts;

@@ -235,7 +235,7 @@ impl Resolver<'_> {
                 continue;
             }
 
-            let has_bound = condition.key("at_least").is_some() || condition.key("at_most").is_some();
+            let has_bound = ["at_least", "at_most", "one_of"].iter().any(|key| condition.key(key).is_some());
             if matches!(condition.kind, NodeKind::Map(_)) && !has_bound {
                 let message = "no bound is given".to_owned();
                 self.report("missing-key", condition.line, &path, message, "at_least, at_most, or both");

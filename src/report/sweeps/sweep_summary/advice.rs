@@ -282,22 +282,11 @@ fn describe_wins(part: &WorkSummary, first_rank: usize) -> String {
 
 /// States the cost of the advised team: "The advised team costs $4.00 per run, 2.0 times as much as one agent."
 fn cost(part: &WorkSummary) -> Option<String> {
-    let comparison = match part.best.cost.as_ref()?.times_one_agent {
+    let best = &part.best;
+    let comparison = match best.cost.as_ref()?.times_one_agent {
         Some((low, high)) if !part.is_scaled => compare_with_one_agent(low, high),
         _ => String::new(),
     };
-    Some(format!("{}{comparison}.", cost_clause(part)?))
-}
-
-/// Like `cost`, without the comparison.
-pub(super) fn cost_range(part: &WorkSummary) -> Option<String> {
-    Some(cost_clause(part)? + ".")
-}
-
-fn cost_clause(part: &WorkSummary) -> Option<String> {
-    let best = &part.best;
-    let show = cost_format(part);
-    let cost = best.cost.as_ref()?;
     let subject = if best.is_overruled {
         "In the simulation, the advised team"
     } else if best.has_choice {
@@ -305,9 +294,20 @@ fn cost_clause(part: &WorkSummary) -> Option<String> {
     } else {
         "The team"
     };
-    let (verb, unit) = if best.has_prices { ("costs", "") } else { ("uses", " tokens") };
-    let (lowest, highest) = cost.range;
-    Some(format!("{subject} {verb} {}{unit} per run", between(lowest, highest, show)))
+    Some(format!("{subject} {} per run{comparison}.", spending(part)?))
+}
+
+/// States the cost of the advised team in few words, for the line after the advice.
+pub(super) fn cost_range(part: &WorkSummary) -> Option<String> {
+    let subject = if part.best.is_overruled { "A simulated run" } else { "A run" };
+    Some(format!("{subject} {}.", spending(part)?))
+}
+
+/// Returns `costs $0.70 to $1.59`, or `uses 19 k tokens`.
+fn spending(part: &WorkSummary) -> Option<String> {
+    let (verb, unit) = if part.best.has_prices { ("costs", "") } else { ("uses", " tokens") };
+    let (lowest, highest) = part.best.cost.as_ref()?.range;
+    Some(format!("{verb} {}{unit}", between(lowest, highest, cost_format(part))))
 }
 
 /// Returns a clause on a cost that is `low` to `high` times the cost of one agent.

@@ -42,7 +42,7 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
 
     // The table of verdicts shows the largest size, so only a warning about it is repeated.
     let shows_sizes = summary.verdicts.judged().next().is_some() && !is_always_largest(summary);
-    let mut legend = vec![format!("It stands for {}", scope(summary))];
+    let mut legend = vec![format!("From {}", scope(summary))];
     legend.extend(largest_team(summary).filter(|_| !(has_short_answer && shows_sizes)));
 
     Screen {

@@ -197,8 +197,7 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief_limit: Opti
         let (table, figures) = builder.two_way_table(column_side, row_side, width);
         // A brief caption omits the rows, because the corner of the table names them.
         let row_name = conditions::name(&row_side.name);
-        let rows = if is_brief { String::new() } else { format!("{row_name} (rows) and ") };
-        (table, figures, format!("{rows}{column_name} (columns)"))
+        (table, figures, if is_brief { column_name } else { format!("{row_name} (rows) and {column_name} (columns)") })
     } else {
         (builder.one_way_table(column_side), builder.most_figures, column_name)
     };

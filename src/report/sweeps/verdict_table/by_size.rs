@@ -122,7 +122,7 @@ fn serial_laws_note(summary: &SweepSummary) -> String {
         _ => "these laws",
     };
     match curves.clone().filter(|verdict| verdict.above_law.is_some()).count() {
-        0 => format!("No team clearly beats {laws}."),
+        0 => format!("No team beats {laws}."),
         beating => format!("Teams beat {laws} on {beating} of {} curves.", number::count(curves.count() as u64)),
     }
 }
@@ -132,8 +132,8 @@ fn gunther_note(summary: &SweepSummary, terms: Terms) -> Option<String> {
     let (longest, _) = tested.clone().min_by_key(|(verdict, _)| std::cmp::Reverse(verdict.teams.len()))?;
     let close = tested.clone().filter(|(_, prediction)| prediction.test.error().abs() <= HOLDS_WITHIN).count();
     let [close, all] = [close, tested.count()].map(|count| number::count(count as u64));
-    let fitted = words::fitted_sizes(longest, terms)?;
-    Some(format!("Gunther's, fitted to {fitted}, predicts {close} of {all} curves within {}.", words::tolerance()))
+    let fitted = terms.in_short(longest.prediction?.up_to, "");
+    Some(format!("Gunther's, fitted up to {fitted}, predicts {close} of {all} curves within {}.", words::tolerance()))
 }
 
 /// Names the largest loss of the first typical curve.

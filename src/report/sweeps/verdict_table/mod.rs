@@ -12,13 +12,15 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Document, TableFit};
 use crate::report::render::html;
-use crate::report::render::table::Table;
+use crate::report::render::table::{Table, broken};
 use crate::report::render::xml::escaped;
 use crate::report::wording::findings::{FindingWords, LawLayout, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
 
 /// The width for which the tables are laid out.
 pub(crate) const WIDTH: usize = 100;
+/// The spaces before a note below a table.
+const NOTE_INDENT: usize = 2;
 
 pub(crate) struct VerdictTable {
     layout: LawLayout,
@@ -68,11 +70,18 @@ impl VerdictTable {
         self.loss.iter().cloned().chain(words.told(found, Telling { most, laws: self.layout, ..telling })).collect()
     }
 
-    pub(crate) fn add_to(self, document: &mut Document) {
+    pub(crate) fn add_to(self, document: &mut Document, is_terminal: bool) {
         for (index, part) in self.parts.into_iter().enumerate() {
             document.end_section().captioned_table(if index == 0 { self.caption } else { "" }, part, TableFit::Wrap);
         }
-        document.table_note(&self.notes.join(" "));
+        let notes = self.notes.join(" ");
+        if is_terminal {
+            for line in broken(&notes, WIDTH - NOTE_INDENT) {
+                document.table_note(&line);
+            }
+        } else {
+            document.table_note(&notes);
+        }
     }
 
     pub(crate) fn to_html(&self) -> String {

@@ -93,7 +93,7 @@ impl CurveWords<'_> {
             }
             (Some((cause, freed)), _) => {
                 let size = self.size(largest.agents);
-                (cause.clone(), format!("{}, {size} would reach {}", cause.kind.off, speedup(*freed)))
+                (cause.clone(), format!("{} at {size} {}", speedup(*freed), cause.kind.off))
             }
             _ => return self.dip(),
         };
@@ -108,15 +108,18 @@ impl CurveWords<'_> {
         Some(("  largest loss", causes::label(&cause), format!("it holds back {}", self.size(team.agents))))
     }
 
-    /// States the bound on the largest team, unless that is the limit.
+    /// States the bound on the largest team, unless the limit has the same cause.
     fn ceiling(&self) -> Option<Row> {
         let bound = self.verdict.ceiling_below_law()?;
-        let figure = speedup(bound.speedup);
-        if self.verdict.approached_limit().is_some_and(|limit| speedup(limit.speedup.estimate) == figure) {
+        if self.verdict.approached_limit().is_some_and(|limit| limit.kind == bound.kind) {
             return None;
         }
         let size = self.size(self.verdict.largest()?.agents);
-        Some(("  ceiling", figure, format!("for {size}, because of {}", words::bound_name(&bound.kind))))
+        Some((
+            "  ceiling",
+            speedup(bound.speedup),
+            format!("for {size}, because of {}", words::bound_name(&bound.kind)),
+        ))
     }
 
     fn limit(&self) -> Option<Row> {
@@ -171,13 +174,13 @@ impl CurveWords<'_> {
             return "no clear contention".to_owned();
         }
         let cause = match self.verdict.sigma_cause() {
-            Some(SigmaCause::SerialShare) => " from serial tasks".to_owned(),
-            Some(SigmaCause::Removable(cause)) => format!(" from {}", causes::name(&cause)),
+            Some(SigmaCause::SerialShare) => ", because of serial tasks".to_owned(),
+            Some(SigmaCause::Removable(cause)) => format!(", because of {}", causes::name(&cause)),
             None => String::new(),
         };
         let seconds = self.seconds_alone(fit).map(|alone| number::seconds(fit.law.sigma * alone));
-        let meaning = seconds.map(|seconds| format!(": as if {seconds} could not be shared"));
-        format!("contention{cause}{}", meaning.unwrap_or_default())
+        seconds.map_or_else(|| "contention".to_owned(), |seconds| format!("as if {seconds} could not be shared"))
+            + &cause
     }
 
     fn kappa_evidence(&self, fit: &GuntherFit) -> String {
@@ -185,11 +188,11 @@ impl CurveWords<'_> {
             return "no clear cost of coherency".to_owned();
         }
         let cause = self.verdict.causes().and_then(|causes| causes.kappa.as_ref());
-        let cause = cause.map(|cause| format!(" from {}", causes::name(cause)));
+        let cause = cause.map(|cause| format!(", because of {}", causes::name(cause)));
         let member = if self.terms.is_workflow { "slot" } else { "agent" };
         let seconds = self.seconds_alone(fit).map(|alone| number::seconds(fit.law.kappa * alone));
-        let meaning = seconds.map(|seconds| format!(": each further {member} adds {seconds}"));
-        format!("cost of coherency{}{}", cause.unwrap_or_default(), meaning.unwrap_or_default())
+        let meaning = seconds.map(|seconds| format!("each further {member} adds {seconds}"));
+        meaning.unwrap_or_else(|| "cost of coherency".to_owned()) + &cause.unwrap_or_default()
     }
 
     /// Says what the last doubling gained, which is all that is known about a curve that follows nothing.

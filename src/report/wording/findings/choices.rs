@@ -81,7 +81,7 @@ fn at_best(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -
     let (equal, worse): (Vec<_>, Vec<_>) = compared.into_iter().partition(|kind| kind.comparison.gap == Gap::Equal);
     let mut clauses = Vec::new();
     if !equal.is_empty() {
-        clauses.push(equality_clause(&equal, &fastest));
+        clauses.push(equality_clause(&equal, &fastest, layout));
     }
     let is_brief = layout == LawLayout::ManyCurves && !equal.is_empty();
     if is_brief && let Some(clause) = joint_clause(&worse) {
@@ -109,7 +109,7 @@ fn joint_clause(kinds: &[ComparedKind<'_>]) -> Option<String> {
 }
 
 /// Returns `A and B are equally fast`, followed by `on average` if they differ under some condition.
-fn equality_clause(kinds: &[ComparedKind<'_>], fastest: &str) -> String {
+fn equality_clause(kinds: &[ComparedKind<'_>], fastest: &str, layout: LawLayout) -> String {
     let mut names: Vec<String> = kinds.iter().map(|kind| kind.name.clone()).collect();
     names.push(fastest.to_owned());
 
@@ -117,7 +117,8 @@ fn equality_clause(kinds: &[ComparedKind<'_>], fastest: &str) -> String {
         let (smallest_gap, largest_gap) = kind.comparison.range;
         smallest_gap.abs().max(largest_gap.abs()) <= ALWAYS_CLOSE
     });
-    format!("{} are equally fast{}", listed(&names), if is_always_close { "" } else { " on average" })
+    let verb = if layout == LawLayout::ManyCurves { "tie" } else { "are equally fast" };
+    format!("{} {verb}{}", listed(&names), if is_always_close { "" } else { " on average" })
 }
 
 fn percent(share: f64) -> String {
