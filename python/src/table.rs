@@ -519,12 +519,11 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
         plan: first.plan.clone(),
         source: parts.iter().find_map(|part| part.source.as_ref()).map(|source| source.clone_ref(py)),
     };
-    let judge_curves = || {
-        let result = table.result()?;
-        table.add_curve_columns(&result);
-        Ok::<(), String>(())
-    };
-    py.detach(judge_curves).map_err(PyValueError::new_err)?;
+    // Parts that an earlier version has pickled keep the columns of that version.
+    if table.plan.version == VERSION {
+        let result = py.detach(|| table.result()).map_err(PyValueError::new_err)?;
+        py.detach(|| table.add_curve_columns(&result));
+    }
     Ok(table)
 }
 

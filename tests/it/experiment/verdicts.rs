@@ -77,6 +77,18 @@ replications: 2\nsweep: {agents: [1, 4, 16, 32]}";
 }
 
 #[test]
+fn a_plateau_is_not_explained_as_a_cost_of_coherency() {
+    let job = "workload: {amdahl: {tasks: 32, parallel_fraction: 1}}\nteam: {profile: {latency: 10s}}
+servers: [{slots: 4, contention: 0.2}]\nreplications: 2";
+
+    let curve = &sweep_json(job, "-n 1,2,4,8,16")["laws"][0];
+
+    assert_eq!(curve["follows"], "limit");
+    assert!(curve["kappa_cause"].is_null(), "{curve}");
+    assert!(!screen(job, "-n 1,2,4,8,16").contains('κ'));
+}
+
+#[test]
 fn the_speedup_without_a_cause_is_the_row_that_lacks_it() {
     let sweep = sweep_json(CONFLICTS, "");
     let without_conflicts = &sweep["rows"][4]["speedup.mean"];

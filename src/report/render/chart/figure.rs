@@ -503,8 +503,11 @@ impl FigureLine {
             Stroke::Line | Stroke::Thin | Stroke::Dashed => false,
         };
         if has_dots {
+            // A hollow dot is larger and transparent, so that it does not hide a filled dot in the same place.
+            let is_hollow = self.stroke == Stroke::HollowDots;
+            let size = if is_hollow { "r=\"5.5\" fill-opacity=\"0\"" } else { "r=\"3.5\"" };
             for (x, y) in self.points.iter().map(|&point| plot.at(point)) {
-                svg.push(&format!("<circle class=\"mark\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\"/>"));
+                svg.push(&format!("<circle class=\"mark\" cx=\"{x:.1}\" cy=\"{y:.1}\" {size}/>"));
             }
         }
         svg.push("</g>");

@@ -8,7 +8,7 @@ use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::{STYLES, colour_of, for_architectures};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_summary::law_figure::{
-    MeasuredSpeedups, advice_ring, coloured, dashed_line, empty_panel, label, laws_with_curves, simulated_line,
+    MeasuredSpeedups, coloured, dashed_line, empty_panel, label, laws_with_curves, simulated_line,
 };
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
 use crate::report::wording::causes;
@@ -57,11 +57,7 @@ fn curves_of_work(summary: &SweepSummary, law: &LawCurves, measured: MeasuredSpe
     let mut named = Vec::new();
     for (curve, colour) in coloured(summary, &law.compared) {
         let Some(verdict) = summary.verdicts.of_row(curve.largest().point) else { continue };
-        named.push(FigureLine {
-            curve: Some(verdict.id),
-            ring: advice_ring(curve, |team| Some((team.agents.into(), team.speedup.estimate))),
-            ..simulated_line(curve, label(summary, law, curve), colour)
-        });
+        named.push(FigureLine { curve: Some(verdict.id), ..simulated_line(curve, label(summary, law, curve), colour) });
         named.extend(prediction_dots(verdict, colour));
         let points = by_size(verdict, |team| measured(team.point));
         if !points.is_empty() {

@@ -418,7 +418,8 @@ fn bound_lines(curve: &ShownCurve) -> Vec<FigureLine> {
 
     let ceiling = (1.0 - curve.parallel_fraction).recip();
     let is_ceiling_in_view = (CEILING_IN_VIEW.start * law..CEILING_IN_VIEW.end * law).contains(&ceiling);
-    if !curve.is_scaled && is_ceiling_in_view {
+    let is_path_below_law = largest_team.work_span < MAX_DRAWN_PATH_SHARE * law;
+    if !curve.is_scaled && is_ceiling_in_view && !is_path_below_law {
         let label = format!("ceiling {}", times(ceiling, law));
         lines.push(dashed_line(label, points_by_size(curve, |_| Some(ceiling))));
     }
@@ -426,7 +427,6 @@ fn bound_lines(curve: &ShownCurve) -> Vec<FigureLine> {
     let label = format!("{}'s law {}", serial_law(curve.is_scaled), times(law, law));
     lines.push(dashed_line(label, points_by_size(curve, |team| Some(team.law))));
 
-    let is_path_below_law = largest_team.work_span < MAX_DRAWN_PATH_SHARE * law;
     let is_within_path_bound = bounds::is_within(largest_team.speedup.low(), largest_team.work_span);
     if is_path_below_law && is_within_path_bound {
         let label = format!("critical path {}", times(largest_team.work_span, law));
@@ -634,7 +634,7 @@ fn quality_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel>
 }
 
 /// Returns the position and the label of the ring around the advised team of a curve.
-pub(super) fn advice_ring(
+fn advice_ring(
     curve: &ShownCurve,
     position: impl Fn(&ShownTeam) -> Option<(f64, f64)>,
 ) -> Option<((f64, f64), String)> {

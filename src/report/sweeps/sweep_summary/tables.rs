@@ -232,8 +232,9 @@ fn caption_subject(part: &WorkSummary, figures: CellFigures, usual: &[TeamKind])
 /// Returns the end of the grid's caption, which names the usual kinds of team and the ties.
 fn grid_key(summary: &SweepSummary, part: &WorkSummary, usual: &[TeamKind]) -> String {
     let has_other_kinds = summary.architectures.len() > 1 || part.best.winners.len() > 1;
+    let exception = if filled_cells(part).all(|cell| is_usual(cell, usual)) { "" } else { " unless named" };
     let mut key =
-        if has_other_kinds && !usual.is_empty() { format!("; {} unless named", any_of(usual)) } else { String::new() };
+        if has_other_kinds && !usual.is_empty() { format!("; {}{exception}", any_of(usual)) } else { String::new() };
 
     let shows_ties = filled_cells(part).any(|cell| !is_usual(cell, usual) && tied_kinds(cell).is_some());
     if shows_ties {

@@ -67,6 +67,8 @@ fn statements(summary: &SweepSummary, verdicts: &[&LawVerdict], terms: Terms) ->
     let mut sizes: Vec<u32> = verdicts.iter().filter_map(|verdict| Some(verdict.largest()?.agents)).collect();
     sizes.dedup();
     let largest = if let [size] = sizes[..] { terms.in_short(size, "") } else { "the largest size".to_owned() };
+    let has_inherent_loss = verdicts.iter().any(|verdict| inherent_loss(summary, verdict).is_some());
+    let loss = if has_inherent_loss { "  avoidable loss" } else { "  largest loss" };
 
     vec![
         row(words::serial_law(false), &|verdict| serial_law(verdict).filter(|_| !verdict.is_scaled)),
@@ -79,7 +81,8 @@ fn statements(summary: &SweepSummary, verdicts: &[&LawVerdict], terms: Terms) ->
         row("  last doubling", &|verdict| {
             verdict.last_doubling().filter(|_| verdict.follows == Follows::None).map(words::gain)
         }),
-        row("  largest loss", &|verdict| largest_loss(summary, verdict)),
+        row("  inherent loss", &|verdict| inherent_loss(summary, verdict)),
+        row(loss, &|verdict| verdict.loss().map(|(cause, _)| causes::label(cause))),
         row("  without it", &|verdict| verdict.loss().map(|(_, freed)| speedup(*freed))),
         row("limit", &|verdict| {
             let limit = verdict.approached_limit()?;
@@ -104,14 +107,11 @@ fn with_error(outcome: &str, test: LawTest) -> String {
 }
 
 fn parameter(verdict: &LawVerdict, select: fn(&GuntherFit) -> GuntherParameter) -> Option<String> {
-    verdict.close_fit().map(select).filter(|parameter| parameter.is_positive).map(words::parameter)
+    verdict.shown_fit().map(select).filter(|parameter| parameter.is_positive).map(words::parameter)
 }
 
-/// Names the largest loss that can be removed, or else the property of the job that holds the largest team back.
-fn largest_loss(summary: &SweepSummary, verdict: &LawVerdict) -> Option<String> {
-    if let Some((cause, _)) = verdict.loss() {
-        return Some(causes::label(cause));
-    }
+/// Names the property of the job that holds the largest team back, if it costs more than any loss that can be removed.
+fn inherent_loss(summary: &SweepSummary, verdict: &LawVerdict) -> Option<String> {
     let MainCause::Inherent { cause, .. } = summary.main_cause(verdict, verdict.largest()?)? else { return None };
     Some(causes::label(&cause))
 }

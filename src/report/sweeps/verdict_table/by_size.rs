@@ -33,7 +33,7 @@ pub(super) fn table(summary: &SweepSummary, terms: Terms) -> VerdictTable {
     let corner = if terms.is_workflow { "speedup by concurrency" } else { "speedup by number of agents" };
     let mut columns = vec![Column::text("curve", corner)];
     columns.extend(sizes.iter().map(|size| Column::number(&size.to_string(), &size.to_string())));
-    columns.extend([Column::number("gunther", "Gunther"), Column::number("gunther_error", "off by")]);
+    columns.extend([Column::number("gunther", "Gunther"), Column::number("gunther_error", "error")]);
     let mut table = Table::new(columns);
     for group in &groups {
         add_curves(&mut table, summary, group, &sizes);
@@ -122,7 +122,7 @@ fn serial_laws_note(summary: &SweepSummary) -> String {
         _ => "these laws",
     };
     match curves.clone().filter(|verdict| verdict.above_law.is_some()).count() {
-        0 => format!("No team beats {laws}."),
+        0 => format!("No team clearly beats {laws}."),
         beating => format!("Teams beat {laws} on {beating} of {} curves.", number::count(curves.count() as u64)),
     }
 }

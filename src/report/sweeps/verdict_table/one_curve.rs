@@ -27,11 +27,8 @@ pub(super) fn table(summary: &SweepSummary, verdict: &LawVerdict, terms: Terms) 
     let mut rows =
         [curve.serial_law(), curve.loss(), curve.ceiling(), curve.limit()].into_iter().flatten().collect::<Vec<_>>();
 
-    let parameters = verdict.close_fit().map(|fit| curve.parameters(fit)).unwrap_or_default();
-    if verdict.prediction.is_some() || !parameters.is_empty() {
-        rows.push(curve.gunther());
-    }
-    rows.extend(parameters);
+    rows.push(curve.gunther());
+    rows.extend(verdict.shown_fit().map(|fit| curve.parameters(fit)).unwrap_or_default());
     rows.extend(curve.last_doubling());
 
     let columns = ["law", "verdict", "evidence"].map(|title| Column::text(title, title));
@@ -40,7 +37,11 @@ pub(super) fn table(summary: &SweepSummary, verdict: &LawVerdict, terms: Terms) 
         table.push(vec![Cell::text(subject), Cell::text(one_line(&outcome)), Cell::text(one_line(&evidence))]);
     }
 
-    let notes = Vec::from_iter(summary.reason_above_law(verdict).as_ref().and_then(remedy_for_gain).map(str::to_owned));
+    let mut notes = Vec::new();
+    if let Some(share) = verdict.serial_share.filter(|share| verdict.is_scaled && *share > 0.0) {
+        notes.push(format!("With one agent, {} of the work is serial.", number::percent(share)));
+    }
+    notes.extend(summary.reason_above_law(verdict).as_ref().and_then(remedy_for_gain).map(str::to_owned));
     VerdictTable::of_parts(LawLayout::OneCurve, vec![table], notes)
 }
 
@@ -157,7 +158,9 @@ impl CurveWords<'_> {
             rows.push(("  κ", words::parameter(fit.kappa), self.kappa_evidence(fit)));
         }
         if let Some(agents) = fit.peak_agents() {
-            let evidence = format!("of the fit to all sizes, which is within {}", at_most(fit.error.abs()));
+            let fastest = self.verdict.best().map(|team| team.agents).filter(|&fastest| fastest != agents);
+            let tried = fastest.map_or(String::new(), |fastest| format!("; the fastest size tried is {fastest}"));
+            let evidence = format!("of the fit to all sizes, which is within {}{tried}", at_most(fit.error.abs()));
             rows.push(("  peak", self.terms.in_short(agents, ""), evidence));
         }
         rows

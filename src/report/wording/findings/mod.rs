@@ -71,7 +71,9 @@ impl LawLayout {
     /// Returns true if a table says what the finding says.
     fn replaces(self, finding: &Finding) -> bool {
         match finding.claim {
-            Claim::LawHolds { .. } | Claim::Ceiling(_) | Claim::Gunther { .. } => self != LawLayout::Sentences,
+            Claim::Ceiling(_) | Claim::Gunther { .. } => self != LawLayout::Sentences,
+            // Among many curves, the finding says where the law holds.
+            Claim::LawHolds { .. } => matches!(self, LawLayout::OneCurve | LawLayout::FewCurves),
             Claim::LawBeaten { .. } => self == LawLayout::OneCurve,
             _ => false,
         }

@@ -78,6 +78,10 @@ fn test_parameter(
         let text = format!("{key}: Gunther's law does not fit, and is {:.0} % off", 100.0 * fit.error.abs());
         return without_figure(ClaimStatus::Violated, text);
     }
+    if verdict.close_fit().is_none() {
+        let text = format!("{key}: Gunther's law does not fit, because the curve levels off at a knee");
+        return without_figure(ClaimStatus::Violated, text);
+    }
 
     let value = select(fit).value;
     let found = Interval { estimate: value.estimate, half_width: value.high - value.estimate };

@@ -103,7 +103,7 @@ static KINDS: &[CauseKind] = &[
         trial.edit_profiles(|profile| profile.fallibility.equivocation = 0.0);
     }),
     kind_with_article!("lead", "lead", "if the lead's calls took no time", make_lead_instant),
-    kind("messages", "messages", "if they took no time", make_messages_instant),
+    kind("messages", "messages", "if they cost nothing", make_messages_instant),
     kind("stale_board", "stale copies of the board", "with a current board", |trial| {
         trial.rules.knowledge = Knowledge::Shared;
     }),

@@ -43,8 +43,8 @@ impl LawVerdict {
     }
 
     pub fn sigma_cause(&self) -> Option<SigmaCause> {
-        let sigma = self.close_fit().filter(|fit| fit.sigma.is_positive)?.law.sigma;
-        if self.serial_share.is_some_and(|share| 2.0 * share >= sigma) {
+        let sigma = self.shown_fit().filter(|fit| fit.sigma.is_positive)?.law.sigma;
+        if !self.is_scaled && self.serial_share.is_some_and(|share| 2.0 * share >= sigma) {
             return Some(SigmaCause::SerialShare);
         }
         self.causes()?.sigma.clone().map(SigmaCause::Removable)
@@ -57,7 +57,7 @@ impl LawVerdict {
     }
 
     fn find_parameter_causes(&self, store: &PointStore, runs: u64) -> Option<[Option<Cause>; 2]> {
-        let fit = self.close_fit()?;
+        let fit = self.shown_fit()?;
         let is_sigma_unexplained = fit.sigma.is_positive && self.sigma_cause().is_none();
         if !is_sigma_unexplained && !fit.kappa.is_positive {
             return None;

@@ -6,7 +6,7 @@
 use crate::experiment::summary::curves::{HOLDS_WITHIN, LawTest};
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
-use crate::experiment::sweep::law_fits::sample_of;
+use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
 use crate::scaling::shapes::trend::{Trend, trend};
 use crate::scaling::{Fit, Interval, Point, Ranged, fit, law, usl};
 
@@ -16,6 +16,8 @@ const FEWEST_SIZES_TO_PREDICT: usize = 3;
 const FEWEST_SIZES_TO_FIT: usize = FEWEST_SIZES_TO_PREDICT + 1;
 /// A parameter counts as zero if it accounts for less than this share of the largest team's time.
 const NEGLIGIBLE_SHARE: f64 = 0.005;
+/// Times that vary by a smaller share differ only by rounding.
+const NO_VARIATION: f64 = 1e-9;
 
 /// Gunther's law with its parameters.
 #[derive(Clone, Copy)]
@@ -133,9 +135,11 @@ impl GuntherFit {
         }
 
         let workers = |team: &JudgedTeam| team.agents - u32::from(has_lead);
-        let sample = sample_of(
-            teams.iter().map(|team| (workers(team), team.speedup.estimate, store.points[team.point].scatter)),
-        );
+        // Repeating an exact run adds no evidence about the parameters.
+        let runs_vary = teams.iter().any(|team| store.points[team.point].scatter.variation > NO_VARIATION);
+        let exact = TimeScatter { variation: 0.0, runs: 1 };
+        let scatter = |team: &JudgedTeam| if runs_vary { store.points[team.point].scatter } else { exact };
+        let sample = sample_of(teams.iter().map(|team| (workers(team), team.speedup.estimate, scatter(team))));
         let fitted = fit::fit_means(law("usl")?, &sample.points, sample.pure).ok()?;
         let law = GuntherLaw::new(&fitted, has_lead);
         let error = LawTest::new(teams.iter().filter_map(|team| law.beside(team)))?.error();
@@ -144,7 +148,8 @@ impl GuntherFit {
         let largest = teams.last()?;
         let n = f64::from(workers(largest));
         let sigma_weight = (n - 1.0) * fitted.speedup(n) / n;
-        let noise = largest.speedup.half_width / largest.speedup.estimate;
+        let misfit = if error.abs() > HOLDS_WITHIN { error.abs() } else { 0.0 };
+        let noise = (largest.speedup.half_width / largest.speedup.estimate).max(misfit);
         let intervals = fitted.intervals();
         let sigma = GuntherParameter::new(law.sigma, intervals[1], sigma_weight, noise);
         let kappa = GuntherParameter::new(law.kappa, intervals[2], n * sigma_weight, noise);

@@ -254,7 +254,7 @@ impl LawVerdict {
 
     /// Returns the share by which the largest team is faster than a team of half its size, if that was tried.
     pub fn last_doubling(&self) -> Option<f64> {
-        let largest = self.largest()?;
+        let largest = self.largest().filter(|team| team.agents.is_multiple_of(2))?;
         Some(largest.speedup.estimate / self.team(largest.agents / 2)?.speedup.estimate - 1.0)
     }
 
@@ -279,9 +279,22 @@ impl LawVerdict {
         self.points.len() >= FEWEST_SIZES && self.has_known_noise && is_tested && !is_all_serial
     }
 
-    /// Returns the fit to all sizes if it is close enough for its parameters to describe the curve.
+    /// Returns the fit to all sizes if its parameters describe the curve.
     pub fn close_fit(&self) -> Option<&GuntherFit> {
-        self.fit.as_ref().filter(|fit| fit.is_close())
+        self.fit.as_ref().filter(|fit| fit.is_close() && !self.bends_round_knee(fit))
+    }
+
+    /// Returns true if the fit has a kappa only because the curve levels off more sharply than the law can. Such a curve
+    /// does not fall, and either stays at its limit or is mispredicted.
+    fn bends_round_knee(&self, fit: &GuntherFit) -> bool {
+        let is_mispredicted = self.follows == Follows::None && self.prediction.is_some();
+        fit.kappa.is_positive && fit.peak.is_none() && (self.follows == Follows::Limit || is_mispredicted)
+    }
+
+    /// Like `close_fit`, for a report. A curve that follows Gustafson's law is a straight line, which Gunther's
+    /// parameters would only obscure.
+    pub fn shown_fit(&self) -> Option<&GuntherFit> {
+        self.close_fit().filter(|_| self.follows != Follows::Gustafson)
     }
 
     /// Returns the causes that further runs have found; `None` before the curve has been studied.
