@@ -91,7 +91,8 @@ impl Progress {
     /// Prints a line such as "300 of 800 runs, 30 per second" to stderr, followed by the time left if that is known.
     fn print_line(&self) {
         let done = self.bar.position();
-        let total = self.bar.length();
+        // Undecided results get more runs than were planned, so that the total is no longer known.
+        let total = self.bar.length().filter(|&total| total >= done);
         let rate = done as f64 / self.started.elapsed().as_secs_f64();
         let time_left = match total {
             Some(total) if done > 0 => {

@@ -288,6 +288,10 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
     Some(match figure {
         BoundedFigure::Speedup => number::interval(found.estimate, found.half_width),
         BoundedFigure::Makespan => number::interval_seconds(found.estimate, found.half_width),
+        // The cost of a request is often exact. Two digits could hide on which side of its bound it lies.
+        BoundedFigure::Cost if outcome.load_key().is_some() && found.half_width <= 0.0 => {
+            format!("${}", number::significant(found.estimate))
+        }
         _ => {
             let [low, middle, high] =
                 [found.low(), found.estimate, found.high()].map(|value| format_in_units(figure, value));

@@ -24,7 +24,9 @@ pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
     };
     let quality =
         if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
-    format!("{}{time_label} and {cost}{quality}", number::seconds(time.mean))
+    // The response time is that of one task, but the cost is not.
+    let scope = if matches!(team.latency, Some((TimeMetric::Response, _))) { " for all tasks" } else { "" };
+    format!("{}{time_label} and {cost}{scope}{quality}", number::seconds(time.mean))
 }
 
 /// Returns true if [`figures`] includes the quality, which it does unless that rounds to 100 %.

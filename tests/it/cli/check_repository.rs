@@ -86,7 +86,8 @@ fn check_enforces_assertions_on_response_time_and_failed_requests() {
         (LOAD, "request_p95: { at_most: 3s }", 1, "violated: request_p95 at most 3"),
         (LOAD, "request_p95: { at_most: 20s }", 0, "its claim holds"),
         (LOAD, "failed_requests: { at_most: 0.01 }", 0, "failed_requests at most 1"),
-        (STREAM, "request_p95: { at_most: 3s }", 2, "the workload is no workflow"),
+        (STREAM, "request_p95: { at_most: 3s }", 1, "violated: request_p95 at most 3"),
+        (STREAM, "failed_requests: { at_most: 0.01 }", 2, "the workload is no workflow"),
     ] {
         write(&folder, &format!("{scenario}assert: [{{ {claim} }}]\n"));
         let ran = run(&folder, "check mine.yaml").exits(code);

@@ -186,18 +186,19 @@ fn files_and_compare_have_the_figures_of_json() {
     let folder = TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("queue.yaml"), QUEUE).expect("a file");
     let run = |line: &str| brooks(line).within(&folder).run();
-    let row = run("sweep queue.yaml -o out --format json").json()["rows"][0].take();
+    let swept = run("sweep queue.yaml -o out --format json").json();
+    let row = &swept["rows"][0];
     let compared = run("compare queue.yaml ./queue.yaml --format json").json()["rows"][0].take();
-    let reported = run("report out --format json").json()["rows"][0].take();
+    assert_eq!(run("report out --format json").json()["verdict"][0], swept["advice"][0]["text"]);
 
     let points = std::fs::read_to_string(folder.path().join("out/points.csv")).expect("the table");
     let [names, cells]: [Vec<&str>; 2] =
         [0, 1].map(|line| points.lines().nth(line).expect("a line").split(',').collect());
     let cell = |name: &str| cells[names.iter().position(|column| *column == name).expect(name)].parse::<f64>().ok();
     for name in ["request_mean_s", "request_p50_s", "request_p95_s", "request_p99_s", "request_success"] {
-        let expected = estimate(&row, name);
+        let expected = estimate(row, name);
         let in_points = ["_low", "", "_high"].map(|suffix| cell(&format!("{name}{suffix}")).expect("a number"));
-        for found in [in_points, estimate(&compared, name), estimate(&reported, name)] {
+        for found in [in_points, estimate(&compared, name)] {
             assert!(found.iter().zip(expected).all(|(a, b)| (a - b).abs() < 1e-9), "{name}: {found:?} {expected:?}");
         }
     }
@@ -222,4 +223,20 @@ fn assertions_bound_the_figures_of_all_requests() {
             .expect("a file");
         brooks("check job.yaml").within(&folder).run().exits(code);
     }
+}
+
+#[test]
+fn a_limit_that_only_a_longer_run_reaches_is_not_called_idle() {
+    let scenario = format!("{QUEUE}rate_limits: [{{ requests_per_minute: 25 }}]");
+    let ran = ask(&scenario, "sweep - -r 2 --set requests.count=10");
+
+    assert!(ran.stdout.starts_with("Overload: the rate limit"), "{}", ran.stdout);
+    assert!(!ran.stderr.contains("the same without it"), "{}", ran.stderr);
+}
+
+#[test]
+fn an_overload_names_the_slots_that_keep_up() {
+    // Two workers would be busy all the time.
+    let screen = ask(&QUEUE.replace("mean=2s", "mean=0.5s"), "sweep - -r 2").done();
+    assert!(flat(&screen).contains("needs at least 3 workers: --set workload.requests.slots=3."), "{screen}");
 }

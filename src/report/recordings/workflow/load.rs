@@ -11,6 +11,7 @@ use crate::problem::{one_line, plural};
 use crate::record::IncidentKind;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
+use crate::report::render::shell::shell_word;
 use crate::report::sweeps::request_table::{self, RequestRow, rate_number};
 use crate::report::wording::bill_check::bounded_cost;
 use crate::report::wording::conditions::capitalised;
@@ -19,6 +20,8 @@ use crate::report::wording::conditions::capitalised;
 const FATAL_FAILURES: f64 = 0.5;
 /// An overload with a lower utilisation is marginal: the load is about equal to the capacity.
 const CLEAR_OVERLOAD: f64 = 1.03;
+/// A number of busy slots that is this close to a whole number counts as that number.
+const SLOT_ROUNDING: f64 = 1e-4;
 
 pub(super) fn per_minute(rate: f64) -> String {
     request_table::per_minute(rate, "request")
@@ -114,6 +117,28 @@ fn describe_common_cost(answer: &WorkflowAnswer) -> Option<String> {
 
 pub(super) fn are_all_beyond_capacity(answer: &WorkflowAnswer) -> bool {
     answer.rows.iter().all(WorkflowRow::exceeds_capacity)
+}
+
+/// Names the fewest slots that keep up, if the same pool or tool is overloaded in all rows.
+pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
+    if !are_all_beyond_capacity(answer) || !answer.slots.advice.is_empty() {
+        return None;
+    }
+
+    let bottleneck = &answer.rows.first()?.tightest()?.bottleneck;
+    if !matches!(bottleneck, Bottleneck::Pool | Bottleneck::Tool(_)) {
+        return None;
+    }
+
+    let mut busy_slots = 0.0_f64;
+    for row in &answer.rows {
+        let demand = row.tightest().filter(|demand| demand.bottleneck == *bottleneck)?;
+        // A sampled utilisation may be slightly below 1.
+        busy_slots = busy_slots.max(f64::from(demand.slots?) * demand.utilisation?.max(1.0));
+    }
+    let needed = (busy_slots + SLOT_ROUNDING).floor() as u32 + 1;
+    let setting = format!("{}={needed}", one_line(&bottleneck.key()));
+    Some(format!("This load needs at least {}: --set {}.", name_slots(bottleneck, needed), shell_word(&setting)))
 }
 
 /// Describes the mildest overload, which tells how much is still too little.

@@ -331,9 +331,13 @@ impl WorkflowReport {
         suggestions::table(&self.answer, 1).is_some()
     }
 
-    /// Tells the user how to change a step, or which roles can be changed. A screen that already suggests changes does
-    /// not list the roles.
+    /// Tells the user how to end an overload, how to change a step, or which roles can be changed. A screen that
+    /// already suggests changes does not list the roles.
     fn add_hint_on_changes(&self, document: &mut Document, detail: Detail) {
+        if let Some(hint) = load::suggest_slots(&self.answer) {
+            document.paragraphs([hint]);
+            return;
+        }
         if steps::are_on_screen(&self.answer) {
             document.paragraphs([steps::HINT]);
             return;

@@ -160,13 +160,16 @@ fn spending_column(view: &SweepView<'_>) -> FigureColumn {
     let teams = view.advice.outcomes.iter().map(Option::as_ref);
     let is_requested_metric = matches!(view.advice.metric.as_str(), "cost" | "tokens");
     let role = |spare| if is_requested_metric { Kept } else { Spare(spare) };
+    // The times of a stream are those of one task.
+    let is_stream = view.findings.focus.time() == TimeMetric::Response;
+    let [cost_title, tokens_title] = if is_stream { ["total cost", "total tokens"] } else { ["cost", "tokens"] };
 
     if teams.clone().flatten().any(|team| team.cost.is_some()) {
         let costs = teams.map(|team| Some(team?.cost.map_or(0.0, |cost| cost.mean)));
-        FigureColumn::of(("cost", "cost"), role(SpareColumn::Cost), costs, number::money)
+        FigureColumn::of(("cost", cost_title), role(SpareColumn::Cost), costs, number::money)
     } else {
         let tokens = teams.map(|team| Some(team?.tokens));
-        FigureColumn::of(("tokens", "tokens"), role(SpareColumn::Tokens), tokens, number::tokens)
+        FigureColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), tokens, number::tokens)
     }
 }
 

@@ -678,9 +678,9 @@ fn test_request_figure(
     let metric = figure.name();
 
     let is_time = figure == RequestFigure::Mean || figure.share().is_some();
-    if is_time && Load::of(scenario).is_some_and(|load| load.is_overloaded) {
+    if is_time && let Some(Load { utilisation: Some(utilisation), is_overloaded: true, .. }) = Load::of(scenario) {
         let status = if bounds.at_most.is_some() { ClaimStatus::Violated } else { ClaimStatus::Satisfied };
-        let text = format!("{metric}: overloaded, so the time grows with the number of requests");
+        let text = format!("{metric}: overloaded, at {:.0} % of the capacity", 100.0 * utilisation);
         return ClaimFinding { status, witness, found: None, text, margin: f64::NEG_INFINITY };
     }
 

@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use crate::engine::Samplers;
 use crate::experiment::causes::Trial;
+use crate::experiment::requests::Load;
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{Question, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
@@ -243,11 +244,18 @@ impl<'a> TrialRuns<'a> {
     }
 
     /// Compares the runs with the runs of `changed_file`. Returns the number of compared runs if all are identical.
-    /// Returns `None` if that cannot be shown: a run differs, the job is too large, or there is nothing to compare.
+    /// Returns `None` if that cannot be shown: a run or the load differs, the job is too large, or there is nothing
+    /// to compare.
     fn count_identical_runs(&self, changed_file: &ScenarioFile) -> Option<usize> {
         // Most settings change the very first run, so every point gets one run before any gets more.
         let points = self.compare_first_runs(changed_file)?;
         let later_runs = if self.replication.is_none() { self.compare_later_runs(&points)? } else { 0 };
+
+        // A limit that no short run reaches may still set the capacity of a workflow.
+        let mut sample = points.iter().take(self.question.sample().len());
+        if sample.any(|point| Load::of(&point.original.scenario) != Load::of(&point.changed.scenario)) {
+            return None;
+        }
 
         let compared_runs = points.len() + later_runs;
         (compared_runs > 0).then_some(compared_runs)
