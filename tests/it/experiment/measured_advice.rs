@@ -284,3 +284,27 @@ fn headline_says_that_the_nearest_measured_size_gained_nothing() {
     let words = headline("agents,seconds\n4,40\n4,80\n6,45\n6,85\n", "");
     assert!(words.contains("Use 8 agents") && words.contains("slower than 4 agents"), "{words}");
 }
+
+#[test]
+fn unmeasured_size_is_judged_by_its_measured_neighbours() {
+    assert_eq!(advice("agents,seconds\n1,240\n4,60\n10,200\n")["advised_agents"], 4);
+    // A collapse at a far larger size says little about eight agents.
+    assert_eq!(advice("agents,seconds\n1,240\n4,60\n64,200\n")["advised_agents"], 8);
+
+    // Four and twelve agents take twice as long as simulated, so eight do too, whatever one agent takes.
+    let scaled = advice("agents,seconds\n1,2400\n4,120\n12,40\n")["scaled_time_s"]["value"].as_f64().unwrap();
+    assert!((scaled - 60.0).abs() < 1e-6, "{scaled}");
+}
+
+#[test]
+fn measured_throughputs_overrule_the_advice() {
+    assert_eq!(advised_size("workers,throughput\n1,9300\n2,4100\n4,900\n8,68\n"), Some(1));
+    assert_eq!(advised_size("workers,throughput\n2,200\n4,390\n8,760\n"), Some(8));
+}
+
+#[test]
+fn measured_work_grows_as_the_table_says() {
+    let table = "agents,total_items,seconds\n1,100,240\n2,200,250\n8,800,320\n";
+    let words = headline(table, "--set scaling=scaled --set parallel_fraction=0.75");
+    assert!(words.contains("does 6.0 times"), "{words}");
+}

@@ -8,7 +8,9 @@ pub(crate) fn words(name: &str) -> Vec<String> {
     let mut previous = '_';
     for letter in name.chars() {
         if letter.is_alphanumeric() {
-            let is_camel_hump = letter.is_uppercase() && previous.is_lowercase();
+            // The sign for micro stays in lower case in `µS`.
+            let follows_micro = matches!(previous, '\u{b5}' | '\u{3bc}');
+            let is_camel_hump = letter.is_uppercase() && previous.is_lowercase() && !follows_micro;
             if !previous.is_alphanumeric() || is_camel_hump {
                 words.push(String::new());
             }

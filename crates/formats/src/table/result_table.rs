@@ -71,6 +71,7 @@ pub enum MeasuredWork {
 
 /// One column, with an entry for each row.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent fact about the column")]
 pub struct ResultColumn {
     pub title: String,
     /// The words of the title in lower case, joined by `_`.
@@ -83,6 +84,8 @@ pub struct ResultColumn {
     pub is_numeric: bool,
     /// True if the commas are ambiguous, so that `1,250` could mean either 1.25 or 1250.
     pub has_unclear_commas: bool,
+    /// True for the rate of the whole team's work, if that is what `brooks fit` would fit.
+    pub is_throughput: bool,
     /// True if the numbers are a constant multiple of the team size.
     pub follows_size: bool,
     /// The position of the column in the table.
@@ -230,6 +233,8 @@ fn adopt_choices(plan: &ColumnPlan<'_>, columns: &mut [ResultColumn]) {
         columns[plan.y].hint = FITTED_TIME;
     }
 
+    columns[plan.y].is_throughput = measure_of(curves.survey, plan.y) == Some(Measure::Rate);
+
     let all_rows: Vec<usize> = (0..curves.survey.table.rows()).collect();
     for column in columns {
         column.follows_size = curves.is_multiple_of_size(&all_rows, column.index);
@@ -298,6 +303,7 @@ fn read_column(survey: &Survey, index: usize, notation: Commas) -> ResultColumn 
         numbers,
         is_numeric: !surveyed.is_label(),
         has_unclear_commas: notation.is_unclear() && !commas_are_thousands,
+        is_throughput: false,
         follows_size: false,
         index,
     }

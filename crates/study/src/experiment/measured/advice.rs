@@ -24,6 +24,7 @@ const ALIKE_COMPLETION: f64 = 0.1;
 const REFUTING_FACTOR: f64 = 1.25;
 
 /// A simulated figure, multiplied by the geometric mean of the ratios measured / simulated along its curve.
+/// Between two measured sizes, the ratio is interpolated from those two instead.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
 pub struct ScaledFigure {
@@ -119,9 +120,14 @@ impl MeasuredComparison {
         let has_only_speedups = time == TIME && !self.has_figure(TIME);
         let time_figure = if has_only_speedups { SPEEDUP } else { time };
         let judge = Judge { measured: self, sweep, time_figure, simulated_choice: row };
-        let contradiction = judge.contradiction(&contest);
+        let contradicted =
+            judge.stand_ins().into_iter().find_map(|team| Some((team, judge.contradiction(team, &contest)?)));
+        let contradiction = contradicted.map(|(_, contradiction)| contradiction);
         let is_upheld = contradiction.is_none();
-        let advised = if is_upheld { Some(row) } else { judge.best_measured(&contest) };
+        let advised = match contradicted {
+            Some((team, _)) => judge.best_measured(team, &contest),
+            None => Some(row),
+        };
 
         MeasuredAdvice {
             row,
@@ -203,7 +209,17 @@ impl MeasuredComparison {
             Some(runs) => !runs.lacks_work && !runs.is_partial,
             None => true,
         };
-        let mut ratios = self.ratios_at(sweep, self.on_curve(sweep, row).filter(did_all_work), figure);
+        let complete_rows: Vec<usize> = self.on_curve(sweep, row).filter(did_all_work).collect();
+        if let Some(neighbours) = Neighbours::among(sweep, row, &complete_rows)
+            && let [below, above] =
+                self.ratios_at(sweep, [neighbours.smaller, neighbours.larger].into_iter(), figure)[..]
+        {
+            let factor = below * exp(neighbours.position * ln(above / below));
+            let range = [predicted * below.min(above), predicted * below.max(above)];
+            return Some(ScaledFigure { value: predicted * factor, factor, range, points: 2 });
+        }
+
+        let mut ratios = self.ratios_at(sweep, complete_rows.into_iter(), figure);
         if ratios.is_empty() {
             ratios = self.ratios(sweep, row, figure);
         }
@@ -240,6 +256,31 @@ impl MeasuredComparison {
     }
 }
 
+/// The measured sizes on either side of a size that was not measured.
+struct Neighbours {
+    smaller: usize,
+    larger: usize,
+    /// Where the size lies on a logarithmic scale, from 0 at the smaller neighbour to 1 at the larger.
+    position: f64,
+}
+
+impl Neighbours {
+    /// Returns `None` if the size of `row` is among those of the `measured` rows, or is not between two of them.
+    fn among(sweep: &SweepResult, row: usize, measured: &[usize]) -> Option<Neighbours> {
+        let size = |index: usize| sweep.rows[index].agents;
+        let smaller =
+            measured.iter().copied().filter(|&other| size(other) <= size(row)).max_by_key(|&other| size(other))?;
+        let larger =
+            measured.iter().copied().filter(|&other| size(other) > size(row)).min_by_key(|&other| size(other))?;
+        if size(smaller) == size(row) {
+            return None;
+        }
+
+        let distance = |index: usize| ln(f64::from(size(index)) / f64::from(size(smaller)));
+        Some(Neighbours { smaller, larger, position: distance(row) / distance(larger) })
+    }
+}
+
 /// Compares the rows of a sweep by their measurements.
 struct Judge<'a> {
     measured: &'a MeasuredComparison,
@@ -253,8 +294,7 @@ struct Judge<'a> {
 impl Judge<'_> {
     /// Looks for a contradiction in this order: a clearly faster rival, too many failures, a smaller team that is as
     /// fast. If the work grows with the team, the faster team is the one that does more work per hour.
-    fn contradiction(&self, contest: &[usize]) -> Option<Contradiction> {
-        let row = self.nearest_measured(self.simulated_choice)?;
+    fn contradiction(&self, row: usize, contest: &[usize]) -> Option<Contradiction> {
         let others = contest.iter().copied().filter(|&other| other != row && self.is_comparable(other, row));
         let pairs: Vec<MeasuredRivals> = others.filter_map(|other| self.pair(row, other)).collect();
         let with_faster_rival = pairs.iter().filter(|pair| self.is_slower(pair));
@@ -269,14 +309,13 @@ impl Judge<'_> {
         let as_fast = pairs.iter().filter(|pair| self.is_no_faster(pair));
         let smallest = as_fast.min_by_key(|pair| self.agents(pair.rival))?;
         // If a still larger team is the best, the times are too irregular to show that the gain has ended.
-        let is_best_larger = self.best_measured(contest).is_some_and(|best| self.agents(best) > self.agents(row));
+        let is_best_larger = self.best_measured(row, contest).is_some_and(|best| self.agents(best) > self.agents(row));
         (!is_best_larger).then_some(Contradiction::NoFaster(*smallest))
     }
 
     /// Returns the team to use in place of a contradicted row: the smallest measured team that is nearly as fast as the
     /// fastest.
-    fn best_measured(&self, contest: &[usize]) -> Option<usize> {
-        let row = self.nearest_measured(self.simulated_choice)?;
+    fn best_measured(&self, row: usize, contest: &[usize]) -> Option<usize> {
         let candidates = self.reliable_alternatives(row, contest);
         let fastest = self.fastest_of(&candidates)?;
 
@@ -343,6 +382,19 @@ impl Judge<'_> {
         self.measured.value(row, COMPLETION).unwrap_or(1.0)
     }
 
+    /// Returns the measured rows that stand for the advised one. If it was not measured itself, they are the next smaller
+    /// measured size, and also the next larger one if that is nearer.
+    fn stand_ins(&self) -> Vec<usize> {
+        let mut rows = Vec::from_iter(self.nearest_measured(self.simulated_choice));
+        let measured_rows: Vec<usize> = self.measured.on_curve(self.sweep, self.simulated_choice).collect();
+        if let Some(neighbours) = Neighbours::among(self.sweep, self.simulated_choice, &measured_rows)
+            && neighbours.position > 0.5
+        {
+            rows.push(neighbours.larger);
+        }
+        rows
+    }
+
     /// Returns the advised row if it was measured, or else the largest smaller team on its curve that was.
     fn nearest_measured(&self, advised: usize) -> Option<usize> {
         let not_larger =
@@ -388,7 +440,7 @@ impl Judge<'_> {
         Some(if self.time_figure == SPEEDUP {
             MeasuredRivals { row, time: 1.0 / time, rival, rival_time: 1.0 / rival_time, basis: RivalBasis::Speedups }
         } else if self.sweep.is_scaled(&self.sweep.rows[row]) {
-            let basis = RivalBasis::WorkRatio(work_ratio(self.sweep, row, rival));
+            let basis = RivalBasis::WorkRatio(self.measured.measured_work_ratio(self.sweep, row, rival));
             MeasuredRivals { row, time, rival, rival_time, basis }
         } else {
             MeasuredRivals { row, time, rival, rival_time, basis: RivalBasis::SameWork }
@@ -411,7 +463,7 @@ impl Judge<'_> {
         if self.is_unexpected(pair) {
             return true;
         }
-        // The row may be a smaller team that stands in for the advised one.
+        // The row may be another size that stands in for the advised one.
         let stand_in_ratio = self.simulated_ratio(pair.row, self.simulated_choice);
         self.measured.is_added(pair.rival) && self.exceeds(pair, stand_in_ratio)
     }

@@ -9,7 +9,7 @@
 use crate::architecture::ArchitectureLabel;
 use crate::engine::SortedSet;
 use crate::experiment::measured::endings::Endings;
-use crate::experiment::measured::figures::{self, TIME};
+use crate::experiment::measured::figures::{self, RATE, SPEEDUP, TIME};
 use crate::experiment::result::axis_number;
 use crate::experiment::sweep::label;
 use crate::scenario::library::PROFILES;
@@ -140,6 +140,10 @@ impl<'a> ColumnRoles<'a> {
         }
         if let Some(times) = self.column_of(TIME) {
             self.endings.watch_times(times);
+        } else if self.column_of(SPEEDUP).is_none()
+            && let Some(column) = self.take(|column| column.is_throughput)
+        {
+            self.figures.push((RATE, column));
         }
     }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::SortedMap;
+use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::measured::added_sizes;
-use crate::experiment::measured::figures::{self, COMPLETION, SPEEDUP, TIME, TOKENS, simulated};
+use crate::experiment::measured::figures::{self, COMPLETION, RATE, SPEEDUP, TIME, TOKENS, simulated};
 use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::measured::means::PointRuns;
 use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans};
@@ -185,10 +185,43 @@ impl MeasuredComparison {
             }
         }
 
+        comparison.turn_rates_into_speedups(sweep);
         let baselines = comparison.single_agent_rows(sweep);
         let measured = figures::all().filter(|figure| comparison.has_figure(figure));
         comparison.figures = measured.map(|figure| comparison.error_of(figure, sweep, &baselines)).collect();
         comparison
+    }
+
+    /// Replaces each measured rate by its speedup over the smallest measured team of its curve. If that team has several
+    /// agents, its own speedup is taken from the simulation.
+    fn turn_rates_into_speedups(&mut self, sweep: &SweepResult) {
+        let mut rates: Vec<(usize, f64)> = Vec::new();
+        for (&row, means) in &mut self.rows {
+            if let Some(rate) = means.remove(RATE) {
+                rates.push((row, rate));
+            }
+        }
+        rates.order_by_key(|&(row, _)| sweep.rows[row].agents);
+
+        let mut speedup_per_rate: BTreeMap<Vec<&String>, f64> = BTreeMap::new();
+        for (row, rate) in rates {
+            let Some(simulated_speedup) = simulated(&sweep.rows[row], SPEEDUP) else { continue };
+            if rate > 0.0 {
+                let factor = *speedup_per_rate.entry(conditions(sweep, row, None)).or_insert(simulated_speedup / rate);
+                self.rows.entry(row).or_default().insert(SPEEDUP.to_owned(), factor * rate);
+            }
+        }
+    }
+
+    /// Returns the measured work of `row` divided by that of `other`. Unless the table shows that the work is
+    /// proportional to the team, it is taken to grow as in the scenario.
+    pub(super) fn measured_work_ratio(&self, sweep: &SweepResult, row: usize, other: usize) -> f64 {
+        let team = &sweep.rows[row];
+        if sweep.is_scaled(team) && self.table.scaling.as_deref() == Some("scaled") {
+            f64::from(team.agents) / f64::from(sweep.rows[other].agents)
+        } else {
+            work_ratio(sweep, row, other)
+        }
     }
 
     /// Returns the number of measured runs at a row of the sweep, finished or not.
@@ -299,7 +332,7 @@ impl MeasuredComparison {
             let Some(speedup) = self.speedup(index, single) else { continue };
             let has_one_agent_baseline = row.over_one_agent;
             if has_one_agent_baseline {
-                let speedup = speedup * work_ratio(sweep, index, single);
+                let speedup = speedup * self.measured_work_ratio(sweep, index, single);
                 self.rows.entry(index).or_default().insert(SPEEDUP.to_owned(), speedup);
             }
         }

@@ -13,6 +13,8 @@ pub const TOKENS: &str = "tokens";
 pub const TOKEN_MULTIPLIER: &str = "token_multiplier";
 #[doc(hidden)]
 pub const COMPLETION: &str = "completion";
+/// Work per time in any unit. It is only measured, and the comparison turns it into a speedup.
+pub(super) const RATE: &str = "rate";
 
 /// Other names of columns, and their figures.
 const ALIASES: [(&str, &str); 19] = [

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::SortedSet;
 use crate::experiment::measured::columns::{ColumnRoles, SCALING, Setting, own_value};
+use crate::experiment::measured::figures::RATE;
 use crate::experiment::measured::matching::{LeftOutTeam, MatchedRows, scaling_shown};
 use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint, mark_partial};
 use crate::experiment::measured::recordings;
@@ -80,6 +81,12 @@ impl MeasuredPoints {
         for column in roles.endings.unmarked_percentages() {
             let note = format!("{} has values above 1, so it is read as a percentage", one_line(&column.title));
             measured.notes.push(note);
+        }
+        if let Some(rates) = roles.column_of(RATE) {
+            let title = one_line(&rates.title);
+            measured.notes.push(format!(
+                "{title} is compared as a speedup, for which the smallest measured team is assumed to match the simulation"
+            ));
         }
         if let Some([taken, rival]) = &table.tied_sizes
             && roles.column_of_setting(TEAM_SIZE).is_some_and(|column| column.title == *taken)
