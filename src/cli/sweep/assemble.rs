@@ -12,7 +12,7 @@ use crate::cli::sweep::merged_points::MergedPoints;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::row_file::{RowFile, RunFile};
 use crate::cli::sweep::stored_model;
-use crate::cli::sweep::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
+use crate::cli::sweep::totals::{HELD, SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
 use crate::experiment::advice::Focus;
 use crate::experiment::summary::SummaryBuilder;
 use crate::experiment::summary::verdict::Verdicts;
@@ -91,6 +91,7 @@ struct Assembly<'a> {
     head: SweepResult,
     /// The version of the model that simulated the sweep.
     model_version: u32,
+    point_count: usize,
     survey: Survey,
     /// `sweep.csv`: all columns, one row per point.
     csv: RowFile,
@@ -142,6 +143,7 @@ impl<'a> Assembly<'a> {
             console,
             head,
             model_version: plan.model_version,
+            point_count: plan.points,
             survey,
             csv,
             parquet,
@@ -170,13 +172,14 @@ impl<'a> Assembly<'a> {
         let first_row = self.total.points;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
-        // Printed rows are the same as those of a sweep without a folder, which cannot wait for its curves.
-        if self.console.format == Format::Csv {
-            let header = if first_row == 0 { rows::csv_head(&series) } else { String::new() };
-            self.console.print(&(header + &rows::csv_rows(&series)));
-        }
-
+        let row_columns = series.len();
         series.extend(rows::curve_series(&self.survey.verdicts, first_row..first_row + chunk.rows.len()));
+        if self.console.format == Format::Csv {
+            // The printed columns are the same as those of a sweep without a folder.
+            let printed = if self.point_count <= HELD { &series[..] } else { &series[..row_columns] };
+            let header = if first_row == 0 { rows::csv_head(printed) } else { String::new() };
+            self.console.print(&(header + &rows::csv_rows(printed)));
+        }
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
 

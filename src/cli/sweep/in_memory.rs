@@ -4,9 +4,13 @@ use crate::cli::args::SweepArgs;
 use crate::cli::console::{Console, Failure};
 use crate::cli::sweep::answer::answer;
 use crate::cli::sweep::stream::SweepJob;
-use crate::cli::sweep::totals::{SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total};
+use crate::cli::sweep::totals::{
+    HELD as MAX_HELD_POINTS, SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total,
+};
 use crate::cli::threads::on_threads;
 use crate::experiment::advice::Focus;
+use crate::experiment::result::is_agents;
+use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
@@ -52,15 +56,28 @@ impl RowUse {
 pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
     let row_use = RowUse::choose(&job)?;
     let (kept_rows, mut totals) = simulate(job, row_use)?;
+    let result = SweepResult { rows: kept_rows, ..job.sweep.head() };
+    if holds_csv(&job) {
+        let focus = job.question.focus(job.sweep);
+        let verdicts = on_threads(job.args.threads, || Verdicts::of_sweep(&result, &focus))?;
+        let mut series = rows::series(&result);
+        series.extend(rows::curve_series(&verdicts, 0..result.rows.len()));
+        job.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
+    }
 
     let summary = &mut totals.total;
     on_threads(job.args.threads, || summary.finish())?;
     if row_use != RowUse::CsvOnly {
-        let result = SweepResult { rows: kept_rows, ..job.sweep.head() };
         let no_folder = None;
         answer(job, result, summary, no_folder)?;
     }
     Ok(totals)
+}
+
+/// Returns true if the rows are printed as CSV only at the end, with the columns of their curves.
+fn holds_csv(job: &SweepJob<'_>) -> bool {
+    let has_curves = job.sweep.head().axes.iter().any(|axis| is_agents(axis));
+    job.streams_csv() && has_curves && job.sweep.points() <= MAX_HELD_POINTS
 }
 
 /// Simulates all points, and prints CSV as they finish if that is the format. Returns the kept rows and the totals.
@@ -68,8 +85,9 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
     let SweepJob { console, args, sweep, .. } = job;
     let point_count = sweep.points();
     // The columns are fixed before the first row, because the size of a block depends on the clock.
-    let csv_queues =
-        if job.streams_csv() { Some(on_threads(args.threads, || QueueNames::from_sweep(sweep))?) } else { None };
+    let is_held = holds_csv(&job);
+    let is_streamed = job.streams_csv() && !is_held;
+    let csv_queues = if is_streamed { Some(on_threads(args.threads, || QueueNames::from_sweep(sweep))?) } else { None };
     let mut kept_rows = Vec::new();
     let mut totals = SweepTotals::default();
 
@@ -91,7 +109,7 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
             // There is no point in going on once stdout has failed.
             console.check_stdout()?;
         }
-        if row_use.keeps_rows() {
+        if row_use.keeps_rows() || is_held {
             kept_rows.extend(chunk.rows);
         }
         Ok(())

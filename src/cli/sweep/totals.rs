@@ -14,6 +14,9 @@ use crate::scaling::precision::half_width_is_enough;
 
 /// The maximum number of points whose rows are kept in memory and shown. A larger sweep gets only a summary.
 pub(super) const SHOWN: usize = 10_000;
+/// Up to this many points, `--format csv` waits for the last row, and so has the columns of each row's curve. A larger
+/// sweep prints its rows as they finish, without these columns.
+pub(super) const HELD: usize = 1_000;
 /// The maximum number of points that a summary covers. Their condensed figures take about 600 MB.
 pub(super) const SUMMARISED: usize = 2_000_000;
 

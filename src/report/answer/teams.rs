@@ -41,7 +41,9 @@ impl Report for TeamsAdvice {
     }
 
     fn csv(&self) -> String {
-        rows::to_csv(&self.result)
+        let mut series = rows::series(&self.result);
+        series.extend(rows::curve_series(&self.findings.summary.verdicts, 0..self.result.rows.len()));
+        rows::csv_head(&series) + &rows::csv_rows(&series)
     }
 }
 

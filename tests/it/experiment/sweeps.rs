@@ -309,7 +309,9 @@ fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     assert!(text.starts_with("Use ") && text.contains("10,752 points"), "{text}");
     assert_eq!(text.split("10,752 points").next(), in_memory.split("10,752 points").next());
     let (_, csv, _) = run("--format csv");
-    assert_eq!(csv, std::fs::read_to_string(path.join("sweep.csv")).expect("rows"));
+    // Streamed rows lack the four columns of their curve.
+    let stored = std::fs::read_to_string(path.join("sweep.csv")).expect("rows");
+    assert!(csv.lines().eq(stored.lines().map(|line| line.rsplitn(5, ',').last().expect("cells"))));
     assert!(csv.lines().count() == 1 + 24 * 448);
 }
 
