@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint acceptance langgraph baselines
-release := optimised samples small-module fuzz-briefly install instructions library semver-planted frameworks
+release := optimised samples small-module fuzz-briefly install instructions library semver-planted frameworks full-scores
 
 .PHONY: run release $(run) $(release)
 run: $(run)
@@ -13,7 +13,7 @@ web: playground book
 python: web
 # The cases have a time limit, so they run alone.
 acceptance: python lint langgraph baselines
-small-module install instructions frameworks: optimised
+small-module install instructions frameworks full-scores: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples
 

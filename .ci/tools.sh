@@ -62,6 +62,21 @@ need_semver_checks() {
         --config profile.dev.debug=false --config 'profile.dev.panic="abort"'
 }
 
+# The compiled dependencies are kept between runs, so that a new clone compiles only brooks. Cargo still checks each of
+# them against the lock file and the compiler. Nothing that was compiled from the checkout is kept.
+dependencies="$tools/dependencies.tar"
+
+restore_dependencies() {
+    if [ -f "$dependencies" ] && [ ! -d target/debug ]; then tar -x -f "$dependencies"; fi
+}
+
+save_dependencies() {
+    find target web/target -type f -not -path '*brooks*' \
+        \( -path '*/.fingerprint/*' -o -path '*/build/*' -o -path '*/deps/lib*' -o -path '*/deps/*.d' \) -print0 |
+        tar -c --format=posix --null -T - -f "$dependencies.new"
+    mv "$dependencies.new" "$dependencies"
+}
+
 # steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
 steps() {
     need_debian make
