@@ -63,6 +63,9 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
         let mut series = rows::series(&result);
         series.extend(rows::curve_series(&verdicts, 0..result.rows.len()));
         job.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
+        if row_use.is_csv_the_main_output() {
+            job.console.check_stdout()?;
+        }
     }
 
     let summary = &mut totals.total;
