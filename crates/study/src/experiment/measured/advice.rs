@@ -2,8 +2,8 @@
 //! advice.
 //!
 //! Teams are identified by the index of their row in the sweep, or among the rows that were added for measured sizes. A
-//! `contest` lists the rows from which the advised one was chosen.
-//! A curve is a set of rows that differ only in team size.
+//! `contest` lists the rows from which the advised one was chosen. A curve is a set of rows that differ only in team
+//! size.
 
 use crate::engine::math::{exp, ln};
 use crate::engine::{SortedMap, SortedSet};
@@ -382,8 +382,8 @@ impl Judge<'_> {
         self.measured.value(row, COMPLETION).unwrap_or(1.0)
     }
 
-    /// Returns the measured rows that stand for the advised one. If it was not measured itself, they are the next smaller
-    /// measured size, and also the next larger one if that is nearer.
+    /// Returns the measured rows that stand for the advised one. If it was not measured itself, they are the next
+    /// smaller measured size, and also the next larger one if that is nearer.
     fn stand_ins(&self) -> Vec<usize> {
         let mut rows = Vec::from_iter(self.nearest_measured(self.simulated_choice));
         let measured_rows: Vec<usize> = self.measured.on_curve(self.sweep, self.simulated_choice).collect();

@@ -192,8 +192,8 @@ impl MeasuredComparison {
         comparison
     }
 
-    /// Replaces each measured rate by its speedup over the smallest measured team of its curve. If that team has several
-    /// agents, its own speedup is taken from the simulation.
+    /// Replaces each measured rate by its speedup over the smallest measured team of its curve. If that team has
+    /// several agents, its own speedup is taken from the simulation.
     fn turn_rates_into_speedups(&mut self, sweep: &SweepResult) {
         let mut rates: Vec<(usize, f64)> = Vec::new();
         for (&row, means) in &mut self.rows {

@@ -237,14 +237,12 @@ fn work_of_rows(table: &ResultTable, rows: &[usize], roles: &ColumnRoles<'_>) ->
 /// Returns the value of `scaling` that the whole table shows, if it shows one.
 pub(super) fn scaling_shown(table: &ResultTable, roles: &ColumnRoles<'_>) -> Option<&'static str> {
     let rows: Vec<usize> = (0..table.lines.len()).collect();
-    let mut shown = SortedSet::new();
-    for (_, work) in work_of_rows(table, &rows, roles) {
-        match work {
-            MeasuredWork::Fixed(_) => shown.insert("fixed"),
-            MeasuredWork::Scaled(_) => shown.insert("scaled"),
-            MeasuredWork::Unstated | MeasuredWork::Incomparable(_) => continue,
-        };
-    }
+    let scaling_of = |(_, work): (Vec<usize>, MeasuredWork)| match work {
+        MeasuredWork::Fixed(_) => Some("fixed"),
+        MeasuredWork::Scaled(_) => Some("scaled"),
+        MeasuredWork::Unstated | MeasuredWork::Incomparable(_) => None,
+    };
+    let shown: SortedSet<&str> = work_of_rows(table, &rows, roles).into_iter().filter_map(scaling_of).collect();
     if shown.len() == 1 { shown.into_iter().next() } else { None }
 }
 
@@ -260,8 +258,8 @@ fn conflict_of_work(work: &MeasuredWork, is_sweep_scaled: bool) -> Option<String
              compares them, and a column scaling with the value scaled says that the work grew"
         ),
         MeasuredWork::Incomparable(why) => format!(
-            "the times do not seem to be those of one job ({why}); a column scaling with the value fixed or scaled says \
-             that they are"
+            "the times do not seem to be those of one job ({why}); a column scaling with the value fixed or scaled \
+             says that they are"
         ),
         _ => return None,
     };

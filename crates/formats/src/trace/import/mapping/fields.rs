@@ -78,7 +78,7 @@ pub(in crate::trace::import) fn in_spans(name: &str, notation: &str) -> Option<S
         return unit.map(SpanField::DurationIn);
     }
 
-    let notation = unit.map_or(notation, |unit| unit.symbol());
+    let notation = if let Some(unit) = unit { unit.symbol() } else { notation };
     let row = SPAN_FIELDS.iter().find(|(row_name, row_notation, _)| *row_name == name && *row_notation == notation);
     row.map(|(_, _, field)| *field)
 }
