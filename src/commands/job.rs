@@ -501,7 +501,7 @@ impl Job {
         if architectures.is_empty() {
             return self.subject;
         }
-        session.subject(session.reproduction_under(architectures.into_iter()))
+        session.subject(session.reproduction_under(architectures.into_iter())).with_changed_team()
     }
 
     /// Returns the reasons to distrust the figures that are known before a sweep runs. They are for output that is not

@@ -11,8 +11,7 @@ use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
 const WHAT_WOULD_TELL: &str =
-    "To find out, record the job with other team sizes, and pass the runs to brooks analyze or brooks fit.";
-const TABLE_NOTE: &str = "The time and the tokens are recorded. The range is for another run of the same job.";
+    "Recordings of the job at other team sizes can tell: pass their folder to brooks analyze or brooks fit.";
 /// What the paper's runs say about the curve of a team with listed, assigned tasks. See docs/accuracy.md.
 pub(super) const CURVE_EVIDENCE: &str =
     "On the paper's runs of up to five agents, such curves were only a little better than assuming no change.";
@@ -53,7 +52,7 @@ impl UnpredictedReport<'_> {
             verdict: self.headline(),
             pictures: Vec::new(),
             tables: vec![("The recorded team".to_owned(), self.table())],
-            method: [TABLE_NOTE.to_owned()].into_iter().chain(self.simulation_hint()).collect(),
+            method: [self.table_note().to_owned()].into_iter().chain(self.simulation_hint()).collect(),
             footer: footer(self.answer.sweep().seed, self.command),
         }
     }
@@ -62,10 +61,22 @@ impl UnpredictedReport<'_> {
         let mut document = Document::titled(self.answer.sweep().scenario.clone());
         document.wrapped_headline(self.headline()).gap();
         document.captioned_table("The recorded team:", self.table(), TableFit::Wrap);
-        document.table_note(TABLE_NOTE);
+        document.table_note(self.table_note());
         document.end_section().paragraphs(self.simulation_hint());
         document.footer(&footer(self.answer.sweep().seed, self.command));
         document
+    }
+
+    fn is_finished(&self) -> bool {
+        self.run.evidence != RunEvidence::Unfinished
+    }
+
+    fn table_note(&self) -> &'static str {
+        if self.is_finished() {
+            "The time and the tokens are recorded. The range is for another run of the same job."
+        } else {
+            "The time and the tokens are recorded, up to the point at which the run stopped."
+        }
     }
 
     fn simulation_hint(&self) -> Option<String> {
@@ -81,6 +92,8 @@ impl UnpredictedReport<'_> {
         // Rows differ in their cost if the prices are swept.
         let has_one_cost = self.answer.sweep().curves().len() == 1;
 
+        let finished_seconds = if self.is_finished() { seconds } else { None };
+
         let mut columns = vec![
             Column::number("agents", "agents"),
             Column::number("makespan_s", "time"),
@@ -90,7 +103,7 @@ impl UnpredictedReport<'_> {
         let mut cells = vec![
             Cell::count(self.run.agents.into()),
             Cell::shown(seconds, number::seconds),
-            Cell::optional(seconds, |seconds| {
+            Cell::optional(finished_seconds, |seconds| {
                 let (low, high) = range_of_real_run(self.run.evidence, seconds);
                 Cell::text(format!("{} to {}", number::seconds(low), number::seconds(high)))
             }),

@@ -62,7 +62,7 @@ impl SessionReport<'_> {
     fn scaling_lines(&self) -> Vec<String> {
         let Some(anchor) = self.anchor else { return Vec::new() };
         let mut lines = vec![describe_scaling(anchor)];
-        if anchor.run.evidence == RunEvidence::Assigned {
+        if anchor.run.evidence == RunEvidence::Assigned && !anchor.run.is_changed {
             lines.push(CURVE_EVIDENCE.to_owned());
         }
         lines

@@ -20,7 +20,7 @@ use crate::experiment::doubts::of_task_order;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
     BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, REAL_RUN_LOG_SD, RESAMPLES, TEAMWORK_LOG_SD, WhatIf,
-    WhatIfAnswer,
+    WhatIfAnswer, is_real_run,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
@@ -44,6 +44,8 @@ const POLICY_ASSUMPTIONS: [&str; 2] = [
     "teammates act as the recorded agents did in similar situations",
     "agents forget claims no more often than in the recording",
 ];
+/// The assumption if the work of a real run in rounds is simulated as segments.
+const FIXED_TOKENS_ASSUMPTION: &str = "each task uses its recorded tokens in a team of any size, although the paper's larger teams used several times more";
 /// Explains lost claims and names a remedy. Agents claim tasks from a shared list, the task board. A claim is lost if
 /// an agent asks for a task that another agent gets.
 pub(super) const LOST_CLAIMS_ASSUMPTION: &str = "all free agents claim the first ready task and only one gets it; \
@@ -93,18 +95,37 @@ impl WhatIfReport<'_> {
         let team = plural(agents, "agent");
         let duration_clause =
             self.trace.total("duration_us").map_or_else(String::new, |us| format!(" in {}", Time::from_us_f64(us)));
-        let tasks = plural(self.what_if.work.tasks.len(), "task");
+        let tasks = self.describe_tasks();
         let times = self.recorded_task_times();
         let architecture = self.trace.header.architecture.as_deref();
         let architecture_clause = architecture.map_or_else(String::new, |name| format!(" under {}", one_line(name)));
-        let serial_share = self.answer.result.rows.iter().find_map(PointResult::serial_share);
-        let serial_clause =
-            serial_share.map_or_else(String::new, |share| format!("; {} of it is serial", number::percent(share)));
+        let serial_clause = self.serial_clause();
         format!(
             "Recorded: {team}{architecture_clause}{duration_clause}, with {} of work in {tasks} (longest {}){serial_clause}.",
             times.iter().copied().sum::<Time>(),
             times.iter().copied().max().unwrap_or(Time::ZERO),
         )
+    }
+
+    /// Counts the tasks with a recorded time, and says so if a real run lists more.
+    fn describe_tasks(&self) -> String {
+        let timed = self.what_if.work.tasks.len();
+        let listed = self.trace.header.tasks.len();
+        if is_real_run(self.trace) && listed > timed {
+            format!("{timed} of its {listed} tasks")
+        } else {
+            plural(timed, "task")
+        }
+    }
+
+    fn serial_clause(&self) -> String {
+        // The paper's jobs have a chain of tasks beside free ones, which the serial share does not count.
+        if is_real_run(self.trace) {
+            let chain_share = 1.0 - self.answer.plan.parallel_fraction;
+            return format!("; the longest chain of tasks is {} of it", number::percent(chain_share));
+        }
+        let serial_share = self.answer.result.rows.iter().find_map(PointResult::serial_share);
+        serial_share.map_or_else(String::new, |share| format!("; {} of it is serial", number::percent(share)))
     }
 
     /// Returns the time of each task that has a recorded time.
@@ -254,8 +275,10 @@ impl WhatIfReport<'_> {
         {
             *cell = Cell::number(mean, time_with_interval(mean, range)).tinted(cell.tint);
         } else if column_key == "speedup"
-            && let (Some(speedup), Some(range)) = (row.speedup, self.answer.speedups[self.index_of(row)])
+            && let Some(speedup) = row.speedup
         {
+            // A speedup without a prediction interval is shown alone, and not with the noise of the simulation.
+            let range = self.answer.speedups[self.index_of(row)].unwrap_or((speedup.estimate, speedup.estimate));
             *cell = Cell::number(speedup.estimate, ratio_with_interval(speedup.estimate, range));
         }
     }
@@ -265,6 +288,9 @@ impl WhatIfReport<'_> {
     pub(super) fn assumptions(&self, is_anchored: bool) -> Vec<String> {
         let mut assumptions = Vec::new();
         if let Basis::WorkSegments(..) = self.what_if.basis {
+            if is_anchored {
+                assumptions.push(FIXED_TOKENS_ASSUMPTION.to_owned());
+            }
             assumptions.extend(self.what_if.work.assumptions.clone());
             let model_assumptions =
                 if self.what_if.has_tool_loops() { TOOL_LOOP_ASSUMPTIONS } else { SEGMENT_ASSUMPTIONS };
@@ -273,30 +299,35 @@ impl WhatIfReport<'_> {
             assumptions.extend(POLICY_ASSUMPTIONS.map(str::to_owned));
         }
 
-        let predicted = if is_anchored {
+        if is_anchored {
             let [claimed_sigma, usual_sigma] = REAL_RUN_LOG_SD;
             assumptions.push(format!(
                 "another run differs by a lognormal factor with sigma {usual_sigma} ({claimed_sigma} if agents claim their tasks)"
             ));
-            "predicted speedups"
         } else {
-            assumptions.push(format!(
-                "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
-            ));
-            "predictions for teams"
-        };
+            assumptions.extend(self.error_assumptions());
+        }
+
+        if self.has_lost_claims() {
+            assumptions.push(LOST_CLAIMS_ASSUMPTION.to_owned());
+        }
+        assumptions
+    }
+
+    /// States the two errors behind the intervals of a session.
+    fn error_assumptions(&self) -> [String; 2] {
         let sigma = if self.what_if.has_tool_loops() {
             TEAMWORK_LOG_SD.to_string()
         } else {
             let [usual_sigma, assigned_sigma] = PREDICTION_LOG_SD;
             format!("{usual_sigma} ({assigned_sigma} if tasks are assigned)")
         };
-        assumptions.push(format!("{predicted} have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"));
-
-        if self.has_lost_claims() {
-            assumptions.push(LOST_CLAIMS_ASSUMPTION.to_owned());
-        }
-        assumptions
+        [
+            format!(
+                "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
+            ),
+            format!("predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"),
+        ]
     }
 
     /// Returns true if an agent of any simulated team claims a task that another agent gets.

@@ -125,7 +125,11 @@ fn changed_settings_are_simulated_but_prices_are_not_a_change() {
     let as_recorded = rows.iter().position(|row| row["agents"] == 3).expect("the recorded team without errors");
     assert_row_is_recording(&changed, as_recorded, DECENTRALIZED);
     let times = column(&changed, "makespan_s.mean");
-    assert!(times[3] > 1.2 * times[as_recorded], "{times:?}");
+    assert!(times[1] > 1.2 * times[0], "errors slow one agent down: {times:?}");
+    assert_eq!(
+        doubts(&sweep(&folder, &format!("{CENTRALIZED} -n 3 --set team.profile.error_rate=0.2"))),
+        ["unconfirmed"]
+    );
 
     let priced = sweep(&folder, &format!("{DECENTRALIZED} -n 1,3 --set prices.input=2 --set prices.output=10"));
     assert_eq!(doubts(&priced), ["unpredicted"]);

@@ -58,22 +58,15 @@ pub struct Anchor {
     pub recorded: RunTotals,
     /// The recorded totals divided by those of the simulated team.
     pub factors: RunTotals,
-    /// True if the sweep changes only the team size, so that its row of the recorded size is the recorded team.
-    is_as_recorded: bool,
     /// The simulation of the recorded team, before scaling.
     simulated: PointResult,
 }
 
 impl Anchor {
     /// Returns `None` if no `simulated` run of the recorded team completed.
-    pub(crate) fn new(
-        run: RealRun,
-        recorded: RunTotals,
-        simulated: PointResult,
-        is_as_recorded: bool,
-    ) -> Option<Anchor> {
+    pub(crate) fn new(run: RealRun, recorded: RunTotals, simulated: PointResult) -> Option<Anchor> {
         let factors = recorded.over(RunTotals::of_row(&simulated)?);
-        Some(Anchor { run, recorded, factors, is_as_recorded, simulated })
+        Some(Anchor { run, recorded, factors, simulated })
     }
 
     /// Returns the factor on the sum of input and output tokens, or `None` if the run records no tokens.
@@ -91,7 +84,7 @@ impl Anchor {
         let Some(simulated) = RunTotals::of_row(&row) else { return row };
 
         // A row that stands for the recording gets its own factors, so that sampling noise does not move it.
-        let is_recorded_team = self.is_as_recorded && row.agents == self.run.agents;
+        let is_recorded_team = !self.run.is_changed && row.agents == self.run.agents;
         let factors =
             if self.run.is_repeated || is_recorded_team { self.recorded.over(simulated) } else { self.factors };
         let cost_factor = simulated.factor_on_tokens(factors, prices.input, prices.output);

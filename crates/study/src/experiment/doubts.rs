@@ -231,12 +231,16 @@ pub fn of_reproduction(subject: Subject) -> Option<FigureDoubt> {
 pub fn of_real_run(subject: Subject) -> Option<FigureDoubt> {
     let run = subject.real_run()?;
     if run.is_repeated {
-        let text = "One run cannot show whether another size is faster, so every row repeats the recorded time and \
-                    tokens.";
-        return Some(FigureDoubt::about_time("unpredicted", text));
+        let ending = if run.evidence == RunEvidence::Unfinished { " The recorded run did not finish." } else { "" };
+        let text = format!(
+            "One run cannot show whether another size is faster, so every row repeats the recorded time and tokens. \
+             Their spread and all other figures are simulated.{ending}"
+        );
+        return Some(FigureDoubt::about_time("unpredicted", &text));
     }
 
     let reason = match run.evidence {
+        RunEvidence::Assigned if run.is_changed => "only changes of the team size were compared with real teams",
         RunEvidence::Assigned => return None,
         RunEvidence::Claimed => "for claiming agents, no simulation predicted real teams better than \"no change\"",
         RunEvidence::Unlisted => "the task list is missing, so the tasks and their order are guessed",

@@ -53,6 +53,9 @@ pub struct RealRun {
     pub evidence: RunEvidence,
     /// True if nothing is predicted, so that the rows of all team sizes repeat the recording.
     pub is_repeated: bool,
+    /// True if the question changes more than the team size.
+    #[serde(default)]
+    pub is_changed: bool,
 }
 
 impl RealRun {
@@ -114,6 +117,15 @@ impl Subject {
         let Subject::Session { is_coding, proven_agents, is_learned, .. } = self else { return self };
         let proven_agents = if run.is_repeated { None } else { proven_agents };
         Subject::Session { is_coding, mismatch: None, proven_agents, is_learned, real_run: Some(run) }
+    }
+
+    /// Returns the subject of a question that changes more than the size of a recorded team.
+    #[must_use]
+    pub fn with_changed_team(mut self) -> Subject {
+        if let Subject::Session { real_run: Some(run), .. } = &mut self {
+            run.is_changed = true;
+        }
+        self
     }
 
     /// Returns true if the agents follow a policy that was learned from one session.

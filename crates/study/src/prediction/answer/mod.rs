@@ -76,10 +76,11 @@ impl SupportedFindings {
             return SupportedFindings::None;
         }
 
-        let is_unconfirmed = focus.subject.real_run().is_some_and(|run| run.evidence != RunEvidence::Assigned);
+        // The curve of a real run rests on guesses about the recording, even where it is predicted.
+        let is_real_run = focus.subject.real_run().is_some();
         let lacks_speedups = sweep.rows.iter().all(|row| row.speedup.is_none());
         let lacks_learned_baseline = focus.subject.is_learned() && (lacks_speedups || single_agent_fails(sweep));
-        if is_unconfirmed || lacks_learned_baseline { SupportedFindings::WithoutLaws } else { SupportedFindings::All }
+        if is_real_run || lacks_learned_baseline { SupportedFindings::WithoutLaws } else { SupportedFindings::All }
     }
 }
 
@@ -184,8 +185,7 @@ impl Findings {
     pub fn verdict_basis(&self) -> Option<VerdictBasis> {
         match self.support {
             SupportedFindings::None => None,
-            // The curves of a session lack either the evidence or the single agent that a verdict needs.
-            SupportedFindings::WithoutLaws if !self.focus.subject.is_workflow() => None,
+            SupportedFindings::WithoutLaws if self.is_unconfirmed_session() => None,
             SupportedFindings::WithoutLaws => Some(VerdictBasis::Guessed),
             SupportedFindings::All if self.refuted_rows.is_empty() => Some(VerdictBasis::Simulated),
             SupportedFindings::All => Some(VerdictBasis::Contradicted),
@@ -216,6 +216,14 @@ impl Findings {
             found.insert(0, agreement.clone());
         }
         found
+    }
+
+    /// Returns true for a session whose simulated curve has no support in real runs, or whose single agent fails.
+    fn is_unconfirmed_session(&self) -> bool {
+        let subject = self.focus.subject;
+        let is_predicted =
+            subject.real_run().is_some_and(|run| run.evidence == RunEvidence::Assigned && !run.is_changed);
+        !subject.is_workflow() && !is_predicted
     }
 
     fn says_single_agent_fails(&self, finding: &Finding) -> bool {

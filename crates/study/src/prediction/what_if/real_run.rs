@@ -36,7 +36,8 @@ const PASSIVE_KEYS: [&str; 14] = [
 ];
 
 /// Returns true for a run of real agents in rounds.
-pub(super) fn is_real_run(trace: &Trace) -> bool {
+#[doc(hidden)]
+pub fn is_real_run(trace: &Trace) -> bool {
     trace.header.barrier && trace.header.source.format != "simulation"
 }
 
@@ -76,7 +77,7 @@ pub(super) fn classify(trace: &Trace, work: &RecordedWork) -> RealRun {
     } else {
         RunEvidence::Unassigned
     };
-    RealRun { agents: trace.header.agents.len().max(1) as u32, evidence, is_repeated: false }
+    RealRun { agents: trace.header.agents.len().max(1) as u32, evidence, is_repeated: false, is_changed: false }
 }
 
 /// Returns a copy of a run whose calls share its total tokens: the input equally, and the output by their durations.
@@ -176,5 +177,5 @@ pub(super) fn anchor(
         input_tokens: summary.input_tokens as f64,
         output_tokens: summary.output_tokens as f64,
     };
-    Anchor::new(run, recorded, simulated, is_as_recorded(swept, what_if))
+    Anchor::new(run, recorded, simulated)
 }

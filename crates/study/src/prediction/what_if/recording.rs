@@ -95,8 +95,9 @@ impl RecordedSession {
     /// Returns the real run in rounds, if this is one, as a sweep of `file` treats it.
     pub fn real_run_in(&self, file: &ScenarioFile) -> Option<RealRun> {
         let run = self.real_run?;
-        let is_repeated = run.evidence != RunEvidence::Assigned && real_run::is_as_recorded(file, &self.what_if);
-        Some(RealRun { is_repeated, ..run })
+        let is_changed = !real_run::is_as_recorded(file, &self.what_if);
+        let is_repeated = run.evidence != RunEvidence::Assigned && !is_changed;
+        Some(RealRun { is_repeated, is_changed, ..run })
     }
 
     /// Returns the anchor for a sweep of `file`, if this is a real run in rounds. This simulates the recorded team.

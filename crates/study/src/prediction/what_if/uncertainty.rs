@@ -98,10 +98,12 @@ impl WhatIf {
                 None => Spread::of_session(&scenario, log_sd),
             };
             metrics.push((0..METRICS.len()).map(|metric| spread.interval(row, metric)).collect());
-            speedups.push(self.speedup_interval(row, log_sd));
 
+            // For real runs in rounds, only the ranges of times were compared with other runs.
+            let has_speedup_range = sweep.anchor().is_none();
             let factors = error_factors(log_sd);
-            faster.push(self.probability_of_speedup(row, &factors));
+            speedups.push(if has_speedup_range { self.speedup_interval(row, log_sd) } else { None });
+            faster.push(if has_speedup_range { self.probability_of_speedup(row, &factors) } else { None });
             changes.push(factors.into_iter().map(Some).collect());
         }
 
