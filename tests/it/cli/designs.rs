@@ -109,8 +109,14 @@ fn compare_command_reports_that_the_cheaper_design_has_a_higher_p95() {
 
 #[test]
 fn sweep_with_random_paths_warns_of_imprecise_means() {
-    assert!(run("sweep cascade.yaml -r 100").done().contains("With 100 runs, a mean time may be off by"));
-    assert!(!run("sweep cascade.yaml -r 2000").done().contains("may be off"));
+    // The mean of steps that overlap is sampled, while that of a chain is exact.
+    let overlapping = "workload: { workflow: [{ parallel: [{ role: small, time: 1s, input: 1060 }, \
+        { role: large, probability: 0.3, time: 4s }] }] }";
+    let sweep = |runs: u32| brooks(&format!("sweep - -n 2 -r {runs}")).stdin(overlapping.as_bytes()).run().done();
+
+    assert!(sweep(100).contains("With 100 runs, a mean time of"));
+    assert!(!sweep(4000).contains("may be"));
+    assert!(!run("sweep cascade.yaml -r 100").done().contains("may be"));
 }
 
 #[test]
@@ -130,7 +136,10 @@ fn compare_command_gives_a_step_the_same_random_draws_wherever_it_is_placed() {
     assert_eq!([&answer["fastest"], &answer["cheapest"]], ["short", "short"]);
 
     let alone = run("sweep short.yaml --format json").json();
-    assert!((number(&alone["rows"][0]["makespan_s.mean"]) - number(&answer["rows"][0]["time_s.mean"])).abs() < 1e-6);
+    for (in_sweep, in_compare) in [("request_mean_s.mean", "time_s.mean"), ("request_p95_s.mean", "request_p95_s.mean")]
+    {
+        assert!((number(&alone["rows"][0][in_sweep]) - number(&answer["rows"][0][in_compare])).abs() < 1e-6);
+    }
 }
 
 #[test]
