@@ -85,6 +85,15 @@ fn every_importer_reports_empty_files() {
     }
 }
 
+/// Returns the records of a trace without its list of removed rows, which counts the invalid lines.
+fn records_without_ledger(trace: &Trace) -> Vec<serde_json::Map<String, serde_json::Value>> {
+    let text = native::write(trace);
+    let mut records: Vec<serde_json::Map<String, serde_json::Value>> =
+        text.lines().map(|line| serde_json::from_str(line).expect("a record")).collect();
+    records[0].remove("x.removed_rows");
+    records
+}
+
 #[test]
 fn slow_an_oversized_line_is_reported_and_skipped() {
     let long = |start: &str, end: &str| {
@@ -101,7 +110,7 @@ fn slow_an_oversized_line_is_reported_and_skipped() {
     ];
     for (name, whole) in cases {
         let row = import::find(name).expect("it is there");
-        let text = |traces: &[Trace]| traces.iter().map(native::write).collect::<Vec<_>>();
+        let text = |traces: &[Trace]| traces.iter().map(records_without_ledger).collect::<Vec<_>>();
         let before = text(&read(row, std::slice::from_ref(&whole)).0);
         let mut lines: Vec<&[u8]> = whole.bytes.split(|&byte| byte == b'\n').collect();
         let line = long("{\"sessionId\":\"", "\"}");

@@ -315,7 +315,7 @@ fn invalid_rows_are_reported_and_skipped() {
     let ids: Vec<&str> = traces[0].steps.iter().map(|step| &*step.id).collect();
     assert_eq!(ids, ["a", "g", "h", "i"]);
     let lines: Vec<u32> = reading.problems.list().iter().map(|problem| problem.line).collect();
-    assert_eq!(lines, [3, 4, 5, 6, 7, 8, 0, 0]);
+    assert_eq!(lines, [4, 5, 6, 7, 8, 0, 0], "the copy in line 3 is merged");
     let parents = traces[0].steps.iter().filter(|step| step.more().parent.is_some()).count();
     assert_eq!(parents, 1, "of two that lead back to each other one stays");
 }

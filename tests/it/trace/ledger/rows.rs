@@ -61,6 +61,31 @@ fn untimed_calls_are_billed_with_a_warning() {
 }
 
 #[test]
+fn a_duration_of_minus_one_is_unknown() {
+    let mut calls = calls();
+    calls[3].seconds = Some(-1.0);
+    assert_eq!(checked_ledger(&csv(&calls), "", &calls)["billed"]["untimed_calls"], 1);
+}
+
+#[test]
+fn a_start_without_an_end_and_a_torn_last_line_have_their_reasons() {
+    let event = |name: &str, call: u32, at: u32| {
+        let mut row = json!({ "ts": 1_772_000_000 + at, "event": name, "call_id": call, "model": "gpt-4.1" });
+        if name == "llm_end" {
+            row["prompt_tokens"] = 100.into();
+        }
+        row
+    };
+    let log = lines(&[event("llm_start", 1, 0), event("llm_end", 1, 3), event("llm_start", 2, 4)]);
+    let folder = project(&[("app.jsonl", &format!("{}\n{{\"ts\": 17", log.trim_end()))]);
+    let replay = brooks("replay app.jsonl --format json").within(&folder).run().json();
+
+    let torn = json!({ "reason": "damaged", "rows": 1, "first": "app.jsonl:4" });
+    let unfinished = json!({ "reason": "unfinished", "rows": 1, "first": "app.jsonl:3" });
+    assert_eq!(replay["ledger"]["left_out"], json!([torn, unfinished]));
+}
+
+#[test]
 fn frames_and_copies_are_one_call() {
     let calls = calls();
     let mut rows = Vec::new();

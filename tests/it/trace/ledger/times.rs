@@ -50,3 +50,9 @@ fn logging_delays_add_no_slot() {
     let sweep = checked_sweep(&csv(&calls), 0.03);
     assert!(alarms(&sweep).is_empty());
 }
+
+#[test]
+fn whole_seconds_that_form_a_chain_only_as_ends_are_ends() {
+    let log = "timestamp,model,elapsed_seconds\n1772000053,m,3.74\n1772000054,m,1.118\n1772000055,m,0.817\n";
+    assert_eq!(answer("sweep", log)["recorded"]["agents"], 1);
+}

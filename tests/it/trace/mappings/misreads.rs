@@ -317,17 +317,18 @@ fn call_without_token_counts_ends_at_its_last_log_row() {
 #[test]
 fn missing_time_error_names_the_mapped_field() {
     let no_stamp = format!("t,s,i,o\n{},3,1000,500\n,3,1000,500\n", at(3));
-    let no_duration = format!("t,s,i,o\n{},3,1000,500\n{},,1000,500\n", at(3), at(13));
+    let no_duration = format!("t,s\n{},3\n{},\n", at(3), at(13));
 
     for (table, times, expected) in [
         (&no_stamp, "end=t,duration:s=s", "the end is missing"),
         (&no_stamp, "start=t,duration:s=s", "the start is missing"),
         (&no_stamp, "end=t,duration=", "the time is missing"),
-        (&no_duration, "end=t,duration:s=s", "the duration is missing"),
     ] {
         let columns = format!("{times},input_tokens=i,output_tokens=o");
         run("replay", "calls.csv", table, &["--columns", &columns]).fails(2, expected);
     }
+    // A row with tokens would be billed as an untimed call.
+    run("replay", "calls.csv", &no_duration, &["--columns", "end=t,duration:s=s"]).fails(2, "the duration is missing");
 }
 
 #[test]

@@ -148,7 +148,7 @@ fn reads_tilde_prefixed_estimate_as_number() {
 
 #[test]
 fn unique_key_in_a_mapping_drops_repeated_rows() {
-    let record = |minute: u32| format!("2026-03-02 09:0{minute}:00,250 model=gpt-4.1 took=3s in=1000 out=500\n");
+    let record = |minute: u32| format!("2026-03-02 09:0{minute}:00 model=gpt-4.1 took=3s in=1000 out=500\n");
     let log = [0, 1, 1, 2, 2, 3, 4, 4].map(record).concat();
     let columns = "input_tokens=in,output_tokens=out";
     let notes = |columns: &str| Notes::from_json(&replay("app.log", &log, columns));

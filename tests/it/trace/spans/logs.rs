@@ -177,8 +177,7 @@ fn summary_rows_and_cache_hits_are_not_calls() {
             |row, role| if role == "planner" { vec![with(&row, &extra), row] } else { vec![row] },
         ));
     }
-    let (_, notes) = read_text("t.jsonl", &changed(|row, _| vec![row; 2]));
-    notes.assert_warns("doubled-rows", &["t.jsonl: "]);
+    assert_two_requests(&changed(|row, _| vec![row; 2]));
 }
 
 #[test]

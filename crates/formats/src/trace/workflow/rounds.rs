@@ -62,17 +62,25 @@ impl RoleLoop<'_> {
         self.is_member[step.role] && (step.is_call || (self.unit == RoundUnit::Run && step.tools > 0))
     }
 
-    /// Returns the positions of each round of a sequence, from its first call to its last step.
+    /// Returns the positions of each round of a sequence, from its first call to its last step. The retry of a failed
+    /// call belongs to the round of that call.
     fn rounds(&self, parts: &[GraphPart]) -> Vec<Range<usize>> {
         let mut rounds = Vec::<Range<usize>>::new();
         let mut last_run = None;
+        // The role and the input of the previous call, if that call failed.
+        let mut failed_prompt = None;
         for (position, part) in parts.iter().enumerate() {
             let round_steps: Vec<WorkflowStep> =
                 part.steps(self.steps).into_iter().filter(|step| self.is_in_round(step)).collect();
             let Some(step) = round_steps.last() else { continue };
 
             let continues_run = self.unit == RoundUnit::Run && last_run == Some(step.run);
-            if continues_run && let Some(round) = rounds.last_mut() {
+            let prompt = (step.role, step.usage.input);
+            let is_retry = failed_prompt == Some(prompt);
+            failed_prompt = (step.is_call && step.failed).then_some(prompt);
+            if (continues_run || is_retry)
+                && let Some(round) = rounds.last_mut()
+            {
                 round.end = position + 1;
             } else if round_steps.iter().any(|step| step.is_call) {
                 rounds.push(position..position + 1);

@@ -5,6 +5,7 @@
 //! steps predicts.
 
 use crate::engine::{SortedMap, math};
+use crate::trace::model::TaskNoteKind;
 use crate::trace::{RecordedWork, Trace, TraceStep};
 
 /// Shorter steps count as steps of this many seconds in logarithms.
@@ -30,7 +31,10 @@ pub struct WorkSegments {
 impl WorkSegments {
     /// Estimates the variation of the segments in `work`.
     pub(super) fn new(trace: &Trace, work: &RecordedWork) -> WorkSegments {
-        let steps = distinct_steps(trace, work);
+        let mut steps = distinct_steps(trace, work);
+        if !trace.header.has_former_rules() {
+            steps.retain(|step| !only_closes_tasks(step));
+        }
         let (calls, tools): (Vec<&TraceStep>, Vec<&TraceStep>) = steps.into_iter().partition(|step| step.is_call());
         let (call_residuals, call_sd) = residual_spread(trace, &calls);
         let (tool_residuals, tool_sd) = residual_spread(trace, &tools);
@@ -42,6 +46,12 @@ impl WorkSegments {
         let log_sd = round_to_four_places(median_sd.clamp(0.0, MAX_LOG_SD));
         WorkSegments { observed: call_residuals + tool_residuals, log_sd }
     }
+}
+
+/// Returns true for a step that completes several tasks and writes nothing. Its time says nothing about the work.
+fn only_closes_tasks(step: &TraceStep) -> bool {
+    let completions = step.events.iter().filter(|note| note.event == TaskNoteKind::Complete);
+    step.writes.is_empty() && completions.count() > 1
 }
 
 fn round_to_four_places(value: f64) -> f64 {

@@ -279,7 +279,7 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> Result<Option<Time>, String> {
         let cell = self.cell(row, field);
-        if cell.is_nothing() {
+        if cell.is_nothing() || (field == StepField::Duration && self.has_unknown_duration(row)) {
             return Ok(None);
         }
         if let Some(instant) = cell.instant() {
@@ -315,7 +315,7 @@ impl MappedTable<'_> {
             end: self.time_or_report(row, StepField::End, clock, context).ok()?,
             duration: self.time_or_report(row, StepField::Duration, clock, context).ok()?,
         };
-        let Some((start, end)) = self.derive_start_and_end(times) else {
+        let Some((start, end)) = self.derive_start_and_end(times).or_else(|| self.untimed_call(row, times)) else {
             let CellFault { field, message, expected } = self.missing_time(times);
             self.report_cell(row, field, message, expected, context);
             return None;
@@ -366,11 +366,23 @@ impl MappedTable<'_> {
             (Some(start), None, Some(duration)) => Some((start, start + duration)),
             (None, Some(end), Some(duration)) if duration <= end => Some((end - duration, end)),
             (Some(start), None, None) if has_only_starts => Some((start, start)),
-            (Some(stamp), None, None) | (None, Some(stamp), None) if self.is_repaired() => Some((stamp, stamp)),
             (None, None, None) if has_no_times => Some((Time::ZERO, Time::ZERO)),
             (None, None, duration) if self.lacks_stamps() => Some((Time::ZERO, duration.unwrap_or_default())),
             _ => None,
         }
+    }
+
+    /// Returns true if the duration of a row is -1, which loggers write for an unknown value.
+    pub(super) fn has_unknown_duration(&self, row: usize) -> bool {
+        self.is_repaired() && self.cell(row, StepField::Duration).number() == Some(-1.0)
+    }
+
+    /// Returns the only stamp of a row as its start and its end, if the row has something to bill.
+    fn untimed_call(&self, row: usize, times: RowTimes) -> Option<(Time, Time)> {
+        let amounts = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
+        let has_amount = amounts.into_iter().any(|field| is_filled(self.cell(row, field)));
+        let stamp = times.start.or(times.end)?;
+        (self.is_repaired() && has_amount && times.duration.is_none()).then_some((stamp, stamp))
     }
 
     /// Explains why the times of a row do not give a start and an end.

@@ -35,6 +35,7 @@ mod running_totals;
 mod sendings;
 mod span_rows;
 mod subject;
+mod torn_line;
 mod untimed;
 mod wrappers;
 
@@ -236,6 +237,9 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
     for file in files {
         let earlier_problems = context.problem_count();
         let mut reading = FileReading { mapping: &mapping, rules, removed: RemovedRows::default(), earlier_problems };
+        let complete_lines =
+            if rules.is_current() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
+        let file = complete_lines.as_ref().unwrap_or(file);
         let mut own_traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
             kv_cache::read(file, context).into_iter().collect()
         } else if let Some(detected) = read_detected(file, &mut reading, context) {
@@ -304,7 +308,7 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
             "rows-read-as-spans",
             format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path),
         );
-        reading.removed = other_lines;
+        reading.removed.add_all(&other_lines);
         return Some(observations::read(&[spans], reading.rules, context));
     }
 
@@ -320,7 +324,7 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
     }
 
     report_pending(pending, context);
-    reading.removed = other_lines;
+    reading.removed.add_all(&other_lines);
     let flat = FlatRows { file: &file, names: &names, is_reshaped: false };
     let layout = Layout::new(&flat, mapping, context);
     reading.removed.add_problems(context, reading.earlier_problems);

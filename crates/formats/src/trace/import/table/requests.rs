@@ -11,6 +11,7 @@ use super::events::{Event, RowKind};
 use crate::engine::{OrderBy, Time, math};
 use crate::table::timestamp::LATEST;
 use crate::trace::ledger::Removal;
+use crate::trace::rules::ReadingRules;
 
 /// In a log without request ids, a pause longer than this ends a request.
 const LONGEST_PAUSE: Time = Time::from_us(600_000_000);
@@ -88,7 +89,7 @@ pub(super) fn have_rounded_ends(groups: &[Vec<TimedRow>]) -> bool {
 
 /// Returns true if the time stamps, which have been read as starts so far, are really ends. Most programs write a row
 /// after the call. Under the right reading, a call starts when another call ends or starts.
-pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool) -> bool {
+pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, rules: ReadingRules) -> bool {
     let calls = || groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
     let ends_by_name = calls().filter(|row| row.event.is_end).count();
     if 2 * ends_by_name > calls().count() {
@@ -103,13 +104,18 @@ pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool) ->
     let has_far_fewer_overlaps = 2 * as_ends.overlaps < as_starts.overlaps;
     let has_shorter_pauses =
         as_starts.log_pauses - as_ends.log_pauses > LOG_PAUSE_MARGIN + MIN_LOG_PAUSE_GAIN * pairs as f64;
-    has_far_fewer_overlaps || (as_ends.overlaps <= as_starts.overlaps && has_shorter_pauses)
+    // Rounded starts of short calls all seem to come together with another start, which hides their overlaps.
+    let only_ends_form_chains =
+        are_rounded && rules.is_current() && as_ends.concurrent == 0 && as_starts.concurrent > 0;
+    has_far_fewer_overlaps || only_ends_form_chains || (as_ends.overlaps <= as_starts.overlaps && has_shorter_pauses)
 }
 
 /// How badly one reading of the time stamps fits a log.
 struct Misfit {
     /// Steps that start while another runs, but not together with the start or end of another.
     overlaps: usize,
+    /// All steps that start while another runs.
+    concurrent: usize,
     /// Sum of the logarithms of the pauses before the steps.
     log_pauses: f64,
 }
@@ -117,7 +123,7 @@ struct Misfit {
 impl Misfit {
     /// Measures the misfit after `read` has been applied to every row. Times within `slack` count as equal.
     fn measure(groups: &[Vec<TimedRow>], slack: Time, read: fn(TimedRow) -> TimedRow) -> Misfit {
-        let mut misfit = Misfit { overlaps: 0, log_pauses: 0.0 };
+        let mut misfit = Misfit { overlaps: 0, concurrent: 0, log_pauses: 0.0 };
         for group in groups {
             let timed_steps = group.iter().filter(|row| row.event.kind != RowKind::Timed && !row.is_untimed);
             let steps = timed_steps.map(|row| read(*row));
@@ -134,6 +140,7 @@ impl Misfit {
                 let since_end = ends[..ended_before].last().map_or(LONGEST_PAUSE, |end| start - *end);
                 let pause = since_end.min(start - previous_start);
                 let is_other_running = ended_before < started_before;
+                misfit.concurrent += usize::from(is_other_running);
                 if is_other_running && pause > slack {
                     misfit.overlaps += 1;
                 }

@@ -181,7 +181,7 @@ impl MappedTable<'_> {
             }
             if let Some(stamps) = request.stamps {
                 run.builder.header().set_stamps(stamps);
-                if stamps.moved_calls > 0 {
+                if stamps.moved_calls > 0 && !is_stamped_at_end {
                     run.builder.quality("start_us", Quality::Estimated);
                 }
             }
@@ -323,7 +323,8 @@ impl MappedTable<'_> {
 
         let has = |field| !self.cell(event.row, field).is_nothing();
         let is_single_row = event.opening.is_none();
-        let lacks_duration = !has(StepField::Duration) && (!has(StepField::Start) || !has(StepField::End));
+        let has_duration = has(StepField::Duration) && !self.has_unknown_duration(event.row);
+        let lacks_duration = !has_duration && (!has(StepField::Start) || !has(StepField::End));
         let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.is_repaired();
         Some(TimedRow {
             event,
@@ -471,7 +472,7 @@ impl MappedTable<'_> {
         let mut is_stamped_at_end = false;
         if let Some(stamp) = self.lone_stamp_column()
             && !names_start(&stamp.name)
-            && requests::are_stamped_at_end(groups, are_rounded)
+            && requests::are_stamped_at_end(groups, are_rounded, self.rules)
         {
             is_stamped_at_end = self.read_stamps_as_ends(stamp, groups, context);
         }

@@ -11,19 +11,23 @@ use crate::trace::ledger::Stamps;
 const RESOLUTIONS: [(u32, usize); 5] = [(60_000_000, 2), (1_000_000, 1), (100_000, 3), (10_000, 3), (1000, 1)];
 /// The inference of graphs ignores overlaps up to this many seconds.
 const TOLERATED_OVERLAP: f64 = 0.01;
-/// Durations of this resolution or a finer one come from a clock.
-const MEASURED_RESOLUTION: Time = Time::from_us(10_000);
+/// A duration that is no multiple of this many microseconds comes from a clock.
+const ROUND_DURATION_US: u64 = 100_000;
 /// Whole seconds come from a clock if a role has `MIN_DISTINCT_DURATIONS` different ones in a log of `MIN_CALLS` calls.
 const MIN_DISTINCT_DURATIONS: usize = 3;
 const MIN_CALLS: usize = 12;
 const SECOND: Time = Time::from_us(1_000_000);
 
+/// Allows for one microsecond, by which a time that was read from a float can be off.
+fn is_multiple(time: Time, unit_us: u64) -> bool {
+    (time.as_us() + 1) % unit_us <= 2
+}
+
 /// Returns the coarsest resolution of which all times are multiples, in microseconds.
 pub(in crate::trace::import) fn resolution_us(times: &(impl Iterator<Item = Time> + Clone)) -> u32 {
     for (resolution, values_needed) in RESOLUTIONS {
         let unit = u64::from(resolution);
-        // A time that was read from a float can be off by a microsecond.
-        if times.clone().any(|time| (time.as_us() + 1) % unit > 2) {
+        if times.clone().any(|time| !is_multiple(time, unit)) {
             continue;
         }
 
@@ -98,7 +102,8 @@ pub(super) fn examine(
 /// Returns true if the durations vary as those of real calls do.
 fn are_measured(requests: &[WrittenRequest], stamps: Stamps) -> bool {
     let calls = timed_steps(requests).filter(|step| step.is_call && step.end > step.start);
-    if stamps.duration_resolution() <= MEASURED_RESOLUTION {
+    let has_fine_duration = calls.clone().any(|call| !is_multiple(call.end - call.start, ROUND_DURATION_US));
+    if has_fine_duration {
         return calls.count() > 1;
     }
     if stamps.resolution() < SECOND || calls.clone().count() < MIN_CALLS {
