@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use crate::support::binary::{brooks, sweep_json};
 use crate::support::json::number;
+use crate::support::text::flat;
 
 const TWELVE: &str = "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\nteam: {profile: {latency: 10s}}\n";
 
@@ -100,10 +101,10 @@ fn advice_is_also_tested_for_robustness_away_from_the_middle_axis_value() {
 
 #[test]
 fn sweep_does_not_call_the_amdahl_bound_a_cap_when_teams_reach_or_exceed_it() {
-    for (free, verdict) in [("after", "law holds"), ("beside", "above it")] {
+    for (free, verdict) in [("after", "law holds"), ("beside", "above its")] {
         let job = TWELVE.replace("fraction: 1", &format!("fraction: 0.5, free: {free}"));
         let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
-        assert!(screen.contains(verdict) && !screen.contains(" caps "), "{screen}");
+        assert!(flat(&screen).contains(verdict) && !screen.contains(" caps "), "{screen}");
     }
 }
 

@@ -33,7 +33,8 @@ fn table_shows_time_of_every_point() {
 fn sweep_predicts_the_speedup_that_removing_the_bottleneck_would_give() {
     let (text, document) = sweep("lessons/stack");
     let ceiling = finding(&document, "ceiling");
-    assert!(ceiling["cause"] == "conflicts" && text.contains(ceiling["text"].as_str().unwrap()), "{text}");
+    let freed = format!("{:.1}x", ceiling["without_cause"].as_f64().unwrap());
+    assert!(ceiling["cause"] == "conflicts" && text.contains(&format!("largest loss conflicts {freed}")), "{text}");
 
     let without = brooks("sweep lessons/stack -n 1,16 --set conflict_probability=0 --format json").run().json();
     let ratio = ceiling["without_cause"].as_f64().unwrap() / without["rows"][1]["speedup.mean"].as_f64().unwrap();
@@ -106,8 +107,9 @@ fn sweep_over_several_rate_limits_says_which_one_its_bottleneck_refers_to() {
 
     // Two limits give two speedups, so the text must say which one it means.
     let text = screen(RATE_LIMITED, options);
-    assert_shows(&text, ceiling);
-    assert!(!text.contains("the rate limit only") && text.contains("the 2.0x would"), "{text}");
+    assert!(text.contains("minute 6 12 none") && text.contains("speedup at 6 agents 1.00x 1.97x 6.0x"), "{text}");
+    assert_shows(&screen(RATE_LIMITED, &format!("{options} -v")), ceiling);
+    assert!(ceiling["text"].as_str().unwrap().starts_with("With requests per minute "), "{ceiling}");
 }
 
 #[test]
@@ -172,9 +174,9 @@ team: {profile: {latency: {task: 10s, idle: 0s}}}";
 fn law_verdict_is_limited_to_simulated_sizes() {
     // Twelve tasks do not divide among 5 or 11 agents.
     let text = screen(TWELVE_TASKS, "-r 2 -n 1,2,4,12");
-    assert!(text.contains("holds within 1 % at the sizes tried."), "{text}");
+    assert!(text.contains("holds within 1 % at the sizes tried"), "{text}");
 
-    let text = screen(TWELVE_TASKS, "-r 2 -n 1..4");
+    let text = screen(TWELVE_TASKS, "-r 2 -n 1..4 -v");
     assert!(text.contains("holds within 1 % up to 4 agents."), "{text}");
 }
 
@@ -183,7 +185,7 @@ fn law_verdict_excludes_sizes_whose_runs_fail() {
     let limited = "workload: {workflow: [{role: sub, items: 12, time: 10s, output: 9}]}
 rate_limits: [{requests_per_minute: 30, burst: 6, when_limited: error}]";
     let text = screen(limited, "-r 2 -n 1,2,4,12");
-    assert!(text.contains("at the concurrencies tried whose runs finish."), "{text}");
+    assert!(text.contains("Only sizes whose runs finish are compared."), "{text}");
 }
 
 #[test]
@@ -221,7 +223,7 @@ fn workflow_chart_has_a_title() {
     brooks("sweep flow.yaml -r 2 -n 1,2,4 --set workload.items=4 -o out").within(&folder).run().done();
 
     let figure = std::fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
-    assert!(figure.contains(">time of a request by concurrency</text>"), "{figure}");
+    assert!(figure.contains(">A concurrency of 4 is 2.5x as fast as 1, "), "{figure}");
 }
 
 #[test]
@@ -246,8 +248,8 @@ fn html_report_omits_caption_of_missing_table() {
     let text = brooks(line).within(&folder).run().done();
 
     let page = std::fs::read_to_string(folder.path().join("out/report.html")).unwrap();
-    assert!(text.contains("It stands for 288 points"), "{text}");
-    assert!(!page.contains("The table:") && !page.contains("It stands for"));
+    assert!(text.contains("From 288 points"), "{text}");
+    assert!(!page.contains("The table:") && !page.contains("From 288 points"));
     assert!(page.contains("largest team tried"));
 }
 
@@ -295,7 +297,7 @@ diagnosis: {runs: 0}";
 #[test]
 fn diagnosis_blames_resource_only_when_agents_queue_for_it() {
     let queued = screen(INVOICES, "-r 2 -n 1,4,8 --set resources.tests.service=10s");
-    assert!(queued.contains("1.9x, the limit of tests"), "{queued}");
+    assert!(queued.contains("limit 2.0x at any size, because of tests"), "{queued}");
 
     // The merges of a chain never overlap.
     let chain = "workload: {chain: {tasks: 6}}

@@ -3,7 +3,7 @@
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::curves::{LawOutcome, LawTest};
 use crate::experiment::summary::findings::MainCause;
-use crate::experiment::summary::verdict::{Follows, GuntherFit, JudgedTeam, LawVerdict, SigmaCause};
+use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherFit, JudgedTeam, LawVerdict, SigmaCause};
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -72,12 +72,15 @@ impl CurveWords<'_> {
         let team = verdict.team(test.agents)?;
         let law = speedup(team.law?);
         let reach = self.reach(team);
+        // A chain beside free tasks is not serial for the law, but a reader would call it so.
+        let has_chain = verdict.ceiling_below_law().is_some_and(|bound| bound.kind == BoundKind::CriticalPath)
+            || verdict.approached_limit().is_some_and(|limit| limit.kind == BoundKind::CriticalPath);
         Some(if test.error() > 0.0 && verdict.above_law.is_some() {
             let reason = self.summary.reason_above_law(verdict).map(|cause| format!(", as {}", gain_reason(&cause)));
             format!("{reach}, above its {law}{}", reason.unwrap_or_default())
         } else if test.outcome == LawOutcome::Undecided {
             format!("{reach}, {} off its {law}; more runs would decide", words::error(test))
-        } else if verdict.serial_share == Some(0.0) {
+        } else if verdict.serial_share == Some(0.0) && !has_chain {
             format!("{reach}, although no work is serial")
         } else {
             format!("{reach}, not its {law}")
@@ -132,8 +135,8 @@ impl CurveWords<'_> {
     fn gunther(&self) -> Row {
         let (Some(prediction), Some(fitted)) = (self.verdict.prediction, words::fitted_sizes(self.verdict, self.terms))
         else {
-            let why = "a prediction needs three sizes up to half the largest";
-            return (words::GUNTHER, "not tested".to_owned(), why.to_owned());
+            let advice = "add sizes: a prediction needs three up to half the largest";
+            return (words::GUNTHER, "open".to_owned(), advice.to_owned());
         };
 
         let test = prediction.test;
@@ -174,7 +177,7 @@ impl CurveWords<'_> {
 
     fn sigma_evidence(&self, fit: &GuntherFit) -> String {
         if !fit.sigma.is_positive {
-            return "no clear contention".to_owned();
+            return "contention is too small to measure".to_owned();
         }
         let cause = match self.verdict.sigma_cause() {
             Some(SigmaCause::SerialShare) => ", because of serial tasks".to_owned(),
@@ -188,7 +191,7 @@ impl CurveWords<'_> {
 
     fn kappa_evidence(&self, fit: &GuntherFit) -> String {
         if !fit.kappa.is_positive {
-            return "no clear cost of coherency".to_owned();
+            return "the cost of coherency is too small to measure".to_owned();
         }
         let cause = self.verdict.causes().and_then(|causes| causes.kappa.as_ref());
         let cause = cause.map(|cause| format!(", because of {}", causes::name(cause)));

@@ -146,7 +146,7 @@ fn by_gunther(rows: &[Value], row: &Value) -> Option<f64> {
     let agents = number(&row["agents"]);
     let half = points.last()?.n / 2.0;
     points.retain(|point| point.n <= half);
-    if points.len() < 4 || agents <= half {
+    if points.len() < 3 || agents <= half {
         return None;
     }
     Some(fit::fit(law("usl")?, &points).ok()?.throughput(agents))
@@ -296,7 +296,7 @@ fn sweep_blames_slow_members_even_when_they_are_the_majority() {
     let ceiling = finding(&document, "ceiling");
     assert_eq!(ceiling["cause"], "slow_member");
     assert_eq!(ceiling["without_cause"], 12.0);
-    assert_shows(&screen(MIXED, ""), ceiling);
+    assert_shows(&screen(MIXED, "-v"), ceiling);
 }
 
 #[test]
@@ -367,7 +367,7 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
     let document = sweep_json(scenario, options);
     let ceiling = finding(&document, "ceiling");
     assert_eq!(ceiling["cause"], "group_leads");
-    assert_shows(&screen(scenario, options), ceiling);
+    assert_shows(&screen(scenario, &format!("{options} -v")), ceiling);
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn page(line: &str, stdin: &str) -> String {
 #[test]
 fn main_chart_shows_the_relevant_metric() {
     for (line, title) in [
-        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one; Amdahl's law gives 1.60x"),
+        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one (self_claim); Amdahl's law gives 1.60x"),
         ("hello -n 1,2 -r 3 --set metric=cost", "cost by agents"),
         ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "mean time by latency"),
         ("published/chen-votes -r 2", "quality by agreement.of"),
