@@ -13,7 +13,7 @@ use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::console::{Console, Failure};
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::recording::Recording;
-use crate::cli::{baseline, prices, traces};
+use crate::cli::{prices, regular_file, traces};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
@@ -275,11 +275,13 @@ fn choose_reading(args: &TraceArgs, rules: ReadingRules) -> InputReading {
 /// Like [`choose_reading`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
 /// with that reading.
 fn read_by_rules(name: &str, file: ScenarioFile, rules: ReadingRules) -> Result<(ScenarioFile, InputReading), Failure> {
-    if rules.is_current() || !file.has_recorded_steps() {
+    let path = Path::new(name);
+    if rules.is_current() || !file.has_recorded_steps() || !path.is_file() {
         return Ok((file, InputReading::Current));
     }
-    let former = baseline::read(Path::new(name))?.and_then(|bytes| file.read_again(&bytes, rules).ok());
-    let Some(former) = former else { return Ok((file, InputReading::Current)) };
+    let bytes = regular_file::open(path).and_then(regular_file::read_all);
+    let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+    let Ok(former) = file.read_again(&bytes, rules) else { return Ok((file, InputReading::Current)) };
 
     let mark_of = |file: &ScenarioFile| {
         let mut mark = ReadingMark::default();

@@ -61,10 +61,11 @@ fn untimed_calls_are_billed_with_a_warning() {
 }
 
 #[test]
-fn a_duration_of_minus_one_is_unknown() {
+fn a_duration_of_minus_one_or_zero_is_unknown() {
     let mut calls = calls();
     calls[3].seconds = Some(-1.0);
-    assert_eq!(checked_ledger(&csv(&calls), "", &calls)["billed"]["untimed_calls"], 1);
+    calls[12].seconds = Some(0.0);
+    assert_eq!(checked_ledger(&csv(&calls), "", &calls)["billed"]["untimed_calls"], 2);
 }
 
 #[test]

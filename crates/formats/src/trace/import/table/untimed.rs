@@ -10,6 +10,10 @@ use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::timestamp::LATEST;
 
+/// No model writes this many tokens in no time.
+const LONG_REPLY: u64 = 50;
+const SECOND_US: u64 = 1_000_000;
+
 /// The sums over some timed calls.
 #[derive(Clone, Copy, Default)]
 struct Pace {
@@ -34,8 +38,22 @@ impl Pace {
     }
 }
 
+/// Takes a duration of zero for a missing one if the reply is long. In whole seconds, the zero may be rounded.
+fn mark_instant_replies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
+    let has_fractions = groups.iter().flatten().any(|row| !(row.end - row.start).as_us().is_multiple_of(SECOND_US));
+    let has_two_stamps = source.has(StepField::Start) && source.has(StepField::End);
+    if !source.is_repaired() || !source.has(StepField::Duration) || has_two_stamps || !has_fractions {
+        return;
+    }
+    for call in groups.iter_mut().flatten().filter(|row| row.event.kind == RowKind::Call && row.start == row.end) {
+        let [_, output] = tokens(source, call.event.row);
+        call.is_untimed |= output >= LONG_REPLY && call.event.opening.is_none();
+    }
+}
+
 /// Gives each untimed call the time that its role needs for its output, and warns of that.
 pub(super) fn estimate(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
+    mark_instant_replies(source, groups);
     let untimed_calls = groups.iter().flatten().filter(|row| row.is_untimed).count();
     if untimed_calls == 0 {
         return;

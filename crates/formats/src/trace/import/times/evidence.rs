@@ -1,8 +1,7 @@
 //! Finds the precision of a log's times, and decides which requests need a repair.
 
-use super::WrittenRequest;
 use super::stages::{ParallelRoles, most_at_once};
-use super::step::{Step, WrittenStep};
+use super::step::{Step, WrittenRequest, WrittenStep};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::trace::ledger::Stamps;
 

@@ -23,16 +23,9 @@ pub(super) use self::evidence::resolution_us;
 use self::gaps::Gaps;
 use self::stages::{ParallelRoles, Stage};
 use self::step::Step;
-pub(super) use self::step::{WrittenStep, role_key};
+pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
 use crate::engine::{OrderBy, Time};
 use crate::trace::ledger::Stamps;
-
-/// The steps of one request, in any order.
-pub(super) struct WrittenRequest {
-    pub(super) steps: Vec<WrittenStep>,
-    /// True if spans show how the steps are nested. The graph then tolerates small overlaps without a repair.
-    pub(super) is_nested: bool,
-}
 
 /// Repairs the times of all requests of a log, and returns for each request what its trace should store about them.
 ///

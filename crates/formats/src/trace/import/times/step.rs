@@ -3,6 +3,13 @@
 use crate::engine::{Digest, Keys, Purpose, Time};
 use crate::trace::workflow::role_stem;
 
+/// The steps of one request, in any order.
+pub(in crate::trace::import) struct WrittenRequest {
+    pub(in crate::trace::import) steps: Vec<WrittenStep>,
+    /// True if spans show how the steps are nested. The graph then tolerates small overlaps without a repair.
+    pub(in crate::trace::import) is_nested: bool,
+}
+
 /// A step with the times that its log gives it.
 #[derive(Clone, Copy)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about a step")]
