@@ -80,7 +80,9 @@ pub(super) fn examine(
         // Rounding a start and an end alike keeps their order, so the overlaps in such a log are real.
         let keeps_order = has_both_stamps && stamps.duration_resolution() >= stamps.resolution();
         // Round times that contradict nothing may be exact, as in a log that was written by hand.
-        is_coarse = are_measured(requests, stamps) || (!keeps_order && needs_repair.contains(&true));
+        let mut overlapping = requests.iter().zip(&needs_repair).filter(|(_, has_overlap)| **has_overlap);
+        let has_contradiction = !keeps_order && overlapping.any(|(request, _)| !request.is_nested);
+        is_coarse = are_measured(requests, stamps) || has_contradiction;
         needs_repair.fill(is_coarse && !keeps_order);
     } else {
         for (needs_repair, request) in needs_repair.iter_mut().zip(requests) {
