@@ -288,6 +288,8 @@ fn headline_says_that_the_nearest_measured_size_gained_nothing() {
 #[test]
 fn unmeasured_size_is_judged_by_its_measured_neighbours() {
     assert_eq!(advice("agents,seconds\n1,240\n4,60\n10,200\n")["advised_agents"], 4);
+    // Eight agents would take about 30 s, going by four and twelve.
+    assert_eq!(advice("agents,seconds\n4,50\n12,22\n")["advised_agents"], 12);
     // A collapse at a far larger size says little about eight agents.
     assert_eq!(advice("agents,seconds\n1,240\n4,60\n64,200\n")["advised_agents"], 8);
 
@@ -300,6 +302,7 @@ fn unmeasured_size_is_judged_by_its_measured_neighbours() {
 fn measured_throughputs_overrule_the_advice() {
     assert_eq!(advised_size("workers,throughput\n1,9300\n2,4100\n4,900\n8,68\n"), Some(1));
     assert_eq!(advised_size("workers,throughput\n2,200\n4,390\n8,760\n"), Some(8));
+    assert_eq!(advised_size("workers,throughput\n1,\"9,300\"\n2,\"4,100\"\n8,\"1,068\"\n"), Some(1));
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::problem::{Note, Problems, TimeUnit};
 use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
 use crate::table::column_name::Measure;
-use crate::table::commas::{Commas, is_grouped};
+use crate::table::commas::{Commas, has_same_ratios_in_both_readings, is_grouped};
 use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource};
 use crate::table::measurement_columns::{Columns, Curves, measure_of, size_candidates};
 use crate::table::measurement_plan::{ColumnPlan, Suggestion};
@@ -233,7 +233,12 @@ fn adopt_choices(plan: &ColumnPlan<'_>, columns: &mut [ResultColumn]) {
         columns[plan.y].hint = FITTED_TIME;
     }
 
-    columns[plan.y].is_throughput = measure_of(curves.survey, plan.y) == Some(Measure::Rate);
+    if measure_of(curves.survey, plan.y) == Some(Measure::Rate) {
+        let rates = &mut columns[plan.y];
+        rates.is_throughput = true;
+        // Only the ratios of throughputs are used.
+        rates.has_unclear_commas &= !has_same_ratios_in_both_readings(&curves.survey.bare_cells(plan.y));
+    }
 
     let all_rows: Vec<usize> = (0..curves.survey.table.rows()).collect();
     for column in columns {
@@ -259,7 +264,8 @@ fn infer_notations(survey: &Survey) -> Vec<Commas> {
         numeric_cells.push(if column.is_numeric { survey.bare_cells(index) } else { Vec::new() });
     }
     let columns: Vec<&[CellValue]> = numeric_cells.iter().map(Vec::as_slice).collect();
-    Commas::infer_all(&columns, survey.table.separator, None)
+    let notations = Commas::infer_all(&columns, survey.table.separator, None);
+    notations.into_iter().enumerate().map(|(index, notation)| survey.settle(notation, index)).collect()
 }
 
 /// Returns the text of a cell, unless the text marks a missing value, as `n/a` does. The word `none` is kept, because

@@ -8,7 +8,7 @@ use crate::engine::SortedMap;
 use crate::problem::quantity::duration;
 use crate::table::cells::{CellValue, DataTable, MAX_CELLS};
 use crate::table::column_name::{ColumnName, Measure};
-use crate::table::commas::{Commas, DecimalMark};
+use crate::table::commas::{Commas, DecimalMark, has_decimals};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::{format, totals};
 
@@ -127,6 +127,25 @@ impl Survey {
     /// Returns the cells of a column without the text that they all have beside their numbers.
     pub(super) fn bare_cells(&self, column: usize) -> Vec<CellValue> {
         bare_cells(self.table.column(column), self.columns[column].affixes.is_some())
+    }
+
+    /// Settles an unclear comma by the column `y` and the numeric columns. Beside a column with 99.8, the comma of
+    /// 1,597 separates thousands. Beside a column with 99,8, it is a decimal separator.
+    pub(super) fn settle(&self, notation: Commas, y: usize) -> Commas {
+        if notation != Commas::Unclear {
+            return notation;
+        }
+        match (self.uses_decimal_mark(y, '.'), self.uses_decimal_mark(y, ',')) {
+            (true, false) => Commas::Thousands,
+            (false, true) => Commas::Decimal,
+            _ => Commas::Unclear,
+        }
+    }
+
+    /// Returns true if the column `y` or any numeric column has decimals after `mark`.
+    fn uses_decimal_mark(&self, y: usize, mark: char) -> bool {
+        let mut numeric = (0..self.columns.len()).filter(|&column| column == y || !self.columns[column].is_label());
+        numeric.any(|column| has_decimals(self.table.column(column), mark))
     }
 
     /// Returns the share of runs that failed according to a cell, from 0 to 1. For example, `timeout` in a column

@@ -2,7 +2,7 @@
 
 use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
-use crate::table::commas::{Commas, SETTLED_BY, has_decimals, has_same_ratios_in_both_readings};
+use crate::table::commas::{Commas, SETTLED_BY, has_same_ratios_in_both_readings};
 use crate::table::measurement_columns::Columns;
 use crate::table::measurement_plan::ColumnPlan;
 use crate::table::source::{ImportContext, SourceFile};
@@ -86,16 +86,8 @@ fn infer_notations(survey: &Survey, y: usize, cells: &[Vec<CellValue>], wanted: 
     }
 
     notations[SIZE_CELLS] = notations[SIZE_CELLS].of_whole_numbers(&cells[SIZE_CELLS], separator);
-    // The rest of the table may settle an unclear comma. Beside a column with 99.8, the comma of 1,597 separates
-    // thousands. Beside a column with 99,8, it is a decimal separator.
-    for notation in notations.iter_mut().filter(|notation| **notation == Commas::Unclear) {
-        let has_decimal_points = uses_decimal_mark(survey, y, '.');
-        let has_decimal_commas = uses_decimal_mark(survey, y, ',');
-        if has_decimal_points && !has_decimal_commas {
-            *notation = Commas::Thousands;
-        } else if has_decimal_commas && !has_decimal_points {
-            *notation = Commas::Decimal;
-        }
+    for notation in &mut notations {
+        *notation = survey.settle(*notation, y);
     }
     notations
 }
@@ -147,10 +139,4 @@ fn spread_columns(survey: &Survey, y: &str) -> Option<SpreadColumns> {
     let find = |title: &str| survey.columns.iter().position(|column| column.title == title);
     let stem = y.strip_suffix(".mean")?;
     Some(SpreadColumns { standard_deviation: find(&format!("{stem}.sd"))?, run_count: find("completed")? })
-}
-
-/// Returns true if the column `y` or any numeric column has decimals after `mark`.
-fn uses_decimal_mark(survey: &Survey, y: usize, mark: char) -> bool {
-    let mut numeric = (0..survey.columns.len()).filter(|&column| column == y || !survey.columns[column].is_label());
-    numeric.any(|column| has_decimals(survey.table.column(column), mark))
 }

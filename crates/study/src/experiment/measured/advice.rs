@@ -463,9 +463,21 @@ impl Judge<'_> {
         if self.is_unexpected(pair) {
             return true;
         }
-        // The row may be another size that stands in for the advised one.
-        let stand_in_ratio = self.simulated_ratio(pair.row, self.simulated_choice);
-        self.measured.is_added(pair.rival) && self.exceeds(pair, stand_in_ratio)
+        self.measured.is_added(pair.rival) && self.exceeds(pair, self.stand_in_ratio(pair.row))
+    }
+
+    /// Returns how many times as long as the advised row the measured `row` takes, which may stand in for it. Between
+    /// two measured sizes, this rests on the interpolated time of the advised row.
+    fn stand_in_ratio(&self, row: usize) -> Option<f64> {
+        let advised = self.simulated_choice;
+        let measured_rows: Vec<usize> = self.measured.on_curve(self.sweep, advised).collect();
+        if self.time_figure == SPEEDUP || Neighbours::among(self.sweep, advised, &measured_rows).is_none() {
+            return self.simulated_ratio(row, advised);
+        }
+
+        let estimate = self.measured.scale_to_measurements(self.sweep, advised, self.time_figure)?;
+        let time = self.measured.value(row, self.time_figure)?;
+        Some(time / estimate.value / self.measured.measured_work_ratio(self.sweep, row, advised))
     }
 
     /// Returns true if the row is clearly further behind its rival than the simulation predicts.
