@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `console`, with `\| head -N` after the command | the first lines |
 //! | `console table` | the first table |
+//! | `console law` | the table of verdicts on the laws |
 //! | `console measured` | the key `measured` of a sweep's JSON, as a table |
 //! | `console WORD` | the lines with that word, as `grep` would |
 
@@ -23,6 +24,7 @@ pub(crate) struct Transcript<'a> {
 enum Excerpt<'a> {
     Head(usize),
     Table,
+    Laws,
     Measured,
     LinesWith(&'a str),
 }
@@ -43,6 +45,7 @@ impl<'a> Transcript<'a> {
         }
         let excerpt = match kind.trim() {
             "table" => Excerpt::Table,
+            "law" => Excerpt::Laws,
             "measured" => Excerpt::Measured,
             word => Excerpt::LinesWith(word),
         };
@@ -61,6 +64,7 @@ impl<'a> Transcript<'a> {
                 format!("console\n$ {command} | head -{count}\n{head}")
             }
             Excerpt::Table => format!("console table\n$ {command}\n  ...\n{}", first_table(output)),
+            Excerpt::Laws => format!("console law\n$ {command}\n  ...\n{}", law_table(output)),
             Excerpt::Measured => {
                 format!("console measured\n$ {command}\n  ... its key \"measured\", as a table:\n{}", measured(output))
             }
@@ -95,8 +99,12 @@ fn first_table(output: &str) -> String {
     from_table.take_while(|line| is_indented(line)).collect()
 }
 
-/// Returns the lines and the whole tables that contain `word`. An indented line after a line of prose continues that
-/// line.
+/// Returns the table of verdicts on one curve.
+fn law_table(output: &str) -> String {
+    output.find("\n  law  ").map(|start| first_table(&output[start..])).unwrap_or_default()
+}
+
+/// Returns the lines that contain `word`. An indented line after a line of prose continues that line.
 fn lines_containing(output: &str, word: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     for line in output.lines() {
@@ -109,9 +117,7 @@ fn lines_containing(output: &str, word: &str) -> String {
         }
     }
 
-    let blocks = lines.chunk_by(|line, next| is_indented(line) && is_indented(next));
-    let matching = blocks.filter(|block| block.iter().any(|line| line.contains(word)));
-    matching.flatten().flat_map(|line| [line, "\n"]).collect()
+    lines.into_iter().filter(|line| line.contains(word)).map(|line| line + "\n").collect()
 }
 
 /// Puts the recorded time and share of finished runs beside the simulated ones, for each row of a sweep.

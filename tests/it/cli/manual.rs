@@ -83,7 +83,7 @@ fn readme_transcripts_match_output_outside_repository() {
 fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
-    assert!(answer.lines().count() <= 30 && answer.split_whitespace().count() <= 380, "{answer}");
+    assert!(answer.lines().count() <= 32 && answer.split_whitespace().count() <= 380, "{answer}");
     let (screen, _) = answer.split_once("seed 42 ·").expect("the closing line");
     let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");

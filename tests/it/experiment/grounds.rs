@@ -84,7 +84,8 @@ fn sweep_omits_robustness_and_causes_when_diagnosis_runs_is_zero() {
     let settings = [TWO_SLOTS, CONFLICTS, "diagnosis.runs=0"];
     assert_eq!(answer(&settings)["rests_on"], Value::Null);
     let screen = text(&[], &settings);
-    assert!(!screen.contains("rests") && !screen.contains("because"), "{screen}");
+    // The limit of the server needs no runs, so its cause is still named.
+    assert!(["rests", "slower because", "largest loss"].iter().all(|words| !screen.contains(words)), "{screen}");
 }
 
 #[test]

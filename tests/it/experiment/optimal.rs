@@ -264,7 +264,16 @@ fn slow_the_compare_command_stops_at_the_requested_precision() {
 
 #[test]
 fn sweep_stops_each_point_at_requested_precision() {
-    let rows = |line: &str| json(line, 0)["rows"].as_array().expect("rows").clone();
+    let rows = |line: &str| {
+        let mut rows = json(line, 0)["rows"].as_array().expect("rows").clone();
+        for row in &mut rows {
+            // These columns depend on the other rows of the curve.
+            for key in ["ceiling", "gunther_predicted", "gunther_fitted"] {
+                row[key] = Value::Null;
+            }
+        }
+        rows
+    };
     let share = |row: &Value| number(&row["makespan_s.ci95_high"]) / number(&row["makespan_s.mean"]) - 1.0;
     let precise = rows("sweep hello --precision 4%");
     let runs = |row: &Value| row["runs"].as_u64().expect("a count");

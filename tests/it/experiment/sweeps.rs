@@ -405,9 +405,9 @@ fn sweep_attributes_retry_waiting_time_to_conflicts() {
         .run()
         .done();
     let cause = |row: &str| text.lines().find(|line| line.trim_start().starts_with(row)).unwrap().to_owned();
-    // A schedule without overheads reaches the law, so the division of tasks is not the cause either.
+    // A schedule without overheads reaches the law, so the division of tasks is not the main cause either.
     let without = cause("conflict_probability 0  ");
-    assert!(!without.contains("  conflicts") && !without.contains("uneven division"), "{text}");
+    assert!(!without.contains("  conflicts") && !without.contains("  uneven division"), "{text}");
     assert!(cause("conflict_probability 0.2  ").contains("  conflicts"), "{text}");
 }
 

@@ -115,7 +115,7 @@ fn tasks_beside_the_serial_ones_lift_the_ceiling_above_amdahls_law() {
 fn merged_shards_have_the_curve_columns_of_the_whole_sweep() {
     let folder = tempfile::TempDir::new().unwrap();
     std::fs::write(folder.path().join("job.yaml"), CONTENDED).unwrap();
-    for options in ["-o whole", "-o parts --shard 0/2", "-o parts --shard 1/2"] {
+    for options in ["-o whole", "-o parts --shard 1/2", "-o parts --shard 2/2"] {
         brooks(&format!("sweep job.yaml -n 1,2,4,8,16 {options}")).within(&folder).run().done();
     }
     brooks("merge parts -o merged").within(&folder).run().done();
