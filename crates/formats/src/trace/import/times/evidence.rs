@@ -80,8 +80,7 @@ pub(super) fn examine(
         // Rounding a start and an end alike keeps their order, so the overlaps in such a log are real.
         let keeps_order = has_both_stamps && stamps.duration_resolution() >= stamps.resolution();
         // Round times that contradict nothing may be exact, as in a log that was written by hand.
-        let mut overlapping = requests.iter().zip(&needs_repair).filter(|(_, has_overlap)| **has_overlap);
-        let has_contradiction = !keeps_order && overlapping.any(|(request, _)| !request.is_nested);
+        let has_contradiction = !has_both_stamps && needs_repair.contains(&true);
         is_coarse = are_measured(requests, stamps) || has_contradiction;
         needs_repair.fill(is_coarse && !keeps_order);
     } else {
