@@ -279,7 +279,7 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> Result<Option<Time>, String> {
         let cell = self.cell(row, field);
-        if cell.is_nothing() || (field == StepField::Duration && self.has_unknown_duration(row)) {
+        if cell.is_nothing() {
             return Ok(None);
         }
         if let Some(instant) = cell.instant() {
@@ -304,6 +304,7 @@ impl MappedTable<'_> {
 
         match micros.map(Time::from_us) {
             Some(at) if at <= LATEST => Ok(Some(at)),
+            _ if field == StepField::Duration && self.has_unknown_duration(row) => Ok(None),
             _ => Err(OUT_OF_RANGE.to_owned()),
         }
     }

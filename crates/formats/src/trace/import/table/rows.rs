@@ -323,7 +323,7 @@ impl MappedTable<'_> {
 
         let has = |field| !self.cell(event.row, field).is_nothing();
         let is_single_row = event.opening.is_none();
-        let has_duration = has(StepField::Duration) && !self.has_unknown_duration(event.row);
+        let has_duration = start < end || (has(StepField::Duration) && !self.has_unknown_duration(event.row));
         let lacks_duration = !has_duration && (!has(StepField::Start) || !has(StepField::End));
         let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.is_repaired();
         Some(TimedRow {
