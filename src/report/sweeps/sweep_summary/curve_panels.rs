@@ -130,7 +130,7 @@ pub(super) fn limit_line(verdict: &LawVerdict) -> Option<FigureLine> {
 pub(super) fn finished_shares(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel> {
     let subtitle = "The speedups count only these runs".to_owned();
     let mut panel = empty_panel(summary, &law.typical, "How many runs finish", subtitle);
-    panel.y = ChartAxis::new("share of finished runs", number::percent);
+    panel.y = ChartAxis::new("finished runs in %", |share| format!("{:.0}", 100.0 * share));
     for (curve, colour) in coloured(summary, &law.compared) {
         let rows = &summary.verdicts.of_row(curve.largest().point)?.points;
         let points = rows.iter().map(|&row| (summary.agents(row).into(), summary.finished_share(row))).collect();
