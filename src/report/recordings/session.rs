@@ -168,9 +168,9 @@ impl SessionReport<'_> {
         let hidden_count = assumptions.len().saturating_sub(MAX_ASSUMPTIONS);
         assumptions.truncate(MAX_ASSUMPTIONS);
 
-        document
-            .list("Assumed:", &assumptions)
-            .line(format!("Details and {}: -v.", plural(hidden_count, "more assumption")));
+        let more =
+            if hidden_count > 0 { format!(" and {}", plural(hidden_count, "more assumption")) } else { String::new() };
+        document.list("Assumed:", &assumptions).line(format!("Details{more}: -v."));
     }
 }
 

@@ -43,7 +43,7 @@ impl VerdictTable {
         let mut table = match shown[..] {
             [] => return None,
             _ if !summary.verdicts.are_few() => by_size::table(summary, terms),
-            [only] if summary.verdicts.curves.len() == 1 => one_curve::table(summary, only, terms),
+            [only] if summary.verdicts.curves.len() == 1 => one_curve::table(summary, only, terms, basis),
             _ => by_curve::table(summary, &shown, terms),
         };
         if shown.iter().any(|verdict| verdict.teams.len() < verdict.points.len()) {

@@ -4,6 +4,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::curves::{LawOutcome, LawTest};
 use crate::experiment::summary::findings::MainCause;
 use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherFit, JudgedTeam, LawVerdict, SigmaCause};
+use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -20,10 +21,11 @@ struct CurveWords<'a> {
     summary: &'a SweepSummary,
     verdict: &'a LawVerdict,
     terms: Terms,
+    basis: VerdictBasis,
 }
 
-pub(super) fn table(summary: &SweepSummary, verdict: &LawVerdict, terms: Terms) -> VerdictTable {
-    let curve = CurveWords { summary, verdict, terms };
+pub(super) fn table(summary: &SweepSummary, verdict: &LawVerdict, terms: Terms, basis: VerdictBasis) -> VerdictTable {
+    let curve = CurveWords { summary, verdict, terms, basis };
     let mut rows =
         [curve.serial_law(), curve.loss(), curve.ceiling(), curve.limit()].into_iter().flatten().collect::<Vec<_>>();
 
@@ -80,7 +82,7 @@ impl CurveWords<'_> {
             format!("{reach}, above its {law}{}", reason.unwrap_or_default())
         } else if test.outcome == LawOutcome::Undecided {
             format!("{reach}, {} off its {law}; more runs would decide", words::error(test))
-        } else if verdict.serial_share == Some(0.0) && !has_chain {
+        } else if verdict.serial_share == Some(0.0) && !has_chain && self.basis != VerdictBasis::Guessed {
             format!("{reach}, although no work is serial")
         } else {
             format!("{reach}, not its {law}")
