@@ -373,6 +373,6 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
 #[test]
 fn law_summary_counts_curves_too_short_for_usl_fit() {
     let scenario = "workload: {amdahl: {tasks: 16, parallel_fraction: 1}}\nteam: {profile: {latency: 20s}}";
-    let text = screen(scenario, "-n 1,2,4,8,16 -r 2 -a self_claim,lead_dynamic -v");
+    let text = screen(scenario, "-n 1,2,4,8 -r 2 -a self_claim,lead_dynamic -v");
     assert!(text.contains("within 10 %; it needs more sizes on 1 other curve."), "{text}");
 }

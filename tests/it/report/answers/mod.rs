@@ -194,7 +194,8 @@ fn printed(text: &str) -> Vec<String> {
         }
         if is_first && !has_figures && cells.len() > 2 {
             has_causes = cells.last() == Some(&"most time besides work");
-            words.extend(cells.iter().map(|cell| (*cell).to_owned()));
+            // A title with a comma lists the settings of a curve.
+            words.extend(cells.iter().filter(|cell| !cell.contains(", ")).map(|cell| (*cell).to_owned()));
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));
         } else if has_figures && !line.starts_with("   ") && line.starts_with("  agent-time") {

@@ -170,6 +170,7 @@ impl Claim {
 /// The upper bounds on the speedup of one team, which is the largest of its curve unless `is_dip` is set.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the team")]
 pub struct Ceiling {
     pub law: SerialLaw,
     /// The speedup that the law predicts.
@@ -239,6 +240,7 @@ pub struct Loss {
 /// The facts about a diagnosed team that a report needs in order to word the effects.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the team")]
 pub struct DiagnosedTeam {
     /// The number of runs of the diagnosis.
     pub runs: usize,
