@@ -294,7 +294,7 @@ pub(super) fn field_of(part: &FieldPart) -> Option<(StepField, TimeNotation)> {
     let applies = match unit {
         TimeNotation::Unknown => true,
         TimeNotation::Serial | TimeNotation::Date(_) => matches!(field, Start | End),
-        _ => field.is_time(),
+        TimeNotation::Unit(_) => field.is_time(),
     };
     applies.then_some((*field, unit))
 }
