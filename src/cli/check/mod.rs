@@ -273,9 +273,8 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
 
     let replications = runs_per_point(job);
     let requested_max_runs = settings.max_replications.or(job.now.file.max_replications());
-    // A workflow with a rare step needs more runs than a baseline records.
-    let sweep_runs = if job.now.file.workflow().is_some() { job.now.file.replications() } else { 0 };
-    let max_runs = requested_max_runs.unwrap_or(MAX_RUNS_FACTOR * replications.max(sweep_runs)).max(replications);
+    let needed_runs = baseline::needed_replications(&job.now.file, replications);
+    let max_runs = requested_max_runs.unwrap_or(MAX_RUNS_FACTOR * needed_runs).max(replications);
     let seed = settings.seed.unwrap_or_else(|| job.now.file.seed());
     let judge = |claims: &Claims| claims.judge(seed, replications, max_runs, on_progress);
     let claim_outcomes = judge(&job.claims);

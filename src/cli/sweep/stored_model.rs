@@ -46,9 +46,9 @@ pub(in crate::cli) fn to_json(mut document: serde_json::Value, sweep: &SweepResu
     let Some(rows) = document["rows"].as_array_mut() else { return document };
     for row in rows.iter_mut().filter_map(serde_json::Value::as_object_mut) {
         // The answer for a workflow computes the load from the scenario, whatever the model.
-        let is_workflow = row.contains_key("failed_share");
+        let has_computed_load = row.contains_key("failed_share");
         row.retain(|column, _| {
-            is_recorded(column, sweep, model) || (is_workflow && LOAD_COLUMNS.contains(&column.as_str()))
+            is_recorded(column, sweep, model) || (has_computed_load && LOAD_COLUMNS.contains(&column.as_str()))
         });
         row.insert("model_version".to_owned(), model.into());
     }

@@ -93,7 +93,8 @@ fn sweep_says_which_team_a_changed_assumption_favours_and_by_how_much() {
     let change = finding(&document, "sensitive");
     // These rows are the advised 3 agents and the favoured 6.
     assert_eq!(change["rows"], json!([2, 4]));
-    assert_near(&change["time_saved"], 0.93, 0.005);
+    // The 3 agents would be overloaded, so the saving would depend on the number of tasks.
+    assert!(change["time_saved"].is_null(), "{change}");
 }
 
 #[test]

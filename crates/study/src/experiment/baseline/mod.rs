@@ -61,6 +61,8 @@ pub use outcome::{FAILED_REQUESTS, UTILISATION, WAITING_TIMES};
 #[doc(hidden)]
 pub use overrides::OverriddenEdits;
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};
+#[doc(hidden)]
+pub use recording::needed_replications;
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};

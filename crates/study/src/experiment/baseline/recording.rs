@@ -19,6 +19,12 @@ pub fn usual_replications(file: &ScenarioFile) -> u64 {
     file.replications().clamp(LEAST_REPLICATIONS, MOST_REPLICATIONS)
 }
 
+/// Returns the runs that a check may need for a point. A workflow with a rare step needs more than the `recorded` runs.
+#[doc(hidden)]
+pub fn needed_replications(file: &ScenarioFile, recorded: u64) -> u64 {
+    if file.workflow().is_some() { recorded.max(file.replications()) } else { recorded }
+}
+
 /// Records the points of a scenario.
 pub fn record(
     file: &ScenarioFile,
