@@ -1,6 +1,6 @@
 //! The curves of a sweep in one table, for a report that has no room for one table per curve.
 
-use crate::experiment::summary::best_teams::evenly;
+use crate::experiment::result::evenly;
 use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::problem::one_line;
 use crate::report::document::{Document, TableFit};

@@ -1,13 +1,14 @@
 //! Columns of a sweep's rows in files; CSV, JSON and Parquet are written from the same list.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
 use crate::experiment::result::is_agents;
-use crate::experiment::summary::verdict::Verdicts;
+use crate::experiment::summary::verdict::{RowVerdict, Verdicts};
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
@@ -23,8 +24,10 @@ use crate::scenario::MODEL_AXIS;
 use crate::table::csv_cell;
 
 pub use crate::compat::answers::{json_with, to_json};
+
+/// The columns that a row takes from the verdict on its curve. They come last in every table.
 #[doc(hidden)]
-pub use crate::report::sweeps::curve_columns::{CURVE_COLUMNS, curve_series};
+pub const CURVE_COLUMNS: [&str; 4] = ["curve_id", "ceiling", "gunther_predicted", "gunther_fitted"];
 
 /// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
 const OVERLOADED: &str = LOAD_COLUMNS[2];
@@ -367,6 +370,20 @@ pub(in crate::report) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Va
     let mut series = series(sweep);
     series.extend(curve_series(verdicts, 0..sweep.rows.len()));
     (0..sweep.rows.len()).map(|row| Value::from(row_object(&series, row))).collect()
+}
+
+/// Returns the [`CURVE_COLUMNS`] of some rows, or nothing if the sweep has no verdicts.
+#[doc(hidden)]
+pub fn curve_series(verdicts: &Verdicts, rows: Range<usize>) -> Vec<Series> {
+    let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() else { return Vec::new() };
+    let real = |read: fn(&RowVerdict) -> Option<f64>| Values::Real(rows.iter().map(read).collect());
+    let values = [
+        Values::Whole(rows.iter().map(|row| row.curve_id as i64).collect()),
+        real(|row| row.ceiling),
+        real(|row| row.gunther_predicted),
+        real(|row| row.gunther_fitted),
+    ];
+    CURVE_COLUMNS.into_iter().zip(values).map(|(name, values)| Series { name: name.to_owned(), values }).collect()
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::experiment::advice::{AdviceGoal, Candidate, choose};
-use crate::experiment::summary::best_teams::evenly;
+use crate::experiment::result::evenly;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, SweepResult};
 use crate::problem::{one_line, plural};

@@ -101,7 +101,7 @@ fn advice_is_also_tested_for_robustness_away_from_the_middle_axis_value() {
 
 #[test]
 fn sweep_does_not_call_the_amdahl_bound_a_cap_when_teams_reach_or_exceed_it() {
-    for (free, verdict) in [("after", "law holds"), ("beside", "above its")] {
+    for (free, verdict) in [("after", "law holds"), ("beside", "above it")] {
         let job = TWELVE.replace("fraction: 1", &format!("fraction: 0.5, free: {free}"));
         let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
         assert!(flat(&screen).contains(verdict) && !screen.contains(" caps "), "{screen}");

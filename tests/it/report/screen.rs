@@ -49,10 +49,7 @@ fn sweep_explains_a_speedup_that_exceeds_the_prediction() {
     let text = assert_fits(
         "sweep amdahl -n 1..4 -r 10 --axis workload.amdahl.parallel_fraction=0.5 --set workload.amdahl.free=beside",
     );
-    assert!(
-        text.contains("too low") && text.contains("above its 1.33x, as tasks run beside the serial ones"),
-        "{text}"
-    );
+    assert!(text.contains(" % above it, as tasks run beside the serial ones"), "{text}");
 }
 
 #[test]

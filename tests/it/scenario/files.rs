@@ -116,7 +116,9 @@ impl Maker {
                 _ => (self.optional)(key, self),
             };
             used.insert((section.about, key.name));
-            let value = value.filter(|_| !self.leaves_out(key.name));
+            // The `one_of` of a claim is required, unlike that of a task.
+            let is_claim = section.about.starts_with("What a curve follows");
+            let value = value.filter(|_| is_claim || !self.leaves_out(key.name));
             map.extend(value.map(|value| (key.name.to_owned(), value)));
         }
         Value::Object(map)

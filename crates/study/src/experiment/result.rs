@@ -382,6 +382,14 @@ pub(crate) fn middle_index(values: usize) -> usize {
     values / 2
 }
 
+/// Picks up to `most` of `count` indices at even distances, including the first and the last. For example, 3 of 9
+/// indices are 0, 4 and 8.
+#[doc(hidden)]
+pub fn evenly(count: usize, most: usize) -> Vec<usize> {
+    let picked = count.min(most);
+    (0..picked).map(|step| step * (count - 1) / (picked - 1).max(1)).collect()
+}
+
 /// Returns true for a path of the team size.
 pub fn is_agents(path: &str) -> bool {
     path == "agents" || path == "team.agents"

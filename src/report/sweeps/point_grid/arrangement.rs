@@ -6,8 +6,7 @@
 use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{group_rows, is_choice};
-use crate::experiment::result::is_agents;
-use crate::experiment::summary::best_teams::evenly;
+use crate::experiment::result::{evenly, is_agents};
 
 /// Thinning a table keeps at least this many values of an axis.
 const MIN_KEPT_VALUES: usize = 2;

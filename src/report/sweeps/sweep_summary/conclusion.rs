@@ -6,7 +6,8 @@
 
 use crate::engine::OrderBy;
 use crate::experiment::causes::Cause;
-use crate::experiment::summary::curves::{CurveRecord, DependencyLimit, HOLDS_WITHIN, LawOutcome, LawTest};
+use crate::experiment::summary::curves::{CurveRecord, DependencyLimit};
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::laws::LawRow;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};

@@ -1,23 +1,31 @@
-//! The panels of a sweep's figure that show every curve by size, and the lines that come from a curve's verdict.
+//! The panels of a sweep's figure that show every curve by size, and the lines and labels that all panels share.
+
+use std::sync::Arc;
 
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::highlights::LawCurves;
+use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::{BoundKind, JudgedTeam, LawVerdict};
-use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::{STYLES, colour_of, for_architectures};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::law_figure::{
-    MeasuredSpeedups, coloured, dashed_line, empty_panel, label, laws_with_curves, simulated_line,
-};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
-use crate::report::wording::causes;
 use crate::report::wording::findings::times;
+use crate::report::wording::{causes, conditions};
 
 /// More curves than this would only form a grey band.
 const MOST_CURVES: usize = 60;
 /// A panel has at most this many lines of its law, one for each serial share.
 const MOST_LAWS: usize = 3;
+/// The palette indices of the curves of a panel: the typical curve, the best curve, and others.
+pub(super) const CURVE_COLOURS: [usize; 6] = [0, 2, 7, 15, 9, 8];
+/// An interval is drawn if its half-width is at least this share of the largest team's bound. That bound is the lower
+/// of the law's speedup and the work-span bound.
+const VISIBLE_INTERVAL: f64 = 0.025;
+
+/// Gives the measured speedup of a row, if there is one.
+pub(crate) type MeasuredSpeedups<'a> = &'a dyn Fn(usize) -> Option<f64>;
 
 pub(super) fn has_panel_of_all_curves(summary: &SweepSummary) -> bool {
     let curves: usize = summary.highlights.laws.iter().map(|law| law.curves).sum();
@@ -140,4 +148,75 @@ pub(super) fn finished_shares(summary: &SweepSummary, law: &LawCurves) -> Option
 
     let has_failures = panel.lines.iter().flat_map(|line| &line.points).any(|&(_, share)| share < 1.0);
     has_failures.then_some(panel)
+}
+
+/// Returns the curves of each law whose typical curve has more than one team size.
+pub(super) fn laws_with_curves(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
+    summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1)
+}
+
+fn all_settings(curve: &ShownCurve) -> Vec<String> {
+    [format!("architecture {}", curve.architecture)].into_iter().chain(curve.settings.iter().cloned()).collect()
+}
+
+pub(super) fn shared_settings(curves: &[Arc<ShownCurve>]) -> Vec<String> {
+    let mut shared = all_settings(&curves[0]);
+    shared.retain(|setting| curves.iter().all(|curve| all_settings(curve).contains(setting)));
+    shared
+}
+
+/// Names a curve by the settings that it does not share with all compared curves, or else by its architecture.
+pub(super) fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
+    let shared = shared_settings(&law.compared);
+    let mut settings = summary.curve_settings(curve.largest().point);
+    settings.retain(|setting| !shared.contains(setting));
+    if settings.is_empty() {
+        return curve.architecture.clone();
+    }
+
+    conditions::chart_label(&settings)
+}
+
+/// Pairs the first few curves with their colours, which are those of the page's other charts if it draws these curves.
+pub(super) fn coloured<'a>(
+    summary: &'a SweepSummary,
+    curves: &'a [Arc<ShownCurve>],
+) -> impl Iterator<Item = (&'a Arc<ShownCurve>, usize)> {
+    let with_spare_colours = curves.iter().zip(CURVE_COLOURS);
+    with_spare_colours.map(|(curve, spare)| (curve, page_colour(summary, curve.largest().point).unwrap_or(spare)))
+}
+
+pub(super) fn points_by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec<(f64, f64)> {
+    curve.teams.iter().filter_map(|team| Some((f64::from(team.agents), value(team)?))).collect()
+}
+
+/// Builds the line of a curve's simulated speedups, with whiskers on the intervals that are wide enough to see.
+pub(super) fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
+    let points = points_by_size(curve, |team| Some(team.speedup.estimate));
+    let highest_bound = curve.largest().law.min(curve.largest().work_span);
+    let intervals = curve
+        .teams
+        .iter()
+        .filter(|team| team.has_interval && team.speedup.half_width >= VISIBLE_INTERVAL * highest_bound)
+        .map(|team| (f64::from(team.agents), team.speedup.low(), team.speedup.high()))
+        .collect();
+
+    FigureLine { label, colour: Some(colour), points, intervals, ..FigureLine::default() }
+}
+
+pub(super) fn dashed_line(label: String, points: Vec<(f64, f64)>) -> FigureLine {
+    FigureLine { label, stroke: Stroke::Dashed, points, ..FigureLine::default() }
+}
+
+pub(super) fn empty_panel(summary: &SweepSummary, curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel {
+    let (x, y) = if summary.is_workflow {
+        ("concurrency", "speedup")
+    } else if curve.is_scaled {
+        ("agents", "work per hour (one agent = 1)")
+    } else {
+        ("agents", "speedup over one agent")
+    };
+    let x = ChartAxis::chosen(x, AxisUnit::Whole);
+    let y = ChartAxis::new(y, number::plain);
+    FigurePanel { title: title.to_owned(), subtitle, x, y, ..FigurePanel::default() }
 }

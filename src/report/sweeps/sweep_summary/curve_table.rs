@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use crate::experiment::causes::Cause;
-use crate::experiment::summary::curves::{CurveRecord, FittedLaw, LawOutcome, LawTest};
+use crate::experiment::summary::curves::{CurveRecord, FittedLaw};
+use crate::experiment::summary::law_test::{LawOutcome, LawTest};
 use crate::experiment::summary::laws::{CurveAxis, LawRow};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::experiment::summary::{SweepSummary, WorkSummary};

@@ -14,10 +14,13 @@ use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
-use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{Figure, FigureBand, FigureLine, FigurePanel, GREY, Stroke};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::curve_panels;
+use crate::report::sweeps::sweep_summary::curve_panels::{
+    self, CURVE_COLOURS, MeasuredSpeedups, coloured, dashed_line, empty_panel, label, laws_with_curves, points_by_size,
+    shared_settings, simulated_line,
+};
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
 use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
 use crate::report::wording::findings::{at_most, gain_reason, times};
@@ -25,8 +28,6 @@ use crate::report::wording::job::job_line;
 use crate::report::wording::{causes, conditions};
 use crate::scaling::bounds;
 
-/// The palette indices of the curves of a panel: the typical curve, the best curve, and others.
-const CURVE_COLOURS: [usize; 6] = [0, 2, 7, 15, 9, 8];
 /// Common causes keep their colour in every figure. The other causes take the `SPARE_COLOURS` in turn.
 const CAUSE_COLOURS: [(&str, usize); 8] = [
     ("batching", 8),
@@ -46,9 +47,6 @@ const MIN_VISIBLE_SHARE: f64 = 0.02;
 const MIN_LABELLED_SHARE: f64 = MIN_VISIBLE_SHARE / 2.0;
 /// The bound of the critical path is drawn if it is less than this share of the law's speedup.
 const MAX_DRAWN_PATH_SHARE: f64 = 1.0 - 2.0 * MIN_VISIBLE_SHARE;
-/// An interval is drawn if its half-width is at least this share of the largest team's bound. That bound is the lower
-/// of the law's speedup and the work-span bound.
-const VISIBLE_INTERVAL: f64 = 0.025;
 /// The number of segments of a fitted line.
 const FIT_STEPS: u32 = 48;
 /// The caption mentions the best curve if its speedup exceeds the typical one by this factor.
@@ -60,9 +58,6 @@ const NEGLIGIBLE_PART: f64 = 1e-3;
 /// The speedup for unlimited agents is drawn if its ratio to the law's speedup for the largest team is in this range.
 /// A higher line would leave too little room for the rest of the panel.
 const CEILING_IN_VIEW: std::ops::Range<f64> = 1.02..1.2;
-
-/// Gives the measured speedup of a row, if there is one.
-pub(crate) type MeasuredSpeedups<'a> = &'a dyn Fn(usize) -> Option<f64>;
 
 /// Builds the figure with the panels for which the sweep has data; `None` without a curve to compare with a law.
 pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>) -> Option<Figure> {
@@ -123,11 +118,6 @@ pub(in crate::report) fn stack_figure(summary: &SweepSummary) -> Option<Figure> 
     let first_law = laws_with_curves(summary).next()?;
     let panels = vec![stack_panel(summary, &first_law.typical, &|_| None)];
     Some(Figure { title: title(summary, &first_law.typical, &of_sweep(summary, None)), panels, caption: String::new() })
-}
-
-/// Returns the curves of each law whose typical curve has more than one team size.
-pub(super) fn laws_with_curves(summary: &SweepSummary) -> impl Iterator<Item = &LawCurves> {
-    summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1)
 }
 
 /// Returns the settings that set a curve apart, as the words after "with"; empty for the only curve.
@@ -296,73 +286,6 @@ fn band_notes(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -
         notes.push("The bands of some smaller teams are interpolated.");
     }
     notes
-}
-
-fn all_settings(curve: &ShownCurve) -> Vec<String> {
-    [format!("architecture {}", curve.architecture)].into_iter().chain(curve.settings.iter().cloned()).collect()
-}
-
-fn shared_settings(curves: &[Arc<ShownCurve>]) -> Vec<String> {
-    let mut shared = all_settings(&curves[0]);
-    shared.retain(|setting| curves.iter().all(|curve| all_settings(curve).contains(setting)));
-    shared
-}
-
-/// Names a curve by the settings that it does not share with all compared curves, or else by its architecture.
-pub(super) fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
-    let shared = shared_settings(&law.compared);
-    let mut settings = summary.curve_settings(curve.largest().point);
-    settings.retain(|setting| !shared.contains(setting));
-    if settings.is_empty() {
-        return curve.architecture.clone();
-    }
-
-    conditions::chart_label(&settings)
-}
-
-/// Pairs the first few curves with their colours, which are those of the page's other charts if it draws these curves.
-pub(super) fn coloured<'a>(
-    summary: &'a SweepSummary,
-    curves: &'a [Arc<ShownCurve>],
-) -> impl Iterator<Item = (&'a Arc<ShownCurve>, usize)> {
-    let with_spare_colours = curves.iter().zip(CURVE_COLOURS);
-    with_spare_colours
-        .map(|(curve, spare)| (curve, curve_panels::page_colour(summary, curve.largest().point).unwrap_or(spare)))
-}
-
-fn points_by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec<(f64, f64)> {
-    curve.teams.iter().filter_map(|team| Some((f64::from(team.agents), value(team)?))).collect()
-}
-
-/// Builds the line of a curve's simulated speedups, with whiskers on the intervals that are wide enough to see.
-pub(super) fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
-    let points = points_by_size(curve, |team| Some(team.speedup.estimate));
-    let highest_bound = curve.largest().law.min(curve.largest().work_span);
-    let intervals = curve
-        .teams
-        .iter()
-        .filter(|team| team.has_interval && team.speedup.half_width >= VISIBLE_INTERVAL * highest_bound)
-        .map(|team| (f64::from(team.agents), team.speedup.low(), team.speedup.high()))
-        .collect();
-
-    FigureLine { label, colour: Some(colour), points, intervals, ..FigureLine::default() }
-}
-
-pub(super) fn dashed_line(label: String, points: Vec<(f64, f64)>) -> FigureLine {
-    FigureLine { label, stroke: Stroke::Dashed, points, ..FigureLine::default() }
-}
-
-pub(super) fn empty_panel(summary: &SweepSummary, curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel {
-    let (x, y) = if summary.is_workflow {
-        ("concurrency", "speedup")
-    } else if curve.is_scaled {
-        ("agents", "work per hour (one agent = 1)")
-    } else {
-        ("agents", "speedup over one agent")
-    };
-    let x = ChartAxis::chosen(x, AxisUnit::Whole);
-    let y = ChartAxis::new(y, number::plain);
-    FigurePanel { title: title.to_owned(), subtitle, x, y, ..FigurePanel::default() }
 }
 
 /// Builds the panel of one curve: the law, the simulated and measured speedups, and a band for each cause of the gap.

@@ -4,8 +4,10 @@
 //! are drawn once for each part. A condition is an axis that the user cannot choose. The *grid* holds the advised team
 //! for each combination of values of up to two conditions. A `LawRow` compares one architecture with the laws.
 
-use crate::experiment::summary::best_teams::{GridCell, GridSide, evenly};
-use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawLine, LawRow, SizeFigures};
+use crate::experiment::result::evenly;
+use crate::experiment::summary::best_teams::{GridCell, GridSide};
+use crate::experiment::summary::law_line::LawLine;
+use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
 use crate::experiment::summary::ranking::PricedTeam;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::plural;

@@ -7,8 +7,8 @@
 use serde_json::{Map, Value, json};
 
 use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
+use crate::experiment::result::evenly;
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::{one_line, plural};

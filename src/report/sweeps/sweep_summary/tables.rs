@@ -6,7 +6,8 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::experiment::summary::best_teams::{GridCell, GridSide, evenly};
+use crate::experiment::result::evenly;
+use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::laws::{LawRow, PredictionTest};
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind, Yardstick};
 use crate::experiment::summary::{SweepSummary, WorkSummary};

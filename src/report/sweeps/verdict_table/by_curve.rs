@@ -3,8 +3,8 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::curves::{LawOutcome, LawTest};
 use crate::experiment::summary::findings::MainCause;
+use crate::experiment::summary::law_test::{LawOutcome, LawTest};
 use crate::experiment::summary::verdict::{Follows, GuntherFit, GuntherParameter, LawVerdict};
 use crate::problem::one_line;
 use crate::report::render::table::{Cell, Column, Table};
@@ -86,8 +86,7 @@ fn statements(summary: &SweepSummary, verdicts: &[&LawVerdict], terms: Terms) ->
         row("  without it", &|verdict| verdict.loss().map(|(_, freed)| speedup(*freed))),
         row("limit", &|verdict| {
             let limit = verdict.approached_limit()?;
-            let name = words::bound_name(&limit.kind);
-            Some(format!("{}, {}", speedup(limit.speedup.estimate), name.strip_prefix("the ").unwrap_or(&name)))
+            Some(format!("{}, {}", speedup(limit.speedup.estimate), words::bound_label(&limit.kind)))
         }),
     ]
 }

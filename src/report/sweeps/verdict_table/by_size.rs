@@ -1,11 +1,11 @@
 //! The verdicts on many curves: the speedups of the best, a typical and a falling curve by size, each below its law and
 //! beside Gunther's prediction.
 
+use crate::experiment::result::evenly;
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::best_teams::evenly;
-use crate::experiment::summary::curves::HOLDS_WITHIN;
 use crate::experiment::summary::findings::MainCause;
 use crate::experiment::summary::highlights::LawCurves;
+use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict};
 use crate::problem::one_line;
 use crate::report::render::number;

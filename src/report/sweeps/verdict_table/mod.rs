@@ -3,6 +3,7 @@
 
 mod by_curve;
 mod by_size;
+mod content;
 mod one_curve;
 mod words;
 
@@ -12,27 +13,14 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Document, TableFit};
 use crate::report::render::html;
-use crate::report::render::table::{Table, broken};
+use crate::report::render::table::broken;
 use crate::report::render::xml::escaped;
-use crate::report::wording::findings::{FindingWords, LawLayout, Telling, ToldFinding};
+use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
+pub(crate) use content::{VerdictTable, WIDTH};
 
-/// The width for which the tables are laid out.
-pub(crate) const WIDTH: usize = 100;
 /// The spaces before a note below a table.
 const NOTE_INDENT: usize = 2;
-
-pub(crate) struct VerdictTable {
-    layout: LawLayout,
-    /// A proviso above the table; usually empty.
-    caption: &'static str,
-    /// The table, in several parts if it is too wide.
-    parts: Vec<Table>,
-    /// The sentences below the table.
-    notes: Vec<String>,
-    /// A finding on the largest loss, if the table has no room for it.
-    loss: Option<ToldFinding>,
-}
 
 impl VerdictTable {
     /// Returns `None` if no curve has a verdict worth showing.
@@ -58,10 +46,6 @@ impl VerdictTable {
             VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
         };
         Some(table)
-    }
-
-    fn of_parts(layout: LawLayout, parts: Vec<Table>, notes: Vec<String>) -> VerdictTable {
-        VerdictTable { layout, caption: "", parts, notes, loss: None }
     }
 
     /// Returns the findings that a screen shows below this table.

@@ -1,8 +1,8 @@
 //! The verdict on a single curve: a row for each law, with its evidence and its parameters below it.
 
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::curves::{LawOutcome, LawTest};
 use crate::experiment::summary::findings::MainCause;
+use crate::experiment::summary::law_test::{LawOutcome, LawTest};
 use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherFit, JudgedTeam, LawVerdict, SigmaCause};
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
@@ -79,7 +79,7 @@ impl CurveWords<'_> {
             || verdict.approached_limit().is_some_and(|limit| limit.kind == BoundKind::CriticalPath);
         Some(if test.error() > 0.0 && verdict.above_law.is_some() {
             let reason = self.summary.reason_above_law(verdict).map(|cause| format!(", as {}", gain_reason(&cause)));
-            format!("{reach}, above its {law}{}", reason.unwrap_or_default())
+            format!("{reach}, {} above it{}", words::error(test), reason.unwrap_or_default())
         } else if test.outcome == LawOutcome::Undecided {
             format!("{reach}, {} off its {law}; more runs would decide", words::error(test))
         } else if verdict.serial_share == Some(0.0) && !has_chain && self.basis != VerdictBasis::Guessed {

@@ -1,6 +1,6 @@
 //! The words that the layouts of the verdict table share.
 
-use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest};
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::verdict::{BoundKind, GuntherParameter, LawVerdict};
 use crate::report::render::number;
 use crate::report::wording::causes;
@@ -79,6 +79,16 @@ pub(super) fn bound_name(kind: &BoundKind) -> String {
         BoundKind::SerialShare => "the serial work".to_owned(),
         BoundKind::CriticalPath => "the critical path".to_owned(),
         BoundKind::Capacity(cause) => causes::name(cause),
+    }
+}
+
+/// Like `bound_name`, without the article.
+pub(super) fn bound_label(kind: &BoundKind) -> String {
+    match kind {
+        BoundKind::TeamSize => "size of the team".to_owned(),
+        BoundKind::SerialShare => "serial work".to_owned(),
+        BoundKind::CriticalPath => "critical path".to_owned(),
+        BoundKind::Capacity(cause) => causes::label(cause),
     }
 }
 

@@ -7,6 +7,7 @@
 mod choices;
 mod failures;
 mod laws;
+mod layout;
 mod names;
 
 use serde_json::{Value, json};
@@ -21,6 +22,7 @@ use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, grounds};
 pub(crate) use laws::{at_most, gain_reason, law_name, remedy_for_gain, times, without};
+pub(crate) use layout::LawLayout;
 pub(crate) use names::FindingWords;
 
 /// A screen shows at most this many findings.
@@ -52,32 +54,6 @@ pub(crate) struct Telling {
     /// True if the findings cover many conditions, so that the losses of one team matter little.
     pub(crate) is_overview: bool,
     pub(crate) laws: LawLayout,
-}
-
-/// How the report shows the verdicts on its curves.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum LawLayout {
-    /// As findings.
-    Sentences,
-    /// As a table with the evidence.
-    OneCurve,
-    /// As a table with a column for each curve.
-    FewCurves,
-    /// As a table of a few curves' speedups by size.
-    ManyCurves,
-}
-
-impl LawLayout {
-    /// Returns true if a table says what the finding says.
-    fn replaces(self, finding: &Finding) -> bool {
-        match finding.claim {
-            Claim::Ceiling(_) | Claim::Gunther { .. } => self != LawLayout::Sentences,
-            // Among many curves, the finding says where the law holds.
-            Claim::LawHolds { .. } => matches!(self, LawLayout::OneCurve | LawLayout::FewCurves),
-            Claim::LawBeaten { .. } => self == LawLayout::OneCurve,
-            _ => false,
-        }
-    }
 }
 
 /// How important a list item is. The variants are ordered from the most to the least important.

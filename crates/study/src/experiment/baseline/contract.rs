@@ -13,6 +13,7 @@
 use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, TimeMetric};
+use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding};
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::law_claims::{self, LawClaim};
@@ -33,6 +34,7 @@ use crate::scenario::{Node, ScenarioFile};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline_contract::*;
+pub use crate::experiment::baseline::claim_status::ClaimStatus;
 
 /// Relative difference of makespans up to which teams are equally good.
 const EQUAL_WITHIN: f64 = 0.02;
@@ -89,28 +91,6 @@ impl BoundedFigure {
             BoundedFigure::Cost => "cost",
             BoundedFigure::Quality => "quality",
             BoundedFigure::Completion => "completion",
-        }
-    }
-}
-
-/// Status of a claim.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ClaimStatus {
-    /// The claim holds.
-    Satisfied,
-    /// The interval includes the bound.
-    Inconclusive,
-    /// The claim is violated.
-    Violated,
-}
-
-impl ClaimStatus {
-    /// Name in files.
-    pub fn name(self) -> &'static str {
-        match self {
-            ClaimStatus::Satisfied => "holds",
-            ClaimStatus::Inconclusive => "inconclusive",
-            ClaimStatus::Violated => "violated",
         }
     }
 }
@@ -490,16 +470,6 @@ impl MeasuredPoint<'_> {
     }
 }
 
-/// Status of a claim at one point or one curve.
-pub(super) struct ClaimFinding {
-    pub(super) status: ClaimStatus,
-    pub(super) witness: String,
-    pub(super) found: Option<Interval>,
-    pub(super) text: String,
-    /// The distance of the estimate from its limit; negative beyond it.
-    pub(super) margin: f64,
-}
-
 /// Tests one assertion at every point or curve that it covers, and returns the worst result.
 fn test_assertion(assertion: &Assertion, grid: &Grid, measured: &[MeasuredPoint<'_>], runs: u64) -> AssertOutcome {
     let claim = &assertion.claim;
@@ -585,44 +555,6 @@ pub fn point_name(grid_axes: &[String], axes: &[String], agents: u32) -> String 
     let curve = curve_of(grid_axes, axes);
     let team = plural(agents, "agent");
     if curve.is_empty() { team } else { format!("{curve}, {team}") }
-}
-
-/// The range in which a claim wants a figure to lie. `None` leaves that end open.
-#[derive(Clone, Copy)]
-pub(super) struct Bounds {
-    at_least: Option<f64>,
-    at_most: Option<f64>,
-}
-
-impl Bounds {
-    /// Judges an interval by whether it lies inside the bounds, outside them, or across one of them.
-    fn status(self, found: Interval) -> ClaimStatus {
-        self.status_between(found.low(), found.high())
-    }
-
-    fn widened_by(self, slack: f64) -> Bounds {
-        Bounds { at_least: self.at_least.map(|bound| bound - slack), at_most: self.at_most.map(|bound| bound + slack) }
-    }
-
-    /// Returns the status of a figure that lies between `low` and `high`.
-    pub(super) fn status_between(self, low: f64, high: f64) -> ClaimStatus {
-        let at_least = self.at_least.unwrap_or(f64::NEG_INFINITY);
-        let at_most = self.at_most.unwrap_or(f64::INFINITY);
-        if low >= at_least && high <= at_most {
-            ClaimStatus::Satisfied
-        } else if high < at_least || low > at_most {
-            ClaimStatus::Violated
-        } else {
-            ClaimStatus::Inconclusive
-        }
-    }
-
-    /// Returns the distance of the estimate from the nearer bound. It is negative if the estimate is out of bounds.
-    pub(super) fn margin(self, found: Interval) -> f64 {
-        let above = found.estimate - self.at_least.unwrap_or(f64::NEG_INFINITY);
-        let below = self.at_most.unwrap_or(f64::INFINITY) - found.estimate;
-        above.min(below)
-    }
 }
 
 /// Tests the bounds on a figure at one point. If there is a `load_metric`, that metric is tested instead of `figure`.

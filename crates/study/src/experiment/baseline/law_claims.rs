@@ -1,6 +1,6 @@
 //! The claims of `assert:` about the verdict on a curve: the law that it follows, and Gunther's sigma and kappa.
 
-use crate::experiment::baseline::contract::{Bounds, ClaimFinding, ClaimStatus};
+use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding, ClaimStatus};
 use crate::experiment::summary::verdict::{GuntherFit, GuntherParameter, LawVerdict};
 use crate::problem::alternatives;
 use crate::scaling::Interval;

@@ -15,6 +15,7 @@
 mod alignment;
 mod best_team;
 pub mod check;
+mod claim_status;
 pub mod contract;
 pub mod curve;
 mod details;

@@ -19,6 +19,7 @@ use std::cmp::Reverse;
 
 use crate::engine::{OrderBy, SortedMap, SortedSet, math};
 use crate::experiment::advice::Criterion;
+use crate::experiment::result::evenly;
 use crate::experiment::summary::costs::{AdviceCost, TradeOff};
 use crate::experiment::summary::pace::{KindPace, paces};
 use crate::experiment::summary::points::{AxisRole, PointStore};
@@ -178,14 +179,6 @@ pub struct GridCell {
     pub is_settled: bool,
     /// True if measurements chose the team, so its simulated value does not explain the choice.
     pub is_measured_choice: bool,
-}
-
-/// Picks up to `most` of `count` indices at even distances, including the first and the last. For example, 3 of 9
-/// indices are 0, 4 and 8.
-#[doc(hidden)]
-pub fn evenly(count: usize, most: usize) -> Vec<usize> {
-    let picked = count.min(most);
-    (0..picked).map(|step| step * (count - 1) / (picked - 1).max(1)).collect()
 }
 
 /// A point and its value of the yardstick.

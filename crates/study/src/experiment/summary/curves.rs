@@ -1,9 +1,9 @@
 //! The record of one curve of a sweep: its shape, and the law that describes it best. The tests of the laws are copied
 //! from the curve's verdict, so that they can be counted over many curves.
 
-use crate::engine::OrderBy;
 use crate::experiment::batches::WeighedFigure;
-use crate::experiment::summary::points::PointStore;
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
+use crate::experiment::summary::points::{PointStore, by_size};
 use crate::experiment::summary::verdict::{GuntherPrediction, Verdicts};
 use crate::experiment::sweep::law_fits::{TimeScatter, judge, sample_of};
 use crate::scaling::bounds;
@@ -12,66 +12,8 @@ use crate::scaling::shapes::trend::Trend;
 use crate::scaling::stats;
 use crate::scaling::{Interval, Law, Shape};
 
-/// Largest relative error of a prediction that holds.
-#[doc(hidden)]
-pub const HOLDS_WITHIN: f64 = 0.10;
 /// A team counts as about as far below the law as the worst team if its shortfall exceeds this share of the worst.
 const SIMILAR_SHORTFALL: f64 = 0.85;
-
-/// Whether a law predicts a curve within [`HOLDS_WITHIN`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
-pub enum LawOutcome {
-    /// The 95 % interval of every size is within the tolerance.
-    Holds,
-    /// The intervals allow both verdicts.
-    Undecided,
-    /// The interval of some size is wholly outside the tolerance.
-    Misses,
-}
-
-/// A law's prediction beside the speedups of all tested sizes.
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub struct LawTest {
-    pub outcome: LawOutcome,
-    /// The largest shortfall and the largest excess of the speedup, as shares of the prediction; at least 0.
-    pub below: f64,
-    pub above: f64,
-    /// The team size at which the error, in either direction, is largest.
-    pub agents: u32,
-}
-
-impl LawTest {
-    /// Tests a law. Each item of `sizes` is a team size, its simulated speedup, and the speedup that the law predicts.
-    /// Returns `None` if there are no sizes.
-    pub(super) fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
-        let mut result = None;
-        for (agents, speedup, predicted) in sizes {
-            let test = result.get_or_insert(LawTest { outcome: LawOutcome::Holds, below: 0.0, above: 0.0, agents });
-            let error = speedup.estimate / predicted - 1.0;
-            let noise = speedup.half_width / predicted;
-
-            if error.abs() > test.error().abs() {
-                test.agents = agents;
-            }
-            test.below = test.below.max(-error);
-            test.above = test.above.max(error);
-
-            if error.abs() - noise > HOLDS_WITHIN {
-                test.outcome = LawOutcome::Misses;
-            } else if error.abs() + noise > HOLDS_WITHIN && test.outcome == LawOutcome::Holds {
-                test.outcome = LawOutcome::Undecided;
-            }
-        }
-        result
-    }
-
-    /// Returns the largest error, which is negative if the speedup is below the prediction.
-    pub fn error(&self) -> f64 {
-        if self.below > self.above { -self.below } else { self.above }
-    }
-}
 
 /// The law that describes a curve, fitted to all its team sizes.
 #[derive(Clone, Copy)]
@@ -214,13 +156,6 @@ fn size_with_worst_shortfall(sizes: &[SizeResult], test: Option<LawTest>) -> Opt
 /// Returns true if a speedup is too far below a prediction for the prediction to hold.
 fn falls_short(speedup: f64, predicted: f64) -> bool {
     speedup < (1.0 - HOLDS_WITHIN) * predicted
-}
-
-/// Groups points by team size, ascending.
-pub(super) fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
-    let mut sorted = points.to_vec();
-    sorted.order_by_key(|&point| store.points[point].agents);
-    sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }
 
 /// One team size of a curve.

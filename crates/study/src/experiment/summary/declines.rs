@@ -4,9 +4,8 @@ use std::sync::OnceLock;
 
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::causes::{DeclineBudget, DeclineCauses, SweepSource};
-use crate::experiment::summary::curves::by_size;
 use crate::experiment::summary::laws::LawRow;
-use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
 use crate::scaling::shapes::trend::{Trend, trend};
 
 /// The maximum number of curves that are studied.

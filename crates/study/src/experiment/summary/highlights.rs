@@ -12,10 +12,10 @@ use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Criterion, Focus};
 use crate::experiment::causes::{StackSize, SweepSource};
 use crate::experiment::summary::best_teams::BestTeams;
-use crate::experiment::summary::curves::{HOLDS_WITHIN, by_size};
 use crate::experiment::summary::declines::Declines;
-use crate::experiment::summary::laws::LawLine;
-use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::law_line::LawLine;
+use crate::experiment::summary::law_test::HOLDS_WITHIN;
+use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
 use crate::experiment::summary::shown_curve::ShownCurve;
 
 /// The maximum number of curves that are drawn side by side.

@@ -1,7 +1,7 @@
 //! Describes the job of a sweep: how its number of tasks and its serial share range over the points.
 
 use crate::experiment::causes::{Cause, JobOutline};
-use crate::experiment::summary::best_teams::evenly;
+use crate::experiment::result::evenly;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 
 /// The maximum number of different jobs that are examined, besides the job of the last point.

@@ -27,6 +27,10 @@ pub mod highlights;
 #[doc(hidden)]
 pub mod job;
 #[doc(hidden)]
+pub mod law_line;
+#[doc(hidden)]
+pub mod law_test;
+#[doc(hidden)]
 pub mod laws;
 #[doc(hidden)]
 pub mod overload;
@@ -233,7 +237,7 @@ impl SweepSummary {
     pub fn has_different_baselines(&self) -> bool {
         let fixed_work = self.verdicts.judged().filter(|verdict| !verdict.is_scaled);
         let seconds = fixed_work.filter_map(|verdict| Some(self.baseline_seconds(verdict.largest()?.point)));
-        seconds.clone().fold(0.0, f64::max) > (1.0 + curves::HOLDS_WITHIN) * seconds.fold(f64::INFINITY, f64::min)
+        seconds.clone().fold(0.0, f64::max) > (1.0 + law_test::HOLDS_WITHIN) * seconds.fold(f64::INFINITY, f64::min)
     }
 
     /// Returns the share of a row's runs that finish.

@@ -8,9 +8,8 @@ use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
 use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
-use crate::experiment::result::middle_index;
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
-use crate::experiment::summary::best_teams::evenly;
+use crate::experiment::result::{evenly, middle_index};
 use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
 use crate::scaling::{Interval, amdahl, gustafson};
 
@@ -392,4 +391,11 @@ fn round_label(text: &str) -> String {
     let digits = format!("{value:.decimals$}");
     let digits = if decimals > 0 { digits.trim_end_matches('0').trim_end_matches('.') } else { &digits };
     format!("{digits}{unit}")
+}
+
+/// Groups points by team size, ascending.
+pub(super) fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
+    let mut sorted = points.to_vec();
+    sorted.order_by_key(|&point| store.points[point].agents);
+    sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }

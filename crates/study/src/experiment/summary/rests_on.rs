@@ -7,7 +7,8 @@ use std::sync::OnceLock;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::causes::{ComparedTime, Robustness, SweepSource, robustness};
-use crate::experiment::summary::best_teams::{BestTeams, evenly};
+use crate::experiment::result::evenly;
+use crate::experiment::summary::best_teams::BestTeams;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 
 /// The maximum number of rivals that are simulated again.

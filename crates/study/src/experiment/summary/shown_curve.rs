@@ -7,8 +7,8 @@ use std::sync::OnceLock;
 
 use crate::experiment::advice::Criterion;
 use crate::experiment::causes::{SpeedupStack, StackPoint, StackSize, SweepSource, speedup_stack};
-use crate::experiment::summary::curves::HOLDS_WITHIN;
-use crate::experiment::summary::laws::LawLine;
+use crate::experiment::summary::law_line::LawLine;
+use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::scaling::Interval;
 

@@ -7,9 +7,9 @@
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, NOTABLE, StackSize};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome};
 use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, Gap, MainCause, SerialLaw, TestedSizes};
 use crate::experiment::summary::findings::comparison::Points;
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
 use crate::experiment::summary::verdict::{BoundKind, FEW_CURVES, FEWEST_SIZES, JudgedTeam, LawVerdict};
 use crate::scaling::{Proportion, Ranged, bounds};
 

@@ -5,11 +5,13 @@
 
 use crate::experiment::causes::{Capacity, Cause, NOTABLE, Usage};
 use crate::experiment::summary::points::{PointStore, StoredPoint};
-use crate::experiment::summary::verdict::{JudgedTeam, NEGLIGIBLE_SERIAL_SHARE};
+use crate::experiment::summary::verdict::JudgedTeam;
 use crate::scaling::{Ranged, amdahl, bounds};
 
 /// A team clearly exceeds a bound if the lower end of its interval is above the bound by this factor.
 const CLEAR_EXCESS: f64 = 1.0 + NOTABLE / 2.0;
+/// A smaller serial share is a rounding error.
+pub(super) const NEGLIGIBLE_SERIAL_SHARE: f64 = 1e-9;
 
 /// What sets a bound.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,7 +2,7 @@
 
 use crate::experiment::causes::{Cause, KnownTeam, Subject, parameter_causes};
 use crate::experiment::summary::points::{AxisRole, PointStore};
-use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict};
+use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict, VerdictCauses};
 
 /// At most this many other rows are searched for the team without its largest loss.
 const MOST_NEIGHBOURS: usize = 32;
@@ -14,16 +14,6 @@ pub enum SigmaCause {
     /// The serial share is at least half of sigma.
     SerialShare,
     Removable(Cause),
-}
-
-/// The causes behind a verdict.
-#[derive(Default)]
-#[doc(hidden)]
-pub struct VerdictCauses {
-    /// The cause, other than the task graph, whose removal gains the largest team most, and the speedup without it.
-    pub loss: Option<(Cause, f64)>,
-    sigma: Option<Cause>,
-    pub kappa: Option<Cause>,
 }
 
 impl LawVerdict {

@@ -3,7 +3,7 @@
 //!
 //! The law counts workers, so a lead is left out.
 
-use crate::experiment::summary::curves::{HOLDS_WITHIN, LawTest};
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
 use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};

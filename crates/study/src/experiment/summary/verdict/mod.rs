@@ -7,43 +7,38 @@
 mod bounds;
 mod causes;
 mod gunther;
+mod team;
 
 use std::sync::OnceLock;
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, TimeMetric};
-use crate::experiment::causes::{Capacity, NOTABLE, Trial};
+use crate::experiment::causes::{Capacity, Cause, Trial};
 use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
-use crate::experiment::summary::SummaryBuilder;
-use crate::experiment::summary::curves::{HOLDS_WITHIN, LawOutcome, LawTest, by_size};
-use crate::experiment::summary::laws::LawLine;
-use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::law_line::LawLine;
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
+use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
 use crate::scaling::Interval;
 use crate::simulation::Scenario;
-use bounds::{CapacitiesAt, CurveBounds};
+use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 
 #[doc(hidden)]
 pub use bounds::{Bound, BoundKind, Limit};
 #[doc(hidden)]
-pub use causes::{SigmaCause, VerdictCauses};
+pub use causes::SigmaCause;
 #[doc(hidden)]
 pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
+#[doc(hidden)]
+pub use team::JudgedTeam;
 
 /// Up to this many curves are each shown and studied.
 #[doc(hidden)]
 pub const FEW_CURVES: usize = 6;
-/// With fewer runs the scatter is poorly known. A team then beats its law only if its whole interval exceeds the
-/// prediction by more than `HOLDS_WITHIN`.
-const TRUSTED_RUNS: usize = 10;
-/// With enough runs, a team beats its law if its whole interval exceeds the prediction by more than this share.
-const MIN_TRUSTED_EXCESS: f64 = NOTABLE / 2.0;
 /// A curve needs this many team sizes for a report to state its verdict.
 pub(super) const FEWEST_SIZES: usize = 3;
 /// A bound is named beside the law only if it is lower by more than this share.
 const CEILING_TOLERANCE: f64 = 0.03;
-/// A smaller serial share is a rounding error.
-const NEGLIGIBLE_SERIAL_SHARE: f64 = 1e-9;
 
 /// The first of these whose figures are within [`HOLDS_WITHIN`] of the mean speedups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,38 +67,14 @@ impl Follows {
     }
 }
 
-/// A team whose runs finish.
-#[derive(Clone, Copy)]
+/// The causes behind a verdict.
+#[derive(Default)]
 #[doc(hidden)]
-pub struct JudgedTeam {
-    /// The index of its row.
-    pub point: usize,
-    pub agents: u32,
-    /// A single run is taken as it is, with an interval of no width.
-    pub speedup: Interval,
-    /// The speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
-    pub law: Option<f64>,
-    /// The lowest bound at this size.
-    pub ceiling: Option<f64>,
-}
-
-impl JudgedTeam {
-    fn new(store: &PointStore, point: usize) -> Option<JudgedTeam> {
-        let stored = &store.points[point];
-        let speedup = stored.speedup.filter(|speedup| stored.finishes() && speedup.estimate > 0.0)?;
-        let half_width = if stored.scatter.runs > 1 { speedup.half_width } else { 0.0 };
-        let speedup = Interval { half_width, ..speedup };
-        Some(JudgedTeam { point, agents: stored.agents, speedup, law: stored.predicted, ceiling: None })
-    }
-
-    /// Returns the lower end of the speedup's interval as a share of the law's speedup, if it is clearly above the law.
-    fn excess(&self, store: &PointStore) -> Option<f64> {
-        let law = self.law?;
-        let is_trusted = store.points[self.point].scatter.runs >= TRUSTED_RUNS || self.speedup.half_width == 0.0;
-        let min_excess = if is_trusted { MIN_TRUSTED_EXCESS } else { HOLDS_WITHIN };
-        let is_clear = self.speedup.estimate > (1.0 + NOTABLE) * law && self.speedup.low() > (1.0 + min_excess) * law;
-        (self.agents > 1 && is_clear).then(|| self.speedup.low() / law)
-    }
+pub struct VerdictCauses {
+    /// The cause, other than the task graph, whose removal gains the largest team most, and the speedup without it.
+    pub loss: Option<(Cause, f64)>,
+    sigma: Option<Cause>,
+    pub kappa: Option<Cause>,
 }
 
 /// The verdict on one curve.
@@ -154,8 +125,7 @@ impl LawVerdict {
             width: None,
             rows,
         };
-        let mut store = SummaryBuilder::of_sweep(&sweep, &Focus::default()).store;
-        store.arrange();
+        let store = store_of(&sweep, &Focus::default());
         LawVerdict::new(&store, 0, (0..sweep.rows.len()).collect(), &|_| Trial::new(largest.clone()).capacities())
     }
 
@@ -303,6 +273,15 @@ impl LawVerdict {
     }
 }
 
+fn store_of(sweep: &SweepResult, focus: &Focus) -> PointStore {
+    let mut store = PointStore::new(sweep, focus, sweep.rows.len());
+    for row in &sweep.rows {
+        store.add(row, focus);
+    }
+    store.arrange();
+    store
+}
+
 #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
 fn capacities_at(store: &PointStore, point: usize) -> Vec<Capacity> {
     store.inspect(point, |team| team.capacities()).unwrap_or_default()
@@ -343,7 +322,7 @@ pub struct Verdicts {
 impl Verdicts {
     /// Judges the rows of a sweep, without the rest of its summary.
     pub fn of_sweep(sweep: &SweepResult, focus: &Focus) -> Verdicts {
-        SummaryBuilder::of_sweep(sweep, focus).into_verdicts()
+        Verdicts::new(&store_of(sweep, focus), focus)
     }
 
     pub(super) fn new(store: &PointStore, focus: &Focus) -> Verdicts {
