@@ -11,7 +11,7 @@ use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
 use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
-use crate::scaling::{Interval, amdahl, gustafson};
+use crate::scaling::{Interval, Proportion, amdahl, gustafson};
 
 /// Number of ranges into which the values of a sampled condition are divided.
 const RANGES: usize = 3;
@@ -149,6 +149,12 @@ impl StoredPoint {
     /// Returns true if enough runs finish for the means to be trusted.
     pub(super) fn finishes(&self) -> bool {
         self.finished_share() >= MIN_FINISHED_SHARE
+    }
+
+    /// Returns true if some runs failed, and more runs could change the answer of `finishes`.
+    pub(super) fn is_finishing_open(&self) -> bool {
+        let finished = Proportion::new(self.completed.into(), self.runs.into());
+        0 < self.completed && self.completed < self.runs && (finished.low..finished.high).contains(&MIN_FINISHED_SHARE)
     }
 
     fn batches(&self) -> Option<BatchMeans> {

@@ -18,7 +18,7 @@ use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::summary::law_line::LawLine;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
-use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
+use crate::experiment::summary::points::{AxisRole, PointStore, StoredPoint, by_size};
 use crate::scaling::Interval;
 use crate::simulation::Scenario;
 use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
@@ -106,7 +106,7 @@ pub struct LawVerdict {
     pub prediction: Option<GuntherPrediction>,
     pub fit: Option<GuntherFit>,
     pub follows: Follows,
-    /// True if the intervals decide the test behind `follows`, and the tests before it.
+    /// True if the intervals decide which teams finish, the test behind `follows`, and the tests before it.
     pub is_settled: bool,
     causes: OnceLock<VerdictCauses>,
 }
@@ -139,6 +139,7 @@ impl LawVerdict {
             teams.clear();
         }
         let has_known_noise = teams.iter().all(|team| store.has_known_noise(team.point));
+        let has_certain_sizes = !stored().any(StoredPoint::is_finishing_open);
 
         let bounds = CurveBounds::new(store, &teams, capacities);
         for team in &mut teams {
@@ -167,6 +168,7 @@ impl LawVerdict {
             teams,
         };
         verdict.decide_what_it_follows();
+        verdict.is_settled &= has_certain_sizes;
         verdict
     }
 
