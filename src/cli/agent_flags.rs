@@ -55,8 +55,8 @@ const FLAGS: [AgentFlag; 3] = [
 const SET: &str = "set";
 const AXIS: &str = "axis";
 const FORECAST: &str = "forecast";
-/// A shorter word is the start of too many keys to suggest one.
-const SHORTEST_PREFIX: usize = 4;
+/// A shorter flag resembles too many keys to suggest one.
+const SHORTEST_NAME: usize = 4;
 
 /// Adds the flags to every command that has `--set`.
 pub(super) fn declare(mut command: Command) -> Command {
@@ -168,7 +168,10 @@ fn with_key_hint(mut error: clap::Error, command: &Command) -> clap::Error {
         return error;
     }
     let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidArg) else { return error };
-    let Some(name) = typed.strip_prefix("--").and_then(|rest| rest.split('=').next()) else { return error };
+    let name = typed.trim_start_matches('-').split('=').next().unwrap_or_default();
+    if name.len() < SHORTEST_NAME {
+        return error;
+    }
 
     // A misspelled or shortened flag keeps clap's suggestion of that flag.
     let options: Vec<&str> = command.get_arguments().filter_map(Arg::get_long).collect();
@@ -192,7 +195,7 @@ fn key_resembling(name: &str) -> Option<String> {
     let names = || paths.iter().map(|path| last_part(path));
     let meant = names()
         .find(|key| *key == last_part(name))
-        .or_else(|| names().find(|key| name.len() >= SHORTEST_PREFIX && key.starts_with(name)))
+        .or_else(|| names().find(|key| key.starts_with(name)))
         .or_else(|| nearest(name, names()))?;
     paths.iter().find(|path| last_part(path) == meant).cloned()
 }

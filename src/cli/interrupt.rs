@@ -36,8 +36,19 @@ fn handle_signal() {
 /// From now on the first signal does not end the process, and the caller polls [`is_requested`].
 pub(super) fn listen() {
     IS_POLLED.store(true, Ordering::Relaxed);
-    // This fails if the handler is already installed.
-    drop(ctrlc::set_handler(handle_signal));
+    install_handler();
+}
+
+/// Installs the handler, unless the process runs under `nohup`: the handler would also catch SIGHUP. Other signals then
+/// end the process at once, and a sweep's folder keeps the points that were saved until then.
+fn install_handler() {
+    static INSTALL: Once = Once::new();
+    INSTALL.call_once(|| {
+        if !ignores_hangup() {
+            // This fails if the program that embeds brooks has installed a handler.
+            drop(ctrlc::set_handler(handle_signal));
+        }
+    });
 }
 
 /// Returns true after a request to stop.
@@ -48,16 +59,10 @@ pub(super) fn is_requested() -> bool {
 /// Locks and returns the set of files that a signal removes. Hold the lock while creating such a file. The first call
 /// also installs the signal handler.
 pub(super) fn unfinished_files() -> MutexGuard<'static, SortedSet<PathBuf>> {
-    static INSTALL: Once = Once::new();
     // A command that is called from Python leaves signals to the Python process.
     let is_library_call = regular_file::is_scoped();
     if !is_library_call {
-        INSTALL.call_once(|| {
-            // The handler also catches SIGHUP, which would defeat `nohup`.
-            if !ignores_hangup() {
-                drop(ctrlc::set_handler(handle_signal));
-            }
-        });
+        install_handler();
     }
     UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner)
 }

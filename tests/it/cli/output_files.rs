@@ -108,3 +108,20 @@ mod unix {
         assert_eq!(names(&out), [""; 0]);
     }
 }
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_sweep_under_nohup_survives_hangups() {
+    // The shell ignores SIGHUP as nohup does, and sends one to the sweep until that has ended.
+    let script = r#"
+        trap '' HUP
+        "$0" sweep hello -n 4 -r 3000 -t 1 -q &
+        sweep=$!
+        (while kill -HUP "$sweep"; do sleep 0.02; done) &
+        wait "$sweep"
+    "#;
+
+    let ran = std::process::Command::new("sh").args(["-c", script, env!("CARGO_BIN_EXE_brooks")]).output().unwrap();
+
+    assert!(ran.status.success() && !ran.stdout.is_empty(), "{ran:?}");
+}
