@@ -229,7 +229,8 @@ fn saving_measurements_with_a_sweep_does_not_change_its_digest() {
 }
 
 fn notes(table: &str, line: &str) -> Notes {
-    Notes::from_json(&brooks(&format!("{line} --format json")).within(&folder_with(table)).run().json())
+    let folder = folder_with(table);
+    Notes::from_json(&brooks(&format!("{line} --format json")).within(&folder).run().json())
 }
 
 #[test]
