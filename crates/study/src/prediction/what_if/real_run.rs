@@ -4,7 +4,7 @@
 //! assigned. Other runs therefore predict nothing, unless the user changes a setting. In both cases the rows of a sweep
 //! are scaled to the recording; see [`Anchor`].
 
-use crate::architecture;
+use crate::architecture::{self, ArchitectureEntry};
 use crate::engine::{OrderBy, Samplers};
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::{Anchor, RunTotals};
@@ -63,7 +63,7 @@ pub(super) fn has_task_list(trace: &Trace, work: &RecordedWork) -> bool {
 /// Decides what a real run says about other team sizes.
 pub(super) fn classify(trace: &Trace, work: &RecordedWork) -> RealRun {
     let name = trace.header.architecture.as_deref();
-    let spec = name.and_then(architecture::find).map(|entry| entry.default_spec());
+    let spec = name.and_then(architecture::find).map(ArchitectureEntry::default_spec);
     let assigns_tasks = spec.is_some_and(|spec| spec.assigned.is_some() || spec.has_lead);
 
     let evidence = if !is_finished(trace) {
