@@ -9,6 +9,7 @@ use super::tree::Tree;
 use super::twins::comparable_response_ids;
 use super::usage;
 use crate::engine::SortedMap;
+use crate::trace::ledger::JITTER;
 
 /// Moves the separate calls out of the calls around them. Returns true if any span moved, which outdates `tree`.
 pub(super) fn lift(spans: &mut [Span], tree: &Tree) -> bool {
@@ -33,7 +34,8 @@ pub(super) fn lift(spans: &mut [Span], tree: &Tree) -> bool {
         // A call that the outer span wraps stays inside it, and so does any call without tokens.
         for &index in inner {
             if are_separate(&spans[outer], &spans[index]) {
-                spans[index].parent = spans[outer].parent.clone();
+                let parent = spans[outer].parent.clone();
+                spans[index].parent = parent;
                 has_moved = true;
             }
         }
@@ -85,6 +87,15 @@ fn are_separate(outer: &Span, inner: &Span) -> bool {
     match comparable_response_ids(outer, inner) {
         // A gateway gives the call an id of its own, but its span has another name.
         Some((one, other)) => one != other && (outputs_differ || outer.name == inner.name),
-        None => outputs_differ && outer_input != inner_input && outer_output > 0 && inner_output > 0,
+        None => {
+            let counts_differ = outputs_differ && outer_input != inner_input && outer_output > 0 && inner_output > 0;
+            counts_differ && !may_wrap(outer, inner)
+        }
     }
+}
+
+/// Returns true if `outer` may be another library's span around the call `inner`. Its tokens can then be estimates.
+fn may_wrap(outer: &Span, inner: &Span) -> bool {
+    let has_other_operation = outer.name.split(' ').next() != inner.name.split(' ').next();
+    has_other_operation && inner.until() <= outer.until() + JITTER
 }
