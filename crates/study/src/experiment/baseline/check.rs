@@ -160,13 +160,16 @@ pub fn check_edit(
     (checked, doubts)
 }
 
+/// The recorded and the present scenario of some points, by their index in the baseline.
+type VersionsByPoint = SortedMap<usize, [Scenario; 2]>;
+
 /// Compares the edited ones among `points` anew. `pairs` has the recorded and the present index of each point, and
 /// `restore` returns both versions of recorded points.
 fn judge_edited_points(
     points: &mut [TestedPoint<'_>],
     pairs: &[(usize, usize)],
     grid: &Grid,
-    restore: &dyn Fn(&[usize]) -> SortedMap<usize, [Scenario; 2]>,
+    restore: &dyn Fn(&[usize]) -> VersionsByPoint,
     judge_versions: &dyn Fn([Scenario; 2]) -> Judged,
 ) -> Vec<EditDoubt> {
     let mut edited = Vec::new();
