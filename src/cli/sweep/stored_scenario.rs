@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::input::Input;
+use crate::cli::regular_file;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::threads::on_threads;
 use crate::commands::{Answer, Job};
@@ -13,7 +14,7 @@ use crate::experiment::{SweepResult, corrections};
 use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
-use crate::trace::native;
+use crate::trace::{ReadingRules, native};
 
 /// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
 const OLDEST_READABLE_MODEL: u32 = 7;
@@ -32,7 +33,14 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
         return Ok(None);
     }
 
-    let file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
+    let mut file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
+    // The rows of an older sweep come from the recording as its release read it.
+    let rules = ReadingRules::for_model(plan.model_version);
+    if !rules.is_current() && file.has_recorded_steps() {
+        let bytes = regular_file::open(&path).and_then(regular_file::read_all);
+        file = file.read_again(&bytes.map_err(|error| Failure::Io { path, error })?, rules)?;
+    }
+
     let Some(built_ins) = plan.built_ins() else { return Ok(None) };
     if !corrections::is_unchanged_since(plan.model_version, &file) {
         return Ok(None);
