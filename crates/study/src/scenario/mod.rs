@@ -26,6 +26,7 @@ mod price_file;
 mod profile_chain;
 mod resolve;
 mod resolver;
+mod same_json;
 mod schema;
 mod sections;
 mod syntax;
@@ -52,6 +53,7 @@ pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
 pub(crate) use mentions::Mentions;
 pub use price_file::{PriceFile, PriceMatch};
 pub(crate) use profile_chain::is_learned_profile;
+pub(crate) use same_json::is_same_json;
 pub use schema::schema;
 #[doc(hidden)]
 pub use sections::servers::servers_text;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
 use crate::problem::Problems;
@@ -11,10 +11,13 @@ use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::mentions::Mentions;
 use crate::scenario::price_file::PriceFile;
+use crate::scenario::same_json::is_same_json;
 use crate::scenario::syntax::read::read;
 
 /// The keys of a profile that only describe it.
 const DESCRIPTIONS: [&str; 2] = ["about", "origin"];
+/// The name under which stored prices are parsed.
+const STORED_MODEL: &str = "stored";
 
 /// The built-in profiles and prices of one scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -24,6 +27,7 @@ pub struct UsedBuiltIns {
     /// The text of each profile.
     profiles: BTreeMap<String, String>,
     /// The prices of each model, under the name that the scenario uses; null if the table had none.
+    #[serde(deserialize_with = "prices_as_written")]
     prices: BTreeMap<String, Value>,
 }
 
@@ -118,10 +122,7 @@ impl UsedBuiltIns {
             }
             let mut stored = None;
             if !prices.is_null() {
-                // The stored prices are parsed as a price file with one model.
-                let document = json!({ "models": { "stored": prices } }).to_string();
-                let table = PriceFile::parse("built_in.prices", document.as_bytes())?;
-                stored = table.find("stored").map(|found| found.prices.clone());
+                stored = as_price_file(prices)?.find(STORED_MODEL).map(|found| found.prices.clone());
             }
             built_ins.set_prices(built_ins.prices().with_model(model, stored));
         }
@@ -167,6 +168,26 @@ impl ScenarioFile {
         }
         self.resolved_with(&built_ins)
     }
+}
+
+/// Parses the stored prices of a model as a price file whose only model is [`STORED_MODEL`].
+fn as_price_file(prices: &Value) -> Result<PriceFile, Problems> {
+    let document = json!({ "models": { (STORED_MODEL): prices } }).to_string();
+    PriceFile::parse("built_in.prices", document.as_bytes())
+}
+
+/// Reads stored prices, and restores the order of their keys and the notation of their numbers. A formatter may have
+/// changed both, and a baseline's checksum depends on them.
+fn prices_as_written<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, Value>, D::Error> {
+    let mut models: BTreeMap<String, Value> = BTreeMap::deserialize(deserializer)?;
+    for prices in models.values_mut() {
+        let Ok(table) = as_price_file(prices) else { continue };
+        let written = prices_of(&table, STORED_MODEL);
+        if is_same_json(&written, prices) {
+            *prices = written;
+        }
+    }
+    Ok(models)
 }
 
 fn prices_of(table: &PriceFile, model: &str) -> Value {

@@ -16,6 +16,7 @@ use crate::experiment::baseline::recorded::{
 };
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
+use crate::scenario::is_same_json;
 
 /// Size limit of a file, bytes.
 pub const MAX_BYTES: usize = 256 << 20;
@@ -294,21 +295,6 @@ fn has_valid_checksum(text: &str) -> bool {
 fn is_only_reformatted(document: &Value, recorded: &RecordedBaseline, details: &BaselineDetails, model: u64) -> bool {
     serde_json::from_str(&write_for_model(recorded, details, model))
         .is_ok_and(|rewritten| is_same_json(&rewritten, document))
-}
-
-/// Returns true if two documents differ at most in the order of keys and in the notation of numbers.
-fn is_same_json(one: &Value, other: &Value) -> bool {
-    match (one, other) {
-        (Value::Object(one), Value::Object(other)) => {
-            one.len() == other.len()
-                && one.iter().all(|(key, value)| other.get(key).is_some_and(|other| is_same_json(value, other)))
-        }
-        (Value::Array(one), Value::Array(other)) => {
-            one.len() == other.len() && one.iter().zip(other).all(|(one, other)| is_same_json(one, other))
-        }
-        (Value::Number(one), Value::Number(other)) => one.as_f64() == other.as_f64(),
-        _ => one == other,
-    }
 }
 
 /// Returns the scenario that a baseline document names, even if the rest of it cannot be read.
