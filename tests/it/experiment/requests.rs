@@ -141,7 +141,7 @@ fn a_workflow_and_a_stream_match_the_theory_of_a_queue() {
 fn slow_intervals_of_a_percentile_in_a_queue_cover_the_truth() {
     let truth = 2.0 * 20_f64.ln();
     let covers = |seed: &u32| {
-        let [low, _, high] = estimate(&rows(QUEUE, &format!("--seed {seed}"))[0], "request_p95_s");
+        let [low, _, high] = estimate(&rows(QUEUE, &format!("-r 5 --seed {seed}"))[0], "request_p95_s");
         (low..=high).contains(&truth)
     };
     // Fewer than 16 of 20 happens once in 400 times if the coverage is 95 %.
