@@ -55,13 +55,13 @@ def prose_words(screen: str) -> int:
 
 
 def shows_every_point(sweep: Sweep) -> bool | None:
-    """Returns true if the table has the time of each point; None for a sweep that need not."""
+    """Returns true if the table has the time of each point, or its overload; None for a sweep that need not."""
     rows = [row for row in sweep.rows if row["completed"]]
     if not rows or len(sweep.rows) > MOST_POINTS:
         return None
 
     table = "\n".join(line for line in sweep.screen.splitlines() if re.search(r"\S  +\S", line))
-    wanted = Counter(duration(sweep.mean_time(row)) for row in rows)
+    wanted = Counter("overloaded !" if row.get("overloaded") else duration(sweep.mean_time(row)) for row in rows)
     return all(len(re.findall(rf"(?<![\d.]){re.escape(time)}", table)) >= count for time, count in wanted.items())
 
 
@@ -139,12 +139,25 @@ def has_figure(finding: Json) -> bool:
     return all(any(abs(float(n) - own) <= 0.51 * 10 ** -len(n.partition(".")[2]) for n in numbers) for own in values)
 
 
+def quotes_verdict(point: str, sweep: Sweep) -> bool:
+    """Returns true if a sentence gives the speedup of a curve with and without its largest loss, as in `laws`."""
+    quoted = re.search(rf"typical\s+({NUMBER})x\s+would\s+be\s+({NUMBER})x", point)
+    return quoted is not None and any(
+        all(
+            abs(float(number) - (law[key] or 0)) <= 0.51 * 10 ** -len(number.partition(".")[2])
+            for number, key in zip(quoted.groups(), ["largest_speedup", "speedup_without_loss"], strict=True)
+        )
+        for law in sweep.json["laws"]
+    )
+
+
 def findings(sweep: Sweep) -> Iterator[Claim]:
     found = sweep.json["answer"]["findings"]
     known = {number for finding in found for number in re.findall(NUMBER, finding["text"])}
     for point in re.findall(r"^- .*(?:\n  .*)*", sweep.screen, re.MULTILINE):
         others = set(re.findall(NUMBER, point)) - known
-        yield "the screen has only figures of findings", not others, f"{others} in {point!r}"
+        is_known = not others or quotes_verdict(point, sweep)
+        yield "the screen has only figures of findings", is_known, f"{others} in {point!r}"
 
     for finding in found:
         yield "a finding's text has its figure", has_figure(finding), f"{finding['value']} in {finding['text']!r}"
