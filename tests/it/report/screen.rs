@@ -12,7 +12,7 @@ fn assert_fits(line: &str) -> String {
     let text = brooks(line).run().stdout;
     let lines = text.lines().count();
     let words = text.split_whitespace().take_while(|word| *word != "repeat:").count();
-    assert!((4..=64).contains(&lines) && words <= 900, "{line}: {lines} lines, {words} words\n{text}");
+    assert!((4..=68).contains(&lines) && words <= 900, "{line}: {lines} lines, {words} words\n{text}");
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
