@@ -206,7 +206,7 @@ fn page_has_a_section_per_condition_up_to_four_and_an_overview_beyond() {
         assert_eq!(page.matches("<h3>kind").count(), if copies <= 4 { copies } else { 0 });
         assert_eq!(page.contains("<h2>Which team?</h2>"), copies > 4);
         let prose: String = page.split("<svg").filter_map(|part| part.rsplit("</svg>").next()).collect();
-        assert_eq!(prose.matches("(preassigned)").count(), 1, "one headline covers all");
+        assert_eq!(prose.matches("up front (preassigned)").count(), 1, "one headline covers all");
         assert_eq!(report(&sweep).table().rows().len(), copies);
     }
 }
