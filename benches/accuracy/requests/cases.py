@@ -66,7 +66,8 @@ class Maker:
         else:
             group = rng.choice(["steps", "parallel", "one_of"])
             entry = {group: [self.tree(depth - 1) for _ in range(rng.randint(2, 3))]}
-            for route, share in zip(entry.get("one_of", []), [0.7, 0.3] if len(entry[group]) == 2 else [0.6, 0.3, 0.1], strict=False):
+            shares = [0.7, 0.3] if len(entry[group]) == 2 else [0.6, 0.3, 0.1]
+            for route, share in zip(entry.get("one_of", []), shares, strict=False):
                 route["probability"] = share
         for key, values in (
             ("probability", [0.3, 0.7]),
