@@ -686,7 +686,8 @@ impl ScenarioFile {
 
         let mut points = vec![first.clone()];
         for (index, axis) in axes.iter().enumerate() {
-            let changes_steps = !axis.path.ends_with(".slots") && !axis.path.contains(".interarrival");
+            let sets_slots = matches!(axis.path.rsplit_once('.'), Some((_, "slots")));
+            let changes_steps = !sets_slots && !axis.path.contains(".interarrival");
             if changes_steps && let [_, .., last] = &axis.values[..] {
                 let mut point = first.clone();
                 point[index] = (&axis.path, last);

@@ -84,14 +84,13 @@ fn are_separate(outer: &Span, inner: &Span) -> bool {
 
     // Two libraries can count the input of one call differently, because of the cache, but they agree on the output.
     let outputs_differ = outer_output != inner_output;
-    match comparable_response_ids(outer, inner) {
+    if let Some((one, other)) = comparable_response_ids(outer, inner) {
         // A gateway gives the call an id of its own, but its span has another name.
-        Some((one, other)) => one != other && (outputs_differ || outer.name == inner.name),
-        None => {
-            let counts_differ = outputs_differ && outer_input != inner_input && outer_output > 0 && inner_output > 0;
-            counts_differ && !may_wrap(outer, inner)
-        }
+        return one != other && (outputs_differ || outer.name == inner.name);
     }
+
+    let counts_differ = outputs_differ && outer_input != inner_input && outer_output > 0 && inner_output > 0;
+    counts_differ && !may_wrap(outer, inner)
 }
 
 /// Returns true if `outer` may be another library's span around the call `inner`. Its tokens can then be estimates.
