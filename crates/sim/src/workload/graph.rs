@@ -19,7 +19,8 @@ use crate::workload::{ArtifactId, Task, TaskId, TaskSpec};
 /// into the sorted list.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TaskGraph {
-    tasks: Vec<Task>,
+    /// Shared by the graphs of a workflow that differ only in slots or prices.
+    tasks: Arc<Vec<Task>>,
     /// Shared by the graphs of all replications.
     artifacts: Arc<Vec<String>>,
     skills: Vec<String>,
@@ -103,7 +104,7 @@ impl TaskGraph {
 
         let reference_size = tasks.iter().map(|task| task.size).sum::<f64>() / tasks.len() as f64;
         Ok(TaskGraph {
-            tasks,
+            tasks: Arc::new(tasks),
             artifacts: Arc::new(artifacts.list.into_iter().map(str::to_owned).collect()),
             skills: skills.list.into_iter().map(str::to_owned).collect(),
             topological,
@@ -143,7 +144,7 @@ impl TaskGraph {
     #[doc(hidden)]
     pub fn without_dependencies(&self) -> TaskGraph {
         let mut graph = TaskGraph { topological: TaskId::all(self.len()).collect(), ..self.clone() };
-        for task in &mut graph.tasks {
+        for task in Arc::make_mut(&mut graph.tasks) {
             task.depends_on = Vec::new();
             task.dependents = Vec::new();
             task.found_late = Vec::new();
@@ -154,14 +155,14 @@ impl TaskGraph {
 
     /// Sets the sizes of the tasks. The reference size stays.
     pub fn set_sizes(&mut self, size: impl Fn(TaskId, &Task) -> f64) {
-        for (index, task) in self.tasks.iter_mut().enumerate() {
+        for (index, task) in Arc::make_mut(&mut self.tasks).iter_mut().enumerate() {
             task.size = size(TaskId::at(index), task);
         }
     }
 
     /// Sets the release times of the tasks, in the order of their ids.
     pub(super) fn set_releases(&mut self, mut release: impl FnMut(&Task) -> Time) {
-        for task in &mut self.tasks {
+        for task in Arc::make_mut(&mut self.tasks) {
             task.release = release(task);
         }
     }
@@ -169,7 +170,7 @@ impl TaskGraph {
     /// Returns true if the graphs differ at most in sizes and recorded costs: they have the same tasks with the same
     /// dependencies, artifacts, skills, priorities and releases.
     pub fn has_same_structure(&self, other: &TaskGraph) -> bool {
-        self.has_same_shape(other) && self.tasks.iter().zip(&other.tasks).all(|(a, b)| a.release == b.release)
+        self.has_same_shape(other) && self.tasks.iter().zip(other.tasks()).all(|(a, b)| a.release == b.release)
     }
 
     /// Like [`TaskGraph::has_same_structure`], but ignores the exact release times. It only compares whether each task
@@ -178,7 +179,7 @@ impl TaskGraph {
         self.tasks.len() == other.tasks.len()
             && self.artifacts == other.artifacts
             && self.skills == other.skills
-            && self.tasks.iter().zip(&other.tasks).all(|(a, b)| have_same_shape(a, b))
+            && self.tasks.iter().zip(other.tasks()).all(|(a, b)| have_same_shape(a, b))
     }
 
     /// Tasks by [`TaskId`].

@@ -900,6 +900,7 @@ impl ScenarioFile {
         let reusable = ReusableParts {
             graph: if has_own_workload { earlier_parts } else { Some(&self.parts) },
             team: if has_own_team { None } else { Some(&self.parts) },
+            file: &self.parts,
         };
 
         let parts = resolve::parts(

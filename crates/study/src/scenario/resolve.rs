@@ -88,6 +88,8 @@ pub(super) struct ReusableParts<'a> {
     pub(super) graph: Option<&'a Parts>,
     /// The parts of an earlier point with the same team.
     pub(super) team: Option<&'a Parts>,
+    /// The parts of the unchanged file, with which a workflow shares its tasks if they turn out to be equal.
+    pub(super) file: &'a Parts,
 }
 
 /// Resolves the sections of a document.
@@ -101,7 +103,8 @@ pub(super) fn parts(
     keep: Option<ReusableParts<'_>>,
     (registry, runs): (&Registry, Option<&Arc<RecordedRuns>>),
 ) -> Result<Parts, Problems> {
-    let mut resolver = Resolver { runs, ..Resolver::new(source) };
+    let file_graph = keep.map(|keep| &*keep.file.workload.graph);
+    let mut resolver = Resolver { runs, file_graph, ..Resolver::new(source) };
     let parts = resolver.parts(given, keep, registry);
     let problems = resolver.problems.sorted();
     match parts {

@@ -16,6 +16,7 @@ use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::syntax::read::read_generated;
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::team::tool_loop::ToolLoop;
+use crate::workload::TaskGraph;
 
 /// Stands in for a distribution that cannot be read, after the problem has been reported.
 const PLACEHOLDER_DIST: Dist = Dist::Constant(1.0);
@@ -57,6 +58,8 @@ pub(super) struct Resolver<'a> {
     pub(super) tool_loop: Option<ToolLoop>,
     /// The recorded runs of the scenario's workflow, if the caller has already read them.
     pub(super) runs: Option<&'a Arc<RecordedRuns>>,
+    /// While a point of a sweep is resolved: the graph of the unchanged file.
+    pub(super) file_graph: Option<&'a TaskGraph>,
 }
 
 /// A key of a profile, and where it was written.
@@ -74,7 +77,17 @@ impl<'a> Resolver<'a> {
         let file = file.to_owned();
         let problems = Problems::default();
         let lead_only_keys = Vec::new();
-        Resolver { file, root, files, built_ins, problems, lead_only_keys, tool_loop: None, runs: None }
+        Resolver {
+            file,
+            root,
+            files,
+            built_ins,
+            problems,
+            lead_only_keys,
+            tool_loop: None,
+            runs: None,
+            file_graph: None,
+        }
     }
 
     /// Reads a distribution, which is written out in `node` or names a file of observed values. If that fails, reports

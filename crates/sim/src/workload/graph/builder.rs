@@ -13,7 +13,7 @@ use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 #[doc(hidden)]
 pub struct ScriptBuilder {
     /// The tasks from index `script.steps.len()` on are left over from the earlier graph.
-    graph: TaskGraph,
+    tasks: Vec<Task>,
     artifacts: Vec<String>,
     script: Script,
     /// When the current request arrives.
@@ -26,17 +26,10 @@ impl ScriptBuilder {
     /// Starts a graph. `spare` only lends its memory.
     pub fn new(models: Arc<[String]>, spare: Option<TaskGraph>) -> ScriptBuilder {
         let (tasks, names) = spare.map(|graph| (graph.tasks, graph.artifacts)).unwrap_or_default();
-        let graph = TaskGraph {
-            tasks,
-            artifacts: Arc::default(),
-            skills: Vec::new(),
-            topological: Vec::new(),
-            reference_size: 0.0,
-            script: None,
-        };
+        let tasks = Arc::into_inner(tasks).unwrap_or_default();
         let artifacts = Arc::into_inner(names).unwrap_or_default();
         let script = Script { models, ..Script::default() };
-        ScriptBuilder { graph, artifacts, script, request_arrival: Time::ZERO, request_first_task: 0 }
+        ScriptBuilder { tasks, artifacts, script, request_arrival: Time::ZERO, request_first_task: 0 }
     }
 
     /// Sets the capacity that the requests share.
@@ -63,7 +56,7 @@ impl ScriptBuilder {
     /// Appends a step. Its name is the two parts of `name` followed by its number, as in `writer tool #12`.
     pub fn push(&mut self, name: [&str; 2], after: &[TaskId], cost: RecordedCost, step: ScriptStep) -> TaskId {
         let index = self.script.steps.len();
-        let tasks = &mut self.graph.tasks;
+        let tasks = &mut self.tasks;
         let artifacts = &mut self.artifacts;
         let id = TaskId::at(index);
         if index == tasks.len() {
@@ -113,7 +106,7 @@ impl ScriptBuilder {
     /// Returns the key of the random draws of each call and tool so far. A key follows from the step's name and
     /// position, unless the caller changes it.
     pub fn keys_of_calls_and_tools(&mut self) -> impl Iterator<Item = &mut u64> {
-        let steps = self.graph.tasks.iter_mut().zip(&self.script.steps);
+        let steps = self.tasks.iter_mut().zip(&self.script.steps);
         steps.filter(|(_, step)| !step.is_program).map(|(task, _)| &mut task.key)
     }
 
@@ -125,17 +118,32 @@ impl ScriptBuilder {
 
     /// Returns the graph, which must have a step.
     pub fn finish(self) -> TaskGraph {
-        let ScriptBuilder { mut graph, mut artifacts, script, .. } = self;
-        graph.tasks.truncate(script.steps.len());
+        let ScriptBuilder { mut tasks, mut artifacts, script, .. } = self;
+        tasks.truncate(script.steps.len());
         artifacts.truncate(script.steps.len());
-        graph.artifacts = Arc::new(artifacts);
-        graph.topological = TaskId::all(graph.len()).collect();
-        graph.reference_size = graph.tasks.iter().map(|task| task.size).sum::<f64>() / graph.len() as f64;
-        TaskGraph { script: Some(Box::new(script)), ..graph }
+        TaskGraph {
+            topological: TaskId::all(tasks.len()).collect(),
+            reference_size: tasks.iter().map(|task| task.size).sum::<f64>() / tasks.len() as f64,
+            tasks: Arc::new(tasks),
+            artifacts: Arc::new(artifacts),
+            skills: Vec::new(),
+            script: Some(Box::new(script)),
+        }
     }
 }
 
 impl TaskGraph {
+    /// Saves memory by sharing the tasks and the artifacts of `other`, if they equal this graph's.
+    #[doc(hidden)]
+    pub fn share_memory_with(&mut self, other: &TaskGraph) {
+        if self.tasks == other.tasks {
+            self.tasks = Arc::clone(&other.tasks);
+        }
+        if self.artifacts == other.artifacts {
+            self.artifacts = Arc::clone(&other.artifacts);
+        }
+    }
+
     /// Returns the same workflow with another shared capacity. It must list the same tools.
     #[doc(hidden)]
     pub fn with_slots(&self, slots: ScriptSlots) -> TaskGraph {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use crate::engine::{Samplers, Time};
 use crate::experiment::WorkBounds;
+use crate::experiment::replication::for_each_run;
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, Stats};
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
@@ -234,31 +235,18 @@ impl Trial {
     /// Simulates some replications, and applies `read` to the metrics of each.
     pub(crate) fn measure<T>(
         &self,
-        replications: Range<u64>,
+        mut replications: Range<u64>,
         samplers: &Samplers,
         read: impl Fn(&Metrics) -> T,
     ) -> Vec<T> {
         let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
         let mut stats = Stats::new(spec.team_prices());
         let never_stop = || false;
-        let mut measure =
-            |simulator: &mut Simulator<'_>, replication| read(&simulator.measure(replication, &mut stats, &never_stop));
-
-        let mut simulator = Simulator::compile(spec.clone(), samplers);
-        let mut graph = Arc::clone(spec.graph);
         let mut runs = Vec::new();
-        for replication in replications {
-            if let Some(graphs) = spec.graphs {
-                graphs.redraw(spec.seed, replication, &mut graph);
-                // If the simulator cannot take over the new graph, this run needs a simulator of its own.
-                if !simulator.redraw(&mut graph) {
-                    let drawn = Spec { graph: &graph, ..spec.clone() };
-                    runs.push(measure(&mut Simulator::compile(drawn, samplers), replication));
-                    continue;
-                }
-            }
-            runs.push(measure(&mut simulator, replication));
-        }
+        let mut measure = |simulator: &mut Simulator<'_>, replication: u64| {
+            runs.push(read(&simulator.measure(replication, &mut stats, &never_stop)));
+        };
+        for_each_run(&spec, &mut replications, samplers, &mut |_| {}, &mut measure);
         runs
     }
 

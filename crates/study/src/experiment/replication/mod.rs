@@ -1,8 +1,10 @@
 //! Replications of one scenario: their figures ([`Replications`]), in parallel ([`runner`]), up to a precision
 //! ([`precise`]).
 
+mod each_run;
 pub mod precise;
 mod replications;
 pub mod runner;
 
+pub(crate) use each_run::for_each_run;
 pub use replications::Replications;

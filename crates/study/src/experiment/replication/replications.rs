@@ -4,16 +4,17 @@
 //! draws.
 
 use std::ops::Range;
-use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
+use crate::experiment::replication::each_run::for_each_run;
 use crate::experiment::requests::{Estimate, RequestFigure, RequestSample};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::scaling::Summary;
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::Spec;
+use crate::workload::TaskGraph;
 
 /// The largest number of replications in a piece, which is the unit of work that one thread runs at a time.
 pub(crate) const PIECE: u64 = 512;
@@ -84,8 +85,10 @@ impl Replications {
         let expected_runs = (replications.end.saturating_sub(replications.start)) as usize;
         let mut sample = Replications::empty(&spec, expected_runs, digest);
 
-        let replications = replications.take_while(|_| !stop());
-        let mut run_one = |simulator: &mut Simulator<'_>, sample: &mut Replications, replication| {
+        let mut works = Vec::new();
+        let mut measure_work = |graph: &TaskGraph| works.push(WorkBounds::measure(&spec, graph));
+        let mut replications = replications.take_while(|_| !stop());
+        let mut run_one = |simulator: &mut Simulator<'_>, replication: u64| {
             let metrics = simulator.measure(replication, &mut stats, stop);
             on_run(&metrics);
             sample.add(&metrics);
@@ -93,28 +96,8 @@ impl Replications {
                 sample.incidents.requests.add(replication, &metrics, stats.durations());
             }
         };
-
-        let mut simulator = Simulator::compile(spec.clone(), samplers);
-        if let Some(graphs) = spec.graphs {
-            // Each replication draws its own task graph. The simulator is compiled again only if it cannot take over
-            // the new graph.
-            let mut graph = Arc::clone(spec.graph);
-            for replication in replications {
-                graphs.redraw(spec.seed, replication, &mut graph);
-                sample.works.push(WorkBounds::measure(&spec, &graph));
-                let has_taken_graph = simulator.redraw(&mut graph);
-                if has_taken_graph {
-                    run_one(&mut simulator, &mut sample, replication);
-                } else {
-                    let drawn = Spec { graph: &graph, ..spec.clone() };
-                    run_one(&mut Simulator::compile(drawn, samplers), &mut sample, replication);
-                }
-            }
-        } else {
-            for replication in replications {
-                run_one(&mut simulator, &mut sample, replication);
-            }
-        }
+        for_each_run(&spec, &mut replications, samplers, &mut measure_work, &mut run_one);
+        sample.works = works;
 
         // If a workflow serves a pool of requests, its team size is the number of slots that each request has.
         sample.agents = spec.rules.requests.as_ref().map_or(sample.agents, |pool| pool.slots);

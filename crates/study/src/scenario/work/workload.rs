@@ -203,8 +203,8 @@ fn positive_finite_size(size: f64) -> f64 {
 }
 
 impl Workload {
-    fn of_workflow(workflow: ResolvedWorkflow, seed: u64) -> Workload {
-        let (graph, graphs) = workflow.graphs(seed);
+    fn of_workflow(workflow: ResolvedWorkflow, seed: u64, similar: Option<&TaskGraph>) -> Workload {
+        let (graph, graphs) = workflow.graphs(seed, similar);
         let rules = DrawRules {
             draw: WorkDraw::PerReplication,
             order: TaskOrder::List,
@@ -298,7 +298,7 @@ impl Resolver<'_> {
             if self.has_more_problems_than(earlier_problems) {
                 return None;
             }
-            return Some(Workload { efforts, pace, ..Workload::of_workflow(workflow, seed) });
+            return Some(Workload { efforts, pace, ..Workload::of_workflow(workflow, seed, self.file_graph) });
         }
 
         self.refuse_workflow_keys();

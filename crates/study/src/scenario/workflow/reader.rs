@@ -175,10 +175,15 @@ impl ResolvedWorkflow {
         self.source.recorded_cost(run, call)
     }
 
-    /// Returns the task graph of the first replication, and a source of graphs if the replications differ.
-    pub(in crate::scenario) fn graphs(&self, seed: u64) -> (Arc<TaskGraph>, Option<Arc<dyn GraphSource>>) {
+    /// Returns the task graph of the first replication, and a source of graphs if the replications differ. The graph
+    /// shares as much memory as it can with `similar`.
+    pub(in crate::scenario) fn graphs(
+        &self,
+        seed: u64,
+        similar: Option<&TaskGraph>,
+    ) -> (Arc<TaskGraph>, Option<Arc<dyn GraphSource>>) {
         let varies = self.is_drawn || self.source.run_count() > 1;
-        let graphs = WorkflowGraphs::new(Arc::clone(&self.source), seed);
+        let graphs = WorkflowGraphs::new(Arc::clone(&self.source), seed, similar);
         (graphs.graph(seed, 0), varies.then(|| Arc::new(graphs) as _))
     }
 
@@ -204,7 +209,7 @@ impl ResolvedWorkflow {
             source.key_lender = Some(Arc::clone(first));
         }
         let aligned = ResolvedWorkflow { source: Arc::new(source), ..self.clone() };
-        (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed);
+        (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed, Some(&scenario.graph));
     }
 
     /// Calls `inspect` with the names in the runs, before any change of the scenario is applied.

@@ -323,12 +323,12 @@ impl WorkflowSource {
     }
 
     /// Builds the work of a replication. Without load, the replications take the recorded runs in turn.
-    fn build(&self, seed: u64, replication: u64, mut graph: ScriptBuilder) -> Arc<TaskGraph> {
+    fn build(&self, seed: u64, replication: u64, mut graph: ScriptBuilder) -> TaskGraph {
         self.add_requests(seed, replication, &mut graph);
         if let Some(lender) = &self.key_lender {
             self.borrow_keys(lender, seed, replication, &mut graph);
         }
-        Arc::new(graph.finish())
+        graph.finish()
     }
 
     /// Gives each step of `graph` the key of the matching step in the same replication of `lender`.
@@ -425,13 +425,17 @@ pub(super) struct WorkflowGraphs {
 }
 
 impl WorkflowGraphs {
-    pub(super) fn new(source: Arc<WorkflowSource>, seed: u64) -> WorkflowGraphs {
+    /// Builds the first graph, which shares as much memory as it can with `similar`.
+    pub(super) fn new(source: Arc<WorkflowSource>, seed: u64, similar: Option<&TaskGraph>) -> WorkflowGraphs {
         let models = source.called_models();
         let mut graph = ScriptBuilder::new(Arc::clone(&models), None);
         let origin = source.origin(&graph);
         graph.set_origin(origin.clone());
-        let first = source.build(seed, 0, graph);
-        WorkflowGraphs { source, models, origin, seed, first }
+        let mut first = source.build(seed, 0, graph);
+        if let Some(similar) = similar {
+            first.share_memory_with(similar);
+        }
+        WorkflowGraphs { source, models, origin, seed, first: Arc::new(first) }
     }
 
     fn get(&self, seed: u64, replication: u64, spare: Option<TaskGraph>) -> Arc<TaskGraph> {
@@ -440,7 +444,7 @@ impl WorkflowGraphs {
         }
         let mut graph = ScriptBuilder::new(Arc::clone(&self.models), spare);
         graph.set_origin(self.origin.clone());
-        self.source.build(seed, replication, graph)
+        Arc::new(self.source.build(seed, replication, graph))
     }
 }
 
