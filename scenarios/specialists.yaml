@@ -3,7 +3,7 @@ name: specialists
 question: what does it cost that only some of the team can do some of the work?
 about: >
   Six features, each a chain of a backend, a frontend and a test task. The first agent has all skills, the next three
-  have one skill each, and further agents have all skills again. The distance to the work-span bound, which ignores
+  have one skill each, and further agents have all skills again. The distance to the critical path's bound, which ignores
   skills, shows the cost of specialisation.
 workload:
   tasks:

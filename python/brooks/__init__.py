@@ -246,7 +246,7 @@ def prepare(
 
     `agents` (`range(1, 9)`, `[1, 2, 4]`, `"1..8"`), `architecture` (one or several) and `axes` (values by path) replace
     the axes of the scenario or add to them; `set` and `overrides` set single values, as in `load`. `precision` (`0.02`,
-    `"2%"`) instead of `reps` replicates until the 95 % interval of every mean makespan is within this fraction of it, or
+    `"2%"`) instead of `reps` replicates until the 95 % interval of every mean time is within this fraction of it, or
     `max_reps` is reached. `design` is `grid`, `lhs:K` or `sobol:K`. `independent` uses independent random numbers for
     every point. `adaptive` adds runs where the advice is close, up to `max_reps`; `reps` are then the first runs.
 

@@ -4,7 +4,7 @@
 # Kind:      ordering.
 # Tolerance: work stealing lowers the gap between the last agent and the mean one.
 # Published: the ordering.
-# Reached:   gap 60 s with stealing and 720 s without; makespan 540 s and 1200 s.
+# Reached:   gap 60 s with stealing and 720 s without; time 540 s and 1200 s.
 # Test:      work_stealing_repairs_unbalanced_assignment in tests/it/scenario/published_teams.rs.
 name: work-stealing
 question: does it help to take work from others if the tasks are dealt badly?

@@ -143,7 +143,7 @@ impl LoadTestReport<'_> {
                     Cell::shown(seconds.map(|seconds| 1e3 * seconds), number::significant),
                     Cell::shown(Some(1e3 * fitted), number::significant),
                     Cell::shown(Some(concurrency / fitted), number::significant),
-                    Cell::ratio(Some(curve.server.speedup(concurrency))),
+                    Cell::speedup(Some(curve.server.speedup(concurrency))),
                     Cell::text(basis),
                     Cell::text(setting(curve)),
                 ]);

@@ -67,7 +67,7 @@ function drawTable({ columns, rows }: Table): HTMLElement {
   const cells = (tag: 'th' | 'td', texts: string[]) =>
     texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
   const titles = columns.map(({ title }) => title);
-  const body = rows.map((row) => make('tr', { className: row[0]?.startsWith('>') ? 'advised' : '' }, ...cells('td', row)));
+  const body = rows.map((row) => make('tr', { className: row[0]?.startsWith('*') ? 'advised' : '' }, ...cells('td', row)));
   return make('table', {}, make('thead', {}, make('tr', {}, ...cells('th', titles))), make('tbody', {}, ...body));
 }
 

@@ -46,7 +46,7 @@ macro_rules! with_released_commands {
             Validate(args::ValidateArgs),
             /// Learn a profile from recorded runs, to predict other teams
             Calibrate(args::CalibrateArgs),
-            /// Fit scaling laws (Amdahl, Gustafson, Gunther's USL) to measurements, with intervals
+            /// Fit Amdahl's, Gustafson's and Gunther's law (USL) to measurements, with intervals
             Fit(args::FitArgs),
             /// Compute the serial fraction from two times (Karp-Flatt)
             InferP(args::InferPArgs),

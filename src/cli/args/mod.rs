@@ -91,7 +91,7 @@ pub struct SweepArgs {
     /// Runs per point [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Add runs until every mean makespan is this precise (95% confidence), such as 2%
+    /// Add runs until every mean time is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum runs with --precision or --adaptive
@@ -227,7 +227,7 @@ pub struct CompareArgs {
     /// Runs of each team [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Add runs until every mean makespan is this precise (95% confidence), such as 2%
+    /// Add runs until every mean time is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with = "reps", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum runs with --precision
@@ -297,7 +297,7 @@ pub struct OptimalArgs {
 /// Objective of `optimal`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Goal {
-    /// Least mean makespan
+    /// Least mean time
     Time,
     /// Least mean cost; tokens without prices
     Cost,

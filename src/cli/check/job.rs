@@ -381,7 +381,7 @@ fn reconcile_with_baseline(command: &CheckCommand, settings: &Settings, job: &mu
 fn skip_curve(job: &mut CheckJob) {
     let record = job.record_command(None);
     job.skipped.push(Skipped::new("the curve", "there is no baseline"));
-    job.notes.push(format!("{}: only claims checked; to check the curve too: {record}", job.now.file.name()));
+    job.notes.push(format!("{}: only assertions checked; to check the curve too: {record}", job.now.file.name()));
 }
 
 /// Returns the name of the built-in scenario's former version, if it has been replaced since the baseline was recorded.

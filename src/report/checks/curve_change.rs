@@ -8,6 +8,7 @@ use crate::experiment::causes::StackSize;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
 use crate::report::listed;
+use crate::report::render::number;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
 use crate::report::wording::findings::gain_reason;
@@ -102,7 +103,7 @@ impl CurveChange {
         let relation = if speedup > law { ", above" } else { " of" };
         let team = plural(stack.agents, "agent");
         Some(format!(
-            "with {team} the speedup is now {}{relation} Amdahl's {}{losses_clause}{gains_clause}",
+            "with {team} the speedup is now {}x{relation} Amdahl's {}x{losses_clause}{gains_clause}",
             format_tenths(speedup),
             format_tenths(law)
         ))
@@ -168,7 +169,8 @@ fn clause(verb: &str, parts: &[Contribution]) -> Option<String> {
 fn main_limit(stack: &StackSize) -> Option<String> {
     let StackSize { agents, law, speedup, .. } = *stack;
     if speedup >= NEAR_THE_LAW * law {
-        return Some(format!("at {agents}, the speedup is now {speedup:.1}, and Amdahl's law allows {law:.1}"));
+        let [speedup, law] = [speedup, law].map(|value| number::speedup(value, 1));
+        return Some(format!("at {agents}, the speedup is now {speedup}, and Amdahl's law allows {law}"));
     }
     let (cause, _) = stack.lost.first().filter(|(cause, _)| !cause.is_other())?;
     Some(format!("at {agents}, the largest loss is now {}", causes::name(cause)))

@@ -74,7 +74,7 @@ impl CheckedScenario {
         }
     }
 
-    /// Returns the name of a point, which consists of its settings and its team size: `preassigned, 4 agents`.
+    /// Returns the label of a point in files, which has its settings and its team size: `preassigned, 4 agents`.
     pub fn place(&self, point: &PointOutcome) -> String {
         point_name(&self.axes, &point.axes, point.agents)
     }
@@ -94,13 +94,13 @@ impl CheckedScenario {
         parts.join("; ")
     }
 
-    /// Formats `largest change: time +42.4 % at self_claim, 32 agents`.
+    /// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
     fn largest_change(&self, point: &PointOutcome) -> Option<String> {
         let metric = point.most_moved()?;
         let name = if metric.held.metric == "makespan_s" { "time" } else { metric.held.metric };
         let (size, _) = size_and_interval(metric)?;
         let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_CURVE_NAME;
-        let location = if is_long { plural(point.agents, "agent") } else { self.place(point) };
+        let location = if is_long { plural(point.agents, "agent") } else { size_first(&self.place(point)) };
         // The utilisation has no tolerance if exactly one version is overloaded.
         if name == UTILISATION && metric.held.tolerance == 0.0 {
             let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
@@ -116,6 +116,18 @@ impl CheckedScenario {
         let fails_only_if_strict = strict && overall == Overall::Fail && self.overall(false) == Overall::Pass;
         let strictly = if fails_only_if_strict { " (--strict: only identical passes)" } else { "" };
         format!("{}: {}: {}{strictly}", overall.name(), self.scenario, self.summary())
+    }
+}
+
+/// Reorders the label that files give a point, so that it reads like any other team on a screen:
+/// `preassigned, 4 agents` becomes `4 agents, preassigned`. The label of a curve has no size, and stays as it is.
+pub(super) fn size_first(label: &str) -> String {
+    let Some((settings, size)) = label.rsplit_once(", ") else { return label.to_owned() };
+    let agents = size.split(' ').next().and_then(|count| count.parse::<u32>().ok());
+    if agents.is_some_and(|agents| plural(agents, "agent") == size) {
+        format!("{size}, {settings}")
+    } else {
+        label.to_owned()
     }
 }
 
@@ -197,16 +209,16 @@ fn share_of_points(count: usize, all: usize) -> String {
 
 pub(super) fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
     if let Some((violated, names)) = claims_with_status(claims, ClaimStatus::Violated) {
-        return format!("{} violated: {names}", plural(violated, "claim"));
+        return format!("{} violated: {names}", plural(violated, "assertion"));
     }
     if let Some((inconclusive, names)) = claims_with_status(claims, ClaimStatus::Inconclusive) {
-        return format!("{} inconclusive: {names}", plural(inconclusive, "claim"));
+        return format!("{} inconclusive: {names}", plural(inconclusive, "assertion"));
     }
 
     match claims.len() {
-        1 => "its claim holds".to_owned(),
-        2 => "both claims hold".to_owned(),
-        all => format!("all {all} claims hold"),
+        1 => "its assertion holds".to_owned(),
+        2 => "both assertions hold".to_owned(),
+        all => format!("all {all} assertions hold"),
     }
 }
 
@@ -253,7 +265,7 @@ fn format_in_units(figure: BoundedFigure, value: f64) -> String {
     }
 }
 
-/// Returns the measured value of a claim: `2.31 [2.24, 2.38] at preassigned, 8 agents`.
+/// Returns the measured value of a claim: `2.31x [2.24, 2.38] at 8 agents, preassigned`.
 pub fn claim_found(outcome: &AssertOutcome) -> String {
     let mut value_and_place = Vec::new();
     if let Some(interval) = claim_interval(outcome) {
@@ -261,7 +273,7 @@ pub fn claim_found(outcome: &AssertOutcome) -> String {
     }
     // The witness is the point or the curve that decides the claim.
     if !outcome.witness.is_empty() {
-        value_and_place.push(format!("at {}", outcome.witness));
+        value_and_place.push(format!("at {}", size_first(&outcome.witness)));
     }
 
     let mut parts = Vec::new();
@@ -286,7 +298,7 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
     };
 
     Some(match figure {
-        BoundedFigure::Speedup => number::interval(found.estimate, found.half_width),
+        BoundedFigure::Speedup => number::interval_speedup(found.estimate, found.half_width),
         BoundedFigure::Makespan => number::interval_seconds(found.estimate, found.half_width),
         // The cost of a request is often exact. Two digits could hide on which side of its bound it lies.
         BoundedFigure::Cost if outcome.load_key().is_some() && found.half_width <= 0.0 => {
@@ -356,7 +368,7 @@ pub fn reason(entry: &CheckedScenario, point: &PointOutcome) -> String {
     let tolerance = tolerance(metric.held.tolerance);
     format!(
         "{}: {} {recorded} -> {now}, {found}, tolerance {tolerance}, {} runs",
-        entry.place(point),
+        size_first(&entry.place(point)),
         metric.held.metric,
         number::count(point.runs as u64),
     )

@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{claim_found, claim_name, difference, shown, tolerance};
+use crate::report::checks::scenario::{claim_found, claim_name, difference, shown, size_first, tolerance};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
@@ -89,9 +89,10 @@ fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec
         _ => Tint::Plain,
     };
 
+    let label = entry.place(point);
     vec![
         Cell::text(entry.scenario.as_str()),
-        Cell::text(entry.place(point)),
+        Cell { shown: size_first(&label), ..Cell::text(label.as_str()) },
         Cell::text(metric.held.metric),
         recorded,
         now,
@@ -129,7 +130,7 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
 /// Builds the table of the claims that the scenarios assert, with what the check found for each.
 pub(super) fn claims(entries: &[CheckResult]) -> Table {
     let names = ["scenario", "claim", "found", "runs", "verdict"];
-    let titles = ["scenario", "claim", "found [95 %]", "runs", "verdict"];
+    let titles = ["scenario", "assertion", "found [95 %]", "runs", "verdict"];
     let mut table = Table::new(names.iter().zip(titles).map(|(name, title)| Column::text(name, title)).collect());
 
     for entry in entries {

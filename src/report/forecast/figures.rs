@@ -53,7 +53,7 @@ fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
 }
 
 /// Returns the median and p90 of time and cost for the teams worth comparing. If `all` is true, the table has every
-/// team, and also the means. A `>` marks the advised team.
+/// team, and also the means. A `*` marks the advised team.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
     let teams = if all { forecast.teams().iter().collect() } else { notable_teams(forecast) };
     let with_means = all;
@@ -85,7 +85,7 @@ fn time_and_cost_table(forecast: &Forecast, teams: Vec<&TeamForecast>, with_mean
 
     for team in teams {
         table.push(vec![
-            Cell::text(if team == forecast.advice() { ">" } else { "" }),
+            Cell::text(if team == forecast.advice() { "*" } else { "" }),
             Cell::text(label(team) + if team.is_overloaded { " (overloaded)" } else { "" }),
             Cell::shown(Some(team.judged().p50), rough_time),
             Cell::shown(Some(team.judged().mean), rough_time),

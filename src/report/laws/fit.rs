@@ -258,7 +258,7 @@ impl FitReport {
             "superlinear at {} = {size_list}: the speedup exceeds the increase in size ({} for {} times the size), which no law \
              explains; suspect a cache or a slow baseline",
             self.x,
-            number::significant(most_efficient.x / smallest.x),
+            number::precise_speedup(most_efficient.x / smallest.x),
             plain(most_efficient.n / smallest.n)
         ))
     }
@@ -302,9 +302,7 @@ impl FitReport {
         );
         let Some(peak) = fit.peak() else {
             let limit = limit_in_words(study, fit);
-            return format!(
-                "follows the USL (Gunther's law) without a peak: the speedup is at most {limit}; {parameters}"
-            );
+            return format!("follows Gunther's law (USL) without a peak: the speedup is at most {limit}; {parameters}");
         };
 
         let peak_speedup = speedup_in_words(study, fit, peak.throughput / fit.lambda());
@@ -314,7 +312,7 @@ impl FitReport {
             } else {
                 "no peak at all".to_owned()
             };
-            format!(" (95 %: {} to {high})", number::significant(interval.low))
+            format!(" (95 % interval: {} to {high})", number::significant(interval.low))
         });
         let size = self.size_in_words(peak.agents);
         let caveat = match PeakEvidence::at(study, peak.n) {
@@ -323,7 +321,7 @@ impl FitReport {
             PeakEvidence::Unconfirmed => " on the fitted curve only, as the data show no significant decline",
         };
         format!(
-            "follows the USL (Gunther's law): fastest at {size}{interval}{caveat}, with a speedup of {peak_speedup}; {parameters}"
+            "follows Gunther's law (USL): fastest at {size}{interval}{caveat}, with a speedup of {peak_speedup}; {parameters}"
         )
     }
 
@@ -428,11 +426,11 @@ impl FitReport {
                 "the largest size is {loss} below {size}, which may be noise; repeat the measurements to tell"
             ));
             if let Some(size) = usl_peak {
-                lines.push(format!("the USL (Gunther's law) fits more closely, and would peak at {size}"));
+                lines.push(format!("Gunther's law (USL) fits more closely, and would peak at {size}"));
             }
         } else if let Some(size) = usl_peak {
             let text = format!(
-                "the USL (Gunther's law) would peak at {size}, but the data show no decline; \
+                "Gunther's law (USL) would peak at {size}, but the data show no decline; \
                  measure larger sizes to tell"
             );
             lines.push(text);
@@ -469,7 +467,7 @@ impl FitReport {
                 number_cell(group.mean),
                 Cell::optional(fitted_value, number_cell),
                 Cell::optional(residual, |residual| Cell::number(residual, signed_percent(residual))),
-                number_cell(speedup),
+                Cell::speedup(Some(speedup)),
                 Cell::number(speedup / point.n, number::percent(speedup / point.n)),
                 Cell::optional(serial_fraction, number_cell),
                 if superlinear.contains(&point.n) {
@@ -543,7 +541,7 @@ fn speedup_limit(fit: &Fit) -> Option<f64> {
 fn limit_in_words(study: &Study, fit: &Fit) -> String {
     let Some(limit) = speedup_limit(fit) else { return number::NONE.to_owned() };
     match corrected_limit(study, fit) {
-        Some(corrected) => number::significant(corrected),
+        Some(corrected) => number::precise_speedup(corrected),
         None => speedup_in_words(study, fit, limit),
     }
 }
@@ -551,12 +549,15 @@ fn limit_in_words(study: &Study, fit: &Fit) -> String {
 /// Formats a speedup of a law. The law's speedups are relative to its fitted value at size 1, and the table's speedups
 /// to the measured value. If the two differ, the text gives both.
 fn speedup_in_words(study: &Study, fit: &Fit, speedup: f64) -> String {
-    let over_fitted = number::significant(speedup);
+    let over_fitted = number::precise_speedup(speedup);
     let measured = speedup * fit.throughput(1.0) / study.one;
     if (measured / speedup - 1.0).abs() < BASELINE_GAP {
         return over_fitted;
     }
-    format!("{over_fitted} over the fitted value at 1 ({} over the value in the data)", number::significant(measured))
+    format!(
+        "{over_fitted} over the fitted value at 1 ({} over the value in the data)",
+        number::precise_speedup(measured)
+    )
 }
 
 /// Returns a replacement for the limit of `fit`, if a measurement already exceeds that limit. The replacement is the

@@ -133,7 +133,7 @@ impl CurveView<'_> {
         match self.law() {
             Some("amdahl") => "Amdahl",
             Some("gustafson") => "Gustafson",
-            Some("usl") => "USL (Gunther)",
+            Some("usl") => "Gunther",
             Some("power") => "power law",
             Some(law) => law,
             None => self.shape(),

@@ -106,7 +106,7 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], value_title: &str) 
             Cell::number(n, plain(n)),
             number_cell(value),
             Cell::text(ci95.map_or(number::NONE.to_owned(), shown_interval)),
-            number_cell(speedup),
+            Cell::speedup(Some(speedup)),
             share_cell(shares.work),
             share_cell(shares.contention),
             share_cell(shares.coherency),

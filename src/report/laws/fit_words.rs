@@ -256,7 +256,7 @@ impl<'a> LawTests<'a> {
     /// Returns the text that follows the level of confidence:
     ///
     /// ```text
-    /// : the USL fits no better, F(1, 5) = 0.31, p = 0.60; AICc agrees, by 4.2
+    /// : Gunther's law fits no better, F(1, 5) = 0.31, p = 0.60; AICc agrees, by 4.2
     /// ```
     fn describe(&self) -> String {
         let mut text = String::new();
@@ -313,8 +313,8 @@ fn test_outcome(law: &str, test: FTest) -> &'static str {
         "saturation" => "the data level off, but Amdahl's law fits nearly as well",
         "linear" if is_significant => "Amdahl's law fits somewhat better",
         "linear" => "Amdahl's law fits no better",
-        _ if is_significant => "the USL fits better",
-        _ => "the USL fits no better",
+        _ if is_significant => "Gunther's law fits better",
+        _ => "Gunther's law fits no better",
     }
 }
 
@@ -335,7 +335,7 @@ pub(in crate::report) fn methods(study: &Study) -> String {
         text.push_str("; the data have no n = 1, so speedups are relative to the fitted value at 1");
     }
 
-    text.push_str("; intervals are 95 %");
+    text.push_str("; 95 % confidence intervals");
     let mut intervals = study.laws.iter().flat_map(|law| law.intervals.iter().flatten());
     if intervals.any(|interval| interval.method == IntervalMethod::Profile) {
         text.push_str(", by profile likelihood where a bound is near");

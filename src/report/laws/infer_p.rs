@@ -79,7 +79,10 @@ impl TwoTimes {
             return "the speedup is linear so far, so these two times set no limit".to_owned();
         }
         let shortest_time = number::seconds(self.one * e);
-        format!("by Amdahl's law no team is faster than {shortest_time}, a speedup of {}", number::significant(1.0 / e))
+        format!(
+            "by Amdahl's law no team is faster than {shortest_time}, a speedup of {}",
+            number::precise_speedup(1.0 / e)
+        )
     }
 
     /// Returns the range of p for errors of 5 % in both times, clamped to 0 to 1.
@@ -115,7 +118,7 @@ impl TwoTimes {
             table.push(vec![
                 Cell::count(n as u64),
                 Cell::number(time, number::seconds(time)),
-                Cell::number(speedup, format!("{speedup:.2}")),
+                Cell::speedup(Some(speedup)),
                 Cell::number(speedup / n, number::percent(speedup / n)),
                 Cell::text(if is_measured { "measured" } else { "" }),
             ]);

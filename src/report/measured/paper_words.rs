@@ -218,11 +218,11 @@ pub(crate) fn table(paper: &PaperReproduction) -> Table {
     table
 }
 
-/// Formats a finding as `recorded / simulated`, with a `*` if the simulation misses it.
+/// Formats a finding as `recorded / simulated`, with a `†` if the simulation misses it.
 fn cell(score: &FindingScore) -> Cell {
     let [recorded, simulated] =
         [score.value.recorded, score.value.simulated].map(|value| format_figure(score.figure, value));
-    Cell::text(format!("{recorded:>4} / {simulated}{}", if score.is_missed() { " *" } else { "" }))
+    Cell::text(format!("{recorded:>4} / {simulated}{}", if score.is_missed() { " †" } else { "" }))
 }
 
 /// Names the findings that the simulation misses.
@@ -238,7 +238,7 @@ pub(crate) fn misses(paper: &PaperReproduction) -> String {
     if by_model.is_empty() {
         return "No finding is missed: all have the recorded trend, and are within a factor of 1.5.".to_owned();
     }
-    format!("* Missed, by more than a factor of 1.5 or as stated: {}.", by_model.join("; "))
+    format!("† Missed, by more than a factor of 1.5 or as stated: {}.", by_model.join("; "))
 }
 
 /// Names a missed finding, with the reason unless the figure is simply too far off.

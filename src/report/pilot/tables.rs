@@ -89,7 +89,7 @@ pub(super) fn curve(sweep: &PilotSweep<'_>, advice: &VoteAdvice, max_rows: usize
         let starts_with_best_model = row.team.iter().all(|&model| model >= row.team[0]);
         let is_reference = row.votes == 1 && starts_with_best_model;
         let difference = if is_reference { Cell::none() } else { gain_cell(row.own_gain) };
-        let marker = if is_advised(row) { "> " } else { "" };
+        let marker = if is_advised(row) { "* " } else { "" };
         ComparisonRow { labels: vec![Cell::text(format!("{marker}{}", row.votes))], prediction: row, difference }
     });
 

@@ -145,7 +145,7 @@ impl Report for PlanReport<'_> {
         } else {
             ("If coordination is free", "a team")
         };
-        document.line(format!("{condition}, {who} reaches at least \"greedy\" and at most \"work-span\"."));
+        document.line(format!("{condition}, {who} reaches at least \"greedy\" and at most \"critical path\"."));
 
         if !self.conflict_lines.is_empty() {
             self.add_conflicts(&mut document, detail);
@@ -360,17 +360,17 @@ fn closing_lines(scenario: &Scenario, work: &WorkSummary) -> String {
 fn graph_verdict(scenario: &Scenario, work: &WorkSummary, replication: &str) -> String {
     let is_workflow = scenario_terms(scenario).is_workflow;
     let advice = width_advice(scenario, work);
-    let max_speedup = number::significant(work.bounds.work / work.bounds.span);
+    let max_speedup = number::precise_speedup(work.bounds.work / work.bounds.span);
     let path = describe_critical_path(scenario, work);
 
-    // The limit is left out for a chain of tasks, if it would be printed as a speedup of 1.00.
-    let is_chain = matches!(work.measure.width, Count::Exact(1)) && max_speedup == "1.00";
+    // The limit is left out for a chain of tasks, if it would be printed as a speedup of 1.00x.
+    let is_chain = matches!(work.measure.width, Count::Exact(1)) && max_speedup == number::precise_speedup(1.0);
     let noun = if is_workflow { "concurrency" } else { "team" };
     let baseline = baseline_name(scenario);
     let limit = if is_chain {
         String::new()
     } else {
-        format!(", and no {noun} is more than {max_speedup} times as fast as {baseline}")
+        format!(", and no {noun} is more than {max_speedup} as fast as {baseline}")
     };
     format!("{advice}{limit}.\nBottleneck: the critical path, {path}{replication}\n\n")
 }
@@ -436,7 +436,7 @@ fn task_count(tasks: f64) -> String {
 fn bounds_table(teams: &[(u32, Laws)]) -> Table {
     let mut table = Table::new(vec![
         Column::number("agents", "agents"),
-        Column::number("work_span_bound", "work-span"),
+        Column::number("work_span_bound", "critical path"),
         Column::number("greedy", "greedy"),
         Column::number("amdahl", "Amdahl"),
         Column::number("gustafson", "Gustafson"),
@@ -444,7 +444,7 @@ fn bounds_table(teams: &[(u32, Laws)]) -> Table {
     for &(agents, laws) in teams {
         let mut row = vec![Cell::count(u64::from(agents))];
         for value in [laws.work_span, laws.greedy, laws.amdahl, laws.gustafson] {
-            row.push(Cell::number(value, format!("{value:.2}")));
+            row.push(Cell::speedup(Some(value)));
         }
         table.push(row);
     }

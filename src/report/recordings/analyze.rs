@@ -83,7 +83,7 @@ impl AnalyzeReport {
             return counts;
         }
         format!(
-            "{counts}, {} failed or cut off. The \"all\" columns include those, which understates the length.",
+            "{counts}, {} failed or cut off. The \"all\" columns include those, which understates the time.",
             number::count(unfinished as u64)
         )
     }
@@ -100,7 +100,7 @@ impl AnalyzeReport {
             Some((self.group_name(group, terms), figures.wall_clock_s.mean))
         });
         let bars: Vec<(String, f64)> = mean_lengths.take(MAX_BARS).collect();
-        let title = "Mean length of completed runs";
+        let title = "Mean time of completed runs";
         let heading = if self.groups.len() > MAX_BARS {
             format!("{title}: the first {MAX_BARS} groups")
         } else {
@@ -139,7 +139,9 @@ impl AnalyzeReport {
 
         let speedups = self.groups.iter().filter_map(|group| completed_speedup(group).map(|speedup| (group, speedup)));
         match speedups.max_by(|(_, a), (_, b)| a.total_cmp(b)) {
-            Some((group, speedup)) => format!("largest speedup: {speedup:.2} ({})", self.group_name(group, terms)),
+            Some((group, speedup)) => {
+                format!("largest speedup: {} ({})", number::precise_speedup(speedup), self.group_name(group, terms))
+            }
             None if terms.is_workflow => {
                 "no speedups: no groups that differ in concurrency; brooks sweep predicts them".to_owned()
             }
@@ -176,7 +178,7 @@ impl AnalyzeReport {
         columns.extend([
             Column::number("runs", "runs"),
             Column::number("completed", "completed"),
-            Column::number("wall_clock_s.mean", "length [95 %]"),
+            Column::number("wall_clock_s.mean", "time [95 %]"),
             Column::number("all.wall_clock_s.mean", "all"),
             Column::number("speedup", "speedup"),
             Column::number("all.speedup", "all"),
@@ -247,7 +249,7 @@ impl AnalyzeReport {
         }
         if self.for_person_s > 0.0 {
             let waits = number::seconds(self.for_person_s);
-            document.gap().line(format!("lengths exclude {waits} of waiting for a person"));
+            document.gap().line(format!("times exclude {waits} of waiting for a person"));
         }
 
         self.add_tests(&mut document, detail, terms);
@@ -296,8 +298,8 @@ fn group_row(group: &RunGroup) -> Vec<Cell> {
         Cell::count(group.completed as u64),
         Cell::optional(completed, mean_length_with_interval),
         Cell::optional(group.of_all.as_ref(), mean_length),
-        Cell::ratio(completed_speedup(group)),
-        Cell::ratio(speedup_of_all_runs(group)),
+        Cell::speedup(completed_speedup(group)),
+        Cell::speedup(speedup_of_all_runs(group)),
         Cell::shown(tokens.map(|summary| summary.mean), number::tokens),
         Cell::ratio(completed.and_then(|figures| figures.token_multiplier)),
     ]);
@@ -378,18 +380,18 @@ fn label(name: &str, terms: Terms) -> &str {
 fn describe_baseline(baseline: &CorpusBaseline, terms: Terms) -> String {
     match baseline {
         CorpusBaseline::Own | CorpusBaseline::Solo if terms.is_workflow => {
-            "mean length at a concurrency of 1, divided by the row's".to_owned()
+            "mean time at a concurrency of 1, divided by the row's".to_owned()
         }
         CorpusBaseline::Own => {
-            "one agent's mean length under the same conditions, divided by the row's (--baseline self)".to_owned()
+            "one agent's mean time under the same conditions, divided by the row's (--baseline self)".to_owned()
         }
         CorpusBaseline::Solo => {
-            "mean length of the fastest kind of single agent, divided by the row's (--baseline solo)".to_owned()
+            "mean time of the fastest kind of single agent, divided by the row's (--baseline solo)".to_owned()
         }
         CorpusBaseline::Labels(labels) => {
             let labels: Vec<String> =
                 labels.iter().map(|(name, value)| format!("{} {value}", label(name, terms))).collect();
-            format!("mean length with {}, divided by the row's", labels.join(", "))
+            format!("mean time with {}, divided by the row's", labels.join(", "))
         }
     }
 }

@@ -171,7 +171,7 @@ pub fn cells(figures: &PaperFigures) -> Table {
     for (architecture, model, p) in conditions {
         let mut row = vec![Cell::text(architecture), Cell::text(model), Cell::text(p)];
         let cells: Vec<_> = sizes.iter().map(|&n| find_cell(figures, (architecture, model, p), n)).collect();
-        row.extend(cells.iter().map(|cell| Cell::ratio(cell.map(|cell| cell.speedup))));
+        row.extend(cells.iter().map(|cell| Cell::speedup(cell.map(|cell| cell.speedup))));
         row.extend(cells.iter().map(|cell| Cell::ratio(cell.map(|cell| cell.token_multiplier))));
         table.push(row);
     }

@@ -112,10 +112,10 @@ impl ValidateReport<'_> {
     /// Describes the errors of one architecture, given its row for the makespan.
     fn verdict_of(&self, makespan: &ValidationRow) -> String {
         let Some(value) = makespan.model.value else {
-            return "no makespan could be predicted".to_owned();
+            return "no time could be predicted".to_owned();
         };
 
-        let mut text = format!("the median error is {} in makespan", with_floor(value, makespan));
+        let mut text = format!("the median error is {} in time", with_floor(value, makespan));
         if let Some(speedup) = self.validation.row("speedup", &makespan.architecture)
             && let Some(value) = speedup.model.value
         {
@@ -173,7 +173,7 @@ impl ValidateReport<'_> {
         let mut notes = vec![
             "errors compare the means of completed runs; a log bias above 0 means that predictions are too high".to_owned(),
             "the noise floor is the error that a perfect model would show against so few recorded runs".to_owned(),
-            "the simple predictors start from one agent's recorded makespan; \"fitted\" and Gunther's law are fitted to other teams"
+            "the simple predictors start from one agent's recorded time; \"fitted\" and Gunther's law are fitted to other teams"
                 .to_owned(),
             "\"last value\" repeats the result of the next smaller recorded team".to_owned(),
         ];
@@ -397,9 +397,9 @@ fn best_predictors(row: &ValidationRow) -> Option<String> {
         && name != best_name
     {
         let without_teams = law_and_error(name, error);
-        return Some(format!("best simple predictor of makespan: {without_teams}; with data on teams: {best}"));
+        return Some(format!("best simple predictor of time: {without_teams}; with data on teams: {best}"));
     }
-    Some(format!("best simple predictor of makespan: {best}"))
+    Some(format!("best simple predictor of time: {best}"))
 }
 
 /// Returns the name and the error of the most accurate law among the `candidates`.

@@ -35,7 +35,7 @@ pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
     if let Some(picture) = scatter(report.validation) {
         let _ = writeln!(
             page,
-            "<h2>Makespan of every cell</h2>\n<p>On the dashed line, simulated and recorded means are the same; a bar spans \
+            "<h2>Time of every cell</h2>\n<p>On the dashed line, simulated and recorded means are the same; a bar spans \
              the 80 % interval of a single simulated run.</p>\n{picture}"
         );
     }
@@ -86,7 +86,7 @@ pub fn cells(validation: &Validation) -> Table {
         row.extend(
             [recorded.mean(MAKESPAN), simulated.mean(MAKESPAN)].map(|mean| table::Cell::shown(mean, number::seconds)),
         );
-        row.extend([recorded.speedup, simulated.speedup].map(table::Cell::ratio));
+        row.extend([recorded.speedup, simulated.speedup].map(table::Cell::speedup));
         row.extend(
             [recorded.mean(TOKENS), simulated.mean(TOKENS)].map(|mean| table::Cell::shown(mean, number::tokens)),
         );
@@ -121,7 +121,7 @@ fn scatter(validation: &Validation) -> Option<String> {
 
     let series = series.into_iter().enumerate();
     let chart = Chart {
-        title: "Simulated against recorded makespan".to_owned(),
+        title: "Simulated against recorded time".to_owned(),
         description: "A mark a cell. On the dashed line both are the same.".to_owned(),
         x: ChartAxis::time("recorded").within(range),
         y: ChartAxis::time("simulated").within(range),

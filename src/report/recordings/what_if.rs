@@ -237,12 +237,12 @@ impl WhatIfReport<'_> {
     }
 
     /// Appends the speedup of a team, if it is known. For example:
-    /// ", speedup 1.80 [1.20, 2.40] (upper bound 3.00); 97 % chance of beating one agent".
+    /// ", speedup 1.80x [1.20, 2.40] (upper bound 3.00x); 97 % chance of beating one agent".
     fn append_speedup(&self, text: &mut String, row: &PointResult) {
         let index = self.index_of(row);
         let (Some(speedup), Some(range)) = (row.speedup, self.answer.speedups[index]) else { return };
-        let bound = row.laws.work_span;
-        let _ = write!(text, ", speedup {} (upper bound {bound:.2})", ratio_with_interval(speedup.estimate, range));
+        let bound = number::precise_speedup(row.laws.work_span);
+        let _ = write!(text, ", speedup {} (upper bound {bound})", speedup_with_interval(speedup.estimate, range));
 
         if let Some(share) = self.answer.faster[index] {
             // If the dependencies between tasks are only inferred, a team larger than the recorded team may run tasks
@@ -279,7 +279,7 @@ impl WhatIfReport<'_> {
         {
             // A speedup without a prediction interval is shown alone, and not with the noise of the simulation.
             let range = self.answer.speedups[self.index_of(row)].unwrap_or((speedup.estimate, speedup.estimate));
-            *cell = Cell::number(speedup.estimate, ratio_with_interval(speedup.estimate, range));
+            *cell = Cell::number(speedup.estimate, speedup_with_interval(speedup.estimate, range));
         }
     }
 
@@ -428,10 +428,9 @@ fn time_with_interval(mean: f64, (low, high): PredictionInterval) -> String {
     format!("{} [{}, {}]", number::seconds(mean), number::seconds(low), number::seconds(high))
 }
 
-/// Formats a ratio with its interval. The interval is left out if both ends round to the ratio itself.
-fn ratio_with_interval(mean: f64, (low, high): PredictionInterval) -> String {
-    let mean = format!("{mean:.2}");
-    let low = format!("{low:.2}");
-    let high = format!("{high:.2}");
-    if low == high && low == mean { mean } else { format!("{mean} [{low}, {high}]") }
+/// Formats a speedup with its interval. The interval is left out if both ends round to the speedup itself.
+fn speedup_with_interval(mean: f64, (low, high): PredictionInterval) -> String {
+    let shown = number::precise_speedup(mean);
+    let is_exact = [low, high].into_iter().all(|end| number::precise_speedup(end) == shown);
+    if is_exact { shown } else { format!("{shown} [{low:.2}, {high:.2}]") }
 }

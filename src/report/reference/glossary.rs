@@ -276,7 +276,11 @@ static WORDS: &[Word] = &[
         "Latency varies between runs, agents, rounds and calls. Variance shared by the members of a round makes no stragglers; independent draws per call predict up to four times too many.",
         &["straggler", "latency"],
     ),
-    word("claim", "Request for the ownership of a task.", &["lost claim", "blocked claim"]),
+    word(
+        "claim",
+        "An agent's request to own a task. A statement in a scenario's `assert` is an assertion, although the JSON of `brooks check` calls it a claim.",
+        &["lost claim", "blocked claim", "assertion"],
+    ),
     word(
         "lost claim",
         "Claim on a task that another agent already owned. Its work is duplicated.",
@@ -394,7 +398,7 @@ static WORDS: &[Word] = &[
     ),
     word(
         "time budget",
-        "n x makespan = work + service + coordination + waiting + lost + rework. It always balances, and shows the limiting factor of a team.",
+        "n x time = work + service + coordination + waiting + lost + rework. It always balances, and shows the limiting factor of a team.",
         &["waiting", "service", "coordination", "lost"],
     ),
     word(
@@ -476,7 +480,7 @@ static WORDS: &[Word] = &[
     ),
     word(
         "censored",
-        "Run stopped at a limit. Its makespan is the time observed, a lower bound on the time of the work. Means exclude it, with a note.",
+        "Run stopped at a limit. Its time is only a lower bound on the time that the work needs. Means exclude it, with a note.",
         &["ending"],
     ),
 ];

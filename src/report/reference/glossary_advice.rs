@@ -22,12 +22,12 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
         &["settled"],
     ),
     ("settled", "Said of advice that more runs would be unlikely to change.", &["tie", "advice"]),
-    ("peak", "The team size beyond which a team is measurably slower.", &["plateau", "usl"]),
+    ("peak", "The team size beyond which a team is measurably slower.", &["plateau", "gunther"]),
     ("plateau", "Team sizes over which the speedup neither rises nor falls.", &["saturation", "peak"]),
     (
         "critical path",
-        "The chain of tasks or steps that decides when a run ends. Making anything else faster saves no time.",
-        &["span", "bottleneck"],
+        "The chain of tasks or steps that decides when a run ends. Making anything else faster saves no time. As a column, it is the highest speedup that this chain and the team size allow.",
+        &["parallelism", "bottleneck"],
     ),
     (
         "cause",
@@ -39,12 +39,12 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     (
         "contention",
         "In Gunther's law, the serial share of the work (sigma). On a model server, how much each call slows every other.",
-        &["usl", "model server"],
+        &["gunther", "model server"],
     ),
     (
         "coherency",
         "In Gunther's law, the cost of keeping each pair of agents in sync (kappa). It causes a peak.",
-        &["usl", "peak"],
+        &["gunther", "peak"],
     ),
     ("forecast", "The team, time and cost that `brooks forecast` predicts for a plan.", &["prediction"]),
     ("prediction", "A simulated figure for a team or a change that was not recorded.", &["recording"]),
@@ -92,7 +92,7 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ),
     (
         "pilot",
-        "A table of several graded answers to each of some tasks, from which votes are predicted.",
+        "A table of several graded answers to each of some tasks, from which votes are predicted. `brooks sweep` takes it in place of a scenario.",
         &["plurality"],
     ),
     ("plurality", "A vote in which the most frequent answer wins.", &["pilot", "best of n"]),

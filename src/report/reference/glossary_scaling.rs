@@ -6,42 +6,52 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     (
         "work",
         "T1: the sum of all task sizes. In the time budget: agent time of completed tasks.",
-        &["span", "time budget"],
+        &["critical path", "time budget"],
     ),
     (
         "span",
-        "Tinf: the heaviest path through the task graph, a lower bound on every makespan.",
-        &["work", "parallelism"],
+        "Tinf: the time along the critical path, as textbooks and files name it. In a recording, a span is one timed operation.",
+        &["critical path", "work"],
     ),
-    ("parallelism", "Work divided by span: the maximum speedup of any team.", &["work", "span", "width"]),
+    (
+        "parallelism",
+        "Work divided by the critical path: the maximum speedup of any team.",
+        &["work", "critical path", "width"],
+    ),
     (
         "width",
         "Size of the largest set of mutually independent tasks: the maximum number of agents busy at a time.",
         &["parallelism"],
     ),
-    ("makespan", "Tn: time from the start to the last commit, with n agents.", &["speedup"]),
+    ("time", "How long a run takes, from its start to its last commit. Files call it `makespan_s`.", &["speedup"]),
+    ("makespan", "Name in files and scenario keys of the time of a run.", &["time"]),
     (
         "speedup stack",
         "The gap between a law and a team's speedup, divided among its causes so that the parts add up: 4.0 by \
          Amdahl's law, less 1.1 for conflicts and 0.6 for the rate limit, leaves 2.3. brooks sweep measures it by \
          switching the causes off in every combination; -v prints it for each team size.",
-        &["speedup", "span"],
+        &["speedup", "critical path"],
     ),
     (
         "speedup",
-        "Makespan of the baseline divided by the makespan. The baseline is always printed with it.",
+        "One agent's time divided by the team's time, written as 2.4x. A scenario can name another baseline, which the output then states.",
         &["baseline", "efficiency"],
     ),
     ("efficiency", "Speedup divided by team size.", &["speedup"]),
     (
         "baseline",
-        "Reference of a speedup: self (the same architecture with one agent), solo (one agent alone), or a named point. For `brooks check`: a recorded curve.",
+        "A stored baseline is the file of results that `brooks check` compares with. The baseline of a speedup is the team that it is relative to: one agent alone (solo), one agent under the same architecture (self), or a named point.",
         &["speedup"],
     ),
     (
         "check",
-        "Comparison of a curve with a committed file (`brooks baseline record`): identical, equivalent, better, worse, or inconclusive. It also tests the claims of the scenario (`assert`).",
+        "Comparison of a curve with a committed file (`brooks baseline record`): identical, equivalent, better, worse, or inconclusive. It also tests the assertions of the scenario.",
         &["equivalent", "digest", "common random numbers"],
+    ),
+    (
+        "assertion",
+        "A statement under `assert` in a scenario, such as a minimum speedup, which `brooks check` tests without a stored baseline.",
+        &["check"],
     ),
     (
         "equivalent",
@@ -90,24 +100,20 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     ),
     (
         "usl",
-        "X(n) = lambda n / (1 + sigma(n-1) + kappa n(n-1)): Gunther's universal scalability law. Contention flattens the curve; coherency makes it decrease.",
-        &["sigma", "kappa", "peak_agents"],
+        "Name of Gunther's law in options and files. As a throughput, it is X(n) = lambda n / (1 + sigma(n-1) + kappa n(n-1)). Contention flattens the curve; coherency makes it decrease.",
+        &["gunther", "sigma", "kappa", "peak_agents"],
     ),
-    (
-        "sigma",
-        "Contention in Gunther's law (the USL): the fraction of the work that waits for shared resources.",
-        &["usl"],
-    ),
+    ("sigma", "Contention in Gunther's law: the fraction of the work that waits for shared resources.", &["gunther"]),
     (
         "kappa",
-        "Coherency in Gunther's law (the USL): the synchronization cost of each pair of agents.",
-        &["usl", "peak_agents"],
+        "Coherency in Gunther's law: the synchronization cost of each pair of agents.",
+        &["gunther", "peak_agents"],
     ),
-    ("lambda", "Throughput of one agent in Gunther's law (the USL).", &["usl"]),
+    ("lambda", "Throughput of one agent in Gunther's law.", &["gunther"]),
     (
         "peak_agents",
         "Team size of maximum throughput: sqrt((1-sigma)/kappa), evaluated at its floor and ceiling.",
-        &["usl", "brooks's law"],
+        &["gunther", "brooks's law"],
     ),
     (
         "brooks's law",
@@ -122,7 +128,7 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     (
         "lack of fit",
         "Test of a law: its residuals exceed the variation of repeated measurements at one team size. Such a law is wrong, even with small residuals.",
-        &["usl", "replication"],
+        &["gunther", "replication"],
     ),
     (
         "at bound",

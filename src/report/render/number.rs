@@ -90,6 +90,22 @@ pub(crate) fn speedup(value: f64, decimals: usize) -> String {
     format!("{}x", fixed((value * 1e6).round() / 1e6, decimals))
 }
 
+/// Formats a speedup for a detailed table or a single figure, with two decimals below ten: `3.25x`, `12.8x`.
+pub(crate) fn precise_speedup(value: f64) -> String {
+    // From 9.995 on, two decimals would round to 10.00.
+    speedup(value, if value < 9.995 { 2 } else { 1 })
+}
+
+/// Formats a speedup with its interval, like [`interval`]: `1.35x [1.31, 1.39]`.
+pub(crate) fn interval_speedup(mean: f64, half_width: f64) -> String {
+    if !mean.is_finite() || !half_width.is_finite() {
+        return precise_speedup(mean);
+    }
+    let decimals = decimals_for_half_width(half_width).max(2);
+    let [low, high] = [mean - half_width, mean + half_width].map(|value| fixed(value, decimals));
+    format!("{} [{low}, {high}]", speedup(mean, decimals))
+}
+
 /// Formats a p-value with three decimals, or in scientific notation below 0.001: `0.031`, `1.2e-9`.
 pub fn p_value(p: f64) -> String {
     if !p.is_finite() {
@@ -302,5 +318,7 @@ mod tests {
         assert_eq!(interval_percent(1.0, 1.0, 1.0), "100.0 % [100.0, 100.0]");
         assert_eq!(interval(1.351, 0.04), "1.35 [1.31, 1.39]");
         assert_eq!(interval(f64::NAN, 0.1), "–");
+        assert_eq!(interval_speedup(1.351, 0.04), "1.35x [1.31, 1.39]");
+        assert_eq!(interval_speedup(12.84, f64::INFINITY), "12.8x");
     }
 }

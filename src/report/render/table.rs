@@ -131,6 +131,11 @@ impl Cell {
         Cell::shown(value, |value| format!("{value:.2}"))
     }
 
+    /// Returns the cell of a speedup, [`Cell::none`] without one.
+    pub(crate) fn speedup(value: Option<f64>) -> Cell {
+        Cell::shown(value, number::precise_speedup)
+    }
+
     /// Sets the colour.
     pub fn tinted(mut self, tint: Tint) -> Cell {
         self.tint = tint;

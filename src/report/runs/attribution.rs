@@ -103,7 +103,7 @@ pub fn method(answer: &TimeAttribution) -> Vec<String> {
         let [first_label, second_label] = &answer.labels;
         method.push(format!("A: {first_label}\nB: {second_label}"));
     }
-    method.push(format!("The rows split an agent's mean time by activity, and add up to the makespan; {runs}."));
+    method.push(format!("The rows split an agent's mean time by activity, and add up to the job's time; {runs}."));
     for side in 0..2 {
         let missing = answer.runs[side] - answer.completed[side];
         if missing > 0 {
@@ -139,7 +139,7 @@ pub fn table(answer: &TimeAttribution, is_short: bool) -> Table {
         }
     }
 
-    let name = if is_short { "= makespan" } else { "makespan_s" };
+    let name = if is_short { "= time" } else { "makespan_s" };
     table.push(time_row(name.to_owned(), &answer.makespan));
 
     for (metric, contribution) in &answer.further {

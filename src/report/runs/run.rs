@@ -357,10 +357,10 @@ impl RunReport {
         let laws = self.laws();
         let speedup_title = if self.baseline == "solo" { "speedup" } else { "speedup vs baseline" };
         [
-            (Column::number("speedup", speedup_title), Cell::ratio(self.speedup())),
+            (Column::number("speedup", speedup_title), Cell::speedup(self.speedup())),
             (Column::text("baseline", "baseline"), Cell::optional(self.baseline_name(), Cell::text)),
-            (Column::number("amdahl_bound", "Amdahl"), Cell::ratio(Some(laws.amdahl))),
-            (Column::number("work_span_bound", "work-span"), Cell::ratio(Some(laws.work_span))),
+            (Column::number("amdahl_bound", "Amdahl"), Cell::speedup(Some(laws.amdahl))),
+            (Column::number("work_span_bound", "critical path"), Cell::speedup(Some(laws.work_span))),
         ]
     }
 
@@ -444,7 +444,7 @@ pub(in crate::report) const MAIN: [&str; 11] = [
 /// Returns a readable title for the most common metrics, and the name itself for any other metric.
 pub(crate) fn title(name: &str) -> &str {
     match name {
-        "makespan_s" => "makespan",
+        "makespan_s" => "time",
         "llm_calls" => "calls",
         "input_tokens" => "tokens in",
         "output_tokens" => "tokens out",
@@ -570,9 +570,11 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
     fn verdict_states_the_speedup_how_the_run_ended_and_the_team_size() {
         let mut report = report();
         report.alone = Some(Metrics { makespan: Time::from_secs(98.6), ..report.run });
-        assert!(report.verdict().ends_with(": in this run, speedup 0.88 of at most 4.00"), "{}", report.verdict());
+        assert!(report.verdict().ends_with(": in this run, speedup 0.88x of at most 4.00x"), "{}", report.verdict());
         report.alone = Some(Metrics { makespan: Time::from_secs(504.0), ..report.run });
-        assert!(report.verdict().ends_with("speedup 4.50, above the bound of 4.00 for agents as fast as the baseline"));
+        assert!(
+            report.verdict().ends_with("speedup 4.50x, above the bound of 4.00x for agents as fast as the baseline")
+        );
 
         report.run.ending = Ending::Stalled;
         report.witness =
@@ -585,10 +587,7 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         assert_eq!(report.to_json()["speedup"], Value::Null);
 
         report.run = Metrics { agents: 1, makespan: Time::from_secs(60.0), ..Metrics::default() };
-        assert_eq!(
-            report.verdict(),
-            "done in 1m 00s with 1 agent; a team can be at most 10.0 times as fast (work / span)"
-        );
+        assert_eq!(report.verdict(), "done in 1m 00s with 1 agent; the critical path allows a team at most 10.0x");
         report.run.budget.work = Time::from_secs(60.0);
         assert_eq!(report.limits(), "where the time went: nearly all of it is work");
     }
@@ -622,6 +621,6 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         let csv = report().to_csv();
         assert!(csv.starts_with("scenario,architecture,agents,ending,makespan_s,rounds,"));
         assert!(csv.lines().nth(1).is_some_and(|row| row.starts_with("paper-p09,self_claim,4,completed,112,9,1,36,")));
-        assert!(report().to_markdown().contains("| makespan |"));
+        assert!(report().to_markdown().contains("| time "));
     }
 }

@@ -32,8 +32,8 @@ impl RunReport {
             };
         }
         if run.agents == 1 && self.work.span > 0.0 {
-            let max_speedup = number::significant(self.work.work / self.work.span);
-            return format!("{opening}; a team can be at most {max_speedup} times as fast (work / span)");
+            let max_speedup = number::precise_speedup(self.work.work / self.work.span);
+            return format!("{opening}; the critical path allows a team at most {max_speedup}");
         }
         if let Some(speedup) = self.speedup() {
             return format!("{opening}: in this run, {}", against(speedup, NO_INTERVAL, &self.laws()));
@@ -114,10 +114,11 @@ impl RunReport {
         let bound = self.laws().work_span;
         if law > bound + SPEEDUP_ROUNDING {
             // The law assumes that the parallel work can be divided among any number of agents.
-            return format!("; too few tasks for Amdahl's law: they allow a speedup of {bound:.2} (work / span)");
+            let bound = number::precise_speedup(bound);
+            return format!("; too few tasks for Amdahl's law: they allow a speedup of {bound} (critical path)");
         }
         let p = number::plain(self.work.parallel_fraction);
-        format!("; Amdahl's law (p = {p}) predicts a speedup of {law:.2}")
+        format!("; Amdahl's law (p = {p}) predicts a speedup of {}", number::precise_speedup(law))
     }
 
     /// Returns one line on all replications of this team, as in `brooks sweep`, or `None` if at most one completed.
@@ -135,7 +136,7 @@ impl RunReport {
         } else if let Some(speedup) = point.speedup.map(|speedup| speedup.estimate)
             && speedup.is_finite()
         {
-            format!(" (speedup {speedup:.2})")
+            format!(" (speedup {})", number::precise_speedup(speedup))
         } else {
             String::new()
         };

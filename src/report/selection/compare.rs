@@ -259,7 +259,7 @@ fn standard_cells(entry: &ArchitectureResult, time: TimeMetric) -> Vec<Cell> {
         Cell::text(row.architecture.clone()),
         time_cell(row, time),
         Cell::interval(entry.slower_by, number::difference_seconds),
-        Cell::ratio(row.speedup.map(|speedup| speedup.estimate)),
+        Cell::speedup(row.speedup.map(|speedup| speedup.estimate)),
         sweep_table::mean(row, "llm_calls", number::mean_count),
         sweep_table::tokens(row),
         Cell::ratio(row.token_multiplier),

@@ -64,7 +64,7 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
     let mut lines = vec![procedure_line(answer)];
     lines.extend(common_noise(&answer.noise));
     lines.push(
-        "brackets are 95 % confidence intervals of the mean; the advice uses the pilot runs, and more where it is close"
+        "brackets are 95 % confidence intervals of the mean; the advice uses the first runs, and more where it is close"
             .to_owned(),
     );
 

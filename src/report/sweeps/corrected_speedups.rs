@@ -5,6 +5,7 @@
 
 use crate::experiment::PointResult;
 use crate::problem::plural;
+use crate::report::render::number;
 use crate::scaling::recalibration::Recalibration;
 use crate::team::Learned;
 
@@ -23,7 +24,7 @@ pub fn of_points(learned: &Learned, points: &[PointResult]) -> Option<String> {
     }
 
     Some(format!(
-        "speedups corrected by recorded teams of {} (in brackets: 80 % of recorded teams of a new one): {}",
+        "speedups corrected by recorded teams of {} (brackets are 80 % prediction ranges for a new group): {}",
         plural(groups, "group"),
         texts.join("; ")
     ))
@@ -46,8 +47,9 @@ fn correct(learned: &Learned, point: &PointResult) -> Option<CorrectedPoint> {
     let use_every_group = |_: &str| true;
     let correction = Recalibration::learn(&learned.teams, &point.architecture, use_every_group)?;
     let (low, high) = correction.interval_80(simulated);
-    let speedup = correction.speedup(simulated);
-    let text = format!("{} simulated {simulated:.2}, corrected {speedup:.2} [{low:.2}, {high:.2}]", name(point));
+    let speedup = number::precise_speedup(correction.speedup(simulated));
+    let simulated = number::precise_speedup(simulated);
+    let text = format!("{} simulated {simulated}, corrected {speedup} [{low:.2}, {high:.2}]", name(point));
     Some(CorrectedPoint { groups: correction.groups, text })
 }
 

@@ -41,7 +41,7 @@ fn mark(row: &PointResult) -> Option<ChartMark> {
     let ends = (speedup.estimate - speedup.half_width, speedup.estimate + speedup.half_width);
     // A single run has no interval.
     let interval = speedup.half_width.is_finite().then_some(ends);
-    let title = format!("{} agents: {}", row.agents, number::interval(speedup.estimate, speedup.half_width));
+    let title = format!("{} agents: {}", row.agents, number::interval_speedup(speedup.estimate, speedup.half_width));
     Some(ChartMark { x: f64::from(row.agents), y: speedup.estimate, interval, title, ..ChartMark::default() })
 }
 

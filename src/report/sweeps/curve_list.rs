@@ -22,7 +22,7 @@ pub(super) fn add(document: &mut Document, sweep: &SweepResult, curves: &[Curve<
         table.push(vec![
             Cell::text(one_line(curve.name())),
             Cell::count(u64::from(best.agents)),
-            Cell::ratio(best.speedup.map(|speedup| speedup.estimate)),
+            Cell::speedup(best.speedup.map(|speedup| speedup.estimate)),
             Cell::shown(mean_time(best), number::seconds),
         ]);
     }

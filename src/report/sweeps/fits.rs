@@ -72,7 +72,10 @@ fn describe_trend(verdict: &CurveVerdict, trend: Trend, law: &str, warning: &str
     if matches!(trend, Trend::Rising { .. })
         && let Some(bound) = verdict.reached_bound
     {
-        return format!("speedup is about at its work-span bound of {bound:.2} with {largest} {unit}s; {law}{warning}");
+        let bound = number::precise_speedup(bound);
+        return format!(
+            "speedup is about at the critical path's limit of {bound} with {largest} {unit}s; {law}{warning}"
+        );
     }
 
     // `slower` is the share by which the largest team takes longer.
@@ -85,16 +88,19 @@ fn describe_trend(verdict: &CurveVerdict, trend: Trend, law: &str, warning: &str
             format!("peak at {}; {largest} take {} longer; {law}", plural(at, unit), number::percent(slower))
         }
         Trend::Plateau { from, level, slower } if slower > DECLINE => format!(
-            "speedup reaches {level:.2} at {}; {largest} take {} longer, which more runs may confirm as a decline",
+            "speedup reaches {} at {}; {largest} take {} longer, which more runs may confirm as a decline",
+            number::precise_speedup(level),
             plural(from, unit),
             number::percent(slower)
         ),
         Trend::Plateau { from, level, .. } => {
-            let bound = verdict.reached_bound.map_or(String::new(), |bound| format!(" (work-span bound {bound:.2})"));
+            let level = number::precise_speedup(level);
+            let bound = verdict.reached_bound.map(number::precise_speedup);
+            let bound = bound.map_or(String::new(), |bound| format!(" (the critical path allows {bound})"));
             // The law of saturation would only repeat that there is a plateau.
             let is_rising_law = verdict.judgement.law().is_some_and(|name| name != "saturation");
             let law_clause = if is_rising_law { format!("; {law}") } else { String::new() };
-            format!("speedup saturates at {level:.2} from {}{bound}{law_clause}{warning}", plural(from, unit))
+            format!("speedup saturates at {level} from {}{bound}{law_clause}{warning}", plural(from, unit))
         }
     }
 }

@@ -164,13 +164,13 @@ fn quality_clause(quality: f64, others: impl Iterator<Item = f64>) -> String {
     if shown == number::percent(1.0) { String::new() } else { format!(", quality {shown}") }
 }
 
-/// Compares a speedup with the work-span bound: "speedup 3.10 of at most 4.00". The interval of the speedup is shown
+/// Compares a speedup with the work-span bound: "speedup 3.10x of at most 4.00x". The interval of the speedup is shown
 /// if its half-width is finite.
 pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> String {
-    let rounded = format!("{speedup:.2}");
-    let bound = format!("{:.2}", laws.work_span);
+    let rounded = number::precise_speedup(speedup);
+    let bound = number::precise_speedup(laws.work_span);
     let is_above = speedup > laws.work_span && rounded != bound;
-    let shown = if half_width.is_finite() { number::interval(speedup, half_width) } else { rounded };
+    let shown = number::interval_speedup(speedup, half_width);
     if is_above {
         // The bound can be exceeded if members are faster than the baseline agent, or take more tasks per call.
         format!("speedup {shown}, above the bound of {bound} for agents as fast as the baseline")
@@ -200,7 +200,7 @@ pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'sta
     } else if laws.has_tasks_beside_serial() {
         Some(
             "the speedup exceeds Amdahl's law, which assumes that nothing runs beside the serial tasks; the real limit \
-             is the work-span bound",
+             is the critical path",
         )
     } else {
         Some("the speedup exceeds Amdahl's law, which ignores chance, batching, faster members and `free: beside`")

@@ -98,10 +98,10 @@ pub(in crate::report) fn columns() -> Vec<Column> {
     ]
 }
 
-/// Returns a team's row. The advised team is marked with `>`. Without a `team`, the row has only the name.
+/// Returns a team's row. The advised team is marked with `*`. Without a `team`, the row has only the name.
 pub(in crate::report) fn cells(name: &str, team: Option<&TeamOutcome>, is_advised: bool) -> Vec<Cell> {
     let name =
-        if is_advised { Cell::text(format!("> {name}")).tinted(Tint::Good) } else { Cell::text(format!("  {name}")) };
+        if is_advised { Cell::text(format!("* {name}")).tinted(Tint::Good) } else { Cell::text(format!("  {name}")) };
     let mean_time_cell = |metric| Cell::shown(team.and_then(|team| mean_time(team, metric)), number::seconds);
     vec![
         name,

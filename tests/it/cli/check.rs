@@ -234,12 +234,12 @@ fn assertions_are_checked_without_baseline() {
     place.write("mine.yaml", &format!("{SCENARIO}assert: [{{ speedup: {{ agents: 4, at_least: 3 }} }}]"));
     let (out, _) = place.gives("check mine.yaml", 0);
     assert!(
-        out.starts_with("pass: mine: its claim holds\n") && out.contains("brooks baseline record mine.yaml"),
+        out.starts_with("pass: mine: its assertion holds\n") && out.contains("brooks baseline record mine.yaml"),
         "{out}"
     );
     place.write("mine.yaml", &format!("{SCENARIO}assert: [{{ speedup: {{ agents: 4, at_least: 3.99 }} }}]"));
     let (out, _) = place.gives("check mine.yaml", 1);
-    assert!(out.starts_with("fail: mine: 1 claim violated: speedup at least 3.99 with 4 agents\n"), "{out}");
+    assert!(out.starts_with("fail: mine: 1 assertion violated: speedup at least 3.99 with 4 agents\n"), "{out}");
     place.write("mine.yaml", &format!("{SCENARIO}assert: [{{ speedup: {{ agents: 8, at_least: 3 }} }}]"));
     let (_, err) = place.gives("check mine.yaml", 2);
     assert!(err.contains("mine.yaml:8: assert[0].speedup: applies to no point of the sweep"), "{err}");

@@ -37,7 +37,7 @@ fn ci_reports_cover_points_outside_the_compared_sweep() {
     write(&folder, &(scenario(30, &SWEEP.replace(", 0.2", "")) + claim));
     let (counts, summary) = reports(&folder, "", 0);
     assert_eq!(counts, [0, 0, 2]);
-    assert!(summary.contains("0.2, 2 agents") && summary.contains("its claim holds"), "{summary}");
+    assert!(summary.contains("0.2, 2 agents") && summary.contains("its assertion holds"), "{summary}");
 }
 
 #[test]

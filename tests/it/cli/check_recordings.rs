@@ -625,7 +625,7 @@ fn check_does_not_count_changed_arrivals_as_regression() {
     write(20, 5, 2000);
     run(&folder, "baseline record desk.yaml").done();
     write(20, 6, 2000);
-    assert!(run(&folder, "check").done().contains("request_p95_s is compared and the makespan is not"));
+    assert!(run(&folder, "check").done().contains("request_p95_s is compared and the time of the whole run is not"));
     write(40, 5, 2000);
     assert!(run(&folder, "check").done().contains("scaled from 20 arrivals to 40"));
     write(10, 5, 3000);

@@ -80,7 +80,7 @@ fn the_losses_and_gains_that_check_lists_add_up_to_the_total_change() {
         let (losing, gaining) = line.split_once("gaining").unwrap_or((line, ""));
         let [lost, gained] = [losing, gaining].map(|text| {
             let numbers = text.split([' ', ',']).filter(|word| word.contains('.'));
-            numbers.map(|number| number.parse::<f64>().unwrap()).collect::<Vec<_>>()
+            numbers.map(|number| number.trim_end_matches('x').parse::<f64>().unwrap()).collect::<Vec<_>>()
         });
         let explained = lost[2..].iter().sum::<f64>() - gained.iter().sum::<f64>();
         assert!((lost[1] - lost[0] - explained).abs() < 0.01, "{line}");

@@ -19,7 +19,7 @@ fn diff_splits_time_difference_into_causes() {
 #[test]
 fn diff_compares_recorded_runs() {
     let ran = brooks("diff traces/self-claim.steps.jsonl traces/preassigned.steps.jsonl").run();
-    assert!(ran.stdout.contains("= makespan"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("= time"), "{}", ran.stdout);
 }
 
 #[test]

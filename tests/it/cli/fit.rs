@@ -181,7 +181,9 @@ fn fit_reads_time_units_and_repeated_measurements() {
     }
     let (_, text, _) = run("t.csv", &table, "");
     assert!(text.starts_with("follows Amdahl's law: the parallel fraction is p = 0.900"), "{text}");
-    for part in ["\nhigh confidence: the USL fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"] {
+    for part in
+        ["\nhigh confidence: Gunther's law fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"]
+    {
         assert!(text.contains(part), "{part}\n{text}");
     }
     let (_, csv, _) = run("t.csv", &table, "--format csv");

@@ -32,7 +32,7 @@ fn slow_the_sensitivity_analysis_is_the_same_on_any_number_of_threads() {
         let on = |threads: u32| ends(&format!("{line} --sensitivity {method} --threads {threads}"), 0).0;
         let one = on(1);
         assert_eq!(body(&one), body(&on(2)), "{method}");
-        assert!(one.lines().next().is_some_and(|verdict| verdict.contains("largest effect on makespan")), "{one}");
+        assert!(one.lines().next().is_some_and(|verdict| verdict.contains("largest effect on time")), "{one}");
     }
 }
 
@@ -98,7 +98,7 @@ fn crossover_search_reports_between_which_sizes_one_architecture_overtakes_anoth
     let (one, _) = ends(&format!("{line} --threads 1"), 0);
     let (two, _) = ends(&format!("{line} --threads 2"), 0);
     assert_eq!(body(&one), body(&two));
-    assert!(one.starts_with("lead_dynamic overtakes solo between 2 and 3 agents.\nIts makespan is "), "{one}");
+    assert!(one.starts_with("lead_dynamic overtakes solo between 2 and 3 agents.\nIts time is "), "{one}");
     let document = json(line);
     let crossing = &document["crossings"][0];
     assert!(crossing["low"] == 2 && crossing["high"] == 3 && crossing["overtakes"] == "lead_dynamic", "{document}");

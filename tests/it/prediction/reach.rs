@@ -99,7 +99,7 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     done(at, &["validate", "p.yaml", "ones", "twos", "-r", "60", "--splits", "20", "--update-profile", "p.yaml"]);
     assert_eq!(parse(at, "p.yaml").accuracy.len(), 2);
     let (_, talk) = done(at, &four);
-    assert!(talk.contains("makespan errors in validations on teams: "), "{talk}");
+    assert!(talk.contains("time errors in validations on teams: "), "{talk}");
     let (_, talk) = done(at, &["sweep", "paper", "--agents", "1..3", "-r", "5", "--set", "team.profile=p.yaml"]);
     assert_eq!(talk.lines().filter(|line| line.starts_with("note: p was calibrated")).count(), 1, "{talk}");
     assert!(talk.contains("outside of this range: up to 3 agents"), "{talk}");

@@ -100,7 +100,7 @@ fn list_command_shows_which_mechanisms_each_architecture_accepts() {
     let markdown = brooks("list mechanisms --format markdown").run().done();
     assert!(markdown.starts_with("**Which architectures") && markdown.contains("\n- 1: under this"), "{markdown}");
     let markdown = brooks("explain speedup --format markdown").run().done();
-    assert!(markdown.starts_with("**speedup (word)**\n\nMakespan of the baseline"), "{markdown}");
+    assert!(markdown.starts_with("**speedup (word)**\n\nOne agent's time divided"), "{markdown}");
     let json = brooks("list mechanisms --format json").run().json();
     let rows = json["mechanisms"].as_array().expect("rows");
     let refused = rows.iter().filter(|row| row["accepted"] == "no");

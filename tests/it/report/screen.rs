@@ -104,7 +104,7 @@ fn slow_the_output_for_a_pilot_with_many_models_fits_one_screen() {
     let path = folder.path().join("answers.csv");
     std::fs::write(&path, table).unwrap();
     let text = assert_fits(&format!("sweep {}", path.display()));
-    assert!(text.contains(" > ") && text.contains("ther teams"), "{text}");
+    assert!(text.contains(" * ") && text.contains("ther teams"), "{text}");
     assert_fits(&format!("sweep {} --axis agreement.vote=plurality,first_right", path.display()));
 }
 

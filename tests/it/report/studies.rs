@@ -64,7 +64,7 @@ fn sensitivity_ranking_names_the_metric() {
     let axes = "-n 4,8 -r 2 --axis latency=1s..100s --axis conflict_probability=0..0.3 --sensitivity sobol:64";
     let time = sweep(axes).done();
     let speedup = sweep(&format!("{axes} --of speedup")).done();
-    assert!(time.starts_with("team.profile.latency has the largest effect on makespan"), "{time}");
+    assert!(time.starts_with("team.profile.latency has the largest effect on time"), "{time}");
     assert!(time.contains("--of speedup"), "{time}");
     // Latency scales the team and its baseline alike.
     assert!(speedup.contains("effect on speedup, compared with the other axes: team.profile.latency."), "{speedup}");

@@ -215,7 +215,7 @@ fn work_stealing_repairs_unbalanced_assignment() {
     let [(dealt, slow), (stolen, fast)] = ["preassigned", "work_stealing"].map(of);
     assert!(stolen < dealt && fast < slow, "{dealt} {stolen}, {slow} {fast}");
     preset.assert_reached(&format!(
-        "gap {stolen:.0} s with stealing and {dealt:.0} s without; makespan {fast:.0} s and {slow:.0} s."
+        "gap {stolen:.0} s with stealing and {dealt:.0} s without; time {fast:.0} s and {slow:.0} s."
     ));
 }
 

@@ -7,6 +7,7 @@ mod planted;
 mod resolve;
 mod rules;
 mod sentences;
+mod words;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -48,7 +48,7 @@ impl Visit<'_> for Searches {
     }
 }
 
-fn arguments(call: &syn::Macro) -> Vec<syn::Expr> {
+pub(super) fn arguments(call: &syn::Macro) -> Vec<syn::Expr> {
     call.parse_body_with(Punctuated::<syn::Expr, syn::Token![,]>::parse_terminated).into_iter().flatten().collect()
 }
 

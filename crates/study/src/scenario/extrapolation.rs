@@ -146,6 +146,6 @@ fn describe_known_errors(scenarios: &[&Scenario], accuracy: &[Accuracy]) -> Stri
     match errors.as_slice() {
         [] if largest > 1 => "not validated on such teams (see brooks validate)".to_owned(),
         [] => "absolute times are unreliable".to_owned(),
-        errors => format!("makespan errors in validations on teams: {}", errors.join(", ")),
+        errors => format!("time errors in validations on teams: {}", errors.join(", ")),
     }
 }

@@ -257,12 +257,10 @@ impl ReplayReport {
         let errors = self.length_errors();
         let runs = number::count(self.runs.len() as u64);
         let length = if errors.is_empty() {
-            "their lengths were not recorded".to_owned()
+            "their times were not recorded".to_owned()
         } else {
             let [median, high, worst] = [0.5, 0.95, 1.0].map(|share| fine_percent(quantile(&errors, share)));
-            format!(
-                "the error of the length is {median} at the median, {high} at the 95th percentile, {worst} at worst"
-            )
+            format!("the error of the time is {median} at the median, {high} at the 95th percentile, {worst} at worst")
         };
         let contradictions = contradictions_note(self.runs.iter().map(|run| run.replay.contradictions).sum());
         let equal_runs = number::count(self.runs_with_equal_counts() as u64);

@@ -224,7 +224,7 @@ pub(super) fn describe_precision(view: &SweepView<'_>, is_verbose: bool) -> Opti
     }
 
     let margins = notable_margins(view, is_verbose);
-    (!margins.is_empty()).then(|| format!("Means of {count} runs, {}.", margins.join("; ")))
+    (!margins.is_empty()).then(|| format!("Means of {count} runs, {} (95 % confidence).", margins.join("; ")))
 }
 
 /// Describes the largest margins of error, if they are worth mentioning: "within 25 %", "quality within 6 points".

@@ -65,8 +65,8 @@ fn tokens(row: &PointResult) -> Option<Estimate> {
 }
 
 const MAKESPAN: FigureKind = FigureKind {
-    title: "Makespan",
-    y_title: "makespan",
+    title: "Time",
+    y_title: "time",
     format: number::seconds,
     unit: AxisUnit::Time,
     read: |row| metric(row, "makespan_s"),
@@ -178,7 +178,7 @@ fn legend(layout: &Layout<'_>, facet: &Facet<'_>, has_bounds: bool) -> String {
     }
     if has_bounds {
         let _ = write!(text, "<li>{} Amdahl's law</li>", style::key(Look::Dashed));
-        let _ = write!(text, "<li>{} work and span: no schedule is faster</li>", style::key(Look::Dotted));
+        let _ = write!(text, "<li>{} critical path: no schedule is faster</li>", style::key(Look::Dotted));
     }
     text + "</ul>\n"
 }
@@ -275,14 +275,14 @@ pub(super) fn budget_rows(sweep: &SweepResult) -> String {
     let bars: Vec<Bar> = sweep.rows.iter().filter_map(|row| bar(&words::point_name(sweep, row), row)).collect();
     let mut page = budget_key(sweep);
     let title = "Where the team's time goes";
-    push_figure(&mut page, title, "Shares of agents times makespan", shares::rows_to_svg(title, &bars));
+    push_figure(&mut page, title, "Shares of all agents' time", shares::rows_to_svg(title, &bars));
     page
 }
 
 /// Draws one picture of time budgets for each architecture.
 fn budget_pictures(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'_>) -> String {
     let mut page = String::new();
-    let caption = "Shares of agents times makespan";
+    let caption = "Shares of all agents' time";
     for line in &facet.lines {
         let bars: Vec<Bar> = line.rows.iter().filter_map(|(x, row)| bar(&number::plain(*x), row)).collect();
         let name = layout.architectures.get(line.architecture_index).copied().unwrap_or_default();
@@ -412,7 +412,7 @@ fn front_picture(sweep: &SweepResult, groups: &[StyledRows<'_>], all_rows: &[&Po
         title: format!("Time against {}", measure.title),
         description: caption.clone(),
         x: ChartAxis::new(measure.title, measure.format),
-        y: ChartAxis::time("makespan"),
+        y: ChartAxis::time("time"),
         series,
         lines: vec![ChartLine {
             name: String::new(),

@@ -28,7 +28,7 @@ pub(super) fn facets(sweep: &SweepResult, findings: &Findings, layout: &Layout<'
     columns.extend([
         Column::number("makespan_s", "mean time [95 %]"),
         Column::number("speedup", sweep_table::speedup_title(&sweep.baseline)),
-        Column::number("work_span_bound", "work-span"),
+        Column::number("work_span_bound", "critical path"),
         Column::number("cost", "cost"),
         Column::text("limit", "most time besides work"),
         Column::number("points", "points"),
@@ -69,8 +69,8 @@ fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout<'_>, fa
     }
     cells.extend([
         Cell::optional(best, sweep_table::makespan),
-        Cell::interval(best.and_then(|row| row.speedup), number::interval),
-        Cell::ratio(best.map(|row| row.laws.work_span)),
+        Cell::interval(best.and_then(|row| row.speedup), number::interval_speedup),
+        Cell::speedup(best.map(|row| row.laws.work_span)),
         Cell::optional(best, |row| sweep_table::mean(row, "cost", number::money)),
         Cell::optional(best.and_then(sweep_table::limit_in_short), Cell::text),
     ]);
@@ -78,7 +78,7 @@ fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout<'_>, fa
     let counts = words::Counts::of(facet.rows());
     cells.push(Cell::count(facet.rows().count() as u64));
     cells.extend([counts.runs, counts.completed, counts.stalled, counts.timed_out].map(Cell::count));
-    cells.push(Cell::ratio(best.map(|row| row.laws.amdahl)));
+    cells.push(Cell::speedup(best.map(|row| row.laws.amdahl)));
     cells
 }
 
@@ -170,7 +170,7 @@ pub(super) fn in_short(sweep: &SweepResult) -> (Table, bool) {
     for row in rows {
         let runs =
             if row.completed == row.runs { row.runs.to_string() } else { format!("{} of {}", row.completed, row.runs) };
-        let speedup = Cell::ratio(row.speedup.map(|speedup| speedup.estimate));
+        let speedup = Cell::speedup(row.speedup.map(|speedup| speedup.estimate));
         let cost = sweep_table::mean(row, "cost", number::money);
         table.push(vec![
             Cell::text(row.axes.join(", ")),

@@ -68,7 +68,7 @@ fn page_starts_with_the_verdict_and_lists_every_point() {
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
         "<h2>Details</h2>",
-        "Makespan.",
+        "Time.",
         "Time against cost.",
         "<h2>Points</h2>",
         "<h2>What was assumed</h2>",

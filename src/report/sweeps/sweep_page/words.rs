@@ -222,13 +222,13 @@ pub(super) fn list_assumptions(sweep: &SweepResult, origin: &Provenance) -> Vec<
         format!("Speedup is over {}, by the same runs.", sweep.baseline),
     ];
     lines.push(if sweep.scaled {
-// A scaled speedup compares work done per unit of time, and Gustafson's law is the law for such speedups.
+        // A scaled speedup compares work done per unit of time, and Gustafson's law is the law for such speedups.
         "The work grows with the team, so speedups are ratios of rates, and Gustafson's law is theirs.".to_owned()
     } else {
-// Amdahl's law assumes that each task is serial or parallel ("free"), and that cooperation costs nothing. The
-// work-span bound holds for every schedule. The law and the bound are both relative to one agent.
-        "Amdahl's law takes tasks to be either serial or free, and nothing to be lost by working together; work and span bound \
-         every schedule of the same tasks. Both are over one agent."
+        // Amdahl's law assumes that each task is serial or parallel ("free"), and that cooperation costs nothing. The
+        // work-span bound holds for every schedule. The law and the bound are both relative to one agent.
+        "Amdahl's law takes tasks to be either serial or free, and nothing to be lost by working together; the \
+         critical path bounds every schedule of the same tasks. Both are over one agent."
             .to_owned()
     });
 

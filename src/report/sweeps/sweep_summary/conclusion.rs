@@ -11,7 +11,7 @@ use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::laws::LawRow;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
-use crate::report::render::number::{percent, whole_percent};
+use crate::report::render::number::{percent, precise_speedup, whole_percent};
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
 use crate::report::wording::findings::gain_reason;
 use crate::report::wording::{causes, conditions};
@@ -348,10 +348,10 @@ fn amdahl_or_gustafson_sentence(law: &str, tally: &Tally<'_>, gain_clause: &str)
     }
 }
 
-/// Formats the range of one figure over the limits: `2.50`, or `between 2.50 and 3.10`.
+/// Formats the range of one figure over the limits: `2.50x`, or `between 2.50x and 3.10x`.
 fn range_of(limits: &[DependencyLimit], figure: fn(&DependencyLimit) -> f64) -> Option<String> {
     let ends = [limits.iter().map(figure).reduce(f64::min)?, limits.iter().map(figure).reduce(f64::max)?];
-    let [low, high] = ends.map(|speedup| format!("{speedup:.2}"));
+    let [low, high] = ends.map(precise_speedup);
     Some(if low == high { low } else { format!("between {low} and {high}") })
 }
 

@@ -42,8 +42,7 @@ pub(crate) fn curve_table(summary: &SweepSummary) -> Table {
             Column::number(&format!("{key}_error_agents"), "at"),
         ]);
     }
-    columns
-        .extend([Column::number("dependency_limit", "dependency limit"), Column::text("cause", "cause of the miss")]);
+    columns.extend([Column::number("dependency_limit", "critical path"), Column::text("cause", "cause of the miss")]);
     columns.push(Column::text("decline_causes", "causes of the decline"));
     columns.extend(verdict_columns::columns());
 

@@ -40,7 +40,7 @@ pub(super) fn figure_name(part: &WorkSummary, name: &str) -> String {
 }
 
 pub(super) fn speedup(value: f64) -> String {
-    format!("{value:.1}")
+    number::speedup(value, 1)
 }
 
 pub(super) fn speedups(range: ValueRange) -> String {

@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::experiment::result::evenly;
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::laws::{LawRow, PredictionTest};
-use crate::experiment::summary::ranking::{PricedTeam, TeamKind, Yardstick};
+use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
@@ -154,9 +154,8 @@ pub(super) fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
 /// Formats a cell of the grid, such as `8 self_claim (5.2x)`. If there is no team to choose, it has only the figure.
 fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: CellFigures, usual: &[TeamKind]) -> Cell {
     let Some(cell) = cell else { return Cell::none() };
-    let unit = if part.best.yardstick == Yardstick::Speedup { "x" } else { "" };
     let (_, show) = yardstick(part);
-    let value = show(cell.value) + unit;
+    let value = show(cell.value);
     if !part.best.has_choice {
         return text(&value);
     }

@@ -40,6 +40,9 @@ impl VerdictTable {
         if shown.iter().any(|verdict| verdict.has_lead) {
             table.notes.push("The laws do not count a lead.".to_owned());
         }
+        if shown.iter().any(|verdict| words::has_margin(verdict)) && summary.verdicts.are_few() {
+            table.notes.push("± is a 95 % confidence interval.".to_owned());
+        }
         table.caption = match basis {
             VerdictBasis::Simulated => "",
             VerdictBasis::Guessed => "If the guesses about the recording are right:",

@@ -1,7 +1,7 @@
 //! The words that the layouts of the verdict table share.
 
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
-use crate::experiment::summary::verdict::{BoundKind, GuntherParameter, LawVerdict};
+use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherParameter, LawVerdict};
 use crate::report::render::number;
 use crate::report::wording::causes;
 use crate::report::wording::findings::times;
@@ -55,21 +55,38 @@ pub(super) fn fitted_sizes(verdict: &LawVerdict, terms: Terms) -> Option<String>
 
 /// Formats sigma or kappa with three digits, or with as many as its margin of error leaves.
 pub(super) fn parameter(parameter: GuntherParameter) -> String {
-    const MOST_DECIMALS: usize = 8;
+    let estimate = parameter.value.estimate;
+    if parameter.is_negligible || decimals_to_first_digit(estimate).is_none() {
+        return "0".to_owned();
+    }
+    match notable_margin(parameter) {
+        Some((margin, decimals)) => format!("{estimate:.decimals$} ± {margin:.decimals$}"),
+        None => number::significant(estimate),
+    }
+}
 
+/// Returns true if a table shows sigma or kappa of this curve with a margin of error.
+pub(super) fn has_margin(verdict: &LawVerdict) -> bool {
+    let mut parameters = verdict.shown_fit().into_iter().flat_map(|fit| [fit.sigma, fit.kappa]);
+    let shows_both = verdict.follows == Follows::Gunther;
+    parameters.any(|parameter| (shows_both || parameter.is_positive) && notable_margin(parameter).is_some())
+}
+
+/// Returns a parameter's margin of error and the decimals to show, if the margin affects its first two digits.
+fn notable_margin(parameter: GuntherParameter) -> Option<(f64, usize)> {
+    if parameter.is_negligible {
+        return None;
+    }
     let value = parameter.value;
     let margin = (value.high - value.estimate).max(value.estimate - value.low);
-    // The decimals that are needed to show the first digit of a number.
-    let decimals =
-        |number: f64| format!("{number:.MOST_DECIMALS$}").find(|c| c != '0' && c != '.').map(|at| at.saturating_sub(1));
+    let decimals = decimals_to_first_digit(margin)?;
+    (decimals <= decimals_to_first_digit(value.estimate)? + 1).then_some((margin, decimals))
+}
 
-    match (decimals(value.estimate), decimals(margin)) {
-        (Some(of_value), Some(of_margin)) if of_margin <= of_value + 1 && !parameter.is_negligible => {
-            format!("{:.of_margin$} ± {margin:.of_margin$}", value.estimate)
-        }
-        (Some(_), _) if !parameter.is_negligible => number::significant(value.estimate),
-        _ => "0".to_owned(),
-    }
+/// Returns the decimals that are needed to show the first digit of a number, or `None` if it is practically zero.
+fn decimals_to_first_digit(number: f64) -> Option<usize> {
+    const MOST_DECIMALS: usize = 8;
+    format!("{number:.MOST_DECIMALS$}").find(|c| c != '0' && c != '.').map(|at| at.saturating_sub(1))
 }
 
 /// Names what sets a bound, with its article.

@@ -231,7 +231,7 @@ fn sweep_blames_dependencies_when_a_few_long_chains_limit_the_speedup() {
         format!("workload: {{tasks: [{}]}}\nteam: {{profile: {{latency: 10s}}}}", tasks.collect::<Vec<_>>().join(", "));
     let sweep = sweep_json(&scenario, "-n 1,2,4 -r 2");
     let expected =
-        "Dependencies limit the speedup to 2.00, so Amdahl's law, which gives 4.00 for 4 agents, does not hold.";
+        "Dependencies limit the speedup to 2.00x, so Amdahl's law, which gives 4.00x for 4 agents, does not hold.";
     assert!(
         sweep["summary"]["conclusion"].as_str().is_some_and(|text| text.starts_with(expected)),
         "{}",

@@ -40,8 +40,10 @@ pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Opt
     } else {
         format!("; recorded totals are scaled from {before} arrivals to {now}")
     };
-    let note =
-        format!("{}: the arrivals changed, so {time} is compared and the makespan is not{scaled}", recorded.scenario);
+    let note = format!(
+        "{}: the arrivals changed, so {time} is compared and the time of the whole run is not{scaled}",
+        recorded.scenario
+    );
     Some((recorded, note))
 }
 

@@ -59,7 +59,7 @@ enum Rule {
 
 /// All figures, in the order of every table and file.
 pub static FIGURES: &[ErrorFigure] = &[
-    figure("makespan", "makespan per cell, median error", FigureUnit::Error, Rule::Cells(MAKESPAN)),
+    figure("makespan", "time per cell, median error", FigureUnit::Error, Rule::Cells(MAKESPAN)),
     figure("speedup", "speedup by work and team size, mean error", FigureUnit::Error, Rule::SpeedupByWork),
     figure("rounds", "rounds per cell, median error", FigureUnit::Error, Rule::Cells(ROUNDS)),
     figure("llm_calls", "calls per cell, median error", FigureUnit::Error, Rule::Cells(CALLS)),

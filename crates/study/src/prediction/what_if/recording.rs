@@ -202,7 +202,7 @@ impl RunPicker {
             ". The runs have different teams, which brooks analyze compares"
         };
         format!(
-            "using run {number} of {}, the {kind} of median length ({}); pass FILE#N for another{hint}",
+            "using run {number} of {}, the {kind} of median time ({}); pass FILE#N for another{hint}",
             self.counts.all,
             one_line(&trace.header.trace)
         )

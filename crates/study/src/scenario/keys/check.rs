@@ -18,7 +18,7 @@ pub(super) static ASSERT: Section = Section {
             "Interval of team sizes that must contain the best one.",
         ),
         key("speedup", Expects::Section(&SPEEDUP), "", "Bounds of the speedup over the baseline."),
-        key("makespan", Expects::Section(&TIME), "", "Bounds of the mean makespan."),
+        key("makespan", Expects::Section(&TIME), "", "Bounds of the mean time."),
         key(
             "response",
             Expects::Section(&TIME),
@@ -194,7 +194,7 @@ const TOLERANCE_RANGE: Expects = Expects::Number(0.0, 1.0);
 static TOLERANCE: Section = section(
     "Largest relative difference of a mean from that of the baseline that counts as equal: 0.02 is 2 %.",
     &[
-        key("makespan_s", TOLERANCE_RANGE, "0.02", "Tolerance of the makespan."),
+        key("makespan_s", TOLERANCE_RANGE, "0.02", "Tolerance of the time."),
         key("cost", TOLERANCE_RANGE, "0.02", "Tolerance of the cost; without prices, that of the output tokens."),
         key("quality", TOLERANCE_RANGE, "0.02", "Tolerance of the quality."),
         key(
