@@ -14,10 +14,7 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, SweepReport};
-use crate::report::sweeps::{curve, rows, sweep};
-
-/// A sweep with more curves than this gets no chart of speedups.
-const MAX_CURVES: usize = 60;
+use crate::report::sweeps::{rows, sweep};
 
 pub(crate) struct TeamsAdvice {
     pub(crate) result: SweepResult,
@@ -90,9 +87,8 @@ impl Advice for TeamsAdvice {
             return Some(chart);
         }
 
-        let speedups = if result.curves().len() <= MAX_CURVES { curve::to_svg(result) } else { None };
         // If the single agent never finishes, there are no speedups, but there are still times to draw.
-        speedups.or_else(|| answer.chart())
+        answer.speedup_chart().or_else(|| answer.chart())
     }
 
     fn html(&self, origin: &Provenance, _: bool) -> String {

@@ -143,6 +143,12 @@ impl Document {
         self
     }
 
+    /// Adds all blocks of another document.
+    pub(crate) fn append(&mut self, other: Document) -> &mut Document {
+        self.blocks.extend(other.blocks);
+        self
+    }
+
     /// Puts an emphasised paragraph before everything else.
     pub(crate) fn lead_with(&mut self, text: &str) -> &mut Document {
         let before = self.blocks.len();

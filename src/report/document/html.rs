@@ -9,7 +9,24 @@ use crate::report::render::xml::escaped;
 impl Document {
     /// Returns an HTML page. All text is escaped, so none of it is read as markup.
     pub(crate) fn to_html(&self) -> String {
-        let mut body = format!("<h1>{}</h1>\n", escaped(&self.title));
+        html::page(&self.title, &format!("<h1>{}</h1>\n{}", escaped(&self.title), self.to_fragment()))
+    }
+
+    /// Adds a list that a page shows only after a click on its title. A list without items is left out.
+    pub(crate) fn folded_list(&mut self, title: &str, items: &[String]) -> &mut Document {
+        if items.is_empty() {
+            return self;
+        }
+        self.markup(format!(
+            "<details><summary>{}</summary>{}</details>",
+            escaped(title),
+            list(items, &ListStyle::Lines)
+        ))
+    }
+
+    /// Returns the blocks and the footer as a part of a page.
+    pub(crate) fn to_fragment(&self) -> String {
+        let mut body = String::new();
         // Screen readers name a table without a caption after its section.
         let mut section = &self.title;
 
@@ -44,7 +61,7 @@ impl Document {
         if let Some(footer) = &self.footer {
             let _ = writeln!(body, "<p class=\"faint\"><code>{}</code></p>", escaped(footer));
         }
-        html::page(&self.title, &body)
+        body
     }
 }
 

@@ -8,6 +8,7 @@ use super::axis::{AxisRange, AxisScale, AxisUnit, ChartAxis};
 use super::style::STYLE;
 use super::svg::{CHARACTER, Svg, cut, shortened_apart, width};
 use crate::engine::OrderBy;
+use crate::report::render::html;
 use crate::report::render::table::broken;
 use crate::report::render::xml::escaped;
 
@@ -123,6 +124,13 @@ impl Figure {
         self.to_svg(columns, is_file)
     }
 
+    /// Draws the figure twice, for wide and for narrow screens. A page shows the version that fits.
+    pub(crate) fn to_html(&self) -> String {
+        let is_file = false;
+        let Some((wide, narrow)) = self.to_slide(is_file).zip(self.to_svg(1, is_file)) else { return String::new() };
+        html::by_width(&format!("<figure>{wide}</figure>\n"), &format!("<figure>{narrow}</figure>\n"))
+    }
+
     /// Draws the panels in rows of `columns`, or returns `None` if there are none. One column of several panels suits a
     /// phone.
     pub(crate) fn to_svg(&self, columns: usize, is_file: bool) -> Option<String> {
@@ -167,6 +175,14 @@ impl Figure {
         } else {
             440.0
         }
+    }
+}
+
+/// Gives the panels one y axis, which includes all their lines and intervals.
+pub(crate) fn share_y_axis(panels: &mut [FigurePanel]) {
+    let high = panels.iter().map(|panel| panel.y_range().high).fold(MIN_EXTENT, f64::max);
+    for panel in panels {
+        panel.y.range = Some(AxisRange { low: 0.0, high, is_log: false });
     }
 }
 

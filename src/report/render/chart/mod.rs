@@ -10,7 +10,6 @@ pub(crate) mod figure;
 pub(crate) mod heat_map;
 mod labels;
 mod legend;
-pub(crate) mod panels;
 pub(crate) mod shares;
 pub(crate) mod style;
 pub(crate) mod svg;

@@ -1,38 +1,27 @@
-//! Shares of a whole as stacked bars: one bar per item, one pattern per part. The bars stand upright side by side, or
-//! lie in rows.
+//! Shares of a whole as stacked bars: one row per item, one pattern per part.
 
 use std::fmt::Write as _;
 
-use crate::report::render::chart::svg::{CHARACTER, Svg, cut, width};
+use crate::report::render::chart::svg::{Svg, cut, width};
 use crate::report::render::number;
 use crate::report::render::xml::escaped;
 
 const WIDTH: f64 = 480.0;
-const HEIGHT: f64 = 190.0;
-const LEFT: f64 = 48.0;
-const RIGHT: f64 = WIDTH - 8.0;
 const TOP: f64 = 8.0;
-const BOTTOM: f64 = HEIGHT - 42.0;
-/// The maximum number of bars in a picture.
-pub(crate) const MOST_BARS: usize = 32;
 /// Number of patterns.
 pub(crate) const PATTERNS: usize = 15;
 /// The shares that are labelled on the axis.
 const TICKS: [f64; 5] = [0.0, 0.25, 0.5, 0.75, 1.0];
-/// The share of the distance between two upright bars that a bar fills, up to [`MAX_BAR_WIDTH`].
-const BAR_FILL: f64 = 0.78;
-const MAX_BAR_WIDTH: f64 = 46.0;
-/// Parts of an upright bar that are lower than this, in pixels, are not drawn.
-const MIN_PART_HEIGHT: f64 = 0.3;
-/// Smaller shares of a bar in a row are not drawn.
-const MIN_SHARE_IN_ROW: f64 = 0.001;
+/// Smaller shares are not drawn.
+const MIN_SHARE: f64 = 0.001;
+
 /// A bar.
 pub(crate) struct Bar {
-    /// The label below an upright bar, or to the left of a row.
+    /// The label to the left of the bar.
     pub(crate) label: String,
     /// The tooltip.
     pub(crate) title: String,
-    /// The shares, from bottom to top, or from left to right in a row.
+    /// The shares, from left to right.
     pub(crate) shares: [f64; PATTERNS],
 }
 
@@ -81,49 +70,8 @@ pub(crate) fn key(parts: &[(usize, String)]) -> String {
     format!("<ul class=\"key\">{}</ul>\n", entries.collect::<String>())
 }
 
-/// Draws the bars, or returns `None` if there are none. More than [`MOST_BARS`] are thinned out evenly.
-pub(crate) fn to_svg(title: &str, bars: &[Bar], x_title: &str) -> Option<String> {
-    let stride = bars.len().div_ceil(MOST_BARS).max(1);
-    let drawn: Vec<&Bar> = bars.iter().step_by(stride).collect();
-    let first = drawn.first()?;
-    let last = drawn.last()?;
-
-    let ends = if drawn.len() > 1 { format!("{}; {}", first.title, last.title) } else { first.title.clone() };
-    let left_out = if stride > 1 { format!("One bar in {stride} is drawn. ") } else { String::new() };
-    let mut svg = Svg::new(WIDTH, HEIGHT, title, &format!("{left_out}{ends}"), None);
-    for share in TICKS {
-        let y = BOTTOM - share * (BOTTOM - TOP);
-        svg.path("rule", &format!("M{LEFT} {y:.1}H{RIGHT}"));
-        svg.text("end", LEFT - 6.0, y + 4.0, &number::percent(share));
-    }
-
-    draw_upright_bars(&mut svg, &drawn);
-    svg.text("mid faint", f64::midpoint(LEFT, RIGHT), HEIGHT - 8.0, x_title);
-    Some(svg.finish())
-}
-
-/// Draws the bars side by side, each with its label if that has room.
-fn draw_upright_bars(svg: &mut Svg, bars: &[&Bar]) {
-    let pitch = (RIGHT - LEFT) / bars.len() as f64;
-    let bar_width = (BAR_FILL * pitch).min(MAX_BAR_WIDTH);
-    let mut next_free_x = LEFT - 10.0;
-    for (index, bar) in bars.iter().enumerate() {
-        let middle = LEFT + (index as f64 + 0.5) * pitch;
-        svg.push(&stacked_bar(bar, middle - bar_width / 2.0, bar_width));
-        // A name is cut to the room of its bar; a number that has no room is left out.
-        let is_number = bar.label.starts_with(|c: char| c.is_ascii_digit());
-        let label = if is_number { bar.label.clone() } else { cut(&bar.label, (pitch / CHARACTER) as usize) };
-        let half_width = width(&label) / 2.0;
-        if middle - half_width >= next_free_x && middle + half_width <= WIDTH {
-            let gap = if is_number { 6.0 } else { 0.0 };
-            next_free_x = middle + half_width + gap;
-            svg.text("mid", middle, BOTTOM + 16.0, &label);
-        }
-    }
-}
-
 /// Draws the bars as rows, which leaves room for long names. Returns `None` if there are no bars.
-pub(crate) fn rows_to_svg(title: &str, bars: &[Bar]) -> Option<String> {
+pub(crate) fn to_svg(title: &str, bars: &[Bar]) -> Option<String> {
     const PITCH: f64 = 24.0;
     const MAX_LABEL: usize = 64;
 
@@ -139,7 +87,7 @@ pub(crate) fn rows_to_svg(title: &str, bars: &[Bar]) -> Option<String> {
         let y = TOP + PITCH * index as f64;
         svg.text("end", left - 8.0, y + 13.0, &cut(&bar.label, MAX_LABEL));
         svg.push(&format!("<g><title>{}</title>", escaped(&bar.title)));
-        for (part, share) in bar.shares.into_iter().enumerate().filter(|(_, share)| *share >= MIN_SHARE_IN_ROW) {
+        for (part, share) in bar.shares.into_iter().enumerate().filter(|(_, share)| *share >= MIN_SHARE) {
             let length = (share * WIDTH).min(left + WIDTH - x);
             svg.push(&format!(
                 "<rect class=\"outline\" x=\"{x:.1}\" y=\"{y}\" width=\"{length:.1}\" height=\"18\" fill=\"url(#part{part})\"/>"
@@ -149,24 +97,6 @@ pub(crate) fn rows_to_svg(title: &str, bars: &[Bar]) -> Option<String> {
         svg.push("</g>");
     }
     Some(svg.finish())
-}
-
-/// Draws one bar.
-fn stacked_bar(bar: &Bar, left: f64, width: f64) -> String {
-    let mut part_top = BOTTOM;
-    let mut svg = format!("<g><title>{}</title>", escaped(&bar.title));
-    for (part, share) in bar.shares.into_iter().enumerate() {
-        let height = share.clamp(0.0, 1.0) * (BOTTOM - TOP);
-        if height >= MIN_PART_HEIGHT {
-            part_top = (part_top - height).max(TOP);
-            let _ = write!(
-                svg,
-                "<rect class=\"outline\" x=\"{left:.1}\" y=\"{part_top:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" \
-                 fill=\"url(#part{part})\"/>"
-            );
-        }
-    }
-    svg + "</g>"
 }
 
 #[cfg(test)]
@@ -179,11 +109,11 @@ mod tests {
     fn bars_stay_in_their_frame_however_many_there_are() {
         for n in [1, 2, 7, 33, 500] {
             let bar = |n: u32| Bar { label: n.to_string(), title: "<&>".to_owned(), shares: [1.0 / 15.0; PATTERNS] };
-            let svg = to_svg("time & \"budget\"", &(1..=n).map(bar).collect::<Vec<_>>(), "agents").expect("bars");
+            let svg = to_svg("time & \"budget\"", &(1..=n).map(bar).collect::<Vec<_>>()).expect("bars");
             assert_in_frame(&svg);
-            assert!(svg.matches("<g>").count() <= MOST_BARS);
+            assert_eq!(svg.matches("<g>").count(), n as usize);
         }
-        assert!(to_svg("", &[], "").is_none());
+        assert!(to_svg("", &[]).is_none());
         assert_well_formed(&(patterns() + &key(&[(0, "a".to_owned()), (PATTERNS - 1, "b".to_owned())])));
     }
 }

@@ -136,8 +136,6 @@ pub(crate) enum Look {
     Dashed,
     /// Grey and dotted.
     Dotted,
-    /// Grey and solid.
-    Thin,
 }
 
 impl Look {
@@ -147,7 +145,6 @@ impl Look {
             Look::Style(_) => "line",
             Look::Dashed => "guide dashed",
             Look::Dotted => "guide dotted",
-            Look::Thin => "guide",
         }
     }
 

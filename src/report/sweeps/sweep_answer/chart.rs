@@ -1,13 +1,16 @@
 //! The main chart of a sweep: the metric in question over the swept axis.
 
 use crate::engine::SortedSet;
+use crate::experiment::PointResult;
 use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
-use crate::report::render::chart::style::{self, STYLES};
-use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame};
+use crate::report::render::chart::style::{self, Look, STYLES};
+use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::sweeps::sweep_summary::serial_law;
+use crate::report::wording::findings::times;
 
 /// A sweep with more points than this gets no bar chart.
 const MOST_BARS: usize = 30;
@@ -21,11 +24,9 @@ pub(super) enum MainChart {
 impl MainChart {
     /// Returns `None` for a single point, and for many points that form no curves.
     pub(super) fn new(view: &SweepView<'_>) -> Option<MainChart> {
-        match view.along {
-            Some(axis) if view.curves.iter().any(|curve| curve.len() > 1) => {
-                Some(MainChart::Curves(curves(view, axis)))
-            }
-            _ => (2..=MOST_BARS).contains(&view.sweep.rows.len()).then(|| MainChart::Bars(bars(view))),
+        match curves(view) {
+            Some(chart) => Some(MainChart::Curves(chart)),
+            None => (2..=MOST_BARS).contains(&view.sweep.rows.len()).then(|| MainChart::Bars(bars(view))),
         }
     }
 
@@ -42,12 +43,12 @@ impl MainChart {
 }
 
 fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
-    if view.advice.metric.ends_with("_s") { ChartAxis::time(view.title) } else { ChartAxis::new(view.title, view.show) }
+    if view.metric.ends_with("_s") { ChartAxis::time(view.title) } else { ChartAxis::new(view.title, view.show) }
 }
 
 /// Explains the whiskers and pale marks that occur.
 fn subtitle(view: &SweepView<'_>) -> Vec<String> {
-    let rows = 0..view.sweep.rows.len();
+    let rows = view.curves.iter().flatten().copied();
     let mut parts = Vec::new();
     // `is_normal` excludes half-widths that are zero, infinite or NaN.
     if rows.clone().filter_map(|row| view.value(row)).any(|value| value.half_width.is_normal()) {
@@ -69,8 +70,14 @@ fn is_unreliable(view: &SweepView<'_>, row: usize) -> bool {
     view.advice.outcomes[row].is_some_and(|team| !team.is_eligible)
 }
 
-/// Builds the chart of the curves over the swept `axis`, with at most one curve per style.
-fn curves(view: &SweepView<'_>, axis: usize) -> Chart {
+/// Builds the chart of the curves over the swept axis, with at most one curve per style. Returns `None` if no curve
+/// has several points.
+pub(super) fn curves(view: &SweepView<'_>) -> Option<Chart> {
+    let axis = view.along?;
+    if view.curves.iter().all(|curve| curve.len() <= 1) {
+        return None;
+    }
+
     let sweep = view.sweep;
     let advised: SortedSet<usize> = view.advised_rows().into_iter().collect();
     let mut drawn: Vec<&Vec<usize>> = view.curves.iter().collect();
@@ -94,14 +101,41 @@ fn curves(view: &SweepView<'_>, axis: usize) -> Chart {
     });
 
     let name = view.axis_name(axis);
-    Chart {
+    Some(Chart {
         title: format!("{} by {name}", view.title),
         subtitle: subtitle.join("; "),
         x: swept_axis(view, axis),
         y: metric_axis(view),
         series: series.collect(),
         ..Chart::default()
+    })
+}
+
+/// Builds the chart of the speedups, with a dashed line for each distinct prediction of Amdahl's or Gustafson's law.
+pub(super) fn speedups(view: &SweepView<'_>) -> Option<Chart> {
+    let mut chart = curves(&view.with_metric("speedup"))?;
+    for line in view.curves.iter().take(STYLES).filter_map(|curve| law_line(view, curve)) {
+        if chart.lines.iter().all(|known| known.points != line.points) {
+            chart.lines.push(line);
+        }
     }
+    Some(chart)
+}
+
+/// Returns `None` if the baseline of the curve is a team, because the laws compare with one agent.
+fn law_line(view: &SweepView<'_>, curve: &[usize]) -> Option<ChartLine> {
+    let last = &view.sweep.rows[*curve.last()?];
+    if !last.over_one_agent {
+        return None;
+    }
+
+    let is_scaled = view.sweep.is_scaled(last);
+    let law = |row: &PointResult| if is_scaled { row.laws.gustafson } else { row.laws.amdahl };
+    Some(ChartLine {
+        name: format!("{}'s law {}", serial_law(is_scaled), times(law(last), law(last))),
+        look: Look::Dashed,
+        points: curve.iter().filter_map(|&row| Some((view.x(row)?, law(&view.sweep.rows[row])))).collect(),
+    })
 }
 
 fn mark(view: &SweepView<'_>, row: usize, axis: usize, is_advised: bool) -> Option<ChartMark> {

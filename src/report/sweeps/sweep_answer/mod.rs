@@ -13,6 +13,7 @@
 
 mod chart;
 mod columns;
+mod details;
 mod effect;
 mod headline;
 mod view;
@@ -30,6 +31,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
+use crate::report::render::chart::Frame;
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
@@ -272,6 +274,16 @@ impl<'a> SweepAnswer<'a> {
         self.overview_svg(None, is_file).or_else(|| chart::MainChart::new(&self.view)?.to_svg(is_file))
     }
 
+    /// Draws the speedups beside Amdahl's or Gustafson's law, as a self-contained SVG.
+    pub(crate) fn speedup_chart(&self) -> Option<String> {
+        chart::speedups(&self.view)?.to_svg(Frame::FILE)
+    }
+
+    /// Draws a chart for each of several metrics, and the use of time, as a part of a page.
+    pub(crate) fn detail_pictures(&self) -> String {
+        details::to_html(&self.view)
+    }
+
     /// Draws the main chart of a sweep that needs an overview, and returns `None` for any other sweep. `column_count`
     /// sets the number of columns of panels. `is_file` makes the SVG self-contained.
     fn overview_svg(&self, column_count: Option<usize>, is_file: bool) -> Option<String> {
@@ -319,12 +331,6 @@ impl<'a> SweepAnswer<'a> {
         }
         notes.extend(screen.warnings);
         notes
-    }
-
-    /// Returns a line on the largest team, and the warnings. A page shows these if it leaves out the grid of advice.
-    pub(crate) fn notes_without_table(&self) -> Vec<String> {
-        let screen = self.parts(Detail::terminal(TERMINAL_WIDTH));
-        sweep_summary::largest_team(self.summary()).into_iter().chain(screen.warnings).collect()
     }
 
     /// Returns the `remarks`. Unless the sweep needs an overview, the shapes of a few curves follow.

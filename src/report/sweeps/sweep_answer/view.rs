@@ -17,10 +17,13 @@ use crate::report::wording::{conditions, team_names};
 use crate::scaling::{Interval, Summary};
 
 /// A sweep with its advice and the arrangement of its axes. Methods identify a row by its index in the sweep.
+#[derive(Clone)]
 pub(super) struct SweepView<'a> {
     pub(super) sweep: &'a SweepResult,
     pub(super) findings: Arc<Findings>,
     pub(super) advice: Arc<SweepAdvice>,
+    /// The key of the metric in question.
+    pub(super) metric: String,
     /// The name of the metric in question.
     pub(super) title: &'static str,
     /// Formats a value of the metric in question.
@@ -71,6 +74,7 @@ impl<'a> SweepView<'a> {
             sweep,
             findings: findings.clone(),
             proviso: None,
+            metric: advice.metric.clone(),
             advice,
             title,
             show,
@@ -81,6 +85,14 @@ impl<'a> SweepView<'a> {
             is_adaptive: findings.focus.is_adaptive,
             architecture_affects_one_agent,
         }
+    }
+
+    /// Returns the same view with another metric in question, for a further chart.
+    pub(super) fn with_metric(&self, metric: &str) -> SweepView<'a> {
+        let (title, show) = title_and_format(metric);
+        // The advice goes by the speedup only if the work is scaled, but any sweep can draw it.
+        let title = if metric == "speedup" { "speedup" } else { title };
+        SweepView { metric: metric.to_owned(), title, show, ..self.clone() }
     }
 
     /// Returns the cheapest team that is nearly as fast as the fastest of all points. Returns `None` if the points
@@ -130,14 +142,14 @@ impl<'a> SweepView<'a> {
 
     /// Returns the mean of the metric in question. An overloaded row has no time.
     pub(super) fn value(&self, index: usize) -> Option<Interval> {
-        if self.is_overloaded(index) && self.advice.metric.ends_with("_s") {
+        if self.is_overloaded(index) && self.metric.ends_with("_s") {
             return None;
         }
 
         let row = &self.sweep.rows[index];
         let outcome = self.advice.outcomes[index];
         let without_interval = |estimate: f64| Interval { estimate, half_width: f64::INFINITY };
-        match self.advice.metric.as_str() {
+        match self.metric.as_str() {
             "makespan_s" => outcome.map(|team| team.time.interval()),
             "tokens" => outcome.map(|team| without_interval(team.tokens)),
             "completed" => Some(without_interval(row.completed as f64 / row.runs.max(1) as f64)),
@@ -149,7 +161,7 @@ impl<'a> SweepView<'a> {
     /// Returns true if the metric in question needs a figure of its own, because it is not the time, cost or quality
     /// that is shown anyway.
     pub(super) fn has_extra_metric(&self) -> bool {
-        match self.advice.metric.as_str() {
+        match self.metric.as_str() {
             "makespan_s" | "response_s" | "request_p95_s" | "cost" | "quality" => false,
             "tokens" => self.advice.outcomes.iter().flatten().any(|team| team.cost.is_some()),
             _ => true,
@@ -274,6 +286,7 @@ fn title_and_format(metric: &str) -> (&'static str, fn(f64) -> String) {
         "tokens" => ("token use", number::tokens),
         "speedup" => ("scaled speedup", number::plain),
         "llm_calls" => ("call count", number::plain),
+        "messages_sent" => ("message count", number::plain),
         "conflicts" => ("conflict count", number::plain),
         "failed_calls" => ("failed call count", number::plain),
         _ => ("metric", number::plain),

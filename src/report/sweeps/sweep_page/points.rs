@@ -1,6 +1,6 @@
 //! The tables of a sweep's page: one with a row per facet, and one with a row per point.
 //!
-//! A facet is a set of points that differ only in their architecture and on the horizontal axis of the charts.
+//! A facet is a set of points that differ only in their architecture and along one numeric axis.
 
 use crate::engine::OrderBy;
 use crate::experiment::result::{axis_name, is_agents, short};
@@ -8,7 +8,7 @@ use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::sweep_page::facets::{Along, Facet, Layout};
+use crate::report::sweeps::sweep_page::facets::{Layout, value};
 use crate::report::sweeps::sweep_page::words;
 use crate::report::sweeps::sweep_table;
 
@@ -18,13 +18,11 @@ pub(super) const MOST_ROWS: usize = 1_000;
 pub(super) const FASTEST: usize = 250;
 
 /// Builds the table of the best team of every facet.
-pub(super) fn facets(sweep: &SweepResult, findings: &Findings, layout: &Layout<'_>) -> Table {
+pub(super) fn facets(sweep: &SweepResult, findings: &Findings, layout: &Layout) -> Table {
     let others = layout.others.iter().filter_map(|&index| sweep.axes.get(index));
     let mut columns: Vec<Column> = others.map(|path| Column::text(path, short(path))).collect();
     columns.extend([Column::text("architecture", "best architecture"), Column::number("agents", "agents")]);
-    if layout.along != Along::Agents {
-        columns.push(Column::number("at", layout.x_title(sweep)));
-    }
+    columns.extend(layout.along.map(|axis| Column::number("at", short(&sweep.axes[axis]))));
     columns.extend([
         Column::number("makespan_s", "mean time [95 %]"),
         Column::number("speedup", sweep_table::speedup_title(&sweep.baseline)),
@@ -59,12 +57,13 @@ fn is_nonzero(raw: &str) -> bool {
 }
 
 /// Returns the row of one facet: its values on the axes, the figures of its best team, and the counts of its runs.
-fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout<'_>, facet: &Facet<'_>) -> Vec<Cell> {
+fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout, facet: &[usize]) -> Vec<Cell> {
     let best = words::team_to_show(sweep, findings, facet);
-    let mut cells: Vec<Cell> = facet.values.iter().map(|value| Cell::text(*value)).collect();
+    let mut cells: Vec<Cell> =
+        layout.others.iter().map(|&axis| Cell::text(value(&sweep.rows[facet[0]], axis))).collect();
     cells.push(Cell::optional(best, |row| Cell::text(sweep.architecture(row))));
     cells.push(Cell::optional(best, |row| Cell::count(u64::from(row.agents))));
-    if let Along::Axis(index) = layout.along {
+    if let Some(index) = layout.along {
         cells.push(Cell::optional(best.and_then(|row| row.axes.get(index)), Cell::text));
     }
     cells.extend([
@@ -75,8 +74,8 @@ fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout<'_>, fa
         Cell::optional(best.and_then(sweep_table::limit_in_short), Cell::text),
     ]);
 
-    let counts = words::Counts::of(facet.rows());
-    cells.push(Cell::count(facet.rows().count() as u64));
+    let counts = words::Counts::of(facet.iter().map(|&row| &sweep.rows[row]));
+    cells.push(Cell::count(facet.len() as u64));
     cells.extend([counts.runs, counts.completed, counts.stalled, counts.timed_out].map(Cell::count));
     cells.push(Cell::speedup(best.map(|row| row.laws.amdahl)));
     cells
@@ -123,7 +122,7 @@ pub(super) fn points(sweep: &SweepResult) -> (Table, bool) {
 
     let mut table = Table::new(columns);
     for (row, figure_cells) in rows.iter().zip(figures.rows()) {
-        let values = axes.iter().map(|&index| row.axes.get(index).map_or("", String::as_str));
+        let values = axes.iter().map(|&index| value(row, index));
         let mut cells: Vec<Cell> = values.map(Cell::text).collect();
         cells.push(Cell::text(sweep.architecture(row)));
         for (column, cell) in figures.columns().iter().zip(figure_cells) {

@@ -68,8 +68,9 @@ fn page_starts_with_the_verdict_and_lists_every_point() {
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
         "<h2>Details</h2>",
-        "Time.",
-        "Time against cost.",
+        "speedup by agents",
+        "Where the time of self_claim goes.",
+        "Time against cost",
         "<h2>Points</h2>",
         "<h2>What was assumed</h2>",
         "<code>brooks sweep 'a &lt;b&gt;' --seed 7 -o DIR</code>",
@@ -220,11 +221,6 @@ fn page_of_fifty_thousand_points_stays_small() {
     for said in ["The 250 fastest of 50,400 points", "in all 8,400 conditions"] {
         assert!(page.contains(said), "{said}");
     }
-
-    // Samples contain all team sizes equally.
-    let layout = Layout::of(&sweep);
-    let marks = pictures::cloud(&sweep, &layout).matches("class=\"mark").count();
-    assert!((3_000..6_000).contains(&marks), "{marks} marks in three pictures");
 }
 
 #[test]
@@ -259,9 +255,10 @@ fn page_draws_only_the_first_twelve_architectures() {
         let mut row = row.clone();
         row.axes[0] = format!("a{}", number / 2);
         row.agents = 1 + number % 2;
+        row.axes[1] = row.agents.to_string();
         sweep.rows.push(row);
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("The first 12 of 20 architectures are drawn; the table has all."));
+    assert!(page.contains("12 of 20 curves"));
     assert_eq!(rows(&page), 40);
 }

@@ -1,14 +1,13 @@
 //! The texts of a sweep's page: names of teams, how the runs ended, missing points and assumptions. Also picks the team
-//! that the page shows for each facet, a set of points that are drawn in the same charts.
+//! that the page shows for each facet, a set of points that compete with each other.
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Policy, is_reliable};
-use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, Spend, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::sweeps::sweep_page::facets::{Along, Facet, Layout};
+use crate::report::sweeps::sweep_page::facets::{Layout, setting};
 use crate::report::sweeps::sweep_page::provenance::Provenance;
 use crate::report::sweeps::sweep_table::unfinished;
 use crate::report::wording::advice::above_amdahl;
@@ -23,14 +22,7 @@ const MOST_VALUES: usize = 16;
 /// The usual rule advises the cheapest team that is nearly as fast as the fastest. If that rule advises no team, or if
 /// the work grows with the team, the fastest team is shown. If another policy or a measurement decides, there is no
 /// such fallback.
-pub(super) fn team_to_show<'a>(
-    sweep: &'a SweepResult,
-    findings: &Findings,
-    facet: &Facet<'a>,
-) -> Option<&'a PointResult> {
-    // A facet holds references to rows, whereas the advice identifies rows by index.
-    let mut rows: Vec<usize> = facet.rows().filter_map(|row| sweep.rows.element_offset(row)).collect();
-    rows.sort_unstable();
+pub(super) fn team_to_show<'a>(sweep: &'a SweepResult, findings: &Findings, rows: &[usize]) -> Option<&'a PointResult> {
     let decision = &findings.decision;
     let is_overruled_by_measurement = || decision.overruled().any(|advice| rows.contains(&advice.row));
     if decision.policy != Policy::Teams || is_overruled_by_measurement() {
@@ -38,23 +30,13 @@ pub(super) fn team_to_show<'a>(
         return Some(&sweep.rows[advice.row]);
     }
 
-    let is_scaled = facet.rows().any(|row| sweep.is_scaled(row));
-    if !is_scaled && let Some(choice) = findings.teams.choose(&rows) {
+    let teams = rows.iter().map(|&row| &sweep.rows[row]);
+    let is_scaled = teams.clone().any(|row| sweep.is_scaled(row));
+    if !is_scaled && let Some(choice) = findings.teams.choose(rows) {
         return Some(&sweep.rows[choice.team]);
     }
-    fastest_team(sweep, facet)
-}
-
-/// Names a team by its size and architecture, and by its value on the horizontal axis if that is not the size.
-pub(super) fn team(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) -> String {
-    let team = format!("{}, {}", plural(row.agents, "agent"), sweep.architecture(row));
-    match layout.along {
-        Along::Agents => team,
-        Along::Axis(index) => {
-            let value = row.axes.get(index).map_or("", String::as_str);
-            format!("{team}, {} {value}", layout.x_title(sweep))
-        }
-    }
+    // An unreliable team is shown only if no team is reliable.
+    best_among(sweep, teams.clone().filter(|row| is_reliable(row))).or_else(|| best_among(sweep, teams))
 }
 
 /// Returns the figure by which teams are ranked. Lower is better.
@@ -67,27 +49,11 @@ fn score(sweep: &SweepResult, row: &PointResult) -> Option<f64> {
     }
 }
 
-/// Returns the fastest of the reliable teams, or the fastest of all if no team is reliable.
-fn fastest_team<'a>(sweep: &SweepResult, facet: &Facet<'a>) -> Option<&'a PointResult> {
-    best_among(sweep, facet.rows().filter(|row| is_reliable(row))).or_else(|| best_among(sweep, facet.rows()))
-}
-
 /// Returns the team with the lowest [`score`]. The smaller team wins a tie.
 fn best_among<'a>(sweep: &SweepResult, rows: impl Iterator<Item = &'a PointResult>) -> Option<&'a PointResult> {
     let scored = rows.filter_map(|row| score(sweep, row).map(|score| (score, row)));
     let best = scored.min_by(|(score_a, a), (score_b, b)| score_a.total_cmp(score_b).then(a.agents.cmp(&b.agents)));
     best.map(|(_, row)| row)
-}
-
-/// Names a point in a picture by its size, its architecture and its values on all other axes.
-pub(super) fn point_name(sweep: &SweepResult, row: &PointResult) -> String {
-    let mut parts = vec![plural(row.agents, "agent"), sweep.architecture(row).to_owned()];
-    for (path, value) in sweep.axes.iter().zip(&row.axes) {
-        if !is_agents(path) && path != "architecture" {
-            parts.push(format!("{} {value}", short(path)));
-        }
-    }
-    parts.join(", ")
 }
 
 /// Counts runs by how they ended.
@@ -126,7 +92,7 @@ impl Counts {
 }
 
 /// Returns a text on how the runs ended, which also names the points with the lowest share of completed runs.
-pub(super) fn endings(sweep: &SweepResult, layout: &Layout<'_>) -> String {
+pub(super) fn endings(sweep: &SweepResult, layout: &Layout) -> String {
     let counts = Counts::of(sweep.rows.iter());
     let points = sweep.rows.len();
     let text = format!("{}, {}", plural(number::count(points as u64), "point"), counts.in_words());
@@ -148,12 +114,12 @@ pub(super) fn endings(sweep: &SweepResult, layout: &Layout<'_>) -> String {
 }
 
 /// Names a team and its facet.
-fn team_in_facet(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) -> String {
-    let values = layout.others.iter().map(|&index| row.axes.get(index).map_or("", String::as_str)).collect();
-    // The name of a facet depends only on its values, so a facet without lines is enough.
-    let facet = layout.name(sweep, &Facet { values, lines: Vec::new() });
-    let team = team(sweep, layout, row);
-    if facet.is_empty() { team } else { format!("{facet}: {team}") }
+fn team_in_facet(sweep: &SweepResult, layout: &Layout, row: &PointResult) -> String {
+    let mut team = vec![plural(row.agents, "agent"), sweep.architecture(row).to_owned()];
+    team.extend(layout.along.map(|axis| setting(sweep, row, axis)));
+
+    let facet: Vec<String> = layout.others.iter().map(|&axis| setting(sweep, row, axis)).collect();
+    if facet.is_empty() { team.join(", ") } else { format!("{}: {}", facet.join(", "), team.join(", ")) }
 }
 
 /// Returns a note on the missing points of an unfinished sweep, or an empty string if the sweep is complete.

@@ -1,29 +1,27 @@
-//! The pictures of a sweep's summary: heat maps of the best teams, the laws by architecture, and the losses.
+//! The pictures of a sweep's summary: heat maps of the best teams and of the shapes of curves, and the losses.
 //!
 //! A summary has one part for each kind of work: fixed work, and scaled work that grows with the team. Most pictures
 //! are drawn once for each part. A condition is an axis that the user cannot choose. The *grid* holds the advised team
 //! for each combination of values of up to two conditions. A `LawRow` compares one architecture with the laws.
 
-use crate::experiment::result::evenly;
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
-use crate::experiment::summary::law_line::LawLine;
-use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
+use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow};
 use crate::experiment::summary::ranking::PricedTeam;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::plural;
+use crate::report::document::Document;
 use crate::report::listed;
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
-use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
-use crate::report::render::chart::style::{Look, STYLES, for_architecture};
-use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
+use crate::report::render::chart::style::for_architecture;
+use crate::report::render::html;
 use crate::report::render::xml::escaped;
-use crate::report::render::{html, number};
 use crate::report::sweeps::sweep_summary::curve_table;
 use crate::report::sweeps::sweep_summary::law_figure::law_figure;
+use crate::report::sweeps::sweep_summary::pooled_panels::{by_architecture, by_condition, drawn_rows};
 use crate::report::sweeps::sweep_summary::sentences::{
-    cost_format, count, figure_name, kind_name, law_rows_in_words, serial_law, shape_name, shapes, speedups, yardstick,
+    cost_format, count, figure_name, kind_name, law_rows_in_words, serial_law, shape_name, yardstick,
 };
-use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
+use crate::report::sweeps::sweep_summary::tables::{held, law_tables, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
 use crate::report::wording::{causes, conditions};
 use crate::scaling::Interval;
@@ -31,12 +29,6 @@ use crate::scaling::shapes::judgement::CurveShape;
 
 /// The chart style of a cell in which several teams tie. No common architecture has this colour.
 const TIE_STYLE: usize = 5;
-/// The default number of panels in a row.
-const COLUMNS: usize = 4;
-/// A panel shows at most this many curves.
-const MOST_CURVES: usize = 5;
-/// At most this many rows of the law table get a panel, for each kind of work.
-const MOST_PANELS: usize = 24;
 
 // The chart styles that give the shapes of curves their colours.
 const RISING_STYLE: usize = 0;
@@ -49,202 +41,16 @@ const OTHER_SHAPE_STYLE: usize = 5;
 /// by architecture, or the heat map of the grid. A row has up to `columns` panels. If `is_file`, the SVG will stand
 /// alone, and includes a style sheet.
 pub(crate) fn main_picture(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
-    if let Some(figure) = law_figure(summary, &|_| None) {
-        return match columns {
-            Some(columns) => figure.to_svg(columns, is_file),
-            None => figure.to_slide(is_file),
-        };
-    }
-
+    let mut figure = law_figure(summary, &|_| None);
     // The laws do not predict the response times of a stream.
-    if !summary.is_stream
-        && let Some(svg) = condition_panels(summary, columns, is_file).or_else(|| law_panels(summary, columns, is_file))
-    {
-        return Some(svg);
-    }
-    Some(value_map(summary.parts.first()?)?.to_svg(is_file))
-}
-
-/// Draws a curve for each value of the condition that matters most, beside Amdahl's or Gustafson's law.
-fn condition_panels(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
-    // The effects of the conditions are sorted, the largest first.
-    let strongest_effect = summary.parts.first()?.best.effects.first()?;
-    let name = &strongest_effect.name;
-    let first_breakdown = summary.law_rows().find_map(|row| breakdown(row, name))?;
-    let other_conditions = &first_breakdown.others;
-
-    let mut groups = Vec::new();
-    for part in &summary.parts {
-        let panels: Vec<ChartPanel> =
-            drawn_rows(part).filter_map(|row| condition_panel(row, name, part.is_scaled)).collect();
-        if !panels.is_empty() {
-            groups.push(PanelGroup { heading: heading(part), panels });
-        }
+    if !summary.is_stream {
+        figure = figure.or_else(|| by_condition(summary)).or_else(|| by_architecture(summary));
     }
 
-    let held_settings = if other_conditions.is_empty() {
-        String::new()
-    } else {
-        format!(", at {}", conditions::settings(other_conditions))
-    };
-    let chart = PanelChart {
-        title: format!("Simulated speedup by {}", conditions::name(name)),
-        groups,
-        notes: vec![format!("A line for each {}{held_settings}. {}", conditions::name(name), law_key(summary))],
-    };
-    chart.to_svg(columns.unwrap_or(COLUMNS), is_file)
-}
-
-fn breakdown<'a>(row: &'a LawRow, condition: &str) -> Option<&'a ConditionBreakdown> {
-    row.by_condition.iter().find(|breakdown| breakdown.name == condition)
-}
-
-/// Builds the panel of one architecture, with curves for a few values of the condition `name`.
-fn condition_panel(row: &LawRow, name: &str, is_scaled: bool) -> Option<ChartPanel> {
-    let values = &breakdown(row, name)?.values;
-    let shown = evenly(values.len(), MOST_CURVES);
-    let laws = LawLine::distinct(shown.iter().filter_map(|&index| values[index].law.clone()));
-    let series = shown.iter().enumerate().map(|(style, &index)| condition_series(name, &values[index], style));
-
-    let mut panel = architecture_panel(row, is_scaled);
-    panel.lines = law_lines(&laws, is_scaled);
-    panel.series = series.collect();
-    panel.subtitle = format!("by {}", conditions::name(name));
-    Some(panel)
-}
-
-fn condition_series(name: &str, curves: &CurvesAtValue, style: usize) -> ChartSeries {
-    let label = conditions::value(name, &curves.value);
-    let marks = curves
-        .speedups
-        .iter()
-        .map(|&(x, y)| ChartMark {
-            x,
-            y,
-            title: format!("{label}, {}: {y:.1}", plural(x, "agent")),
-            ..ChartMark::default()
-        })
-        .collect();
-    ChartSeries { name: label, style, is_joined: true, marks, ..ChartSeries::default() }
-}
-
-/// Draws Amdahl's or Gustafson's law. Several lines are labelled with their parallel fractions.
-fn law_lines(laws: &[LawLine], is_scaled: bool) -> Vec<ChartLine> {
-    let mut lines = Vec::new();
-    for index in evenly(laws.len(), MOST_CURVES) {
-        let LawLine { parallel_fraction, speedups } = &laws[index];
-        let name = if laws.len() > 1 {
-            format!("p = {}", number::plain((100.0 * parallel_fraction).round() / 100.0))
-        } else {
-            serial_law(is_scaled).to_owned()
-        };
-        lines.push(ChartLine { name, look: Look::Dashed, points: speedups.clone() });
-    }
-    lines
-}
-
-/// Explains the dashed lines.
-fn law_key(summary: &SweepSummary) -> String {
-    let parts = summary.parts.iter().filter(|part| !part.laws.is_empty());
-    let laws: Vec<String> = parts.map(|part| format!("{}'s", serial_law(part.is_scaled))).collect();
-    let has_several = summary.law_rows().any(|row| row.law_lines.len() > 1);
-    let each = if has_several { " for each parallel fraction p" } else { "" };
-    format!("Grey dashes: {} law{each}, from the task graph.", listed(&laws))
-}
-
-fn heading(part: &WorkSummary) -> String {
-    if part.is_scaled { "Scaled speedup: the work grows with the team" } else { "Speedup on fixed work" }.to_owned()
-}
-
-/// Draws the simulated speedups of each architecture beside the predictions of the laws.
-fn law_panels(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
-    let parts = summary.parts.iter().filter(|part| !part.laws.is_empty());
-    let groups = parts.map(|part| PanelGroup {
-        heading: heading(part),
-        panels: drawn_rows(part).map(|row| architecture_panel(row, part.is_scaled)).collect(),
-    });
-    let chart = PanelChart {
-        title: "Simulated speedup and the scaling laws".to_owned(),
-        groups: groups.collect(),
-        notes: vec![law_panels_note(summary)],
-    };
-    chart.to_svg(columns.unwrap_or(COLUMNS), is_file)
-}
-
-/// Explains the kinds of line that occur in the [`law_panels`].
-fn law_panels_note(summary: &SweepSummary) -> String {
-    let mut notes = Vec::new();
-    if summary.law_rows().any(|row| row.largest().measured.low < row.largest().measured.high) {
-        notes.push("Line: the median over all conditions. Band: their range.".to_owned());
-    }
-    if summary.law_rows().any(|row| row.serial_share.is_some()) {
-        notes.push(law_key(summary));
-    }
-    let largest_fitted = summary.law_rows().map(|row| row.gunther_up_to).max();
-    if let Some(agents) = largest_fitted
-        && agents > 0
-    {
-        notes.push(format!("Gunther: fitted up to {agents} agents, predicted beyond."));
-    }
-    if summary.law_rows().any(|row| row.fitted_law.is_some()) {
-        notes.push("Fit: the law that describes all sizes.".to_owned());
-    }
-
-    let left_out: usize = summary.parts.iter().map(|part| part.laws.len().saturating_sub(MOST_PANELS)).sum();
-    if left_out > 0 {
-        notes.push(format!("{left_out} more architectures are in the table."));
-    }
-    notes.join(" ")
-}
-
-fn drawn_rows(part: &WorkSummary) -> impl Iterator<Item = &LawRow> {
-    part.laws.iter().take(MOST_PANELS)
-}
-
-fn size_mark(size: &SizeFigures) -> ChartMark {
-    ChartMark {
-        x: f64::from(size.agents),
-        y: size.measured.median,
-        interval: Some((size.measured.low, size.measured.high)),
-        title: format!("{} agents: {}", size.agents, speedups(size.measured)),
-        ..ChartMark::default()
-    }
-}
-
-/// Draws one quantity over the team sizes; `None` if fewer than two sizes have it.
-fn line_over_sizes(
-    row: &LawRow,
-    name: &str,
-    look: Look,
-    quantity: fn(&SizeFigures) -> Option<f64>,
-) -> Option<ChartLine> {
-    let points: Vec<(f64, f64)> =
-        row.sizes.iter().filter_map(|size| Some((f64::from(size.agents), quantity(size)?))).collect();
-    (points.len() > 1).then(|| ChartLine { name: name.to_owned(), look, points })
-}
-
-/// Builds the panel of one architecture: the simulated speedup and the lines of the laws.
-fn architecture_panel(row: &LawRow, is_scaled: bool) -> ChartPanel {
-    let mut lines = if row.law_lines.len() > 1 {
-        law_lines(&row.law_lines, is_scaled)
-    } else {
-        Vec::from_iter(line_over_sizes(row, serial_law(is_scaled), Look::Dashed, |size| Some(size.predicted?.median)))
-    };
-    lines.extend(line_over_sizes(row, "Gunther", Look::Dotted, |size| size.gunther));
-    lines.extend(line_over_sizes(row, "fit", Look::Thin, |size| size.fitted));
-    let style = for_architecture(&row.architecture);
-    ChartPanel {
-        title: row.name.clone(),
-        subtitle: format!("{}: {}", if row.curves == 1 { "shape" } else { "curves" }, shapes(row)),
-        series: vec![ChartSeries {
-            name: "simulated".to_owned(),
-            // Rounding down to a multiple of `STYLES` selects a solid line, which sets the series apart from the laws.
-            style: style - style % STYLES,
-            is_joined: true,
-            has_band: true,
-            marks: row.sizes.iter().map(size_mark).collect(),
-        }],
-        lines,
+    match (figure, columns) {
+        (Some(figure), Some(columns)) => figure.to_svg(columns, is_file),
+        (Some(figure), None) => figure.to_slide(is_file),
+        (None, _) => Some(value_map(summary.parts.first()?)?.to_svg(is_file)),
     }
 }
 
@@ -498,34 +304,21 @@ fn shape_maps(part: &WorkSummary) -> String {
     maps_html([shape_map(part), sigma, kappa])
 }
 
-/// Returns the panels of the laws, followed by `tables` on a wide screen and by sentences on a phone.
-fn law_section(summary: &SweepSummary, tables: &str) -> Option<String> {
-    let wide = law_panels(summary, None, false)?;
-    let narrow = law_panels(summary, Some(1), false)?;
-    let sentences =
-        law_rows_in_words(summary).iter().fold(String::new(), |text, row| text + "<p>" + &escaped(row) + "</p>\n");
-    Some(html::by_width(
-        &format!("<figure>{wide}</figure>\n{tables}"),
-        &format!("<figure>{narrow}</figure>\n{sentences}"),
-    ))
+/// Returns the panels of the laws, followed by their tables on a wide screen and by sentences on a phone.
+fn law_section(summary: &SweepSummary) -> Option<String> {
+    let panels = by_architecture(summary)?.to_html();
+    let tables: String = law_tables(summary).iter().map(|laws| html::table(&laws.table, &laws.caption)).collect();
+    let sentences = Document::default().paragraphs(law_rows_in_words(summary)).to_fragment();
+    Some(panels + &html::by_width(&tables, &sentences))
 }
 
-fn condition_section(summary: &SweepSummary) -> Option<String> {
-    let wide = condition_panels(summary, None, false)?;
-    let narrow = condition_panels(summary, Some(1), false)?;
-    Some(html::by_width(&format!("<figure>{wide}</figure>\n"), &format!("<figure>{narrow}</figure>\n")))
-}
-
-/// Returns the pictures as sections of a page, with their headings. `tables` follow the panels, except on a phone.
-pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> Vec<(&'static str, String)> {
-    let costs = match summary.parts.first() {
-        Some(part) if summary.needs_overview => trade_offs::charts(part),
-        _ => String::new(),
-    };
-    let laws = law_section(summary, tables).unwrap_or_default() + &curve_table::section(summary);
+/// Returns the pictures as sections of a page, with their headings.
+pub(crate) fn sections(summary: &SweepSummary) -> Vec<(&'static str, String)> {
+    let costs = if summary.needs_overview { trade_offs::charts(summary) } else { String::new() };
+    let laws = law_section(summary).unwrap_or_default() + &curve_table::section(summary);
     let all = [
         ("Which team?", by_work(summary, |part| team_maps(summary, part))),
-        ("Where does the speedup peak?", condition_section(summary).unwrap_or_default()),
+        ("Where does the speedup peak?", by_condition(summary).map(|figure| figure.to_html()).unwrap_or_default()),
         ("What does it cost?", costs),
         ("Do the laws predict it?", laws),
         ("What shape do the curves have?", by_work(summary, shape_maps)),

@@ -52,7 +52,7 @@ pub(super) fn count(number: usize) -> String {
 }
 
 /// Names the law that predicts from the serial share.
-pub(super) fn serial_law(is_scaled: bool) -> &'static str {
+pub(in crate::report) fn serial_law(is_scaled: bool) -> &'static str {
     if is_scaled { "Gustafson" } else { "Amdahl" }
 }
 

@@ -1,9 +1,9 @@
-//! The trade-off between time and cost on the page of a large sweep: charts of all teams under a few conditions, and a
+//! The trade-off between time and cost on the page of a sweep: charts of all teams under a few conditions, and a
 //! table of the advised team under each combination of conditions.
 
-use crate::experiment::summary::WorkSummary;
 use crate::experiment::summary::costs::TradeOff;
 use crate::experiment::summary::ranking::PricedTeam;
+use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::plural;
 use crate::report::listed;
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
@@ -22,7 +22,8 @@ const LOG_MARGIN: f64 = 1.3;
 
 /// Returns charts of time against cost as HTML. Each advised kind of team gets one chart, which shows all teams under
 /// one condition.
-pub(super) fn charts(part: &WorkSummary) -> String {
+pub(in crate::report) fn charts(summary: &SweepSummary) -> String {
+    let Some(part) = summary.parts.first() else { return String::new() };
     let figures: String = part.best.trade_offs.iter().filter_map(|trade_off| figure(part, trade_off)).collect();
     if figures.is_empty() { figures } else { format!("<div class=\"grid\">\n{figures}</div>\n") }
 }

@@ -12,9 +12,7 @@ use crate::experiment::summary::findings::Finding;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Document, TableFit};
-use crate::report::render::html;
 use crate::report::render::table::broken;
-use crate::report::render::xml::escaped;
 use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
 pub(crate) use content::{VerdictTable, WIDTH};
@@ -69,14 +67,5 @@ impl VerdictTable {
         } else {
             document.table_note(&notes);
         }
-    }
-
-    pub(crate) fn to_html(&self) -> String {
-        let caption = if self.caption.is_empty() { "The scaling laws" } else { self.caption };
-        let mut page: String = self.parts.iter().map(|part| html::table(part, caption)).collect();
-        if !self.notes.is_empty() {
-            page.extend(["<p>", &escaped(&self.notes.join(" ")), "</p>\n"]);
-        }
-        page
     }
 }

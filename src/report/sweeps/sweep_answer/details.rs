@@ -1,0 +1,147 @@
+//! The detailed pictures of a small sweep: the main chart for several metrics, and the use of time.
+//!
+//! A *facet* is a set of curves that differ only in their architecture. It gets its own pictures.
+
+use std::fmt::Write as _;
+
+use crate::experiment::PointResult;
+use crate::experiment::advice::group_rows;
+use crate::experiment::result::evenly;
+use crate::report::render::chart::Chart;
+use crate::report::render::chart::shares::{self, Bar};
+use crate::report::render::chart::style::STYLES;
+use crate::report::render::number;
+use crate::report::render::xml::escaped;
+use crate::report::sweeps::sweep_answer::chart;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::sweeps::sweep_summary;
+use crate::report::wording::time_uses::{self, use_label};
+
+/// With more facets than this, all curves share their pictures.
+const MOST_FACETS: usize = 9;
+/// A picture of the use of time has at most this many bars.
+const MOST_BARS: usize = 40;
+/// The tooltip of a bar leaves out uses of time below this share.
+const LEAST_NAMED_SHARE: f64 = 0.005;
+/// The kinds of consumption. Each is drawn only if it is above zero somewhere.
+const CONSUMPTION: [&str; 4] = ["tokens", "cost", "llm_calls", "messages_sent"];
+
+/// Returns the pictures as a part of a page. Points that form no curves get only bars of their use of time.
+pub(super) fn to_html(view: &SweepView<'_>) -> String {
+    if view.sweep.rows.iter().all(|row| row.completed == 0) {
+        return "<p>No run completed, so there is nothing to draw.</p>\n".to_owned();
+    }
+
+    let mut page = format!("<p>Where the time goes:</p>\n{}", time_key(&view.sweep.rows));
+    if view.curves.iter().all(|curve| curve.len() <= 1) {
+        page.push_str(&time_picture(view, "Where the team's time goes", &view.curves.concat(), |row| {
+            point_name(view, row)
+        }));
+        return page;
+    }
+
+    for (name, facet) in facets(view) {
+        if !name.is_empty() {
+            let _ = writeln!(page, "<h3>{}</h3>", escaped(&name));
+        }
+        let _ = writeln!(page, "<div class=\"grid\">\n{}</div>", facet_pictures(&facet));
+    }
+    page + &sweep_summary::cost_charts(&view.findings.summary)
+}
+
+/// Returns a view of each facet, with its name. The only facet has no name.
+fn facets<'a>(view: &SweepView<'a>) -> Vec<(String, SweepView<'a>)> {
+    let (architecture, others): (Vec<usize>, Vec<usize>) =
+        view.across.iter().partition(|&&axis| view.sweep.axes[axis] == "architecture");
+    let groups = group_rows(view.sweep, &others);
+    if groups.len() > MOST_FACETS {
+        return vec![(String::new(), view.clone())];
+    }
+
+    let mut facets = Vec::new();
+    for rows in groups {
+        let mut facet = view.clone();
+        facet.across.clone_from(&architecture);
+        facet.curves.retain(|curve| rows.contains(&curve[0]));
+        facets.push((view.label(rows[0], &others), facet));
+    }
+    facets
+}
+
+fn facet_pictures(facet: &SweepView<'_>) -> String {
+    let times = chart::curves(&facet.with_metric(facet.findings.focus.time().name()));
+    let mut page: String = [times, chart::speedups(facet)].into_iter().flatten().map(chart_html).collect();
+
+    for curve in facet.curves.iter().take(STYLES) {
+        let name = facet.label(curve[0], &facet.across);
+        let title = format!("Where the time of {} goes", if name.is_empty() { "the team" } else { &name });
+        page.push_str(&time_picture(facet, &title, curve, |row| facet.label(row, facet.along.as_slice())));
+    }
+
+    for chart in CONSUMPTION.iter().filter_map(|metric| chart::curves(&facet.with_metric(metric))) {
+        if chart.series.iter().flat_map(|series| &series.marks).any(|mark| mark.y > 0.0) {
+            page.push_str(&chart_html(chart));
+        }
+    }
+    page
+}
+
+fn chart_html(mut chart: Chart) -> String {
+    // A small chart has no room for the subtitle.
+    let caption = escaped(&std::mem::take(&mut chart.subtitle));
+    let Some(picture) = chart.to_narrow_html() else { return String::new() };
+    format!("<figure><div>{picture}</div><figcaption class=\"faint\">{caption}</figcaption></figure>\n")
+}
+
+/// Names a point by its team and its conditions.
+fn point_name(view: &SweepView<'_>, row: usize) -> String {
+    let conditions = view.label(row, &view.advice.conditions);
+    if conditions.is_empty() { view.team(row) } else { format!("{}, {conditions}", view.team(row)) }
+}
+
+/// Returns the legend of the uses of time that occur.
+fn time_key(rows: &[PointResult]) -> String {
+    let completed = rows.iter().filter(|row| row.completed > 0);
+    let occurs = |index: usize| completed.clone().any(|row| time_uses::all(&row.shares)[index] > 0.0);
+    let occurring = (0..time_uses::COUNT).filter(|&index| occurs(index));
+    let parts: Vec<(usize, String)> = occurring.map(|index| (index, use_label(index))).collect();
+    shares::key(&parts)
+}
+
+/// Draws how the teams of some rows use their time. Returns nothing if no run completed.
+fn time_picture(view: &SweepView<'_>, title: &str, rows: &[usize], label: impl Fn(usize) -> String) -> String {
+    let drawn = evenly(rows.len(), MOST_BARS).into_iter().map(|index| rows[index]);
+    let bars: Vec<Bar> = drawn.filter_map(|row| bar(&label(row), &view.sweep.rows[row])).collect();
+    let Some(svg) = shares::to_svg(title, &bars) else { return String::new() };
+
+    let omission =
+        if rows.len() > MOST_BARS { format!("; {MOST_BARS} of {} points", rows.len()) } else { String::new() };
+    let title = escaped(title);
+    format!("<figure><figcaption><b>{title}.</b> Shares of the agents' time{omission}</figcaption>{svg}</figure>\n")
+}
+
+/// Returns the use of time of a row as a bar; `None` if no run completed.
+fn bar(label: &str, row: &PointResult) -> Option<Bar> {
+    let parts = time_uses::all(&row.shares);
+    let named = parts.iter().enumerate().filter(|(_, share)| **share >= LEAST_NAMED_SHARE);
+    let named: Vec<String> =
+        named.map(|(index, share)| format!("{} {}", use_label(index), number::percent(*share))).collect();
+    let title = format!("{label}: {}", named.join(", "));
+    (row.completed > 0).then(|| Bar { label: label.to_owned(), title, shares: parts })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::tests::sweep;
+
+    #[test]
+    fn bar_title_lists_all_uses_of_time() {
+        let sweep = sweep();
+        assert_eq!(
+            bar("2", &sweep.rows[0]).expect("runs completed").title,
+            "2: work 60 %, service 2 %, coordination 8 %, waiting: queue 1 %, waiting: barrier 20 %, waiting: no task 4 %, rework 5 %"
+        );
+        assert!(bar("4", &sweep.rows[5]).is_none());
+    }
+}
