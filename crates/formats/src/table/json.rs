@@ -6,6 +6,7 @@ use memchr::{memchr_iter, memmem};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
+use crate::table::json_tokens::{JsonToken, json_tokens};
 use crate::table::source::{ImportContext, SourceFile};
 
 /// The maximum length of a line in bytes.
@@ -198,31 +199,20 @@ pub fn without_nan(text: &[u8]) -> Option<Vec<u8>> {
     }
 
     let mut sanitized = Vec::with_capacity(text.len());
-    let mut offset = 0;
-    let mut in_string = false;
-    let mut has_changed = false;
-    while let Some(&byte) = text.get(offset) {
-        let rest = text.get(offset..).unwrap_or_default();
-        if !in_string && let Some(word) = WORDS.iter().find(|word| rest.starts_with(word)) {
+    let mut copied = 0;
+    for (offset, token) in json_tokens(text) {
+        // The offset is behind `copied` in the rest of a word that has been replaced.
+        if offset >= copied
+            && matches!(token, JsonToken::Byte(_))
+            && let Some(word) = WORDS.iter().find(|word| text[offset..].starts_with(word))
+        {
+            sanitized.extend_from_slice(&text[copied..offset]);
             sanitized.extend_from_slice(b"null");
-            offset += word.len();
-            has_changed = true;
-            continue;
-        }
-
-        sanitized.push(byte);
-        offset += 1;
-        if in_string && byte == b'\\' {
-            // Copy the escaped character too, so that `\"` does not end the string.
-            if let Some(&escaped) = text.get(offset) {
-                sanitized.push(escaped);
-            }
-            offset += 1;
-        } else if byte == b'"' {
-            in_string = !in_string;
+            copied = offset + word.len();
         }
     }
-    has_changed.then_some(sanitized)
+    sanitized.extend_from_slice(&text[copied..]);
+    (copied > 0).then_some(sanitized)
 }
 
 /// Returns the message of the parser without the line number, because a `Problem` shows the line separately.

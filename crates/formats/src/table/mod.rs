@@ -21,6 +21,7 @@ pub mod encoding;
 mod format;
 mod hyperfine;
 pub mod json;
+pub(crate) mod json_tokens;
 #[doc(hidden)]
 pub mod load_test;
 pub(crate) mod local_time;

@@ -3,9 +3,10 @@
 //! Those bytes are usually not a whole JSON document, so they are not parsed. A scanner follows the braces and strings,
 //! and collects the keys of each open object until one object has the keys of a span.
 
-use memchr::{memchr2, memmem};
+use memchr::memmem;
 
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
+use crate::table::json_tokens::{JsonToken, json_tokens};
 use crate::trace::import::spans::dialects::{COLUMN_TABLE, SpanField, folded};
 
 /// Objects at most this deep can hold a span as JSON text. Deeper text is a transcript, which may quote anything.
@@ -130,56 +131,41 @@ struct Scanner {
 impl Scanner {
     /// Scans the bytes, and returns true as soon as an object or a string turns out to hold a span.
     fn finds_span(mut self, bytes: &[u8]) -> bool {
-        let mut offset = 0;
-        while let Some(&byte) = bytes.get(offset) {
-            offset += 1;
-            match byte {
-                b'{' => {
-                    // An inner object counts as a detail, which may be the last sign that the outer object lacked.
-                    if let Some(outer) = self.open_objects.last_mut() {
-                        outer.has_details = true;
-                    }
-                    if self.is_in_span() {
-                        return true;
-                    }
-                    self.open_objects.push(SpanKeys::default());
+        json_tokens(bytes).any(|(_, token)| self.reveals_span(token))
+    }
+
+    /// Records a token. Returns true if the innermost object now looks like a span, or if the token is a value that
+    /// holds a span as JSON text. Such values are only examined near the top of the first object.
+    fn reveals_span(&mut self, token: JsonToken<'_>) -> bool {
+        match token {
+            JsonToken::Byte(b'{') => {
+                // An inner object counts as a detail, which may be the last sign that the outer object lacked.
+                if let Some(outer) = self.open_objects.last_mut() {
+                    outer.has_details = true;
                 }
-                b'}' => self.close_object(),
-                b'"' => {
-                    let text = string_at(&bytes[offset..]);
-                    offset += text.len() + 1;
-                    let after_string = bytes.get(offset..).unwrap_or_default();
-                    if self.string_reveals_span(text, after_string) {
-                        return true;
-                    }
+                let is_in_span = self.is_in_span();
+                self.open_objects.push(SpanKeys::default());
+                is_in_span
+            }
+            JsonToken::Byte(b'}') => {
+                self.open_objects.pop();
+                self.is_in_first_object &= !self.open_objects.is_empty();
+                false
+            }
+            JsonToken::Byte(_) => false,
+            JsonToken::Key(text) => {
+                if let Some(keys) = self.open_objects.last_mut()
+                    && let Ok(key) = std::str::from_utf8(text)
+                {
+                    keys.add(key, self.is_untraced_call_log);
                 }
-                _ => {}
+                self.is_in_span()
+            }
+            JsonToken::Text(text) => {
+                let may_quote_span = self.is_in_first_object && self.open_objects.len() <= MAX_TEXT_DEPTH;
+                (may_quote_span && is_quoted_span(text)) || self.is_in_span()
             }
         }
-        false
-    }
-
-    fn close_object(&mut self) {
-        self.open_objects.pop();
-        if self.open_objects.is_empty() {
-            self.is_in_first_object = false;
-        }
-    }
-
-    /// Records a string if it is a key. Returns true if the innermost object now looks like a span, or if the string is
-    /// a value that holds a span as JSON text. Such values are only examined near the top of the first object.
-    fn string_reveals_span(&mut self, text: &[u8], after_string: &[u8]) -> bool {
-        let is_key = after_string.trim_ascii_start().starts_with(b":");
-        if is_key
-            && let Some(keys) = self.open_objects.last_mut()
-            && let Ok(key) = std::str::from_utf8(text)
-        {
-            keys.add(key, self.is_untraced_call_log);
-            return self.is_in_span();
-        }
-
-        let may_quote_span = self.is_in_first_object && self.open_objects.len() <= MAX_TEXT_DEPTH;
-        (may_quote_span && is_quoted_span(text)) || self.is_in_span()
     }
 
     /// Returns true if the innermost open object looks like a span.
@@ -187,17 +173,4 @@ impl Scanner {
         let is_nested = self.open_objects.len() > 1;
         self.open_objects.last().is_some_and(|keys| keys.looks_like_span(is_nested, self.mentions_token_counts))
     }
-}
-
-/// Returns a JSON string up to its closing quote, or to the end of the bytes.
-fn string_at(bytes: &[u8]) -> &[u8] {
-    let mut offset = 0;
-    while let Some(found) = bytes.get(offset..).and_then(|rest| memchr2(b'"', b'\\', rest)) {
-        if bytes[offset + found] == b'"' {
-            return &bytes[..offset + found];
-        }
-        // Skip the backslash and the byte that it escapes.
-        offset += found + 2;
-    }
-    bytes
 }

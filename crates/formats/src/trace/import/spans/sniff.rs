@@ -2,6 +2,7 @@
 //! an outer key and `b` an inner one.
 
 use crate::engine::SortedSet;
+use crate::table::json_tokens::{JsonToken, json_tokens};
 
 /// Keys of the first value of a file, and of the values directly inside it.
 #[derive(Debug, Default)]
@@ -16,32 +17,21 @@ impl KeyShape {
         let mut shape = KeyShape::default();
         let mut open_objects = 0_usize;
         let mut open_lists = 0_usize;
-        let mut offset = 0_usize;
         let start = start.strip_prefix(b"\xef\xbb\xbf").unwrap_or(start);
 
-        while let Some(&byte) = start.get(offset) {
-            match byte {
-                b'"' => {
-                    let Some(length) = text_length(start.get(offset + 1..).unwrap_or_default()) else { break };
-                    let text = start.get(offset + 1..offset + 1 + length).unwrap_or_default();
-                    offset += length + 2;
-                    let rest = start.get(offset..).unwrap_or_default().trim_ascii_start();
-                    if rest.first() == Some(&b':') {
-                        shape.add_key(open_objects, text);
-                    }
-                    continue;
-                }
-                b'{' => open_objects += 1,
-                b'[' => open_lists += 1,
-                b'}' => open_objects = open_objects.saturating_sub(1),
-                b']' => open_lists = open_lists.saturating_sub(1),
+        for (_, token) in json_tokens(start) {
+            match token {
+                JsonToken::Key(text) => shape.add_key(open_objects, text),
+                JsonToken::Byte(b'{') => open_objects += 1,
+                JsonToken::Byte(b'[') => open_lists += 1,
+                JsonToken::Byte(b'}') => open_objects = open_objects.saturating_sub(1),
+                JsonToken::Byte(b']') => open_lists = open_lists.saturating_sub(1),
                 // The file is not JSON if it has text outside any object or list.
-                _ if open_objects == 0 && open_lists == 0 && !byte.is_ascii_whitespace() => break,
+                JsonToken::Byte(byte) if open_objects == 0 && open_lists == 0 && !byte.is_ascii_whitespace() => break,
                 _ => {}
             }
 
-            offset += 1;
-            let is_first_value_closed = open_objects == 0 && (byte == b'}' || byte == b']');
+            let is_first_value_closed = open_objects == 0 && matches!(token, JsonToken::Byte(b'}' | b']'));
             if is_first_value_closed {
                 break;
             }
@@ -83,16 +73,6 @@ impl KeyShape {
     pub(in crate::trace) fn has_inner(&self, key: &str) -> bool {
         self.inner.contains(key)
     }
-}
-
-/// Returns the length of a text up to its closing quote.
-fn text_length(bytes: &[u8]) -> Option<usize> {
-    let mut is_escaped = false;
-    bytes.iter().position(|&byte| {
-        let is_end = byte == b'"' && !is_escaped;
-        is_escaped = byte == b'\\' && !is_escaped;
-        is_end
-    })
 }
 
 #[cfg(test)]

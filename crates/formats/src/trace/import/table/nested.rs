@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use super::guesses::Guesses;
 use super::map::{self, StepField};
+use crate::table::json_tokens::{JsonToken, json_tokens};
 use crate::table::{self, ImportContext, SourceFile, TableFormat};
 use crate::trace::import::literal::literal;
 use crate::trace::import::spans::key_words::{has_any, words};
@@ -273,15 +274,12 @@ pub(super) fn close_json(start: &[u8]) -> Vec<u8> {
     let mut closing_brackets = Vec::new();
     // The end of the last whole object or list, and the closing brackets that are missing there.
     let mut last_whole = (0, Vec::new());
-    let mut is_in_string = false;
-    let mut is_escaped = false;
 
-    for (index, &byte) in start.iter().enumerate() {
-        match byte {
-            b'"' if !is_escaped => is_in_string = !is_in_string,
-            b'{' if !is_in_string => closing_brackets.push(b'}'),
-            b'[' if !is_in_string => closing_brackets.push(b']'),
-            b'}' | b']' if !is_in_string => {
+    for (index, token) in json_tokens(start) {
+        match token {
+            JsonToken::Byte(b'{') => closing_brackets.push(b'}'),
+            JsonToken::Byte(b'[') => closing_brackets.push(b']'),
+            JsonToken::Byte(b'}' | b']') => {
                 let was_open = closing_brackets.pop().is_some();
                 // Calls are not searched below `MAX_DEPTH`, and the limit keeps the copy of the brackets small.
                 if was_open && closing_brackets.len() <= MAX_DEPTH {
@@ -290,7 +288,6 @@ pub(super) fn close_json(start: &[u8]) -> Vec<u8> {
             }
             _ => {}
         }
-        is_escaped = byte == b'\\' && !is_escaped;
     }
 
     let (end, missing) = last_whole;
