@@ -364,7 +364,7 @@ fn forecast_scenario(
 ) -> Result<Forecast, Failure> {
     Job::from(file.clone()).refuse_unless_teams("forecast")?;
     if args.deadline.is_some() && optimal::is_stream(file) {
-        console.note(&doubts::of_stream_deadline().text);
+        console.note(doubts::of_stream_deadline().text());
     }
 
     let plan_only_options = [

@@ -11,7 +11,7 @@ use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep::{self, stored_notes, stored_origin, stored_scenario};
 use crate::commands::Answer;
-use crate::experiment::doubts::FigureDoubt;
+use crate::problem::Note;
 use crate::report::document::{Report, TableReport, WithFooter, notes};
 use crate::report::footer;
 use crate::report::sweep_page::{Provenance, SweepReport, missing as missing_points_warning};
@@ -160,7 +160,7 @@ fn print_data_summary(
     // CSV has no room for assumptions, or for doubts (reasons to distrust a figure), so they go to stderr.
     if console.format == Format::Csv {
         for doubt in answer.doubts() {
-            console.note(&doubt.text);
+            console.note(doubt.text());
         }
     }
     console.print_assumed_beside_csv(answer);
@@ -201,5 +201,5 @@ fn add_page_fields(json: &mut Value, answer: &Answer<'_>, page: &WrittenPage<'_>
     }
     fields.insert("assumed".to_owned(), answer.assumed_json());
     fields.insert("page".to_owned(), page.path.display().to_string().into());
-    fields.insert("doubts".to_owned(), answer.doubts().iter().map(FigureDoubt::to_json).collect());
+    fields.insert("doubts".to_owned(), answer.doubts().iter().map(Note::doubt_json).collect());
 }

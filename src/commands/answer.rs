@@ -14,7 +14,7 @@ use crate::commands::grounds::Grounds;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
-use crate::experiment::doubts::{self, FigureDoubt, sentences};
+use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::{MeasuredComparison, PaperReproduction};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
@@ -46,7 +46,7 @@ pub struct Answer<'a> {
     /// Which formats show the causes of the findings.
     causes_shown: CauseVisibility,
     /// Why no advice is given. The headline shows this reason.
-    refusal: Option<FigureDoubt>,
+    refusal: Option<Note>,
     /// The command line that repeats the answer; may be empty.
     command: String,
     /// What the answer rests on: the input and the simulated teams, from which the notes and assumptions are derived.
@@ -137,7 +137,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Returns all reasons to distrust the figures.
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts(&self) -> Vec<Note> {
         self.refusal.iter().cloned().chain(self.advice.doubts()).collect()
     }
 
@@ -270,7 +270,7 @@ impl<'a> Answer<'a> {
     /// Returns the assumptions that are not already mentioned in a doubt below the advice.
     fn assumptions_not_in_doubts(&self) -> Vec<Assumption> {
         let doubts = self.doubts();
-        let keys_in_doubts: Vec<&str> = doubts.iter().filter_map(FigureDoubt::assumed_key).collect();
+        let keys_in_doubts: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
         self.assumptions().iter().filter(|assumption| !keys_in_doubts.contains(&assumption.key())).cloned().collect()
     }
 
@@ -363,7 +363,7 @@ impl Report for Answer<'_> {
     fn json(&self) -> Value {
         self.study_for_json();
         let mut document = self.advice.json();
-        document["doubts"] = self.doubts().iter().map(FigureDoubt::to_json).collect();
+        document["doubts"] = self.doubts().iter().map(Note::doubt_json).collect();
         document["assumed"] = self.assumed_json();
 
         if let Some(measured) = self.measured_json() {

@@ -22,7 +22,7 @@ use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RealRun, Subject};
-use crate::experiment::doubts::{self, FigureDoubt};
+use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
 use crate::experiment::scenario_notes::Question;
@@ -506,7 +506,7 @@ impl Job {
 
     /// Returns the reasons to distrust the figures that are known before a sweep runs. They are for output that is not
     /// built from an [`Answer`].
-    pub(crate) fn doubts_before_running(&self, sweep: &Sweep<'_>) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts_before_running(&self, sweep: &Sweep<'_>) -> Vec<Note> {
         let settings_at = |point_index: usize| {
             let point = sweep.point(point_index);
             let settings = point.iter().map(|&(path, value)| (path.to_owned(), value.clone())).collect();

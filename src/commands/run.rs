@@ -8,7 +8,6 @@ use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::experiment::advice::Focus;
 use crate::experiment::causes::Subject;
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::{LoggedRun, doubts, solo_baseline};
 use crate::prediction::what_if::WorkflowAnswer;
 use crate::problem::{Note, Problems};
@@ -220,7 +219,7 @@ impl Job {
     }
 
     /// Returns the reasons to distrust the figures of a run of `scenario`.
-    fn doubts_about_run(&self, scenario: &Scenario) -> Vec<FigureDoubt> {
+    fn doubts_about_run(&self, scenario: &Scenario) -> Vec<Note> {
         // A run is a single point: the scenario without further settings.
         let no_settings = |_| Some(Vec::new());
         let point_count = 1;

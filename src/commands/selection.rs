@@ -20,7 +20,6 @@ use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
 use crate::experiment::assumptions::{fastest_of_largest, works_alone};
 use crate::experiment::causes::{Diagnosis, Subject as DiagnosedTeam};
 use crate::experiment::compare::{self, Comparison};
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
     optimal_with_rows,
@@ -29,7 +28,7 @@ use crate::experiment::sweep::describe;
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant, doubts};
 use crate::prediction::answer::{Findings, workflow_policy};
 use crate::prediction::what_if::{Capacity, WorkflowAnswer};
-use crate::problem::Problems;
+use crate::problem::{Note, Problems};
 use crate::report::answer::{Advice, WorkflowView};
 use crate::report::recordings::workflow::CapacityReport;
 use crate::report::selection::compare::as_sweep;
@@ -222,7 +221,7 @@ impl Job {
     }
 
     /// Returns the doubts about the variants, each examined at the largest of the `sizes`.
-    fn comparison_doubts(&self, variants: &[Variant], sizes: &[Node]) -> Vec<FigureDoubt> {
+    fn comparison_doubts(&self, variants: &[Variant], sizes: &[Node]) -> Vec<Note> {
         let largest = sizes.iter().max_by_key(|size| size.whole());
         let settings_of = |index: usize| Some(settings_at_size(&variants[index], largest.cloned()));
         let advised_variant = None;
@@ -357,7 +356,7 @@ impl Job {
         advised_team: Option<&CandidateTeam>,
         deadline_of: DeadlineOf,
         subject: Subject,
-    ) -> Vec<FigureDoubt> {
+    ) -> Vec<Note> {
         let choice = advised_team.and_then(|team| team_choice(&question.variants, team));
         let mut found = self.variant_doubts(question, choice);
         found.extend(doubts::of_real_run(subject));
@@ -374,7 +373,7 @@ impl Job {
 
     /// Returns the doubts about the variants of a selection. The advised variant is examined at the advised size, and
     /// every other variant at the largest size.
-    fn variant_doubts(&self, question: &OptimalQuestion, advised: Option<TeamChoice>) -> Vec<FigureDoubt> {
+    fn variant_doubts(&self, question: &OptimalQuestion, advised: Option<TeamChoice>) -> Vec<Note> {
         let settings_of = |index: usize| {
             let size = match advised {
                 Some(team) if team.variant == index => Some(team.agents),

@@ -172,7 +172,7 @@ fn run_and_report(job: SweepJob<'_>) -> CommandResult {
 /// include these reasons itself.
 fn note_doubts(console: &Console, job: &Job, sweep: &Sweep<'_>) {
     for doubt in job.doubts_before_running(sweep) {
-        console.note(&doubt.text);
+        console.note(doubt.text());
     }
 }
 

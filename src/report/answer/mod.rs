@@ -10,7 +10,7 @@ mod unpredicted;
 mod votes;
 mod workflow;
 
-use crate::experiment::doubts::FigureDoubt;
+use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Report};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -39,7 +39,7 @@ pub(crate) trait Advice: Report + Send + Sync {
 
     /// Returns the reasons to distrust the figures. The text for people already shows them below the advice. `Answer`
     /// adds them to the formats for programs.
-    fn doubts(&self) -> Vec<FigureDoubt>;
+    fn doubts(&self) -> Vec<Note>;
 
     /// Returns the rows with their decision, if the answer rests on a sweep.
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

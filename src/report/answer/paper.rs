@@ -3,8 +3,8 @@
 
 use serde_json::Value;
 
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::measured::PaperReproduction;
+use crate::problem::Note;
 use crate::report::answer::teams::TeamsAdvice;
 use crate::report::answer::{Advice, data};
 use crate::report::answer_page::AnswerPage;
@@ -85,7 +85,7 @@ impl Advice for PaperAdvice {
         sentences
     }
 
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.teams.doubts()
     }
 

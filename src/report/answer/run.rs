@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
+use crate::problem::Note;
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::answer_page::AnswerPage;
@@ -16,7 +17,7 @@ pub(crate) struct RunAdvice<'a> {
     pub(crate) diagnosed: DiagnosedRun<'a>,
     pub(crate) workflow: WorkflowView,
     /// The reasons to distrust the figures of a team of agents. The doubts about a workflow are in `workflow`.
-    pub(crate) doubts: Vec<FigureDoubt>,
+    pub(crate) doubts: Vec<Note>,
     pub(crate) timeline: Option<Timeline>,
 }
 
@@ -57,7 +58,7 @@ impl Report for RunAdvice<'_> {
 }
 
 impl Advice for RunAdvice<'_> {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         let mut doubts = self.workflow.doubts();
         doubts.extend_from_slice(&self.doubts);
         doubts

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::experiment::anchor::Anchor;
-use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::what_if::{RecordedSession, Reproduction, WhatIfAnswer};
+use crate::problem::Note;
 use crate::report::answer::{Advice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -52,7 +52,7 @@ impl Report for SessionAdvice<'_> {
 }
 
 impl Advice for SessionAdvice<'_> {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.report().doubts()
     }
 

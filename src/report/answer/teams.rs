@@ -6,8 +6,8 @@ use serde_json::Value;
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::answer::Findings;
+use crate::problem::Note;
 use crate::report::answer::{Advice, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -45,7 +45,7 @@ impl Report for TeamsAdvice {
 }
 
 impl Advice for TeamsAdvice {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.findings.doubts.clone()
     }
 

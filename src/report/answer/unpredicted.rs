@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::experiment::advice::RealRun;
-use crate::experiment::doubts::FigureDoubt;
+use crate::problem::Note;
 use crate::report::answer::{Advice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -36,7 +36,7 @@ impl Report for UnpredictedAdvice {
 }
 
 impl Advice for UnpredictedAdvice {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.teams.doubts()
     }
 

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::pilot::PilotSweep;
+use crate::problem::Note;
 use crate::report::answer::Advice;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -37,7 +37,7 @@ impl Report for VotesAdvice<'_> {
 }
 
 impl Advice for VotesAdvice<'_> {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.report().doubts()
     }
 

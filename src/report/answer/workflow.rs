@@ -5,8 +5,9 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::experiment::advice::Contest;
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
+use crate::problem::Note;
 use crate::report::answer::{Advice, Audience, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
@@ -34,7 +35,7 @@ pub(crate) struct WorkflowView {
     /// True if `advice` replaces the command's own report. If false, `advice` only supplies caveats for that report.
     pub(crate) is_answer: bool,
     /// A comparison simulates several settings, and `advice` covers one. These are the doubts about the remaining ones.
-    pub(crate) other_doubts: Vec<FigureDoubt>,
+    pub(crate) other_doubts: Vec<Note>,
 }
 
 impl WorkflowView {
@@ -49,17 +50,17 @@ impl WorkflowView {
         self.advice.as_ref()?.report.condition()
     }
 
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts(&self) -> Vec<Note> {
         self.advice.iter().flat_map(Advice::doubts).chain(self.other_doubts.iter().cloned()).collect()
     }
 
     /// Adds the doubts about another setting, except for the kinds of doubt that are already listed. A doubt about an
     /// unknown speed is skipped only if its text is the same too, because it may concern a different model.
-    pub(crate) fn add_doubts(&mut self, mut doubts: Vec<FigureDoubt>) {
+    pub(crate) fn add_doubts(&mut self, mut doubts: Vec<Note>) {
         let known = self.doubts();
-        let repeats = |old: &FigureDoubt, new: &FigureDoubt| {
-            let is_about_other_model = new.kind == "unknown_speed" && old.text != new.text;
-            old.kind == new.kind && !is_about_other_model
+        let repeats = |old: &Note, new: &Note| {
+            let is_about_other_model = new.code() == "unknown_speed" && old.text() != new.text();
+            old.code() == new.code() && !is_about_other_model
         };
         doubts.retain(|new| !known.iter().any(|old| repeats(old, new)));
         self.other_doubts.extend(doubts);
@@ -90,7 +91,7 @@ impl Report for WorkflowAdvice {
 }
 
 impl Advice for WorkflowAdvice {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         self.report.doubts()
     }
 
@@ -119,7 +120,7 @@ impl Advice for WorkflowAdvice {
 }
 
 impl Advice for CapacityReport {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         CapacityReport::doubts(self)
     }
 

@@ -5,7 +5,6 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::pilot::{PilotSweep, VoteAdvice};
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
@@ -49,14 +48,10 @@ impl PilotReport<'_> {
         self.sweep.advice.iter().flat_map(|advice| words::advice(self.sweep, advice)).collect()
     }
 
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
-        let assumed = words::assumptions(self.sweep).into_iter().map(|text| FigureDoubt {
-            kind: "assumed_parameter",
-            affects: "quality",
-            text,
-        });
-        let extrapolated =
-            words::extrapolation(self.sweep).map(|text| FigureDoubt { kind: "extrapolated", affects: "quality", text });
+    pub(crate) fn doubts(&self) -> Vec<Note> {
+        let assumed =
+            words::assumptions(self.sweep).into_iter().map(|text| Note::doubt("assumed_parameter", "quality", text));
+        let extrapolated = words::extrapolation(self.sweep).map(|text| Note::doubt("extrapolated", "quality", text));
         assumed.chain(extrapolated).collect()
     }
 

@@ -10,11 +10,11 @@ use serde_json::{Value, json};
 
 use crate::experiment::advice::RunEvidence;
 use crate::experiment::anchor::Anchor;
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
 use crate::experiment::sweep::Sweep;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{REAL_RUN_LOG_SD, Reproduction};
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::answer::data;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
@@ -90,7 +90,7 @@ impl SessionReport<'_> {
         lines
     }
 
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts(&self) -> Vec<Note> {
         self.findings.doubts.clone()
     }
 

@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::compare::Comparison;
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
 use crate::experiment::refused::RefusedTeam;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView, data};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::Table;
@@ -192,7 +192,7 @@ impl Report for CompareReport {
 }
 
 impl Advice for CompareReport {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         [self.workflow.doubts(), self.findings.doubts.clone()].concat()
     }
 

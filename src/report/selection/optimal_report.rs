@@ -6,9 +6,9 @@ use serde_json::Value;
 
 use crate::experiment::advice::Policy;
 use crate::experiment::causes::Diagnosis;
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult};
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableReport};
 use crate::report::render::number;
@@ -35,7 +35,7 @@ pub(crate) struct OptimalReport {
     pub(crate) terms: Terms,
     pub(crate) workflow: WorkflowView,
     /// The doubts about teams of agents.
-    pub(crate) doubts: Vec<FigureDoubt>,
+    pub(crate) doubts: Vec<Note>,
     /// A note on the sweep axes that the search holds fixed.
     pub(crate) fixed: Option<String>,
     pub(crate) scenario: String,
@@ -183,7 +183,7 @@ impl Report for OptimalReport {
 }
 
 impl Advice for OptimalReport {
-    fn doubts(&self) -> Vec<FigureDoubt> {
+    fn doubts(&self) -> Vec<Note> {
         [self.workflow.doubts(), self.doubts.clone()].concat()
     }
 

@@ -43,17 +43,32 @@ pub struct Note {
     code: Cow<'static, str>,
     key: Option<String>,
     text: String,
+    /// The figure that a doubt concerns: `time`, `quality` or `capacity`.
+    affects: Option<&'static str>,
 }
 
 impl Note {
     /// Creates a note of the level [`NoteLevel::Note`].
     pub fn new(code: &'static str, text: impl Into<String>) -> Note {
-        Note { level: NoteLevel::Note, code: code.into(), key: None, text: text.into() }
+        Note { level: NoteLevel::Note, code: code.into(), key: None, text: text.into(), affects: None }
     }
 
     /// Creates a note of the level [`NoteLevel::Warning`].
     pub fn warning(code: &'static str, text: impl Into<String>) -> Note {
         Note { level: NoteLevel::Warning, ..Note::new(code, text) }
+    }
+
+    /// Creates a *doubt*, which is a reason to distrust the figure that it `affects`. An answer shows its doubts below
+    /// the advice, and not among its other notes.
+    #[doc(hidden)]
+    pub fn doubt(code: &'static str, affects: &'static str, text: impl Into<String>) -> Note {
+        Note { affects: Some(affects), ..Note::warning(code, text) }
+    }
+
+    /// Returns a doubt as an entry of the key `doubts`.
+    #[doc(hidden)]
+    pub fn doubt_json(&self) -> Value {
+        json!({ "kind": self.code(), "affects": self.affects, "text": self.text() })
     }
 
     /// Creates a note whose text starts with its key.
@@ -90,6 +105,7 @@ impl Note {
             code: value["code"].as_str()?.to_owned().into(),
             key: value["key"].as_str().map(str::to_owned),
             text: value["text"].as_str()?.to_owned(),
+            affects: None,
         })
     }
 

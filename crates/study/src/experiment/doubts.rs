@@ -6,11 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::{Value, json};
-
 use crate::experiment::advice::{RunEvidence, Subject};
 use crate::experiment::independent_errors::assumes_independence;
-use crate::problem::one_line;
+use crate::problem::{Note, one_line};
 use crate::scaling::votes::shared_difficulty::TYPICAL_CORRELATION;
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
@@ -32,44 +30,20 @@ const TEAM_KINDS: [&str; 4] = [INDEPENDENT_REVIEWERS, INDEPENDENT_VOTES, LEAD_ER
 /// The paths and values of a point.
 pub(crate) type PointSettings = Vec<(String, Node)>;
 
-/// A reason to distrust a figure.
-#[derive(Clone, Debug)]
+/// Returns the key of the default that a doubt concerns, if there is one.
 #[doc(hidden)]
-pub struct FigureDoubt {
-    /// The name of the doubt in JSON.
-    pub kind: &'static str,
-    /// `time`, `quality` or `capacity`.
-    pub affects: &'static str,
-    pub text: String,
-}
-
-impl FigureDoubt {
-    fn about_quality(kind: &'static str, text: String) -> FigureDoubt {
-        FigureDoubt { kind, affects: "quality", text }
-    }
-
-    fn about_time(kind: &'static str, text: &str) -> FigureDoubt {
-        FigureDoubt { kind, affects: "time", text: text.to_owned() }
-    }
-
-    /// Returns the key of the default that the doubt concerns, if there is one.
-    pub fn assumed_key(&self) -> Option<&'static str> {
-        match self.kind {
-            INDEPENDENT_REVIEWERS => Some("verification.correlation"),
-            INDEPENDENT_VOTES => Some("error_correlation"),
-            _ => None,
-        }
-    }
-
-    pub fn to_json(&self) -> Value {
-        json!({ "kind": self.kind, "affects": self.affects, "text": self.text })
+pub fn assumed_key(doubt: &Note) -> Option<&'static str> {
+    match doubt.code() {
+        INDEPENDENT_REVIEWERS => Some("verification.correlation"),
+        INDEPENDENT_VOTES => Some("error_correlation"),
+        _ => None,
     }
 }
 
 /// Returns the text of each doubt.
 #[doc(hidden)]
-pub fn sentences(doubts: &[FigureDoubt]) -> Vec<String> {
-    doubts.iter().map(|doubt| doubt.text.clone()).collect()
+pub fn sentences(doubts: &[Note]) -> Vec<String> {
+    doubts.iter().map(|doubt| doubt.text().to_owned()).collect()
 }
 
 /// Returns the doubts about a question on teams of agents.
@@ -83,7 +57,7 @@ pub fn of_teams(
     all_points: (usize, &dyn Fn(usize) -> Option<PointSettings>),
     advised: Option<usize>,
     is_about_quality: bool,
-) -> Vec<FigureDoubt> {
+) -> Vec<Note> {
     let (point_count, point_at) = all_points;
     let points: Vec<PointSettings> = sampled_indices(point_count, advised).into_iter().filter_map(point_at).collect();
     // Building a scenario takes long if its workload is large, so that is avoided where no doubt can arise.
@@ -146,7 +120,7 @@ fn may_have_doubts(file: &ScenarioFile, points: &[PointSettings]) -> bool {
 }
 
 /// Returns a doubt if a team has several reviewers whose errors are independent by default.
-fn independent_reviewers_doubt(file: &ScenarioFile, teams: &[SampledTeam<'_>]) -> Option<FigureDoubt> {
+fn independent_reviewers_doubt(file: &ScenarioFile, teams: &[SampledTeam<'_>]) -> Option<Note> {
     let has_independent_reviewers = teams
         .iter()
         .any(|team| !sets_reviewer_correlation(file, team.point) && has_fallible_panel(&Spec::of(&team.scenario)));
@@ -155,15 +129,11 @@ fn independent_reviewers_doubt(file: &ScenarioFile, teams: &[SampledTeam<'_>]) -
     }
     let text = "Assumed: independent reviewers, which was 9 points too hopeful on real verdicts. \
                 A verification.correlation of 0.4 to 0.55 fits those.";
-    Some(FigureDoubt::about_quality(INDEPENDENT_REVIEWERS, text.to_owned()))
+    Some(Note::doubt(INDEPENDENT_REVIEWERS, "quality", text))
 }
 
 /// Returns a doubt if a team votes on answers whose errors are independent by default.
-fn independent_votes_doubt(
-    file: &ScenarioFile,
-    points: &[PointSettings],
-    teams: &[SampledTeam<'_>],
-) -> Option<FigureDoubt> {
+fn independent_votes_doubt(file: &ScenarioFile, points: &[PointSettings], teams: &[SampledTeam<'_>]) -> Option<Note> {
     let states_correlation = file.pilot().is_some()
         || file.root().key("error_correlation").is_some()
         || points.iter().flatten().any(|(path, _)| path == "error_correlation");
@@ -173,7 +143,7 @@ fn independent_votes_doubt(
     let text = format!(
         "Assumed: independent errors, which flatters votes. Real models fit error_correlation {TYPICAL_CORRELATION}."
     );
-    Some(FigureDoubt::about_quality(INDEPENDENT_VOTES, text))
+    Some(Note::doubt(INDEPENDENT_VOTES, "quality", text))
 }
 
 /// Returns true if the setting at `path` can affect one of the doubts about teams.
@@ -191,16 +161,16 @@ fn sets_reviewer_correlation(file: &ScenarioFile, point: &PointSettings) -> bool
 
 /// Converts the result of [`of_teams`] to the form in which it is stored: a map from each kind to its text.
 #[doc(hidden)]
-pub fn by_kind(doubts: Vec<FigureDoubt>) -> BTreeMap<String, String> {
-    doubts.into_iter().map(|doubt| (doubt.kind.to_owned(), doubt.text)).collect()
+pub fn by_kind(doubts: Vec<Note>) -> BTreeMap<String, String> {
+    doubts.into_iter().map(|doubt| (doubt.code().to_owned(), doubt.text().to_owned())).collect()
 }
 
 /// Rebuilds the doubts about teams from the map that [`by_kind`] made.
-pub(crate) fn restored(texts: &BTreeMap<String, String>) -> Vec<FigureDoubt> {
+pub(crate) fn restored(texts: &BTreeMap<String, String>) -> Vec<Note> {
     let mut doubts = Vec::new();
     for kind in TEAM_KINDS {
         if let Some(text) = texts.get(kind) {
-            doubts.push(FigureDoubt::about_quality(kind, text.clone()));
+            doubts.push(Note::doubt(kind, "quality", text));
         }
     }
     doubts
@@ -209,26 +179,26 @@ pub(crate) fn restored(texts: &BTreeMap<String, String>) -> Vec<FigureDoubt> {
 /// Returns a doubt if a team has more agents than a recorded session had, and the dependencies between the session's
 /// tasks are only inferred. The larger team may then run tasks at once that really depend on each other.
 #[doc(hidden)]
-pub fn of_task_order(subject: Subject, agents: u32) -> Option<FigureDoubt> {
+pub fn of_task_order(subject: Subject, agents: u32) -> Option<Note> {
     let Subject::Session { proven_agents: Some(recorded_agents), .. } = subject else { return None };
     if agents <= recorded_agents {
         return None;
     }
     let text = "Speedups are upper limits: a task may have needed what an earlier one found, such as a failing test.";
-    Some(FigureDoubt::about_time("inferred_tasks", text))
+    Some(Note::doubt("inferred_tasks", "time", text))
 }
 
 /// Returns a doubt if the simulated time of a session is far from the recorded time.
 #[doc(hidden)]
-pub fn of_reproduction(subject: Subject) -> Option<FigureDoubt> {
+pub fn of_reproduction(subject: Subject) -> Option<Note> {
     let Subject::Session { mismatch: Some(_), .. } = subject else { return None };
     let text = "These figures are unreliable: the simulation does not reproduce the recorded time to within a third.";
-    Some(FigureDoubt::about_time("unreproduced", text))
+    Some(Note::doubt("unreproduced", "time", text))
 }
 
 /// Returns a doubt if the subject is a real run that supports no prediction of other teams.
 #[doc(hidden)]
-pub fn of_real_run(subject: Subject) -> Option<FigureDoubt> {
+pub fn of_real_run(subject: Subject) -> Option<Note> {
     let run = subject.real_run()?;
     if run.is_repeated {
         let ending = if run.evidence == RunEvidence::Unfinished { " The recorded run did not finish." } else { "" };
@@ -236,7 +206,7 @@ pub fn of_real_run(subject: Subject) -> Option<FigureDoubt> {
             "One run cannot show whether another size is faster, so every row repeats the recorded time and tokens. \
              Their spread and all other figures are simulated.{ending}"
         );
-        return Some(FigureDoubt::about_time("unpredicted", &text));
+        return Some(Note::doubt("unpredicted", "time", text));
     }
 
     let reason = match run.evidence {
@@ -247,23 +217,23 @@ pub fn of_real_run(subject: Subject) -> Option<FigureDoubt> {
         RunEvidence::Unassigned => "the recording does not say that its tasks were assigned",
         RunEvidence::Unfinished => "the recorded run did not finish, so the whole job takes longer",
     };
-    Some(FigureDoubt::about_time("unconfirmed", &format!("One run cannot confirm these simulated figures: {reason}.")))
+    Some(Note::doubt("unconfirmed", "time", format!("One run cannot confirm these simulated figures: {reason}.")))
 }
 
 /// Returns the doubt about a single agent that often fails under a policy that was learned from one session.
-pub(crate) fn of_learned_single_agent() -> FigureDoubt {
+pub(crate) fn of_learned_single_agent() -> Note {
     let text = "The policy that was learned from this run may not cover an agent that works alone, so its failures \
                 say nothing about a real agent.";
-    FigureDoubt::about_time("learned_alone", text)
+    Note::doubt("learned_alone", "time", text)
 }
 
 /// Returns the doubt about a deadline for tasks that arrive over time. The deadline applies to all tasks together, but
 /// users often mean it for each task.
 #[doc(hidden)]
-pub fn of_stream_deadline() -> FigureDoubt {
+pub fn of_stream_deadline() -> Note {
     let text = "--deadline times the whole stream, up to its last task. To limit the time of each task, use brooks optimal \
                 --response-time.";
-    FigureDoubt::about_time("whole_stream", text)
+    Note::doubt("whole_stream", "time", text)
 }
 
 /// Returns true if a review takes several calls, and their verdicts are random.
@@ -284,19 +254,19 @@ fn has_weak_lead(spec: &Spec<'_>, compared: &[Spec<'_>]) -> bool {
 }
 
 /// Returns a doubt about the first candidate that has a weak lead.
-fn weak_lead_doubt(candidates: &[Spec<'_>], specs: &[Spec<'_>]) -> Option<FigureDoubt> {
+fn weak_lead_doubt(candidates: &[Spec<'_>], specs: &[Spec<'_>]) -> Option<Note> {
     let mut teams_with_lead = candidates.iter().filter(|spec| spec.is_team() && spec.architecture.spec().has_lead);
     let weakly_led_team = teams_with_lead.find(|spec| has_weak_lead(spec, specs))?;
     let text = format!(
         "Not modelled: a lead's errors. Here {} plans and judges as well as any model; test that before you rely on it.",
         one_line(&weakly_led_team.team[0].profile.name)
     );
-    Some(FigureDoubt::about_quality(LEAD_ERRORS, text))
+    Some(Note::doubt(LEAD_ERRORS, "quality", text))
 }
 
 /// Returns a doubt if several architectures are compared and quality matters. The model ignores that one architecture
 /// may plan the job better than another.
-fn plan_quality_doubt(specs: &[Spec<'_>], is_about_quality: bool) -> Option<FigureDoubt> {
+fn plan_quality_doubt(specs: &[Spec<'_>], is_about_quality: bool) -> Option<Note> {
     let teams: Vec<&Spec<'_>> = specs.iter().filter(|spec| spec.is_team()).collect();
     let first_architecture = teams.first()?.architecture_name;
     let compares_architectures = teams.iter().any(|spec| spec.architecture_name != first_architecture);
@@ -307,5 +277,5 @@ fn plan_quality_doubt(specs: &[Spec<'_>], is_about_quality: bool) -> Option<Figu
 
     let text =
         "Not modelled: the quality of plans. Every architecture does the same tasks, however it would divide the job.";
-    (compares_architectures && quality_matters).then(|| FigureDoubt::about_quality(PLAN_QUALITY, text.to_owned()))
+    (compares_architectures && quality_matters).then(|| Note::doubt(PLAN_QUALITY, "quality", text))
 }

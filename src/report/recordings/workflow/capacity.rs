@@ -8,10 +8,10 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::doubts::{FigureDoubt, sentences};
+use crate::experiment::doubts::sentences;
 use crate::experiment::requests::LimitUse;
 use crate::prediction::what_if::{Capacity, FEWEST_FOR_INTERVAL, LoadTrial, NARROW, TOLERATED_FAILURES};
-use crate::problem::{one_line, plural};
+use crate::problem::{Note, one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::recordings::workflow::load::{bottleneck_name, limit_name, max_tokens_warning, per_minute};
 use crate::report::recordings::workflow::{doubt, servers};
@@ -79,7 +79,7 @@ impl CapacityReport {
     }
 
     /// Returns the reasons to doubt the capacity, which come from gaps in the recording.
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts(&self) -> Vec<Note> {
         let capacity = &self.capacity;
         let shared = capacity.if_shared.as_ref().map(|(models, _)| {
             let names: Vec<_> =
@@ -94,10 +94,7 @@ impl CapacityReport {
             ("small_sample", "capacity", self.sample_size_doubt()),
             ("unknown_speed", "time", doubt::unknown_speeds(&capacity.unknown_speeds)),
         ];
-        candidates
-            .into_iter()
-            .filter_map(|(kind, affects, text)| Some(FigureDoubt { kind, affects, text: text? }))
-            .collect()
+        candidates.into_iter().filter_map(|(kind, affects, text)| Some(Note::doubt(kind, affects, text?))).collect()
     }
 
     /// Describes how much the capacity could differ with another recording. Returns `None` if a model server may be

@@ -4,9 +4,8 @@
 //! concurrency is then "in doubt", and is given as a range.
 
 use crate::engine::Time;
-use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::what_if::{Doubt, WorkflowAnswer, WorkflowRow};
-use crate::problem::one_line;
+use crate::problem::{Note, one_line};
 use crate::report::listed;
 use crate::report::recordings::reproduction::unreliable;
 use crate::report::recordings::workflow::remark::Remark;
@@ -34,8 +33,8 @@ pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
 }
 
 /// Returns the doubt about models whose speed was not recorded, if there are any.
-pub(crate) fn speed_doubt(models: &[String]) -> Option<FigureDoubt> {
-    unknown_speeds(models).map(|text| FigureDoubt { kind: "unknown_speed", affects: "time", text })
+pub(crate) fn speed_doubt(models: &[String]) -> Option<Note> {
+    unknown_speeds(models).map(|text| Note::doubt("unknown_speed", "time", text))
 }
 
 /// Returns a sentence on the models whose speed was not recorded, if there are any.

@@ -31,11 +31,10 @@ pub(crate) use self::doubt::speed_doubt;
 use self::headline::WorkflowWording;
 use crate::engine::OrderBy;
 use crate::experiment::advice::group_rows;
-use crate::experiment::doubts::FigureDoubt;
 use crate::experiment::result::{axis_name, axis_number};
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::WorkflowAnswer;
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
@@ -102,7 +101,7 @@ impl WorkflowReport {
     }
 
     /// Returns the reasons to doubt the figures.
-    pub(crate) fn doubts(&self) -> Vec<FigureDoubt> {
+    pub(crate) fn doubts(&self) -> Vec<Note> {
         let answer = &self.answer;
         let guess = reading::independence_clause(answer)
             .map(|if_clause| format!("{if_clause}, these figures hold; that is a guess."));
@@ -121,11 +120,11 @@ impl WorkflowReport {
         let mut doubts = Vec::new();
         for (kind, text) in candidates {
             if let Some(text) = text {
-                doubts.push(FigureDoubt { kind, affects: "time", text });
+                doubts.push(Note::doubt(kind, "time", text));
             }
         }
         for text in reading::wait_warnings(answer) {
-            doubts.push(FigureDoubt { kind: "recorded_waits", affects: "time", text });
+            doubts.push(Note::doubt("recorded_waits", "time", text));
         }
         doubts
     }

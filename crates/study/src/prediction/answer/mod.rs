@@ -9,13 +9,14 @@ use std::sync::{Arc, OnceLock};
 
 use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice, is_reliable};
 use crate::experiment::causes::Diagnosis;
-use crate::experiment::doubts::{self, FigureDoubt};
+use crate::experiment::doubts;
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::sweep::settings_of;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::WorkflowAnswer;
+use crate::problem::Note;
 use crate::scaling::Ranged;
 
 #[doc(hidden)]
@@ -31,7 +32,7 @@ pub struct Findings {
     pub teams: Arc<SweepAdvice>,
     pub summary: SweepSummary,
     /// What the model leaves out of these teams, where it matters.
-    pub doubts: Vec<FigureDoubt>,
+    pub doubts: Vec<Note>,
     pub measured: Option<MeasuredComparison>,
     row_to_diagnose: Option<StudiedRow>,
     axes: Vec<String>,
@@ -265,7 +266,7 @@ impl Findings {
 }
 
 /// Returns what the model leaves out of the sweep's teams.
-fn collect_doubts(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>) -> Vec<FigureDoubt> {
+fn collect_doubts(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>) -> Vec<Note> {
     let from_scenario = find_doubts_in_scenario(sweep, focus, advised_row);
     // Doubts that `focus` already holds as text take precedence.
     let team_doubts = if focus.doubts.is_empty()
@@ -293,7 +294,7 @@ fn single_agent_fails(sweep: &SweepResult) -> bool {
 }
 
 /// Examines the sweep's scenario file for doubts about its teams. Returns `None` if the scenario is not available.
-fn find_doubts_in_scenario(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>) -> Option<Vec<FigureDoubt>> {
+fn find_doubts_in_scenario(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>) -> Option<Vec<Note>> {
     // For a point without axes and values, `study` provides the scenario itself.
     let unchanged_scenario: (&[String], &[String]) = (&[], &[]);
     let sweep_runs = 0;
