@@ -9,6 +9,7 @@ pub mod fits;
 pub mod parquet;
 pub(crate) mod point_grid;
 pub(crate) mod point_table;
+pub(crate) mod request_sentences;
 pub(crate) mod request_table;
 #[cfg(test)]
 mod round_trip_tests;

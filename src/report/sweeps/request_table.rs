@@ -1,5 +1,5 @@
-//! The columns and sentences that describe requests: their times, their success, and the load on the tightest resource.
-//! Streams and workflows share them. Each task of a stream is a request.
+//! The columns that describe requests: their times, cost and success, and the load on the tightest resource. Streams
+//! and workflows share them. Each task of a stream is a request.
 //!
 //! The times of an overloaded point depend on the length of its runs, so they are never shown.
 
@@ -26,31 +26,52 @@ pub(crate) struct RequestRow {
     pub(crate) times: [Option<f64>; TIMES.len()],
     /// The figure among `times` by which the point is judged.
     pub(crate) judged: RequestFigure,
+    /// `None` if nothing has a price.
+    pub(crate) cost: Option<f64>,
+    /// True if some calls lack their tokens, so that the true cost may be higher.
+    pub(crate) is_cost_lower_bound: bool,
+    pub(crate) tokens: Option<f64>,
     pub(crate) success: Option<f64>,
     /// The requests that arrive per minute, if they arrive over time.
     pub(crate) rate: Option<f64>,
     pub(crate) load: Option<Load>,
-    /// The tightest resource as the subject of a sentence, such as `8 workers`.
+    /// The tightest resource with its size, such as `8 workers` or `the rate limit`.
     pub(crate) resource: String,
     /// The same resource without its size, such as `pool of workers`. `None` for a stream, whose team is measured whole.
     pub(crate) resource_kind: Option<String>,
     pub(crate) is_overloaded: bool,
+    /// True if the requests beyond the capacity fail instead of waiting.
+    pub(crate) sheds_load: bool,
 }
 
 impl RequestRow {
-    /// Returns the times and the success of a point, without any load.
+    /// Returns the times, the tokens and the success of a point, without a cost or a load.
     pub(crate) fn new(point: &PointResult, judged: RequestFigure) -> RequestRow {
         let value = |figure| point.request_figure(figure).map(|estimate| estimate.value);
         RequestRow {
             times: TIMES.map(|(figure, ..)| value(figure)),
             judged,
+            cost: None,
+            is_cost_lower_bound: false,
+            tokens: value(RequestFigure::Tokens),
             success: value(RequestFigure::Success),
             rate: None,
             load: None,
             resource: String::new(),
             resource_kind: None,
             is_overloaded: false,
+            sheds_load: false,
         }
+    }
+
+    /// Returns true if requests arrive faster than the tightest resource serves them.
+    pub(crate) fn exceeds_capacity(&self) -> bool {
+        self.load.is_some_and(|load| load.is_overloaded)
+    }
+
+    /// Hides a figure of an overloaded point.
+    pub(super) fn if_stable(&self, figure: Option<f64>) -> Option<f64> {
+        if self.is_overloaded { None } else { figure }
     }
 
     fn time_cell(&self, figure: RequestFigure) -> Cell {
@@ -93,6 +114,16 @@ pub(crate) fn time_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
         }
     }
     columns
+}
+
+/// Returns the cost of a request, or its tokens if no row has a cost.
+pub(crate) fn spending_column(rows: &[RequestRow]) -> FigureColumn {
+    if rows.iter().any(|row| row.cost.is_some()) {
+        let costs = rows.iter().map(|row| row.if_stable(row.cost));
+        return FigureColumn::of(("cost", "cost"), Spare(SpareColumn::Cost), costs, number::money);
+    }
+    let tokens = rows.iter().map(|row| row.if_stable(row.tokens).filter(|&tokens| tokens > 0.0));
+    FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
 }
 
 /// Returns the share of successful requests unless all succeed, the utilisation, the capacity, and the
@@ -138,42 +169,14 @@ fn sparse_column(
 }
 
 /// Returns the value that all rows share, or `None` if a row lacks it or differs.
-fn common<T: PartialEq>(rows: &[RequestRow], value: impl Fn(&RequestRow) -> Option<T>) -> Option<T> {
+pub(super) fn common<T: PartialEq>(rows: &[RequestRow], value: impl Fn(&RequestRow) -> Option<T>) -> Option<T> {
     let first = value(rows.first()?)?;
     rows.iter().all(|row| value(row).as_ref() == Some(&first)).then_some(first)
 }
 
 /// Returns the tightest resource of a row, and its capacity as it is shown.
-fn capacity_key(row: &RequestRow) -> Option<(String, String)> {
+pub(super) fn capacity_key(row: &RequestRow) -> Option<(String, String)> {
     Some((row.resource.clone(), rate_number(row.load?.sustained)))
-}
-
-/// States the arrival rate, the capacity and the utilisation, as far as they are the same in all rows and thus have no
-/// column. `noun` names a request. For example: "8 workers can serve at most 32 requests a minute; a load of 24 uses
-/// 75 % of that."
-pub(crate) fn describe_load(rows: &[RequestRow], noun: &str) -> Option<String> {
-    let first = rows.first()?;
-    let rate = common(rows, |row| row.rate.map(rate_number));
-    let Some(load) = first.load.filter(|_| common(rows, capacity_key).is_some()) else {
-        let rate = rate.map(|rate| format!("The load is {} a minute.", plural(rate, noun)));
-        let kind =
-            common(rows, |row| row.resource_kind.clone()).map(|kind| format!("The tightest resource is the {kind}."));
-        return [rate, kind].into_iter().flatten().reduce(|rate, kind| format!("{rate} {kind}"));
-    };
-
-    let capacity = format!("{} can serve at most {}", first.resource, per_minute(load.sustained, noun));
-    Some(match (rate, load.utilisation) {
-        (Some(rate), Some(used)) => {
-            format!("{capacity}; a load of {rate} uses {} of that.", number::whole_percent(used))
-        }
-        _ => format!("{capacity}."),
-    })
-}
-
-/// States the share of successful requests, if it is the same in several rows and is not 100 %.
-pub(crate) fn describe_success(rows: &[RequestRow], noun: &str) -> Option<String> {
-    let share = common(rows, |row| row.success.map(number::percent))?;
-    (rows.len() > 1 && share != number::percent(1.0)).then(|| format!("{share} of the {noun}s succeed."))
 }
 
 /// Returns a warning for programs that read these columns of a sweep, if any row is overloaded.

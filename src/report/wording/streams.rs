@@ -6,7 +6,7 @@ use crate::report::render::number;
 use crate::scenario::RareStep;
 
 /// Formats a measured load. It is rounded to a multiple of 5 %, because finer digits would be noise.
-pub(crate) fn load(load: f64) -> String {
+fn load(load: f64) -> String {
     format!("a load of about {}", number::percent((load * 20.0).round() / 20.0))
 }
 
@@ -15,14 +15,18 @@ pub(crate) fn requirement(has_overloads: bool) -> &'static str {
     if has_overloads { "keeps up with the arrivals" } else { "completes 99 % of its runs" }
 }
 
+/// Names a size that would keep up where `agents` do not. `enough` holds that size, or else the largest size tried.
+pub(crate) fn size_that_keeps_up(agents: u32, enough: Result<u32, u32>) -> Option<String> {
+    match enough {
+        Ok(size) => Some(format!("{} would keep up.", plural(size, "agent"))),
+        Err(size) => (size > agents).then(|| format!("Even {size} agents would not keep up.")),
+    }
+}
+
 pub(crate) fn warning(warning: StreamWarning) -> String {
     match warning {
         StreamWarning::Overloaded { agents, load: measured, enough } => {
-            let advice = match enough {
-                Ok(size) => format!(" {} would keep up.", plural(size, "agent")),
-                Err(size) if size > agents => format!(" Even {size} agents would not keep up."),
-                Err(_) => String::new(),
-            };
+            let advice = size_that_keeps_up(agents, enough).map_or(String::new(), |text| format!(" {text}"));
             let team = plural(agents, "agent");
             let load = load(measured);
             format!(

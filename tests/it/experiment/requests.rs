@@ -182,6 +182,23 @@ fn streams_and_workflows_share_a_table_without_times_of_overloaded_points() {
 }
 
 #[test]
+fn streams_and_workflows_share_their_headline_and_the_warning_of_an_overload() {
+    for (scenario, noun) in [(QUEUE, "request"), (STREAM, "task")] {
+        let options = "-r 4 --set diagnosis.runs=0";
+        let mean =
+            ask(scenario, &format!("sweep - {options} --format json")).json()["rows"][0]["request_mean_s.mean"].take();
+        let screen = flat(&ask(scenario, &format!("sweep - {options}")).done());
+        let mean = mean.as_f64().expect("a time");
+        assert!(screen.contains(&format!(": a mean response time of {mean:.1} s (p95: ")), "{screen}");
+
+        let screen = flat(&ask(&scenario.replace("mean=2s", "mean=0.8s"), &format!("sweep - {options}")).done());
+        let capacity = format!("at most 60 {noun}s a minute, but the load is 75, or 125 %");
+        assert!(screen.starts_with("Overload: ") && screen.contains(&capacity), "{screen}");
+        assert!(!screen.contains("p95"), "{screen}");
+    }
+}
+
+#[test]
 fn files_and_compare_have_the_figures_of_json() {
     let folder = TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("queue.yaml"), QUEUE).expect("a file");

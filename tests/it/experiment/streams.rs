@@ -51,7 +51,7 @@ fn slow_an_overloaded_team_is_never_advised() {
     assert_eq!(answer["overloaded"].as_array().map(Vec::len), Some(3), "{answer}");
 
     let screen = text("sweep", "-n 2,3,4");
-    assert!(screen.starts_with("No team keeps up"), "{screen}");
+    assert!(screen.starts_with("Overload: 4 agents") && screen.contains("No team keeps up"), "{screen}");
     assert!(screen.contains("! overloaded") && screen.contains("6 agents would keep up."), "{screen}");
     assert!(text("optimal", "-n 2,4,8 --objective cost").starts_with("Use 8 agents"));
     run("optimal", "-n 2,4").fails(2, "such as -n 6");

@@ -14,7 +14,7 @@ use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
 use crate::report::recordings::workflow::{application, doubt, load, reading, remarks};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
-use crate::report::wording::conditions::{capitalised, tied_points};
+use crate::report::wording::conditions::tied_points;
 
 /// Turns the answer to a sweep of a workflow into sentences.
 pub(super) struct WorkflowWording<'a> {
@@ -251,8 +251,14 @@ impl WorkflowWording<'_> {
             return format!("{if_clause}, a concurrency of {concurrency} would take {figures}.");
         }
         // Under load, the concurrency of a chain of steps is beside the point.
-        if self.is_chain() && curve.len() == 1 && self.answer.rows[row].rate.is_some() {
-            return format!("{}.", capitalised(&figures));
+        if let Some(rate) = self.answer.rows[row].rate
+            && self.is_chain()
+            && curve.len() == 1
+        {
+            if rate.is_finite() {
+                return format!("At {}: {figures}.", load::per_minute(rate));
+            }
+            return format!("The requests have {figures}.");
         }
         format!("{}: {figures}.", self.advice_opening(curve, row))
     }
@@ -310,7 +316,8 @@ impl WorkflowWording<'_> {
     /// "12 s versus 40 s as recorded, at the same cost of $0.20".
     fn describe_figures(&self, row: usize, curve: &[usize]) -> String {
         if let Some(rate) = self.answer.rows[row].rate {
-            return self.figures_under_load(row, rate);
+            let condition = if rate.is_finite() { "" } else { ", if all arrive together" };
+            return format!("{}{condition}", load::figures(self.answer, row));
         }
 
         let reference = self.reference(row, curve);
@@ -334,20 +341,6 @@ impl WorkflowWording<'_> {
             _ => format!("for {money}"),
         };
         format!("{time_part}, {cost_part}")
-    }
-
-    /// Describes the times and the cost of requests that arrive at `rate` per minute.
-    fn figures_under_load(&self, row: usize, rate: f64) -> String {
-        let p50 = number::seconds(self.answer.rows[row].figures.p50().unwrap_or(0.0));
-        let p95 = self.shown_time(row);
-        let cost_clause =
-            self.cost(row).map_or(String::new(), |cost| format!(", and costs {} on average", self.format_cost(cost)));
-        let load = if rate.is_finite() {
-            format!("at {}", load::per_minute(rate))
-        } else {
-            "if all arrive together".to_owned()
-        };
-        format!("{load}, a request takes {p50} (median) and {p95} (p95){cost_clause}")
     }
 
     /// Chooses the figures to compare a row with. If a role or tool was changed, the row is compared with the

@@ -12,24 +12,27 @@ use crate::record::IncidentKind;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
 use crate::report::render::shell::shell_word;
-use crate::report::sweeps::request_table::{self, RequestRow, rate_number};
-use crate::report::wording::bill_check::bounded_cost;
-use crate::report::wording::conditions::capitalised;
+use crate::report::sweeps::request_sentences;
+use crate::report::sweeps::request_table::{self, RequestRow};
 
 /// Failures raise an alarm if each of the best rows is overloaded, or has more than this share of failed requests.
 const FATAL_FAILURES: f64 = 0.5;
-/// An overload with a lower utilisation is marginal: the load is about equal to the capacity.
-const CLEAR_OVERLOAD: f64 = 1.03;
 /// A number of busy slots that is this close to a whole number counts as that number.
 const SLOT_ROUNDING: f64 = 1e-4;
+const NOUN: &str = "request";
 
 pub(super) fn per_minute(rate: f64) -> String {
-    request_table::per_minute(rate, "request")
+    request_table::per_minute(rate, NOUN)
 }
 
 /// Describes the requests of each row for the table and the sentences that streams have too.
 pub(super) fn request_rows(answer: &WorkflowAnswer) -> Vec<RequestRow> {
     answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| request_row(answer, row, point)).collect()
+}
+
+/// Returns the time and the cost of a row under load, for a headline.
+pub(super) fn figures(answer: &WorkflowAnswer, row: usize) -> String {
+    request_sentences::figures(&request_row(answer, &answer.rows[row], &answer.result.rows[row]), NOUN)
 }
 
 fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) -> RequestRow {
@@ -42,6 +45,11 @@ fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) 
         requests.times = [mean, row.figures.p50(), row.figures.p95(), None];
         requests.success = if row.rate.is_none() { point.metric("all_right").map(|share| share.mean) } else { None };
     }
+    if requests.tokens.is_none()
+        && let (Some(input), Some(output)) = (point.metric("input_tokens"), point.metric("output_tokens"))
+    {
+        requests.tokens = Some((input.mean + output.mean) / row.requests as f64);
+    }
     // A recording has too few requests for a p99, and the summary states its failures.
     if answer.recorded.is_some() {
         requests.success = None;
@@ -53,11 +61,14 @@ fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) 
     // Without load, only a rate limit makes the capacity worth a mention.
     let tightest = row.tightest().filter(|demand| row.rate.is_some() || demand.bottleneck.limit().is_some());
     RequestRow {
+        cost: row.figures.cost,
+        is_cost_lower_bound: answer.bill.is_lower_bound,
         rate: row.rate.filter(|rate| rate.is_finite()),
         load: tightest.and_then(|_| Load::on_tightest(&row.demands)),
-        resource: tightest.map(|demand| capitalised(&name_resource(row, demand))).unwrap_or_default(),
+        resource: tightest.map(|demand| name_resource(row, demand)).unwrap_or_default(),
         resource_kind: tightest.map(|demand| bottleneck_name(&demand.bottleneck)),
         is_overloaded: row.is_overloaded(),
+        sheds_load: row.fails_too_often(),
         ..requests
     }
 }
@@ -94,25 +105,14 @@ pub(super) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
 
 /// States the load and the capacity, as far as all rows share them and the warning of an overload does not.
 pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
-    if are_all_beyond_capacity(answer) {
-        return None;
-    }
-
     let rows = request_rows(answer);
-    let mut sentences = Vec::from_iter(request_table::describe_load(&rows, "request"));
-    // The advice on slots names no cost, and a column shows only what varies.
-    if !answer.slots.advice.is_empty() {
-        sentences.extend(describe_common_cost(answer));
-        sentences.extend(request_table::describe_success(&rows, "request"));
+    let mut sentences = Vec::from_iter(request_sentences::describe_load(&rows, NOUN));
+    // Only the advice on slots for a single condition under load names the cost.
+    let names_no_cost = answer.slots.advice.len() > 1 || answer.rows.iter().all(|row| row.rate.is_none());
+    if !answer.slots.advice.is_empty() && names_no_cost {
+        sentences.extend(request_sentences::describe_common_figures(&rows, NOUN));
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))
-}
-
-fn describe_common_cost(answer: &WorkflowAnswer) -> Option<String> {
-    let stable_rows = answer.rows.iter().filter(|row| !row.is_overloaded());
-    let mut costs = stable_rows.map(|row| row.figures.cost.map(|cost| bounded_cost(cost, &answer.bill)));
-    let first = costs.next()??;
-    costs.all(|cost| cost.as_ref() == Some(&first)).then(|| format!("A request costs {first}."))
 }
 
 pub(super) fn are_all_beyond_capacity(answer: &WorkflowAnswer) -> bool {
@@ -141,36 +141,8 @@ pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
     Some(format!("This load needs at least {}: --set {}.", name_slots(bottleneck, needed), shell_word(&setting)))
 }
 
-/// Describes the mildest overload, which tells how much is still too little.
 pub(super) fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {
-    let overloaded = answer.rows.iter().enumerate().filter(|(_, row)| row.exceeds_capacity());
-    let overloads: Vec<(usize, &Demand, f64)> =
-        overloaded.filter_map(|(index, row)| Some((index, row.tightest()?, row.tightest()?.utilisation?))).collect();
-    let &(index, demand, utilisation) = overloads.iter().min_by(|(.., a), (.., b)| a.total_cmp(b))?;
-    let row = &answer.rows[index];
-
-    let capacity = per_minute(demand.sustained);
-    let rate = rate_number(row.rate?);
-    let diagnosis = if utilisation < CLEAR_OVERLOAD {
-        format!("can serve about {capacity}, which leaves no room at a load of {rate}")
-    } else {
-        let used = number::whole_percent(utilisation);
-        format!("can serve at most {capacity}, but the load is {rate}, or {used} of that")
-    };
-    let effect = if !row.has_growing_queue() {
-        ""
-    } else if utilisation < CLEAR_OVERLOAD {
-        " The queue may never settle."
-    } else {
-        " The queue keeps growing."
-    };
-    let others = match overloads.len() - 1 {
-        0 => String::new(),
-        1 => " One more row is overloaded.".to_owned(),
-        count => format!(" {count} more rows are overloaded."),
-    };
-    let condition = condition_clause(answer, index);
-    Some(format!("Overload{condition}: {} {diagnosis}.{effect}{others}", name_resource(row, demand)))
+    request_sentences::describe_overload(&request_rows(answer), NOUN, &|row| condition_clause(answer, row))
 }
 
 /// Returns ` with KEY = VALUE` for the axes that vary, other than slots and the concurrency; or nothing.

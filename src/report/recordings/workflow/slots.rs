@@ -68,30 +68,39 @@ fn advice(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Returns the advice for a single condition, with the times that support it. For example:
-/// "Use 8 workers: a request takes 12 s, as without a limit. With 4 workers it is 20 s."
+/// "Use 8 workers: a request takes 12 s. The time is the same without a limit and 20 s with 4 workers."
 fn advice_in_full(answer: &WorkflowAnswer, advice: &SlotAdvice) -> Option<String> {
     let row = advice.advised?;
     let seconds = answer.rows[row].seconds?;
-    let figure = if answer.rows[row].has_percentiles { "the p95 of a request is" } else { "a request takes" };
-    let unlimited = match advice.unlimited {
-        Some(unlimited) if is_same(unlimited, seconds) => ", as without a limit".to_owned(),
-        Some(unlimited) => format!(", versus {} without a limit", number::seconds(unlimited)),
-        None => String::new(),
+    let has_percentiles = answer.rows[row].has_percentiles;
+    let figures = if answer.rows[row].rate.is_some() {
+        load::figures(answer, row)
+    } else if has_percentiles {
+        format!("the p95 of a request is {}", number::seconds(seconds))
+    } else {
+        format!("a request takes {}", number::seconds(seconds))
     };
-    let slots = describe_slots(answer, row);
-    let time = number::seconds(seconds);
-    if !advice.is_enough {
-        return Some(format!("Use at least {slots}: {figure} {time}{unlimited}. Try more slots."));
-    }
+    let at_least = if advice.is_enough { "" } else { "at least " };
+    let mut sentences = vec![format!("Use {at_least}{}: {figures}.", describe_slots(answer, row))];
 
-    let sentence = format!("Use {slots}: {figure} {time}{unlimited}.");
-    if let Some(smaller_row) = advice.fewer
-        && let Some(smaller_seconds) = answer.rows[smaller_row].seconds
-    {
-        let fewer_slots = describe_slots(answer, smaller_row);
-        return Some(format!("{sentence} With {fewer_slots} it is {}.", number::seconds(smaller_seconds)));
+    let mut others = Vec::new();
+    if let Some(unlimited) = advice.unlimited {
+        let time = if is_same(unlimited, seconds) { "the same".to_owned() } else { number::seconds(unlimited) };
+        others.push(format!("{time} without a limit"));
     }
-    Some(sentence)
+    if let Some(fewer) = advice.fewer
+        && let Some(time) = answer.rows[fewer].seconds
+        && advice.is_enough
+    {
+        others.push(format!("{} with {}", number::seconds(time), describe_slots(answer, fewer)));
+    }
+    if !others.is_empty() {
+        sentences.push(format!("The {} is {}.", if has_percentiles { "p95" } else { "time" }, listed(&others)));
+    }
+    if !advice.is_enough {
+        sentences.push("Try more slots.".to_owned());
+    }
+    Some(sentences.join(" "))
 }
 
 /// Adds the advice on slots, and the demand on each resource in each row. Each row also gets its `cut_off_share`, the share of

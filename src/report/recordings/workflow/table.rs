@@ -4,7 +4,6 @@
 //! whether it may be left out when the table is too wide.
 
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::requests::RequestFigure;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
 use crate::report::measured;
@@ -36,7 +35,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> Poi
             columns.extend(law_columns(&answer.result, &findings.summary, format_speedup));
         }
     }
-    columns.push(spending_column(answer));
+    columns.push(request_table::spending_column(&requests));
     columns.extend(failure_column(answer));
     columns.extend(request_table::load_columns(&requests));
 
@@ -49,36 +48,15 @@ fn has_speedup(row: &WorkflowRow) -> bool {
     row.rate.is_none() && !row.is_overloaded()
 }
 
-/// Hides a figure of an overloaded row.
-fn unless_overloaded<T>(row: &WorkflowRow, figure: Option<T>) -> Option<T> {
-    if row.is_overloaded() { None } else { figure }
-}
-
 /// Returns the range of each time that the recording leaves in doubt.
 fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
-    let ranges = answer.rows.iter().map(|row| unless_overloaded(row, doubt::format_range(row)));
+    let ranges = answer.rows.iter().map(|row| if row.is_overloaded() { None } else { doubt::format_range(row) });
     FigureColumn::new(
         "range",
         "range",
         Kept,
         ranges.map(|range| range.map_or_else(Cell::default, Cell::text)).collect(),
     )
-}
-
-/// Returns the cost of a request, or its tokens if no row has a cost.
-fn spending_column(answer: &WorkflowAnswer) -> FigureColumn {
-    if answer.rows.iter().any(|row| row.figures.cost.is_some()) {
-        let costs = answer.rows.iter().map(|row| unless_overloaded(row, row.figures.cost));
-        return FigureColumn::of(("cost", "cost"), Spare(SpareColumn::Cost), costs, number::money);
-    }
-
-    let tokens = answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| {
-        let total = point.metric("input_tokens")?.mean + point.metric("output_tokens")?.mean;
-        let pooled = point.request_figure(RequestFigure::Tokens);
-        let per_request = pooled.map_or(total / row.requests as f64, |tokens| tokens.value);
-        unless_overloaded(row, (per_request > 0.0).then_some(per_request))
-    });
-    FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
 }
 
 /// Returns the share of the requests that fail, if any do.

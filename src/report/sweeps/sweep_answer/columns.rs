@@ -7,9 +7,7 @@
 //! that was learned from the recordings.
 
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
-use crate::experiment::requests::{Load, RequestFigure};
 use crate::experiment::{PointResult, SweepResult};
-use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
@@ -17,6 +15,7 @@ use crate::report::sweeps::point_grid::{
     FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
 };
 use crate::report::sweeps::request_table::{self, RequestRow};
+use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
 use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
@@ -40,7 +39,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
         FigureColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
     };
 
-    let requests = request_rows(view);
+    let requests = stream::request_rows(view);
     let mut columns = match &requests {
         Some(rows) => request_table::time_columns(rows),
         None => vec![
@@ -56,7 +55,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
         columns.extend(speedup_columns(view));
     }
 
-    columns.push(spending_column(view));
+    columns.push(spending_column(view, requests.as_deref()));
     if let Some(rows) = &requests {
         columns.extend(request_table::load_columns(rows));
     } else if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
@@ -78,43 +77,6 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     }
 
     PointFigures { sweep, terms: view.terms(), columns, marks: marks(view) }
-}
-
-/// Describes the tasks of each row as requests. Returns `None` unless the teams are judged by their response time.
-fn request_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
-    let focus = &view.findings.focus;
-    if focus.time() != TimeMetric::Response {
-        return None;
-    }
-
-    let mut rows = Vec::new();
-    for (point, team) in view.sweep.rows.iter().zip(&view.advice.outcomes) {
-        let load = focus.load(point);
-        let mut row = RequestRow {
-            rate: load.and_then(Load::rate),
-            load,
-            resource: plural(point.agents, "agent"),
-            is_overloaded: focus.overload(point).is_some(),
-            // Runs that do not finish have a column of their own.
-            success: team.map(|team| team.quality.mean),
-            ..RequestRow::new(point, RequestFigure::Mean)
-        };
-        // Rows of earlier models, and tasks that do not arrive over time, have only these two times.
-        if !point.has_requests() {
-            row.times = [team.map(|team| judged_time(&team).mean), None, team.and_then(|team| team.response_p95), None];
-        }
-        rows.push(row);
-    }
-    Some(rows)
-}
-
-/// States the load of a stream, as far as it is the same at all points.
-pub(super) fn describe_stream(view: &SweepView<'_>) -> Vec<String> {
-    let Some(rows) = request_rows(view) else { return Vec::new() };
-    [request_table::describe_load(&rows, "task"), request_table::describe_success(&rows, "task")]
-        .into_iter()
-        .flatten()
-        .collect()
 }
 
 /// Returns the column of the speedup, followed by the columns of the scaling laws.
@@ -156,13 +118,21 @@ fn simulated_time(team: &TeamOutcome) -> Option<f64> {
 }
 
 /// Returns the cost, or the tokens if nothing has a price.
-fn spending_column(view: &SweepView<'_>) -> FigureColumn {
+fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> FigureColumn {
     let teams = view.advice.outcomes.iter().map(Option::as_ref);
     let is_requested_metric = matches!(view.advice.metric.as_str(), "cost" | "tokens");
     let role = |spare| if is_requested_metric { Kept } else { Spare(spare) };
+    if let Some(rows) = requests
+        && stream::has_task_figures(view)
+        && !is_requested_metric
+    {
+        // The key "cost" is for the cost of a whole run.
+        return FigureColumn { key: "per_task", ..request_table::spending_column(rows) };
+    }
+
     // The times of a stream are those of one task.
-    let is_stream = view.findings.focus.time() == TimeMetric::Response;
-    let [cost_title, tokens_title] = if is_stream { ["total cost", "total tokens"] } else { ["cost", "tokens"] };
+    let [cost_title, tokens_title] =
+        if requests.is_some() { ["total cost", "total tokens"] } else { ["cost", "tokens"] };
 
     if teams.clone().flatten().any(|team| team.cost.is_some()) {
         let costs = teams.map(|team| Some(team?.cost.map_or(0.0, |cost| cost.mean)));

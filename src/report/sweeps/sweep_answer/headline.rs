@@ -7,8 +7,8 @@ use crate::experiment::advice::{AdviceGoal, FastestAmong, TeamChoice};
 use crate::problem::plural;
 use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
-use crate::report::sweeps::sweep_answer::effect;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::sweeps::sweep_answer::{effect, stream};
 use crate::report::wording::advice::nothing_completed;
 use crate::report::{listed, wording::conditions, wording::outcome, wording::streams};
 
@@ -23,7 +23,8 @@ const SUGGESTED_MANY_RUNS: usize = 1_000;
 
 /// Returns the headline: the advice or the reason why there is none, followed by warnings.
 pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
-    let mut lines = advice_lines(view);
+    let mut lines = Vec::from_iter(stream::overload_alarm(view));
+    lines.extend(advice_lines(view));
     lines.extend(unsettled_warning(view));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
     lines
@@ -109,6 +110,10 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     let Some(team) = view.advice.outcomes[choice.team] else { return explain_no_advice(view, rows) };
     let summary = format!("{}: {}", view.team_in_words(choice.team), figures(view, choice.team));
     if rows.len() == 1 {
+        // The percentiles of a stream already show how much its tasks vary.
+        if stream::has_task_figures(view) {
+            return vec![summary + "."];
+        }
         return vec![summary + ".", outcome::range(&team)];
     }
 
@@ -225,7 +230,7 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
 /// Formats the time and cost of a row, and the metric that the user asked for.
 fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
-    let text = outcome::figures(team);
+    let text = stream::figures(view, row).unwrap_or_else(|| outcome::figures(team));
     let omits_quality = view.advice.metric == "quality" && !outcome::shows_quality(team);
     let omits_metric = view.has_extra_metric() || omits_quality;
     if omits_metric && let Some(value) = view.value(row) {
@@ -237,13 +242,11 @@ fn figures(view: &SweepView<'_>, row: usize) -> String {
 /// Explains why none of these rows is advised: the teams are overloaded, or too few of their runs complete.
 fn explain_no_advice(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
     let points = &view.sweep.rows;
-    let loads = rows.iter().filter_map(|&row| Some((view.findings.focus.overload(&points[row])?, row)));
-    if let Some((load, row)) = loads.min_by(|(a, _), (b, _)| a.total_cmp(b)) {
-        let team = view.team_in_words(row);
+    if let Some(&row) = rows.iter().find(|&&row| view.is_overloaded(row)) {
         return vec![if rows.len() == 1 {
-            format!("{team} cannot keep up with the arrivals.")
+            format!("{} cannot keep up with the arrivals.", view.team_in_words(row))
         } else {
-            format!("No team keeps up with the arrivals, so none is advised. The closest has {}.", streams::load(load))
+            "No team keeps up with the arrivals, so none is advised.".to_owned()
         }];
     }
 

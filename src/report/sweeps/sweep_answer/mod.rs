@@ -16,6 +16,7 @@ mod columns;
 mod details;
 mod effect;
 mod headline;
+mod stream;
 mod view;
 mod warnings;
 
@@ -384,7 +385,7 @@ impl<'a> SweepAnswer<'a> {
     fn screen_with_points(&self, grid: PointGrid, detail: Detail) -> Screen {
         let points = self.points();
         let mut job_sentences = Vec::from_iter(job_line(self.summary()));
-        job_sentences.extend(columns::describe_stream(&self.view));
+        job_sentences.extend(stream::describe_load(&self.view));
         job_sentences.extend(columns::describe_constant_figures(&points));
         let job = if job_sentences.is_empty() { Vec::new() } else { vec![job_sentences.join(" ")] };
 
@@ -403,6 +404,7 @@ impl<'a> SweepAnswer<'a> {
             job,
             points: Some(grid),
             legend,
+            warnings: Vec::from_iter(stream::overload_warning(&self.view)),
             ..Screen::default()
         }
     }

@@ -17,11 +17,17 @@ pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
     if let Some((row, diagnosis)) = view.findings.diagnosis()
         && let Some(warning) = diagnosis.stream
     {
-        let warning = streams::warning(warning);
-        lines.push(match &view.advice.conditions[..] {
-            [] => warning,
-            conditions => format!("With {}: {warning}", view.label(row, conditions)),
-        });
+        let text = match warning {
+            // The table already marks the row, and the overload has a sentence of its own.
+            StreamWarning::Overloaded { agents, enough, .. } if view.is_overloaded(row) => {
+                streams::size_that_keeps_up(agents, enough)
+            }
+            _ => Some(streams::warning(warning)),
+        };
+        lines.extend(text.map(|text| match &view.advice.conditions[..] {
+            [] => text,
+            conditions => format!("With {}: {text}", view.label(row, conditions)),
+        }));
     }
     lines.extend(grounds::overload_line(&view.findings.summary));
 

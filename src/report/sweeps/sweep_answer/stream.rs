@@ -1,0 +1,84 @@
+//! Presents the tasks of a stream as requests, for the table and the sentences that workflows under load have too.
+
+use crate::experiment::advice::TimeMetric;
+use crate::experiment::requests::{Load, RequestFigure};
+use crate::problem::plural;
+use crate::report::sweeps::request_sentences;
+use crate::report::sweeps::request_table::RequestRow;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+
+const NOUN: &str = "task";
+
+fn is_stream(view: &SweepView<'_>) -> bool {
+    view.findings.focus.time() == TimeMetric::Response
+}
+
+/// Describes the tasks of each row as requests. Returns `None` unless the teams are judged by their response time.
+pub(super) fn request_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
+    is_stream(view).then(|| (0..view.sweep.rows.len()).map(|row| request_row(view, row)).collect())
+}
+
+fn request_row(view: &SweepView<'_>, row: usize) -> RequestRow {
+    let point = &view.sweep.rows[row];
+    let team = view.advice.outcomes[row];
+    let load = view.findings.focus.load(point);
+    let mut requests = RequestRow {
+        rate: load.and_then(Load::rate),
+        load,
+        resource: plural(point.agents, "agent"),
+        is_overloaded: view.is_overloaded(row),
+        // Runs that do not finish have a column of their own.
+        success: team.map(|team| team.quality.mean),
+        ..RequestRow::new(point, RequestFigure::Mean)
+    };
+
+    if team.is_some_and(|team| team.cost.is_some()) {
+        requests.cost = point.request_figure(RequestFigure::Cost).map(|cost| cost.value);
+    }
+    // Rows of earlier models, and tasks that do not arrive over time, have only these two times.
+    if !point.has_requests() {
+        let mean = team.map(|team| team.judged().1.mean);
+        requests.times = [mean, None, team.and_then(|team| team.response_p95), None];
+    }
+    requests
+}
+
+/// Returns true if the rows of a stream have the cost of one task. Those of earlier models have only the total.
+pub(super) fn has_task_figures(view: &SweepView<'_>) -> bool {
+    is_stream(view) && view.sweep.rows.iter().all(|point| point.completed == 0 || point.has_requests())
+}
+
+/// Returns the time and the cost of a task at one point, for a headline.
+pub(super) fn figures(view: &SweepView<'_>, row: usize) -> Option<String> {
+    has_task_figures(view).then(|| request_sentences::figures(&request_row(view, row), NOUN))
+}
+
+/// States the load, as far as it is the same at all points. The cost and the success follow, unless the headline
+/// describes a single team.
+pub(super) fn describe_load(view: &SweepView<'_>) -> Vec<String> {
+    let Some(rows) = request_rows(view) else { return Vec::new() };
+    let mut sentences = Vec::from_iter(request_sentences::describe_load(&rows, NOUN));
+    if view.advice.groups.len() > 1 {
+        sentences.extend(request_sentences::describe_common_figures(&rows, NOUN));
+    }
+    sentences
+}
+
+/// Describes the mildest overload if all points are overloaded. It then opens the answer.
+pub(super) fn overload_alarm(view: &SweepView<'_>) -> Option<String> {
+    let rows = request_rows(view).filter(|rows| request_sentences::are_all_beyond_capacity(rows))?;
+    describe_overload(view, &rows)
+}
+
+/// Describes the mildest overload if only some points are overloaded.
+pub(super) fn overload_warning(view: &SweepView<'_>) -> Option<String> {
+    let rows = request_rows(view).filter(|rows| !request_sentences::are_all_beyond_capacity(rows))?;
+    describe_overload(view, &rows)
+}
+
+fn describe_overload(view: &SweepView<'_>, rows: &[RequestRow]) -> Option<String> {
+    let axes = view.axes_without_size();
+    let condition =
+        |row: usize| if axes.is_empty() { String::new() } else { format!(" with {}", view.label(row, &axes)) };
+    request_sentences::describe_overload(rows, NOUN, &condition)
+}
