@@ -298,7 +298,11 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
     };
 
     Some(match figure {
-        BoundedFigure::Speedup => number::interval_speedup(found.estimate, found.half_width),
+        // This figure also stands in for the plain numbers with keys of their own, such as sigma.
+        BoundedFigure::Speedup if outcome.load_key().is_none() => {
+            number::interval_speedup(found.estimate, found.half_width)
+        }
+        BoundedFigure::Speedup if !found.half_width.is_finite() => number::significant(found.estimate),
         BoundedFigure::Makespan => number::interval_seconds(found.estimate, found.half_width),
         // The cost of a request is often exact. Two digits could hide on which side of its bound it lies.
         BoundedFigure::Cost if outcome.load_key().is_some() && found.half_width <= 0.0 => {
