@@ -6,7 +6,7 @@
 //! The methods of `Console` differ in what they take and where it goes:
 //!
 //! - `emit` and its variants print a whole report to stdout in the chosen format, and may write an HTML page.
-//! - `show` prints a document to stdout, and `print` prints finished text.
+//! - `show` prints a document to stdout, and `print` and `print_prose` print finished text.
 //! - `status`, `verbose` and `error` print messages to stderr.
 //! - `tell` and `note` print and record a note. `print_note` only prints it, and `record` only records it.
 
@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use serde_json::{Value, json};
+use terminal_size::{Height, Width, terminal_size_of};
 
 use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
@@ -27,6 +28,7 @@ use crate::experiment::assumptions::Assumption;
 use crate::problem::{Note, Problem, Problems, is_obeyed, one_line};
 use crate::report::answer::Audience;
 use crate::report::document::{Detail, Document, Listing, Report, WithFooter, notes};
+use crate::report::render::fold::folded;
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweep_page::Provenance;
@@ -35,6 +37,8 @@ use crate::trace::read::{ImportCaller, ReadError, Refusal};
 
 /// The maximum length in lines of the error for a refused recording or plan, without `--verbose`.
 const MAX_REFUSAL_LINES: usize = 10;
+/// A narrower terminal is treated as this wide, because tables fall apart below it.
+const MIN_COLUMNS: usize = 60;
 
 /// Error of a command, with its exit code.
 #[derive(Debug)]
@@ -126,6 +130,8 @@ pub(super) struct Console {
     pub(super) color: bool,
     /// Greatest width of a table.
     pub(super) width: usize,
+    /// Columns of the terminal that shows stdout; `usize::MAX` in a pipe and under `--wide`.
+    columns: usize,
     /// True if stdout is a terminal.
     pub(super) is_terminal: bool,
     pub(super) quiet: bool,
@@ -152,6 +158,7 @@ impl Console {
             seed: global.seed,
             color,
             width: if global.wide { usize::MAX } else { TERMINAL_WIDTH },
+            columns: if global.wide { usize::MAX } else { columns_of(terminal_size_of(std::io::stdout())) },
             is_terminal: std::io::stdout().is_terminal(),
             quiet: global.quiet,
             verbose: global.verbose,
@@ -164,7 +171,8 @@ impl Console {
 
     /// Returns a console that prints no notes, and keeps its results for [`Console::into_captured`].
     pub(super) fn capturing(global: &Global) -> Console {
-        Console { format: global.format, seed: global.seed, captured: Some(Mutex::default()), ..Console::silent() }
+        let captured = Some(Mutex::default());
+        Console { format: global.format, seed: global.seed, columns: usize::MAX, captured, ..Console::silent() }
     }
 
     pub(super) fn into_captured(self) -> String {
@@ -191,6 +199,11 @@ impl Console {
         let is_data = self.format == Format::Csv && !self.is_terminal;
         let text = if is_data { text.into() } else { safe_output::for_terminal(text) };
         self.print_unescaped(&text);
+    }
+
+    /// Like [`print`](Self::print), for text whose lines may be broken to fit the terminal.
+    pub(super) fn print_prose(&self, text: &str) {
+        self.print(&folded(text, self.columns));
     }
 
     /// Prints text to stdout without escaping it, and ends it with a newline if it lacks one.
@@ -230,7 +243,7 @@ impl Console {
         // A verbose answer in the terminal is shortened to a limited number of lines, unless `--wide` is given.
         let is_width_limited = self.width != usize::MAX;
         if self.verbose && self.format == Format::Table && is_width_limited {
-            self.show(&answer.document(self.detail()).shortened(self.color, self.width));
+            self.show(&answer.document(self.detail()).shortened(self.color, self.detail()));
         } else {
             self.print_report(answer);
         }
@@ -327,14 +340,15 @@ impl Console {
 
     /// Returns the level of detail for a printed document.
     pub(super) fn detail(&self) -> Detail {
-        let detail = if self.format == Format::Markdown { Detail::MARKDOWN } else { Detail::terminal(self.width) };
+        let on_terminal = Detail { columns: self.columns, ..Detail::terminal(self.width) };
+        let detail = if self.format == Format::Markdown { Detail::MARKDOWN } else { on_terminal };
         detail.verbose(self.verbose)
     }
 
     /// Prints a document as Markdown if that is the format, and otherwise as text.
     pub(super) fn show(&self, document: &Document) {
         if self.detail().is_terminal() {
-            self.print(&document.to_text(self.color, self.width));
+            self.print(&document.to_fitted_text(self.color, self.detail()));
         } else {
             self.print(&document.clone().notes(&self.notes.take_for_markdown()).to_markdown());
         }
@@ -368,7 +382,8 @@ impl Console {
     /// Prints a message to stderr, unless `--quiet`.
     pub(super) fn status(&self, text: &str) {
         if !self.quiet {
-            let _ = writeln!(std::io::stderr(), "{}", safe_output::for_terminal(text));
+            let text = folded(&safe_output::for_terminal(text), columns_of(terminal_size_of(std::io::stderr())));
+            let _ = writeln!(std::io::stderr(), "{text}");
         }
     }
 
@@ -467,6 +482,11 @@ impl Console {
         self.status(&format!("wrote {}", path.display()));
         Ok(())
     }
+}
+
+/// Returns the columns of a terminal with this size. Anything else, such as a pipe, has no size and no limit.
+fn columns_of(size: Option<(Width, Height)>) -> usize {
+    size.map_or(usize::MAX, |(Width(columns), _)| usize::from(columns).max(MIN_COLUMNS))
 }
 
 /// Formats a list of problems. A recording or a long plan often has the same problem in each row, so similar problems

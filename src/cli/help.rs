@@ -1,27 +1,28 @@
 //! The short help of `brooks` and `brooks -h`, and `brooks --help` with all commands, grouped by task.
 
 use std::fmt::Write as _;
+use std::io::IsTerminal;
 
 use clap::{Arg, Command};
 
-/// Example commands. Their input files are built in, so they work in any folder.
+/// One command for each of the three main uses. Their scenarios are built in, so they work in any folder.
 const EXAMPLES: &str = "  \
-  brooks sweep teams                            Which team is best, and when?
-  brooks sweep traces/research.steps.jsonl      What speeds up this workflow?
-  brooks forecast scenarios/plans/web-shop.md   How many agents for this plan?
+  brooks sweep teams         Compare teams with the scaling laws
+  brooks check gunther       Test a scaling curve for regressions, as in CI
+  brooks lesson stragglers   Learn distributed systems with teams of agents
 ";
 
 /// The commands that most people need.
 const COMMON: &str = "  \
   new        Start a scenario from a common question
-  run        Simulate one run, and show where the time went
   sweep      Compare team sizes and architectures over many runs
-  optimal    Find the best team under a deadline or a budget
-  forecast   Forecast the time and cost of a plan for coding agents
-  replay     Show where the time and money of a recorded run went
   fit        Fit Amdahl's, Gustafson's and Gunther's laws to measurements
   check      Fail CI when a result gets worse
   lesson     Take a short lesson on agent teams
+  run        Simulate one run, and show where the time went
+  replay     Show where the time and money of a recorded run went
+  optimal    Find the best team under a deadline or a budget
+  forecast   Forecast the time and cost of a plan for coding agents
   explain    Explain a term, a metric or a scenario key
 ";
 
@@ -30,7 +31,7 @@ pub(super) fn short() -> String {
     format!(
         "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\n\
          Usage: brooks [OPTIONS] [COMMAND]\n\n\
-         Start here (the example files are built in):\n{EXAMPLES}\n\
+         Start here (the examples are built in):\n{EXAMPLES}\n\
          Common commands:\n{COMMON}\n\
          `brooks --help` lists all commands, and `brooks COMMAND -h` the options of one.\n"
     )
@@ -38,19 +39,21 @@ pub(super) fn short() -> String {
 
 /// Headings with their commands. Commands that are not named here go under the last heading.
 const GROUPS: [(&str, &[&str]); 7] = [
-    ("Plan a job", &["forecast", "plan", "new"]),
-    ("Compare teams", &["sweep", "optimal", "compare", "diff", "report", "merge"]),
-    ("Inspect one run", &["run", "anomalies", "explore"]),
-    ("Use your recordings", &["replay", "analyze", "calibrate", "validate", "import"]),
-    ("Check scaling", &["fit", "infer-p", "check", "baseline"]),
-    ("Learn", &["lesson", "explain", "list"]),
+    ("Sweep teams against the scaling laws", &["new", "sweep", "fit", "infer-p", "report", "merge"]),
+    ("Catch regressions in CI", &["baseline", "check"]),
+    ("Teach and learn", &["lesson", "run", "explore", "anomalies", "explain", "list"]),
+    ("Replay real runs", &["replay", "analyze", "calibrate", "validate", "import"]),
+    ("Choose between teams", &["optimal", "compare", "diff"]),
+    ("Plan a coding job", &["forecast", "plan"]),
     ("Set up", &[]),
 ];
 
 /// The column at which the description of a command starts.
 const INDENT: usize = 15;
-/// The width of a line.
-const WIDTH: usize = 100;
+/// The width of the list of commands, which clap does not wrap.
+const WIDTH: usize = 80;
+/// The width of the rest of the help in a pipe.
+const PIPED_WIDTH: usize = 100;
 
 /// Replaces clap's flat list of commands, as it has no headings for them.
 pub(super) fn grouped(root: Command) -> Command {
@@ -70,6 +73,8 @@ pub(super) fn grouped(root: Command) -> Command {
         list.push('\n');
     }
 
+    // clap would otherwise take the width from stdin or stderr.
+    let root = if std::io::stdout().is_terminal() { root } else { root.term_width(PIPED_WIDTH) };
     root.help_template(format!(
         "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{list}{header}Options:{header:#}\n{{options}}"
     ))

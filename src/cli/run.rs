@@ -91,7 +91,7 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
 
 /// Prints the narrative of a run. It goes to stderr unless the output is plain text, to keep other formats valid.
 fn print_narrative(console: &Console, story: &str) {
-    if console.format == Format::Table { console.print(story) } else { console.status(story.trim_end()) }
+    if console.format == Format::Table { console.print_prose(story) } else { console.status(story.trim_end()) }
 }
 
 /// Returns the audiences for which the answer is prepared: people if there is an HTML page, and the audience of stdout.

@@ -69,7 +69,7 @@ fn run_piped_commands(reader: &mut Reader<'_>) -> CommandResult {
     let words: Vec<&str> = text.split_whitespace().collect();
     if words.is_empty() {
         let console = reader.console;
-        console.print(&reader.steps.list());
+        console.print_prose(&reader.steps.list());
         console.status(&format!("\nto inspect one step: echo 'g 3 w 2' | {}", crate::cli::console::command()));
         return Ok(());
     }
@@ -129,13 +129,13 @@ impl Reader<'_> {
     fn explain(&self, agent: Option<AgentId>) {
         let agents = AgentId::all(self.facts.agents.len()).filter(|id| agent.is_none_or(|agent| agent == *id));
         let all: String = agents.map(|agent| self.steps.why(self.number, agent)).collect();
-        self.console.print(&format!("\n{all}"));
+        self.console.print_prose(&format!("\n{all}"));
     }
 
     fn go_to(&mut self, number: usize) {
         let gap = if self.number == 0 { "" } else { "\n" };
         self.number = number.clamp(1, self.steps.count().max(1));
-        self.console.print(&format!("{gap}{}", self.steps.show(self.number)));
+        self.console.print_prose(&format!("{gap}{}", self.steps.show(self.number)));
     }
 
     /// Returns the step that a word selects: a step number, or a time such as `90s`.

@@ -30,7 +30,7 @@ macro_rules! with_released_commands {
             Diff($diff),
             /// Find the best team for time, cost or quality, and show what each extra agent adds
             Optimal($optimal),
-            /// Analyze the task graph without simulating: work, span, width and maximum speedup
+            /// Analyze the task graph without simulating: work, critical path and maximum speedup
             Plan($plan),
             /// Try every order of events in a small scenario to find deadlocks and lost updates
             Explore($explore),

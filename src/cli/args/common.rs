@@ -25,7 +25,7 @@ pub struct Global {
     /// Color on the terminal; NO_COLOR is respected
     #[arg(long, global = true, value_enum, default_value_t = Color::Auto)]
     pub color: Color,
-    /// Print all table columns, even if lines exceed 110 characters
+    /// Print all table columns, and do not fit the output to the terminal
     #[arg(long, global = true)]
     pub wide: bool,
     /// Print only results and errors

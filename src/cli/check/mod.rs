@@ -37,6 +37,8 @@ use crate::problem::suggest::suggestion;
 use crate::report::check::{self as report, CheckedScenario};
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
+use crate::report::document::Detail;
+use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::{github, junit};
 use crate::scenario::library::is_former_version;
 
@@ -384,8 +386,9 @@ fn print_results(console: &Console, args: &CheckArgs, results: &[CheckResult], p
     let strict = args.strict;
     match console.format {
         Format::Table => {
-            let text = report::text(results, strict, console.color);
-            let text = format!("{text}\n{}", footer(results));
+            let detail = Detail { width: TERMINAL_WIDTH, ..console.detail() };
+            let text =
+                report::screen(results, strict).gap().footer(&footer(results)).to_fitted_text(console.color, detail);
             console.print(&if args.github { github::without_commands(&text) } else { text });
         }
         Format::Markdown => console.print(&summary(results, problems, strict, COMMENT_BYTES)),

@@ -31,7 +31,7 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
         && let Some(result) = answer.curves().map(|curves| curves.sweep())
         && can_plot(result)
     {
-        console.print(&(terminal_plot::to_text(result, console.color) + "\n"));
+        console.print_prose(&(terminal_plot::to_text(result, console.color) + "\n"));
     }
     // In prose, the answer itself has these warnings.
     if !console.is_prose() {

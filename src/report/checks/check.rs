@@ -46,12 +46,12 @@ fn gravest_verdict(entries: &[CheckResult], strict: bool) -> Overall {
 
 /// Returns text for a terminal: one line per scenario, tables of differences, advice.
 pub fn to_text(entries: &[CheckedScenario], strict: bool, color: bool) -> String {
-    text(&CheckResult::all(entries), strict, color)
+    screen(&CheckResult::all(entries), strict).to_text(color, TERMINAL_WIDTH)
 }
 
-pub(crate) fn text(entries: &[CheckResult], strict: bool, color: bool) -> String {
+pub(crate) fn screen(entries: &[CheckResult], strict: bool) -> Document {
     let verdicts = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
-    document(entries, verdicts, Length::Screen).to_text(color, TERMINAL_WIDTH)
+    document(entries, verdicts, Length::Screen)
 }
 
 /// Returns the text of a review, without verdicts.

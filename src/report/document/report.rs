@@ -30,16 +30,21 @@ pub(crate) struct Detail {
     pub(crate) medium: Medium,
     /// True under `--verbose`.
     pub(crate) is_verbose: bool,
-    /// Columns of the terminal; `usize::MAX` under `--wide` and in other media.
+    /// The width for which the content is chosen, which is the same in a terminal and in a pipe. It is `usize::MAX`
+    /// under `--wide` and in other media.
     pub(crate) width: usize,
+    /// The columns of the user's terminal, to which that content is then fitted without any loss. It is `usize::MAX` if
+    /// the text goes elsewhere.
+    pub(crate) columns: usize,
 }
 
 impl Detail {
-    pub(crate) const MARKDOWN: Detail = Detail { medium: Medium::Markdown, is_verbose: false, width: usize::MAX };
+    pub(crate) const MARKDOWN: Detail =
+        Detail { medium: Medium::Markdown, is_verbose: false, width: usize::MAX, columns: usize::MAX };
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
 
     pub(crate) const fn terminal(width: usize) -> Detail {
-        Detail { medium: Medium::Terminal, is_verbose: false, width }
+        Detail { medium: Medium::Terminal, width, ..Detail::MARKDOWN }
     }
 
     pub(crate) const fn verbose(self, is_verbose: bool) -> Detail {

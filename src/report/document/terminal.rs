@@ -3,6 +3,9 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::report::document::blocks::{Block, Document, ListStyle, TableFit};
+use crate::report::document::report::Detail;
+use crate::report::render::fold::folded;
+use crate::report::render::split;
 use crate::report::render::table::{TERMINAL_WIDTH, Table, broken, with_units};
 
 /// The maximum number of lines on a default screen.
@@ -18,23 +21,26 @@ const MIN_BLOCK_LINES: usize = 12;
 
 impl Document {
     /// Leaves out the middle of the longest blocks, and if necessary the last blocks, to stay under 200 lines.
-    pub(crate) fn shortened(mut self, color: bool, width: usize) -> Document {
-        let texts: Vec<String> = self.blocks.iter().map(|block| block_text(block, color, width)).collect();
-        let lengths: Vec<usize> = texts.iter().map(|text| text.lines().count()).collect();
+    pub(crate) fn shortened(mut self, color: bool, detail: Detail) -> Document {
+        // Lines are counted as in a pipe, so that a narrow terminal loses no further blocks.
+        let piped = Detail::terminal(detail.width);
+        let lengths: Vec<usize> =
+            self.blocks.iter().map(|block| block_text(block, color, piped).lines().count()).collect();
         // The footer takes a line, and so may the notice of omitted blocks.
         let room = VERBOSE_LINES - 2;
         let max_block_lines = block_limit(&lengths, room);
 
         let mut used_lines = 0;
-        for (index, text) in texts.iter().enumerate() {
-            used_lines += lengths[index].min(max_block_lines);
+        for (index, &length) in lengths.iter().enumerate() {
+            used_lines += length.min(max_block_lines);
             if used_lines > room {
                 self.blocks.truncate(index);
                 self.blocks.push(Block::Verbatim(omission_notice(lengths[index..].iter().sum())));
                 break;
             }
-            if lengths[index] > max_block_lines {
-                self.blocks[index] = Block::Verbatim(omit_middle(text, max_block_lines));
+            if length > max_block_lines {
+                let text = block_text(&self.blocks[index], color, detail);
+                self.blocks[index] = Block::Verbatim(omit_middle(&text, max_block_lines));
             }
         }
         self
@@ -56,7 +62,13 @@ impl Document {
 
     /// Returns text whose paragraphs and tables are at most `width` wide where possible.
     pub(crate) fn to_text(&self, color: bool, width: usize) -> String {
-        let width = self.max_width.map_or(width, |max_width| max_width.min(width));
+        self.to_fitted_text(color, Detail::terminal(width))
+    }
+
+    /// Returns the content of [`to_text`](Self::to_text), with lines and tables broken to fit `detail.columns`.
+    pub(crate) fn to_fitted_text(&self, color: bool, detail: Detail) -> String {
+        let table_width = self.max_width.map_or(detail.width, |max_width| max_width.min(detail.width));
+        let width = table_width.min(detail.columns);
         let mut out = String::new();
         for block in &self.blocks {
             match block {
@@ -73,7 +85,7 @@ impl Document {
                     if !caption.is_empty() {
                         push_lines(&mut out, broken(caption, width));
                     }
-                    out.push_str(&fitted_table_text(table, fit, color, width));
+                    out.push_str(&table_text(table, fit, color, table_width, detail.columns));
                 }
                 Block::Figure(_) => {}
                 Block::Verbatim(text) => push_lines(&mut out, text.lines()),
@@ -81,18 +93,21 @@ impl Document {
             }
         }
         push_lines(&mut out, &self.footer);
-        out
+        if detail.columns == usize::MAX { out } else { folded(&out, detail.columns) }
     }
 }
 
-fn block_text(block: &Block, color: bool, width: usize) -> String {
-    Document { blocks: vec![block.clone()], ..Document::default() }.to_text(color, width)
+fn block_text(block: &Block, color: bool, detail: Detail) -> String {
+    Document { blocks: vec![block.clone()], ..Document::default() }.to_fitted_text(color, detail)
 }
 
 /// Shortens a longer text to `max_lines`. The start of the text fills two thirds of these lines, and a one-line notice
 /// and the end of the text fill the rest.
 fn omit_middle(text: &str, max_lines: usize) -> String {
     let mut lines: Vec<&str> = text.lines().collect();
+    if lines.len() <= max_lines {
+        return text.to_owned();
+    }
     let omitted = lines.len() - max_lines + 1;
     let start = max_lines * 2 / 3;
     let notice = omission_notice(omitted);
@@ -139,19 +154,22 @@ fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
     }
 }
 
-/// Returns the text of a table, narrowed to `width` in the way that `fit` asks for.
-fn fitted_table_text(table: &Table, fit: &TableFit, color: bool, width: usize) -> String {
-    match fit {
-        TableFit::Whole => table.to_text(color),
-        TableFit::Wrap => table.wrapped(width).to_text(color),
-        TableFit::Drop(important) | TableFit::DropQuietly(important) => {
-            let mut table = table.clone();
-            let note = table.fit(width, important);
-            let text = table.to_text(color);
-            match (note, fit) {
-                (Some(note), TableFit::Drop(_)) => text + &format!("  {note}\n"),
-                _ => text,
-            }
+/// Returns the text of a table. It is narrowed to `width` in the way that `fit` asks for, and then split if it is still
+/// wider than the terminal's `columns`.
+fn table_text(table: &Table, fit: &TableFit, color: bool, width: usize, columns: usize) -> String {
+    let mut table = table.clone();
+    let note = match fit {
+        TableFit::Drop(important) => table.fit(width, important),
+        TableFit::DropQuietly(important) => {
+            table.fit(width, important);
+            None
         }
-    }
+        TableFit::Whole | TableFit::Wrap => None,
+    };
+
+    let piped = if matches!(fit, TableFit::Wrap) { table.wrapped(width) } else { table.clone() };
+    let parts = if piped.width() <= columns { vec![piped] } else { split::parts(&table, columns) };
+    let mut text = parts.iter().map(|part| part.to_text(color)).collect::<Vec<_>>().join("\n");
+    push_lines(&mut text, note.map(|note| format!("  {note}")));
+    text
 }

@@ -2,9 +2,11 @@
 
 mod canvas;
 pub(crate) mod chart;
+pub(crate) mod fold;
 pub(crate) mod html;
 pub mod number;
 pub mod shell;
+pub(crate) mod split;
 pub mod table;
 pub mod terminal_plot;
 pub(crate) mod waterfall;

@@ -209,6 +209,15 @@ impl Table {
         }
     }
 
+    /// Returns a table of the columns at these positions.
+    pub(crate) fn with_columns(&self, positions: &[usize]) -> Table {
+        let mut table = Table::new(positions.iter().map(|&index| self.columns[index].clone()).collect());
+        for row in &self.rows {
+            table.push(positions.iter().map(|&index| row[index].clone()).collect());
+        }
+        table
+    }
+
     /// Makes the text at most `limit` wide, and returns a note on what changed, or `None` if nothing did.
     ///
     /// First, the parameters of architectures move from the cells to the note. Then columns are dropped: those whose
@@ -329,7 +338,7 @@ impl Table {
     }
 
     /// Returns the width of the table on a terminal, with two blanks before each column.
-    fn width(&self) -> usize {
+    pub(crate) fn width(&self) -> usize {
         self.widths().iter().map(|width| width + 2).sum()
     }
 
@@ -424,7 +433,7 @@ impl Table {
     }
 
     /// Returns the width of each column, which fits the title and the widest cell.
-    fn widths(&self) -> Vec<usize> {
+    pub(super) fn widths(&self) -> Vec<usize> {
         let mut widths: Vec<usize> = self.columns.iter().map(|column| one_line(&column.title).width()).collect();
         for row in &self.rows {
             for (width, cell) in widths.iter_mut().zip(row) {

@@ -47,7 +47,7 @@ impl Screen {
         }
         document.table_note(&legend.join(" "));
         if let Some(laws) = self.laws {
-            laws.add_to(&mut document, detail.is_terminal());
+            laws.add_to(&mut document, detail);
         }
         for (caption, table, fit) in self.tables {
             document.end_section().captioned_table(&caption, table, fit);

@@ -32,4 +32,6 @@ mod report;
 mod schedules;
 mod starters;
 mod step;
+#[cfg(target_os = "linux")]
+mod terminal_width;
 mod typed_values;

@@ -18,6 +18,7 @@ use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
+use crate::report::render::split;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint};
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, team_names};
@@ -416,9 +417,30 @@ impl PointGrid {
 
         if self.groups.is_empty() {
             document.table(table, TableFit::Wrap);
-        } else {
-            document.verbatim(self.group_line(&widths)).table(table, TableFit::Whole);
+            return;
         }
+
+        // On a narrow terminal, the groups that do not fit continue in further tables.
+        let room = detail.columns.saturating_sub(self.group_width(None, &widths));
+        let group_widths: Vec<usize> =
+            (0..self.groups.len()).map(|group| self.group_width(Some(group), &widths)).collect();
+        let mut start = 0;
+        while start < self.groups.len() {
+            let groups = start..start + split::fitting_count(&group_widths[start..], room);
+            let is_in_part = |index: &usize| self.columns[*index].group.is_none_or(|group| groups.contains(&group));
+            let part = table.with_columns(&(0..self.columns.len()).filter(is_in_part).collect::<Vec<_>>());
+            if start > 0 {
+                document.gap();
+            }
+            start = groups.end;
+            document.verbatim(self.group_line(groups, &widths)).table(part, TableFit::Whole);
+        }
+    }
+
+    /// Returns the width of a group's columns, or of the columns that belong to no group.
+    fn group_width(&self, group: Option<usize>, widths: &[usize]) -> usize {
+        let members = self.columns.iter().zip(widths).filter(|(placed, _)| placed.group == group);
+        members.map(|(_, width)| width + COLUMN_GAP).sum()
     }
 
     /// Returns how many leading labels of a line repeat the line above, and can be left blank. The last label is always
@@ -431,20 +453,12 @@ impl PointGrid {
         leading_labels.iter().take_while(|placed| placed.cells[line] == placed.cells[line - 1]).count()
     }
 
-    /// Returns the titles of the groups, each with a rule over its columns.
-    fn group_line(&self, widths: &[usize]) -> String {
-        let room = |group: Option<usize>| -> usize {
-            self.columns
-                .iter()
-                .zip(widths)
-                .filter(|(placed, _)| placed.group == group)
-                .map(|(_, width)| width + COLUMN_GAP)
-                .sum()
-        };
-
-        let mut line = " ".repeat(room(None));
-        for (group, title) in self.groups.iter().enumerate() {
-            let rule_width = room(Some(group)).saturating_sub(title.width() + COLUMN_GAP);
+    /// Returns the titles of some groups, each with a rule over its columns.
+    fn group_line(&self, groups: std::ops::Range<usize>, widths: &[usize]) -> String {
+        let mut line = " ".repeat(self.group_width(None, widths));
+        for group in groups {
+            let title = &self.groups[group];
+            let rule_width = self.group_width(Some(group), widths).saturating_sub(title.width() + COLUMN_GAP);
             let rule = if rule_width < MIN_RULE_WIDTH {
                 " ".repeat(rule_width)
             } else {

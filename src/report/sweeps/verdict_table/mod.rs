@@ -11,7 +11,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::Finding;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
-use crate::report::document::{Document, TableFit};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::table::broken;
 use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
@@ -55,13 +55,13 @@ impl VerdictTable {
         self.loss.iter().cloned().chain(words.told(found, Telling { most, laws: self.layout, ..telling })).collect()
     }
 
-    pub(crate) fn add_to(self, document: &mut Document, is_terminal: bool) {
+    pub(crate) fn add_to(self, document: &mut Document, detail: Detail) {
         for (index, part) in self.parts.into_iter().enumerate() {
             document.end_section().captioned_table(if index == 0 { self.caption } else { "" }, part, TableFit::Wrap);
         }
         let notes = self.notes.join(" ");
-        if is_terminal {
-            for line in broken(&notes, WIDTH - NOTE_INDENT) {
+        if detail.is_terminal() {
+            for line in broken(&notes, WIDTH.min(detail.columns) - NOTE_INDENT) {
                 document.table_note(&line);
             }
         } else {

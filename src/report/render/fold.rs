@@ -1,0 +1,132 @@
+//! Breaks lines that are wider than the terminal, without losing a word.
+
+use unicode_width::UnicodeWidthStr;
+
+/// The further lines of a folded line are indented by this much more than the first.
+const HANGING_INDENT: &str = "  ";
+/// Two or more spaces separate the phrases of a line, as in `calls 27    tests failed 3`.
+const PHRASE_GAP: &str = "  ";
+
+/// A part of a line that is never broken, with the spaces before it.
+struct Piece<'a> {
+    gap: &'a str,
+    text: String,
+}
+
+/// Folds each line of a text that is wider than `columns`. Lines with colours belong to plots, and stay as they are.
+///
+/// An option stays with its value, and a command stays whole so that it can be copied. A line with a long command or a
+/// long word can therefore remain too wide.
+pub(crate) fn folded(text: &str, columns: usize) -> String {
+    let mut lines = Vec::new();
+    for line in text.split('\n') {
+        if line.width() <= columns || line.contains('\x1b') {
+            lines.push(line.to_owned());
+        } else {
+            lines.extend(fold_line(line, columns));
+        }
+    }
+    lines.join("\n")
+}
+
+fn fold_line(line: &str, columns: usize) -> Vec<String> {
+    let text = line.trim_start_matches(' ');
+    let indent = &line[..line.len() - text.len()];
+    let hanging = format!("{indent}{HANGING_INDENT}");
+
+    let mut lines = Vec::new();
+    let mut current = indent.to_owned();
+    for Piece { gap, text } in pieces(text.trim_end(), columns.saturating_sub(hanging.len())) {
+        if current.trim().is_empty() || current.width() + gap.len() + text.width() <= columns {
+            current.push_str(gap);
+        } else {
+            lines.push(std::mem::replace(&mut current, hanging.clone()));
+        }
+        current.push_str(&text);
+    }
+    lines.push(current);
+    lines
+}
+
+/// Cuts a text into its phrases, and the phrases that are wider than `room` into words.
+fn pieces(text: &str, room: usize) -> Vec<Piece<'_>> {
+    let mut pieces = Vec::new();
+    let mut rest = text;
+    while !rest.is_empty() {
+        let (gap, unindented) = rest.split_at(rest.len() - rest.trim_start_matches(' ').len());
+        let (phrase, after) = unindented.split_at(unindented.find(PHRASE_GAP).unwrap_or(unindented.len()));
+        rest = after;
+
+        let parts = if phrase.width() <= room { vec![phrase.to_owned()] } else { word_groups(phrase, room) };
+        for (index, text) in parts.into_iter().enumerate() {
+            pieces.push(Piece { gap: if index == 0 { gap } else { " " }, text });
+        }
+    }
+    pieces
+}
+
+/// Cuts a phrase into the groups of words that belong on one line.
+fn word_groups(phrase: &str, room: usize) -> Vec<String> {
+    let words: Vec<&str> = phrase.split(' ').collect();
+    let mut groups = Vec::new();
+    let mut start = 0;
+    while start < words.len() {
+        let rest = &words[start..];
+        let may_be_command = start == 0 || words[start - 1].ends_with(':');
+        let command = if may_be_command { command_length(rest, room) } else { None };
+        let length = command.unwrap_or_else(|| group_length(rest));
+        groups.push(rest[..length].join(" "));
+        start += length;
+    }
+    groups
+}
+
+/// Returns the number of words in the command that starts `words`. A command lasts to the end of its clause. A long
+/// clause without any option is taken to be a sentence about brooks.
+fn command_length(words: &[&str], room: usize) -> Option<usize> {
+    let ["brooks", name, ..] = words else { return None };
+    let length = words.iter().position(|word| word.ends_with(';')).map_or(words.len(), |last| last + 1);
+    let command = &words[..length];
+    let is_command = command.iter().copied().any(is_option) || command.join(" ").width() <= room;
+    (is_command && name.starts_with(char::is_lowercase)).then_some(length)
+}
+
+/// Returns how many words at the start stay together: an option with its value, which may be quoted, or a number with
+/// its percent sign.
+fn group_length(words: &[&str]) -> usize {
+    match words {
+        [option, value, ..] if is_option(option) && value.starts_with('\'') => {
+            let is_closing = |word: &&str| word.trim_end_matches([',', '.', ':', ';', ')']).ends_with('\'');
+            words.iter().position(is_closing).map_or(2, |last| last + 1)
+        }
+        [first, second, ..] if is_option(first) || second.starts_with('%') => 2,
+        _ => 1,
+    }
+}
+
+/// Returns true for `-n` and `--set`, but not for `-3`, `->` or an option that ends a sentence.
+fn is_option(word: &str) -> bool {
+    let name = word.trim_start_matches('-');
+    name.len() < word.len() && name.starts_with(char::is_alphabetic) && name.ends_with(char::is_alphanumeric)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn folding_keeps_the_indent_and_breaks_between_phrases() {
+        assert_eq!(folded("short\n\n", 10), "short\n\n");
+        assert_eq!(folded("  calls 27    work 39 %    rework 6 %\n", 30), "  calls 27    work 39 %\n    rework 6 %\n");
+        assert_eq!(folded("it takes about 39 % less time", 18), "it takes about\n  39 % less time");
+    }
+
+    #[test]
+    fn folding_keeps_options_and_commands_whole() {
+        assert_eq!(
+            folded("Then try --set 'size=9 tokens': faster", 26),
+            "Then try\n  --set 'size=9 tokens':\n  faster"
+        );
+        assert_eq!(folded("repeat: brooks sweep hello --seed 42", 20), "repeat:\n  brooks sweep hello --seed 42");
+    }
+}

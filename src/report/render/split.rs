@@ -1,0 +1,81 @@
+//! Splits a table that is wider than the terminal into narrower ones, without losing a row or a column.
+
+use crate::engine::SortedSet;
+use crate::report::render::table::{Cell, Table};
+
+/// The spaces before each column.
+const COLUMN_GAP: usize = 2;
+
+/// Returns tables of at most `limit` columns of text, unless a single word is too long for that.
+///
+/// Long cells are wrapped if that is enough. Otherwise the columns continue in further tables, each of which repeats
+/// the labels of the rows. The labels themselves are wrapped only if they would leave little room for figures.
+pub(crate) fn parts(table: &Table, limit: usize) -> Vec<Table> {
+    let wrapped = table.wrapped(limit);
+    let label_width = table.widths().first().copied().unwrap_or(0);
+    if label_width > limit * 2 / 3 {
+        return split(&wrapped, limit);
+    }
+
+    let keeps_labels = wrapped.widths().first() == Some(&label_width);
+    if keeps_labels && wrapped.width() <= limit {
+        return vec![wrapped];
+    }
+    split(table, limit).iter().map(|part| part.wrapped(limit)).collect()
+}
+
+fn split(table: &Table, limit: usize) -> Vec<Table> {
+    let widths: Vec<usize> = table.widths().iter().map(|width| width + COLUMN_GAP).collect();
+    let labels = label_count(table, &widths, limit / 2);
+    if table.width() <= limit || labels >= widths.len() {
+        return vec![table.clone()];
+    }
+
+    let room = limit.saturating_sub(widths[..labels].iter().sum());
+    let mut parts = Vec::new();
+    let mut start = labels;
+    while start < widths.len() {
+        let end = start + fitting_count(&widths[start..], room);
+        parts.push(table.with_columns(&(0..labels).chain(start..end).collect::<Vec<_>>()));
+        start = end;
+    }
+    parts
+}
+
+/// Returns how many of the leading `widths` fit into `room`, but at least one.
+pub(crate) fn fitting_count(widths: &[usize], room: usize) -> usize {
+    (2..=widths.len()).take_while(|&count| widths[..count].iter().sum::<usize>() <= room).last().unwrap_or(1)
+}
+
+/// Returns how many leading columns tell the rows apart, as far as they fit into `room`.
+fn label_count(table: &Table, widths: &[usize], room: usize) -> usize {
+    let most = fitting_count(widths, room);
+    (1..most).find(|&count| are_distinct(table.rows(), count)).unwrap_or(most)
+}
+
+/// Returns true if no two rows have the same text in their first `count` cells.
+fn are_distinct(rows: &[Vec<Cell>], count: usize) -> bool {
+    let mut seen = SortedSet::new();
+    rows.iter()
+        .all(|row| seen.insert(row[..count].iter().map(|cell| cell.shown.as_str()).collect::<Vec<_>>().join("\n")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::SortedSet;
+    use crate::report::render::table::Column;
+
+    #[test]
+    fn each_part_repeats_the_columns_that_tell_the_rows_apart() {
+        let mut table = Table::new(["n", "a", "time", "speedup", "cost"].map(|key| Column::number(key, key)).to_vec());
+        table.push(["2", "x", "9 s", "1.5x", "$1"].map(Cell::text).to_vec());
+        table.push(["2", "y", "8 s", "1.7x", "$2"].map(Cell::text).to_vec());
+
+        let texts: Vec<String> = parts(&table, 24).iter().map(|part| part.to_text(false)).collect();
+
+        let first = "  n  a  time  speedup\n  2  x   9 s     1.5x\n  2  y   8 s     1.7x\n";
+        assert_eq!(texts, [first, "  n  a  cost\n  2  x    $1\n  2  y    $2\n"]);
+        assert_eq!(parts(&table, 80), [table]);
+    }
+}

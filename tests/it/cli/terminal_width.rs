@@ -1,0 +1,53 @@
+//! Output on a terminal fits its width, and has everything that a pipe gets. `script` provides the terminal.
+
+use std::process::{Command, Stdio};
+
+use tempfile::TempDir;
+
+use crate::support::binary::brooks;
+
+/// Returns what a command shows on a terminal with this many columns.
+fn on_terminal(line: &str, columns: usize) -> String {
+    let folder = TempDir::new().unwrap();
+    let output = Command::new("script")
+        .args(["-qec", &format!("stty cols {columns} rows 24; \"$BROOKS\" {line}"), "typescript"])
+        .envs([("BROOKS", env!("CARGO_BIN_EXE_brooks")), ("NO_COLOR", "1"), ("SHELL", "/bin/sh")])
+        .current_dir(&folder)
+        .stdin(Stdio::null())
+        .output()
+        .expect("`script` from util-linux");
+    assert!(output.status.success(), "{line}: {output:?}");
+    String::from_utf8(output.stdout).unwrap().replace('\r', "")
+}
+
+fn count(text: &str, word: &str) -> usize {
+    text.split_whitespace().filter(|other| *other == word).count()
+}
+
+#[test]
+fn narrow_terminal_shows_every_word_of_the_piped_output() {
+    for line in ["sweep hello -r 5 -q", "compare hello -r 5 -q", "run paper -q", "list scenarios", "--help"] {
+        let piped = brooks(line).run().done();
+        let narrow = on_terminal(line, 80);
+
+        assert!(piped.lines().any(|line| line.chars().count() > 80), "{piped}");
+        assert!(narrow.lines().all(|line| line.chars().count() <= 80), "{narrow}");
+        for word in piped.split_whitespace() {
+            assert!(count(&narrow, word) >= count(&piped, word), "{word} is lost:\n{narrow}");
+        }
+    }
+}
+
+#[test]
+fn wide_terminal_and_the_wide_flag_show_the_piped_output() {
+    for (line, columns) in [("sweep hello -r 5 -q", 120), ("plan hello --wide", 80)] {
+        assert_eq!(on_terminal(line, columns), brooks(line).run().done());
+    }
+}
+
+#[test]
+fn pipe_ignores_the_columns_variable() {
+    for line in ["plan hello", "sweep --help"] {
+        assert_eq!(brooks(line).env("COLUMNS", "70").run().done(), brooks(line).run().done());
+    }
+}
