@@ -131,6 +131,6 @@ fn reason(evidence: RunEvidence) -> Option<&'static str> {
         RunEvidence::Unassigned => {
             Some("The recording does not say that its tasks were assigned, and only such teams can be predicted.")
         }
-        RunEvidence::Unfinished => Some("The whole job takes longer than the recorded time."),
+        RunEvidence::Unfinished => Some("It does not show how long a successful run takes, which may be more or less."),
     }
 }

@@ -83,6 +83,14 @@ fn assigned_tasks_keep_their_curve_and_pass_through_the_recording() {
 }
 
 #[test]
+fn amdahls_law_takes_its_parallel_fraction_from_the_task_list() {
+    // Two of the twenty tasks form a chain, so five agents get 1 / (0.1 + 0.9 / 5).
+    let document = sweep(&folder(), &format!("{CENTRALIZED} -n 1,3,5"));
+    assert_close(column(&document, "amdahl_bound")[2], 1.0 / 0.28);
+    assert_close(document["laws"][0]["serial_share"].as_f64().expect("a share"), 0.1);
+}
+
+#[test]
 fn claiming_team_repeats_the_recording_with_a_doubt() {
     let folder = folder();
     let document = sweep(&folder, &format!("{DECENTRALIZED} -n 2,3,40"));

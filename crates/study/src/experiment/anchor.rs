@@ -5,6 +5,7 @@
 
 use crate::experiment::advice::RealRun;
 use crate::experiment::result::PointResult;
+use crate::experiment::work_bounds::SerialShare;
 use crate::record::METRICS;
 use crate::scaling::stats::Summary;
 use crate::team::Prices;
@@ -60,13 +61,20 @@ pub struct Anchor {
     pub factors: RunTotals,
     /// The simulation of the recorded team, before scaling.
     simulated: PointResult,
+    /// The share of the listed tasks that are outside the longest chain, if the sweep has the listed tasks.
+    parallel_fraction: Option<f64>,
 }
 
 impl Anchor {
     /// Returns `None` if no `simulated` run of the recorded team completed.
-    pub(crate) fn new(run: RealRun, recorded: RunTotals, simulated: PointResult) -> Option<Anchor> {
+    pub(crate) fn new(
+        run: RealRun,
+        recorded: RunTotals,
+        simulated: PointResult,
+        parallel_fraction: Option<f64>,
+    ) -> Option<Anchor> {
         let factors = recorded.over(RunTotals::of_row(&simulated)?);
-        Some(Anchor { run, recorded, factors, simulated })
+        Some(Anchor { run, recorded, factors, simulated, parallel_fraction })
     }
 
     /// Returns the factor on the sum of input and output tokens, or `None` if the run records no tokens.
@@ -76,8 +84,12 @@ impl Anchor {
         has_tokens.then(|| simulated.factor_on_tokens(self.factors, 1.0, 1.0))
     }
 
-    /// Scales a row whose tokens are billed at `prices`.
+    /// Scales a row whose tokens are billed at `prices`, and bases its laws on the task list.
     pub(crate) fn scale(&self, mut row: PointResult, prices: Prices) -> PointResult {
+        if let Some(parallel_fraction) = self.parallel_fraction {
+            let is_scaled = false;
+            row.laws = row.laws.with_share(SerialShare::stated(parallel_fraction), row.agents, is_scaled);
+        }
         if self.run.is_repeated {
             row = self.without_comparison(row);
         }

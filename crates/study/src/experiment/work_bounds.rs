@@ -90,6 +90,11 @@ pub struct SerialShare {
 }
 
 impl SerialShare {
+    /// Returns the share that belongs to a given p.
+    pub(crate) fn stated(parallel_fraction: f64) -> SerialShare {
+        SerialShare { parallel_fraction }
+    }
+
     /// Measures the scenario's own graph.
     pub fn new(scenario: &Scenario) -> SerialShare {
         SerialShare::over(scenario, 0)

@@ -297,11 +297,12 @@ impl Sweep<'_> {
         let labels = point.iter().map(|(_, value)| label(value)).collect();
         let baseline = baseline.as_deref().map(|runs| (&runs.reference, runs.work));
         let mut sums = std::mem::take(&mut job.sums);
-        let mut row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, work)
-            .with_serial_share(&job.scenario, self.is_scaled_at(point));
-        if let Some(anchor) = self.anchor() {
-            row = anchor.scale(row, job.scenario.prices);
-        }
+        let row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, work);
+        // As in the paper, the serial part of a real run is its longest chain, even if other tasks run beside it.
+        let mut row = match self.anchor() {
+            Some(anchor) => anchor.scale(row, job.scenario.prices),
+            None => row.with_serial_share(&job.scenario, self.is_scaled_at(point)),
+        };
 
         let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
         let has_requests = sums.incidents.requests.has_requests();

@@ -23,7 +23,7 @@ mod workflow;
 #[doc(hidden)]
 pub use as_workload::{Reproduction, SavedScenario};
 #[doc(hidden)]
-pub use real_run::is_real_run;
+pub use real_run::{is_real_run, measure_task_list};
 pub use recorded_scenario::scenario;
 #[doc(hidden)]
 pub use recording::{RecordedSession, Recording, RunPicker};

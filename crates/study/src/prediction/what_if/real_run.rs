@@ -10,10 +10,12 @@ use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::{Anchor, RunTotals};
 use crate::experiment::result::is_agents;
 use crate::experiment::{PointResult, Replications, WorkBounds};
+use crate::prediction::calibration::graph_of;
 use crate::prediction::what_if::WhatIf;
-use crate::scenario::ScenarioFile;
+use crate::scenario::{Node, ScenarioFile};
 use crate::trace::replay::replay;
 use crate::trace::{RecordedWork, Trace, TraceStep, TraceSummary};
+use crate::workload::Measure;
 
 /// The most simulated runs of the recorded team from which the factors are computed.
 const MOST_ANCHOR_RUNS: u64 = 1_000;
@@ -58,6 +60,19 @@ pub(super) fn has_task_list(trace: &Trace, work: &RecordedWork) -> bool {
     let has_only_names = trace.header.source.format == "llm-teams"
         && tasks.iter().all(|task| task.depends_on.is_empty() && task.extra.get("x.writes").is_none());
     !has_only_names && work.tasks.iter().all(|task| tasks.iter().any(|listed| listed.id == task.id))
+}
+
+/// Measures the task list of a real run, if it has one.
+#[doc(hidden)]
+pub fn measure_task_list(trace: &Trace, work: &RecordedWork) -> Option<Measure> {
+    let graph = graph_of(trace).ok()?;
+    has_task_list(trace, work).then(|| Measure::by_size(&graph))
+}
+
+/// Returns true if `file` neither changes nor sweeps the recorded tasks.
+fn has_recorded_tasks(file: &ScenarioFile, what_if: &WhatIf) -> bool {
+    let workload = |file: &ScenarioFile| file.root().key("workload").map(Node::to_string);
+    workload(file) == workload(&what_if.file) && !file.axes().iter().any(|axis| axis.path.starts_with("workload"))
 }
 
 /// Decides what a real run says about other team sizes.
@@ -177,5 +192,6 @@ pub(super) fn anchor(
         input_tokens: summary.input_tokens as f64,
         output_tokens: summary.output_tokens as f64,
     };
-    Anchor::new(run, recorded, simulated)
+    let listed = if has_recorded_tasks(swept, what_if) { measure_task_list(trace, &what_if.work) } else { None };
+    Anchor::new(run, recorded, simulated, listed.as_ref().map(Measure::parallel_fraction_by_count))
 }
