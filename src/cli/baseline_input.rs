@@ -17,7 +17,6 @@ use crate::cli::{prices, regular_file, traces};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
-use crate::plan::ReadOptions;
 use crate::prediction::what_if::RunPicker;
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
@@ -118,8 +117,7 @@ impl BaselineInput {
     ) -> Result<BaselineInput, Failure> {
         let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
         import.extend(flags.to_stored());
-        let options =
-            InputOptions { plan: ReadOptions::default(), recording: Some(RecordingFlags::from_stored(&import)) };
+        let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
         let has_import_options = !import.is_empty();
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);

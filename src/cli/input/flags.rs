@@ -29,9 +29,9 @@ pub(in crate::cli) struct RecordingFlags {
     /// Where a log has its fields, or a file that says so: `start=ts,input_tokens=usage.in` (docs/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub(in crate::cli) columns: Option<String>,
-    /// Decimal separator of the numbers in a table of calls [default: inferred]
+    /// Decimal separator of the numbers in a table [default: inferred]
     #[arg(long, value_enum)]
-    decimal: Option<DecimalChoice>,
+    pub(in crate::cli) decimal: Option<DecimalChoice>,
 }
 
 impl RecordingFlags {
@@ -65,17 +65,23 @@ pub(in crate::cli) struct InputOptions {
     pub(in crate::cli) plan: ReadOptions,
     /// `None` for a command without these options.
     pub(in crate::cli) recording: Option<RecordingFlags>,
+    /// True if `--decimal` may be meant for a table of measurements.
+    pub(in crate::cli) may_have_measurements: bool,
 }
 
 impl InputFlags {
     pub(in crate::cli) fn options(&self) -> InputOptions {
-        InputOptions { plan: self.plan.options(), recording: Some(self.recording.clone()) }
+        InputOptions {
+            plan: self.plan.options(),
+            recording: Some(self.recording.clone()),
+            may_have_measurements: false,
+        }
     }
 }
 
 impl From<ReadOptions> for InputOptions {
     fn from(plan: ReadOptions) -> InputOptions {
-        InputOptions { plan, recording: None }
+        InputOptions { plan, ..InputOptions::default() }
     }
 }
 
@@ -83,7 +89,8 @@ impl InputOptions {
     /// Returns true if an option is given that applies only to recordings.
     pub(super) fn is_for_recording(&self) -> bool {
         let Some(flags) = &self.recording else { return false };
-        flags.from.is_some() || flags.skip_bad || flags.columns.is_some() || flags.decimal.is_some()
+        let has_decimal = flags.decimal.is_some() && !self.may_have_measurements;
+        flags.from.is_some() || flags.skip_bad || flags.columns.is_some() || has_decimal
     }
 
     /// Returns the arguments with which to read `path` as a recording.

@@ -33,7 +33,7 @@ mod verify;
 use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::idle_settings;
-use crate::cli::input::{Input, InputFlags};
+use crate::cli::input::{Input, InputFlags, InputOptions};
 use crate::cli::sweep::stream::SweepJob;
 use crate::cli::traces::pilot::asks_for_votes;
 use crate::commands::Job;
@@ -83,7 +83,13 @@ impl SweepCommand {
 pub(super) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
     let args = &command.expanded_args();
     let input = open_input(command, args)?;
-    let base_job = input.job(input.scenario_under(console, &args.scenario, args.architecture.as_deref())?);
+    let file = input.scenario_under(console, &args.scenario, args.architecture.as_deref())?;
+    let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
+    let has_table = input.recording.is_some() || command.measured.is_some() || file.measured_name().is_some();
+    if decimal.is_some() && !has_table {
+        return Err(Failure::Usage("--decimal applies only to a recording or to measurements".to_owned()));
+    }
+    let base_job = input.job(file.with_measured_decimal(decimal.map(Into::into)));
 
     if args.questions.find.is_some() {
         // `--find` always needs a simulation, so this call gives no answer. For a pilot, it prints a note that says so.
@@ -143,7 +149,8 @@ fn check_and_run(job: SweepJob<'_>) -> CommandResult {
 fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
     let open = if is_about_votes { Input::open_as_pilot } else { Input::open_priced };
-    open(&args.scenario.scenario, &command.input_flags.options(), &command.prices)
+    let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
+    open(&args.scenario.scenario, &options, &command.prices)
 }
 
 /// Simulates the points and prints the answer. Then applies `--verify` and `--require-complete`.

@@ -43,8 +43,8 @@ impl MeasuredHeadline {
     pub(crate) fn new(sweep: &SweepResult, findings: &Findings) -> MeasuredHeadline {
         let Some(wording) = Wording::new(sweep, findings) else { return MeasuredHeadline::default() };
         let contests = &findings.decision.measured;
-        let sentences: Vec<String> =
-            describe_advised_team(&wording, findings).into_iter().chain(wording.describe_left_out(contests)).collect();
+        let caveats = [wording.describe_setup(), wording.describe_left_out(contests)].into_iter().flatten();
+        let sentences: Vec<String> = describe_advised_team(&wording, findings).into_iter().chain(caveats).collect();
         let after = (!sentences.is_empty()).then(|| sentences.join(" "));
         MeasuredHeadline { before: wording.describe_contradictions(contests), after }
     }
@@ -80,13 +80,16 @@ fn describe_advised_team(wording: &Wording<'_>, findings: &Findings) -> Option<S
     let contest = contests.iter().find(|contest| contest.row == advised_row)?;
 
     let mut sentences = Vec::new();
+    if let Some(nearest) = contest.nearest {
+        sentences.push(format!("This size was not measured; the nearest that was is {}.", wording.size_name(nearest)));
+    }
     if let Some(figures) = describe_scaled(contest, wording.measured, findings) {
         sentences.push(figures);
     }
     if let Some(rate) = wording.work_rate(contest.row) {
         sentences.push(format!("As measured, it does {rate}."));
     }
-    // `as_fast` names a smaller team that was measured to be about as fast.
+    // `as_fast` names a team that was measured to be at least about as fast.
     if let Some(near_tie) = contest.as_fast {
         sentences.push(wording.describe_near_tie(near_tie, contest.row));
     }
@@ -222,6 +225,12 @@ impl<'a> Wording<'a> {
             .then(|| format!("{speedup:.1} times the work per hour of one agent"))
     }
 
+    /// Names the setup that the advice was tested against, if the table has several.
+    fn describe_setup(&self) -> Option<String> {
+        let setup = self.measured.table.setup.as_ref()?;
+        Some(format!("Only the measured rows with {setup} count for this advice."))
+    }
+
     /// Says that measurements which were left out could change the advice, if any could.
     fn describe_left_out(&self, contests: &[MeasuredAdvice]) -> Option<String> {
         if self.measured.rows.is_empty() && self.measured.table.other_work.is_some() {
@@ -244,9 +253,10 @@ impl<'a> Wording<'a> {
         } else {
             format!("The nearest size, {},", self.size_name(rivals.row))
         };
+        let is_rival_smaller = self.sweep.rows[rivals.rival].agents < self.sweep.rows[rivals.row].agents;
+        let purpose = if is_rival_smaller { "rule out the simulated gain" } else { "be sure of the difference" };
         format!(
-            "{subject} was measured as {} {} ({value} against {rival_value}), but there are too few runs to rule out the \
-             simulated gain.",
+            "{subject} was measured as {} {} ({value} against {rival_value}), but there are too few runs to {purpose}.",
             comparative(rivals),
             self.team_name_versus(rivals.rival, rivals.row)
         )
@@ -262,10 +272,18 @@ impl<'a> Wording<'a> {
             // compared with itself, so that only its size is named.
             let compared_row = contest.advised.or(contest.advised_added).unwrap_or(contest.row);
             let favoured = self.team_name_versus(contest.row, compared_row);
-            if contest.is_gap_in_sweep {
+            if matches!(contest.contradiction, Some(Contradiction::Unmeasured { .. })) {
+                let other = self.team_name_versus(rival, row);
                 return Some(format!(
-                    "The sweep favours {favoured}, but lacks a faster size that was measured: {clause}."
+                    "The sweep favours {favoured}, but that size was not measured, and those that were give no reason \
+                     to prefer it to {other}."
                 ));
+            }
+            if contest.is_gap_in_sweep {
+                let is_slower = matches!(contest.contradiction, Some(Contradiction::Slower(_)));
+                let size =
+                    if is_slower { "a faster size that was measured" } else { "a smaller size that was as fast" };
+                return Some(format!("The sweep favours {favoured}, but lacks {size}: {clause}."));
             }
             return Some(format!("The measurements contradict the simulation, which favours {favoured}: {clause}."));
         }
@@ -289,6 +307,14 @@ impl<'a> Wording<'a> {
                 let share = number::whole_percent(completion);
                 let clause = format!("{share} of {} with {} finished", plural(runs, "run"), self.size_name(row));
                 Evidence { clause, row, rival: row }
+            }
+            Contradiction::Unmeasured { row, rival } => {
+                let clause = format!(
+                    "a size of {} was not measured, and the measured sizes give no reason to prefer it to {}",
+                    self.sweep.rows[row].agents,
+                    self.team_name_versus(rival, row)
+                );
+                Evidence { clause, row, rival }
             }
         }
     }
@@ -500,6 +526,10 @@ impl Wording<'_> {
             Contradiction::Fails { row, completion, runs } => json!({
                 "kind": "fails", "row": self.row_in_sweep(row), "completion": completion, "runs": runs,
                 "agents": self.sweep.rows[row].agents,
+            }),
+            Contradiction::Unmeasured { row, rival } => json!({
+                "kind": "unmeasured", "row": row, "rival_row": self.row_in_sweep(rival),
+                "agents": self.sweep.rows[row].agents, "rival_agents": self.sweep.rows[rival].agents,
             }),
         }
     }

@@ -53,6 +53,7 @@ fn measured_table_accepts_various_units_and_formats() {
         "agents,seconds,tokens\n1,300,\"4,000\"\n2,180,\"4,000\"\n",
         "agents;time_ms;cost\n1;300.000;0,04\n2;180.000;0,04\n",
         "workers,duration\n1,5m\n2,180s\n",
+        "agents,time\n1,5 ± 0.1 min\n2,180 ± 4 s\n",
         "agents,time,unit\n1,5,min\n2,180,s\n",
         "agents,runs,mean_time_s\n1,3,290\n1,1,330\n2,5,180\n",
         "{\"agents\":1,\"makespan_s\":300}\n{\"agents\":2,\"makespan_s\":180}\n",
@@ -133,6 +134,31 @@ fn sweep_does_not_average_measurements_of_different_setups() {
     ] {
         assert_result(&compared(table, ""), 2, 0.0, 1);
     }
+}
+
+#[test]
+fn sweep_keeps_apart_the_curves_that_fit_separates() {
+    for table in [
+        "Run,agents,seconds\nplain,1,330\ntiled,1,300\ntiled,2,180\ntiled,4,120\n",
+        "site,agents,seconds\na,1,300\na,2,180\na,4,120\nb,1,330\nb,2,200\nb,4,150\n",
+        "depth_limit,agents,seconds\n5,1,300\n5,2,180\n5,4,120\n9,1,330\n9,2,200\n",
+        "agents,redis_s,valkey_s\n1,300,330\n2,180,200\n4,120,150\n",
+    ] {
+        let measured = compared(table, "");
+        assert!(measured["figures"]["makespan_s"]["error"].as_f64().unwrap() < 1e-9, "{table}");
+        assert!(measured["runs"] == 3 && measured["other_setups"].as_array().unwrap().len() == 1, "{table}");
+        notes(table, "sweep keyed.yaml").assert_warns("measured", &["setups"]);
+    }
+}
+
+#[test]
+fn decimal_mark_of_measurements_can_be_given() {
+    let table = "agents\tseconds\n1\t300,000\n2\t180,000\n";
+    let folder = folder_with(table);
+    brooks("sweep keyed.yaml").within(&folder).run().fails(2, "--decimal");
+    brooks("sweep job.yaml --decimal comma").within(&folder).run().fails(2, "--decimal");
+    assert_result(&compared(table, "--decimal comma"), 2, 0.0, 0);
+    assert_result(&compared(&table.replace("seconds", "time_ms"), "--decimal point"), 2, 0.0, 0);
 }
 
 #[test]

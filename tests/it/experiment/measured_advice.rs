@@ -290,8 +290,11 @@ fn unmeasured_size_is_judged_by_its_measured_neighbours() {
     assert_eq!(advice("agents,seconds\n1,240\n4,60\n10,200\n")["advised_agents"], 4);
     // Eight agents would take about 30 s, going by four and twelve.
     assert_eq!(advice("agents,seconds\n4,50\n12,22\n")["advised_agents"], 12);
-    // A collapse at a far larger size says little about eight agents.
-    assert_eq!(advice("agents,seconds\n1,240\n4,60\n64,200\n")["advised_agents"], 8);
+    // The time rises somewhere between four and 64 agents, and nothing says where.
+    assert_eq!(advice("agents,seconds\n1,240\n4,60\n64,200\n")["advised_agents"], 4);
+    assert_eq!(advice("agents,seconds\n1,690\n2,480\n6,282\n12,302\n")["advised_agents"], 6);
+    assert_eq!(advice("agents,seconds\n12,20\n24,10\n")["advised_agents"], 24);
+    assert!(headline("agents,seconds\n1,240\n4,60\n", "").contains("not measured"));
 
     // Four and twelve agents take twice as long as simulated, so eight do too, whatever one agent takes.
     let scaled = advice("agents,seconds\n1,2400\n4,120\n12,40\n")["scaled_time_s"]["value"].as_f64().unwrap();
@@ -299,8 +302,52 @@ fn unmeasured_size_is_judged_by_its_measured_neighbours() {
 }
 
 #[test]
+fn advised_team_is_within_the_tolerance_of_the_fastest_single_run() {
+    // Each size is faster or slower than the one before by one of these factors, in every combination.
+    let factors = [0.55, 0.85, 1.15];
+    for steps in 0..9 {
+        let times = [240.0, 200.0, 200.0 * factors[steps / 3], 200.0 * factors[steps / 3] * factors[steps % 3]];
+        let fastest = times.into_iter().fold(f64::INFINITY, f64::min);
+        let expected = [1, 4, 7, 8][times.iter().position(|time| *time <= 1.1 * fastest).unwrap()];
+        let [one, four, seven, eight] = times;
+        let table = format!("agents,seconds\n1,{one}\n4,{four}\n7,{seven}\n8,{eight}\n");
+        assert_eq!(advice(&table)["advised_agents"], expected, "{table}");
+    }
+}
+
+#[test]
+fn smaller_size_outside_the_sweep_is_advised_if_it_was_as_fast() {
+    // Eight and twelve agents need the same two turns for 16 tasks.
+    let document = sweep("agents,seconds\n8,20\n12,20.5\n", "--set workload.amdahl.tasks=16 -n 4,12 --format json");
+    assert_eq!(document.0.json()["measured"]["advice"][0]["advised_agents"], 8);
+}
+
+#[test]
+fn rate_beside_a_time_decides_unless_the_work_is_constant() {
+    // Each thread does 1,000 operations, so the time rises although four threads have the highest rate.
+    let growing = "threads,seconds,ops/s\n1,10,100\n2,12.5,160\n4,16,250\n8,40,200\n";
+    let measured = sweep(growing, "--format json").0.json()["measured"].take();
+    assert!(measured["advice"][0]["advised_agents"] == 4 && measured["figures"]["makespan_s"].is_null());
+
+    let fixed = "threads,seconds,ops/s\n1,240,10\n2,120,20\n4,60,40\n8,30,80\n";
+    let chatty = "agents,seconds,tokens_per_second\n1,240,10\n2,120,30\n4,60,90\n8,30,70\n";
+    for table in [fixed, chatty] {
+        let measured = sweep(table, "--format json").0.json()["measured"].take();
+        assert_eq!(measured["figures"]["makespan_s"]["error"], 0.0, "{table}");
+    }
+}
+
+#[test]
+fn headline_names_the_setup_that_the_advice_rests_on() {
+    let table = "Run,threads,seconds\nSequential,1,20\nTiles,1,240\nTiles,2,120\nTiles,4,60\nTiles,8,30\n";
+    let words = headline(table, "");
+    assert!(words.contains("Run Tiles") && words.contains("Run Sequential"), "{words}");
+}
+
+#[test]
 fn measured_throughputs_overrule_the_advice() {
     assert_eq!(advised_size("workers,throughput\n1,9300\n2,4100\n4,900\n8,68\n"), Some(1));
+    assert_eq!(advised_size("workers,throughput\n1,100\n2,200\n4,390\n8,0\n"), Some(4));
     assert_eq!(advised_size("workers,throughput\n2,200\n4,390\n8,760\n"), Some(8));
     assert_eq!(advised_size("workers,throughput\n1,\"9,300\"\n2,\"4,100\"\n8,\"1,068\"\n"), Some(1));
 }

@@ -51,7 +51,8 @@ fn pilot(column: &str, cell: &str) -> answers::AnswerUsage {
 }
 
 fn measurement(columns: &str, cells: &str) -> f64 {
-    let table = ResultTable::read(&file("t.csv", format!("agents,{columns}\n1,{cells}\n"))).expect("a table");
+    let table =
+        ResultTable::read(&file("t.csv", format!("agents,{columns}\n1,{cells}\n")), None, |_| false).expect("a table");
     table.columns[1].numbers[0].expect("a number")
 }
 

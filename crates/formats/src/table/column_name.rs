@@ -279,6 +279,11 @@ impl ColumnName {
         is_count && self.size_rank() == Some(RANK_PLAIN_CONCURRENCY)
     }
 
+    /// Returns true for the number of runs behind a row, such as `runs` or `n_runs`.
+    pub(super) fn counts_runs(&self) -> bool {
+        self.has("runs replications") && self.has_only(&["runs replications", COUNT_WORDS])
+    }
+
     /// Returns true for a rate whose name hints at one member, such as `thread_throughput`.
     pub(super) fn hints_at_member(&self) -> bool {
         self.has(CLIENTS) || self.has(WORKERS) || self.has("agent")

@@ -18,7 +18,7 @@ use crate::table::survey::MAX_COLUMNS;
 use crate::table::{json, text};
 
 /// Name of the column that is added when tables with the same columns are joined. It says where each row comes from.
-const SECTION: &str = "section";
+pub(super) const SECTION: &str = "section";
 /// The size in bytes of the largest file that is searched for a table.
 const MAX_BYTES: usize = 32 << 20;
 /// The number of levels of a JSON document that are searched for a table.

@@ -28,6 +28,8 @@ const WORK_TOLERANCE: f64 = 0.15;
 const SLIGHTLY_FALLEN_RATIO: f64 = 0.95;
 /// Speedups count as ratios of times if they differ from those ratios by less than this share.
 const RATIO_TOLERANCE: f64 = 0.1;
+/// Products of rounded rates and times count as equal if they differ by at most this share.
+const ROUNDING_TOLERANCE: f64 = 0.05;
 /// A rate can be the rate of a single request only if it stays below this multiple of its first value.
 const MAX_MEMBER_RATE_RISE: f64 = 1.1;
 /// If the smallest size is at least this and the time rises, the size may be that of a problem.
@@ -174,22 +176,20 @@ impl Curves<'_> {
 
     /// Decides whether the times `y` in some rows are for a fixed job or for growing work.
     pub(super) fn work(&self, rows: &[usize], y: usize, titles: CurveTitles<'_>) -> Work {
-        self.work_without(rows, y, titles, &[])
-    }
-
-    /// Like `work`, but the `known` columns have another meaning and so cannot be the amount of work.
-    pub(super) fn work_without(&self, rows: &[usize], y: usize, titles: CurveTitles<'_>, known: &[usize]) -> Work {
         let times = self.means(rows, y);
         let [(_, first_time), .., (_, last_time)] = times[..] else { return Work::Fixed };
         let falls_below = |ratio: f64| times.iter().any(|&(_, time)| time < ratio * first_time);
         let time_falls = falls_below(FALLEN_RATIO);
-        let is_weak = self.is_weak_scaling(rows, y, titles);
+        let is_weak = self.is_weak_scaling(rows, y, titles) || self.states_scaling(rows, "scaled");
+        let is_strong = self.is_strong_scaling(rows, titles)
+            || self.states_scaling(rows, "fixed")
+            || self.states_scaling(rows, "strong");
         // In a table of strong scaling, a count that grows with the size only counts the parts of the job.
-        if !is_weak && self.is_strong_scaling(rows, titles) {
+        if !is_weak && is_strong {
             return Work::Fixed;
         }
 
-        let evidence = self.work_evidence(rows, y, TimeClues { time_falls, is_weak }, known);
+        let evidence = self.work_evidence(rows, y, TimeClues { time_falls, is_weak });
         if let Some(reason) = evidence.proportional_growth {
             return Work::Proportional(reason);
         }
@@ -229,10 +229,10 @@ impl Curves<'_> {
     }
 
     /// Looks for columns that give the amount of work. The search ends at the first that shows proportional growth.
-    fn work_evidence(&self, rows: &[usize], y: usize, clues: TimeClues, known: &[usize]) -> WorkEvidence {
+    fn work_evidence(&self, rows: &[usize], y: usize, clues: TimeClues) -> WorkEvidence {
         let columns = &self.survey.columns;
         let mut evidence = WorkEvidence::default();
-        for (index, column) in columns.iter().enumerate().filter(|(index, _)| !known.contains(index)) {
+        for (index, column) in columns.iter().enumerate() {
             let name = &column.name;
             if !clues.time_falls && self.is_constant_work_per_member(index) {
                 evidence.proportional_growth = Some(format!("{} is the same at all sizes", column.title));
@@ -240,7 +240,7 @@ impl Curves<'_> {
             }
 
             let is_work = index != self.x && index != y && name.is_work() && !column.is_label();
-            if !is_work {
+            if !is_work || self.counts_finished_runs(column) {
                 continue;
             }
             let work = self.means(rows, index);
@@ -261,6 +261,17 @@ impl Curves<'_> {
             }
         }
         evidence
+    }
+
+    /// Returns true for a column such as `completed` that holds the share or the number of the runs that finished.
+    fn counts_finished_runs(&self, column: &SurveyedColumn) -> bool {
+        let has_run_counts = self.survey.columns.iter().any(|other| other.name.counts_runs());
+        column.name.is_successes() && !column.name.has("task request") && (has_run_counts || !exceeds_one(column))
+    }
+
+    /// Returns true if a column `scaling` has this value in the first of the `rows`.
+    fn states_scaling(&self, rows: &[usize], value: &str) -> bool {
+        self.survey.find("scaling").is_some_and(|column| self.survey.text(rows[0], column).eq_ignore_ascii_case(value))
     }
 
     /// Returns true for a column such as `ops_per_thread` that does not change within any curve.
@@ -326,6 +337,24 @@ impl Curves<'_> {
         // For example, a quarter of the time and a speedup of 4 give a product of 1.
         let product = self.last_to_first_ratio(rows, column) * self.last_to_first_ratio(rows, speedups);
         (product - 1.0).abs() < RATIO_TOLERANCE
+    }
+
+    /// Returns true if the product of a rate and a time, which is the work, is the same in all rows of each curve.
+    pub(super) fn has_constant_product(&self, rates: usize, times: usize) -> bool {
+        let columns = &self.survey.columns;
+        let has_failed = failed_runs(self.survey);
+        let mut has_two_rows = false;
+        for rows in &self.rows {
+            let finished = rows.iter().filter(|&&row| has_failed.as_ref().is_none_or(|failed| !failed[row]));
+            let products =
+                finished.filter_map(|&row| Some(columns[rates].numbers[row]? * columns[times].numbers[row]?));
+            let work: Vec<f64> = products.filter(|work| *work > 0.0).collect();
+            if work.iter().any(|amount| (amount / work[0] - 1.0).abs() > ROUNDING_TOLERANCE) {
+                return false;
+            }
+            has_two_rows |= work.len() > 1;
+        }
+        has_two_rows
     }
 
     /// Returns true if the rate `y` may be that of a single request or member, and not the total. Such a rate falls

@@ -424,7 +424,7 @@ impl Curves<'_> {
 
         let highest = column.numbers.iter().flatten().copied().fold(0.0, f64::max);
         let looks_like_share = highest <= 1.0 || (highest <= 100.0 && !self.grows_with_team(index));
-        let score_is_quality = looks_like_share || self.survey.columns[self.x].name.counts_agents();
+        let score_is_quality = looks_like_share || self.has_agents();
         column.name.is_accuracy() || (column.name.has("score") && score_is_quality)
     }
 
@@ -460,6 +460,11 @@ impl Curves<'_> {
         self.promote_member_rates(&mut measures);
         measures.retain(|&(index, measure)| self.measures_speed_of_team(index, measure));
 
+        // Agents may use tokens faster without finishing sooner, so the time of their job counts instead.
+        if self.has_agents() && measures.iter().any(|&(_, measure)| measure == Measure::Time) {
+            measures.retain(|&(index, measure)| measure != Measure::Rate || !columns[index].name.has("token tok"));
+        }
+
         // In a test of fixed length, the work that was done is as good as a rate. It is listed as a `Score`, which is
         // fitted as a throughput but ranks below a real rate.
         if filled_columns.iter().any(|&index| self.is_steady_time(index)) {
@@ -468,6 +473,10 @@ impl Curves<'_> {
         }
 
         self.best_first(&measures)
+    }
+
+    fn has_agents(&self) -> bool {
+        self.survey.columns[self.x].name.counts_agents()
     }
 
     /// If there is no other rate, takes a "rate per member" that grows with the team as the rate of the whole team.
@@ -564,7 +573,10 @@ impl Curves<'_> {
                 let is_flat = self.span(column) < FLAT_RATE_FACTOR;
                 lags_behind || (is_flat && trends.has_varying_rate)
             }
-            Measure::Time => self.is_steady_time(column) || is_overrun(self.growth(column), trends.latency_growth),
+            // Agents work until their job is done, and not for a set time.
+            Measure::Time if !self.has_agents() => {
+                self.is_steady_time(column) || is_overrun(self.growth(column), trends.latency_growth)
+            }
             _ => false,
         }
     }

@@ -1,20 +1,22 @@
 //! Reads all columns of a table of experimental results. Every column comes with its texts, its numbers in standard
 //! units, and a hint at its meaning. The caller then matches the columns to its own settings and results.
 //!
-//! The table is arranged as for `brooks fit`, and the same code chooses its sizes and times and judges its work.
+//! The table is read by the code of `brooks fit`, which chooses the sizes and the measure, divides the rows into curves
+//! and judges their work. This module adds the columns that a fit does not use, and the units.
 
 use crate::problem::{Note, Problems, TimeUnit};
 use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
 use crate::table::column_name::Measure;
-use crate::table::commas::{Commas, has_same_ratios_in_both_readings, is_grouped};
-use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource};
-use crate::table::measurement_columns::{Columns, Curves, measure_of, size_candidates};
+use crate::table::commas::{Commas, DecimalMark, is_grouped};
+use crate::table::containers::SECTION;
+use crate::table::measurement_columns::{Columns, size_candidates};
 use crate::table::measurement_plan::{ColumnPlan, Suggestion};
 use crate::table::measurements::arrangement::{ArrangedTable, ColumnScope};
+use crate::table::measurements::{CurveContext, MeasuredTable, MeasuredWork, ValidRow, read_curves};
 use crate::table::name_words::words;
 use crate::table::source::{ImportContext, SourceFile};
-use crate::table::survey::{Classes, Survey, plain};
+use crate::table::survey::{Survey, plain};
 use crate::table::{unit_column, units};
 
 /// The hint of the column that `brooks fit` takes for the team size. All other sizes rank behind it.
@@ -48,30 +50,12 @@ pub struct ResultTable {
     pub notes: Vec<Note>,
     /// The titles of two columns that are equally likely to be the team size. The first has the better hint.
     pub tied_sizes: Option<[String; 2]>,
-    survey: Survey,
-    /// The text that may say whether the table is one of weak scaling.
-    caption: String,
-    /// The label of the curve that `brooks fit` puts each row on.
-    curve_labels: Vec<String>,
-}
-
-/// What a table shows about the work behind its times. Each text gives the evidence, for the user.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
-pub enum MeasuredWork {
-    /// Nothing tells, so the times suit a fixed job as well as a growing one.
-    Unstated,
-    /// The time clearly falls, so the job is the same at all sizes.
-    Fixed(String),
-    /// The work grows in proportion to the team.
-    Scaled(String),
-    /// The times belong to different jobs, or to a test of fixed length.
-    Incomparable(String),
+    /// The curves of `brooks fit`. There are none if it finds no time, rate or speedup.
+    pub curves: Vec<CurveContext>,
 }
 
 /// One column, with an entry for each row.
 #[doc(hidden)]
-#[expect(clippy::struct_excessive_bools, reason = "each is an independent fact about the column")]
 pub struct ResultColumn {
     pub title: String,
     /// The words of the title in lower case, joined by `_`.
@@ -84,12 +68,12 @@ pub struct ResultColumn {
     pub is_numeric: bool,
     /// True if the commas are ambiguous, so that `1,250` could mean either 1.25 or 1250.
     pub has_unclear_commas: bool,
-    /// True for the rate of the whole team's work, if that is what `brooks fit` would fit.
-    pub is_throughput: bool,
     /// True if the numbers are a constant multiple of the team size.
     pub follows_size: bool,
-    /// The position of the column in the table.
-    index: usize,
+    /// If `brooks fit` separates its curves by this column, the label of each row.
+    pub curve_labels: Option<Vec<String>>,
+    /// For each row, whether its number is in seconds already, whatever the title says.
+    is_in_seconds: Vec<bool>,
 }
 
 /// What the name of a column suggests about its content.
@@ -100,6 +84,10 @@ pub enum ColumnHint {
     Size(u8),
     /// A duration. The array is a sort key among several such columns, and the lowest key is the likeliest.
     Time([u8; 3]),
+    /// The rate of the whole team's work, if that is what `brooks fit` fits.
+    Throughput,
+    /// A speedup, if that is what `brooks fit` fits.
+    Speedup,
     /// Whether a run succeeded, or how many runs did.
     Outcome,
     /// The number or the date of a run.
@@ -113,10 +101,15 @@ pub enum ColumnHint {
 }
 
 impl ResultTable {
-    /// Reads a table in any format that the command `brooks fit` accepts.
-    pub fn read(file: &SourceFile) -> Result<ResultTable, Problems> {
+    /// Reads a table in any format that the command `brooks fit` accepts. `is_own_figure` recognises the names of
+    /// columns that hold a figure of their own, so that `lost_s` and `work_s` are not read as the times of two setups.
+    pub fn read(
+        file: &SourceFile,
+        decimal: Option<DecimalMark>,
+        is_own_figure: fn(&str) -> bool,
+    ) -> Result<ResultTable, Problems> {
         let mut context = ImportContext::default();
-        let table = ResultTable::read_and_report(file, &mut context);
+        let table = ResultTable::read_and_report(file, decimal, is_own_figure, &mut context);
         context.problems.set_code("table");
         match table {
             Some(table) if context.problems.is_empty() => Ok(table),
@@ -124,26 +117,39 @@ impl ResultTable {
         }
     }
 
-    fn read_and_report(file: &SourceFile, context: &mut ImportContext) -> Option<ResultTable> {
-        let mut wanted = Columns::default();
+    fn read_and_report(
+        file: &SourceFile,
+        decimal: Option<DecimalMark>,
+        is_own_figure: fn(&str) -> bool,
+        context: &mut ImportContext,
+    ) -> Option<ResultTable> {
+        let mut wanted = Columns { decimal, ..Columns::default() };
         let mut table = ArrangedTable::read(file, &mut wanted, ColumnScope::All, context)?;
-        // Stacking keeps only one figure, so it is for tables whose titles name setups instead of figures.
-        if !table.survey.columns.iter().any(|column| column.name.is_figure()) {
-            table.stack_if_wide(&mut wanted, context);
+        table.stack_if_wide(&mut wanted, context);
+        if table.sources.iter().any(|title| is_own_figure(&name_of(title))) {
+            *context = ImportContext::default();
+            wanted = Columns { decimal, ..Columns::default() };
+            table = ArrangedTable::read(file, &mut wanted, ColumnScope::All, context)?;
         }
 
         let survey = &table.survey;
+        let notations = infer_notations(survey, decimal);
         let mut columns = Vec::new();
-        for (index, notation) in infer_notations(survey).into_iter().enumerate() {
+        for (index, &notation) in notations.iter().enumerate() {
             columns.push(read_column(survey, index, notation));
         }
 
-        // A table that cannot be fitted, such as one with a single size, can still be compared with a sweep.
-        let mut curve_labels = vec![String::new(); survey.table.rows()];
+        // A table that cannot be fitted, such as one of completion rates, can still be compared with a sweep.
+        let mut curves = Vec::new();
         if let Some(plan) = table.plan(&wanted, &mut ImportContext::default(), &mut Suggestion::new()) {
-            adopt_choices(&plan, &mut columns);
-            for (row, label) in curve_labels.iter_mut().enumerate() {
-                *label = plan.by.iter().map(|(_, labels)| labels[row].as_str()).collect::<Vec<_>>().join(", ");
+            adopt_plan(&plan, &mut columns);
+            if notations[plan.y] == Commas::Decimal {
+                wanted.decimal = Some(DecimalMark::Comma);
+            }
+            if plan.amounts.is_empty() {
+                let (fitted, rows) = read_quietly(&table, &plan, &wanted, context)?;
+                adopt_rows(&plan, &rows, &mut columns);
+                curves = adopt_curves(&plan, fitted, &mut columns);
             }
         }
         convert_to_standard_units(&mut columns);
@@ -156,94 +162,109 @@ impl ResultTable {
             _ => None,
         };
 
-        Some(ResultTable {
-            tied_sizes,
-            columns,
-            lines: survey.table.positions.clone(),
-            notes: context.note_values("measured"),
-            caption: table.preamble.scaling().to_owned(),
-            curve_labels,
-            survey: table.survey,
-        })
-    }
-
-    /// Divides some rows into the curves of `brooks fit`, and judges the work behind the times of each. Only the
-    /// `unknown` columns may hold the amount of work.
-    pub fn work_by_curve(
-        &self,
-        rows: &[usize],
-        [size, time]: [&ResultColumn; 2],
-        unknown: &[&ResultColumn],
-    ) -> Vec<(Vec<usize>, MeasuredWork)> {
-        let is_known = |index: &usize| unknown.iter().all(|column| column.index != *index);
-        let known: Vec<usize> = (0..self.columns.len()).filter(is_known).collect();
-
-        let mut judged = Vec::new();
-        for positions in Classes::new(rows.iter().map(|&row| &self.curve_labels[row])).rows() {
-            let curve: Vec<usize> = positions.into_iter().map(|position| rows[position]).collect();
-            let curves = Curves { survey: &self.survey, x: size.index, rows: vec![curve.clone()] };
-            let work = self.work_of_curve(&curves, time, &known);
-            judged.push((curve, work));
-        }
-        judged
-    }
-
-    /// Judges the work of the only curve in `curves`.
-    fn work_of_curve(&self, curves: &Curves<'_>, time: &ResultColumn, known: &[usize]) -> MeasuredWork {
-        let rows = &curves.rows[0];
-        let size_title = &self.columns[curves.x].title;
-        let titles = CurveTitles { caption: &self.caption, label: &self.curve_labels[rows[0]] };
-        match curves.work_without(rows, time.index, titles, known) {
-            Work::Fixed if curves.falls(rows, time.index) => {
-                MeasuredWork::Fixed(format!("{} falls with {size_title}", time.title))
-            }
-            Work::Fixed => MeasuredWork::Unstated,
-            Work::Proportional(why) => MeasuredWork::Scaled(why),
-            Work::Disproportionate(why) => MeasuredWork::Incomparable(format!("{why}, but not in proportion")),
-            Work::FixedDuration => {
-                MeasuredWork::Incomparable(format!("{} hardly changes, like the set length of a test", time.title))
-            }
-            Work::Unknown => match curves.proportional_column(rows, time.index) {
-                Some(column) if !is_result_or_resource(&column.name) => {
-                    MeasuredWork::Scaled(format!("{} grows in proportion to {size_title}", column.title))
-                }
-                _ => MeasuredWork::Unstated,
-            },
-        }
+        let lines = survey.table.positions.clone();
+        Some(ResultTable { columns, lines, notes: context.note_values("measured"), tied_sizes, curves })
     }
 }
 
-/// Marks the columns of sizes and times that `brooks fit` chooses, and the columns that follow the size.
-fn adopt_choices(plan: &ColumnPlan<'_>, columns: &mut [ResultColumn]) {
+/// Reads the curves without the notes of `brooks fit`, which name its options. Invalid cells are not reported either,
+/// because they may belong to failed runs.
+fn read_quietly(
+    table: &ArrangedTable<'_>,
+    plan: &ColumnPlan<'_>,
+    wanted: &Columns,
+    context: &mut ImportContext,
+) -> Option<(MeasuredTable, Vec<Option<ValidRow>>)> {
+    let mut scratch_context = ImportContext::default();
+    let user_named_both = false;
+    let curves = read_curves(table, plan, wanted, user_named_both, &mut scratch_context);
+    if curves.is_none() {
+        context.problems = scratch_context.problems;
+    }
+    curves
+}
+
+/// Marks the column of sizes, the columns that follow the size, and those that separate the curves.
+fn adopt_plan(plan: &ColumnPlan<'_>, columns: &mut [ResultColumn]) {
     let curves = &plan.curves;
     if curves.survey.columns[curves.x].name.size_rank().is_some() {
         columns[curves.x].hint = FITTED_SIZE;
     }
 
-    let is_duration = matches!(plan.kind, MeasurementKind::Time | MeasurementKind::Response);
-    let is_time_of_job = match measure_of(curves.survey, plan.y) {
-        Some(Measure::Time) | None => true,
-        // A latency or a part of the time stands for the job only if nothing else does, and it behaves like that.
-        Some(_) => {
-            let has_time = columns.iter().any(|column| matches!(column.hint, ColumnHint::Time(_)));
-            !has_time && curves.rows.iter().any(|rows| curves.falls(rows, plan.y))
+    for (index, labels) in &plan.by {
+        let column = &mut columns[*index];
+        column.curve_labels = Some(labels.clone());
+        // Despite its title, a column `Run` with values such as `baseline` names setups.
+        if column.hint == ColumnHint::Repetition && curves.survey.columns[*index].values.count > 1 {
+            column.hint = ColumnHint::Unknown;
         }
-    };
-    if is_duration && is_time_of_job {
-        columns[plan.y].hint = FITTED_TIME;
-    }
-
-    if measure_of(curves.survey, plan.y) == Some(Measure::Rate) {
-        let rates = &mut columns[plan.y];
-        rates.is_throughput = true;
-        // Only the ratios of throughputs are used.
-        rates.has_unclear_commas &= !has_same_ratios_in_both_readings(&curves.survey.bare_cells(plan.y));
     }
 
     let all_rows: Vec<usize> = (0..curves.survey.table.rows()).collect();
-    for column in columns {
-        column.follows_size = curves.is_multiple_of_size(&all_rows, column.index);
+    for (index, column) in columns.iter_mut().enumerate() {
+        column.follows_size = curves.is_multiple_of_size(&all_rows, index);
     }
+}
+
+/// Takes the size and the measurement of each row as `brooks fit` parsed them.
+fn adopt_rows(plan: &ColumnPlan<'_>, rows: &[Option<ValidRow>], columns: &mut [ResultColumn]) {
+    for (row, parsed) in rows.iter().enumerate() {
+        let measure = &mut columns[plan.y];
+        if let Some(valid) = parsed {
+            measure.numbers[row] = Some(valid.row.value);
+            measure.is_in_seconds[row] = valid.is_in_seconds;
+            columns[plan.curves.x].numbers[row] = Some(valid.row.n);
+        } else if is_duration(plan.kind) && measure.numbers[row] == Some(0.0) {
+            // No run takes no time, so this marks a missing value.
+            measure.numbers[row] = None;
+            measure.texts[row] = None;
+        }
+    }
+}
+
+fn is_duration(kind: MeasurementKind) -> bool {
+    matches!(kind, MeasurementKind::Time | MeasurementKind::Response)
+}
+
+/// Marks the column that `brooks fit` fits, and returns the curves with the work behind that column.
+fn adopt_curves(plan: &ColumnPlan<'_>, fitted: MeasuredTable, columns: &mut [ResultColumn]) -> Vec<CurveContext> {
+    let kind = fitted.measurements.kind;
+    let y = fitted.measurements.y;
+    let mut curves = fitted.contexts;
+    for (curve, (_, sample)) in curves.iter_mut().zip(&fitted.measurements.curves) {
+        if is_duration(sample.kind) != is_duration(kind) {
+            curve.work = MeasuredWork::Incomparable(format!("{y} is a time in some rows and a rate in others"));
+        } else if sample.kind == MeasurementKind::Response && curve.scaled.is_none() {
+            curve.work = MeasuredWork::Scaled(format!("{y} is taken as the time of each request"));
+        }
+    }
+
+    if kind == MeasurementKind::Speedup {
+        columns[plan.y].hint = ColumnHint::Speedup;
+    } else if is_duration(kind) {
+        // A percentile of the requests is not their mean time.
+        let [extreme_rank, ..] = plan.curves.survey.columns[plan.y].name.measure_rank();
+        if extreme_rank == 0 || plan.kind == MeasurementKind::Time || kind == MeasurementKind::Time {
+            columns[plan.y].hint = FITTED_TIME;
+        }
+    } else if let Some(times) = time_of_fixed_job(plan, columns) {
+        // The times give the same speedups as the rates, and can also be compared in seconds.
+        columns[times].hint = FITTED_TIME;
+        for curve in &mut curves {
+            curve.work = MeasuredWork::Fixed(format!("{y} times {} is the same at all sizes", columns[times].title));
+        }
+    } else {
+        columns[plan.y].hint = ColumnHint::Throughput;
+        // Only the ratios of throughputs are used, and `brooks fit` has found them to be clear.
+        columns[plan.y].has_unclear_commas = false;
+    }
+    curves
+}
+
+/// Returns the column of times that, together with the fitted rates, shows the same work at all sizes.
+fn time_of_fixed_job(plan: &ColumnPlan<'_>, columns: &[ResultColumn]) -> Option<usize> {
+    let times = (0..columns.len()).filter(|&index| matches!(columns[index].hint, ColumnHint::Time(_)));
+    times.filter(|&index| plan.curves.has_constant_product(plan.y, index)).min_by_key(|&index| columns[index].hint)
 }
 
 /// Converts the numbers of all columns by the units in their titles, in their cells, or in a column of units.
@@ -258,13 +279,13 @@ fn convert_to_standard_units(columns: &mut [ResultColumn]) {
 }
 
 /// Returns what the commas and points of each column mean. One column of numbers may settle that for the others.
-fn infer_notations(survey: &Survey) -> Vec<Commas> {
+fn infer_notations(survey: &Survey, decimal: Option<DecimalMark>) -> Vec<Commas> {
     let mut numeric_cells: Vec<Vec<CellValue>> = Vec::new();
     for (index, column) in survey.columns.iter().enumerate() {
         numeric_cells.push(if column.is_numeric { survey.bare_cells(index) } else { Vec::new() });
     }
     let columns: Vec<&[CellValue]> = numeric_cells.iter().map(Vec::as_slice).collect();
-    let notations = Commas::infer_all(&columns, survey.table.separator, None);
+    let notations = Commas::infer_all(&columns, survey.table.separator, decimal);
     notations.into_iter().enumerate().map(|(index, notation)| survey.settle(notation, index)).collect()
 }
 
@@ -299,20 +320,27 @@ fn read_column(survey: &Survey, index: usize, notation: Commas) -> ResultColumn 
 
     // The survey reads `12,000` as thousands, which is certain for tokens.
     let commas_are_thousands = notation == Commas::Unclear && surveyed.name.has("token");
-    let name = plain(&surveyed.title);
+    let texts: Vec<Option<String>> = survey.table.column(index).iter().map(cell_text).collect();
+    // The survey has already converted times such as `3 ms` and `1:30`.
+    let is_in_seconds =
+        texts.iter().map(|text| text.as_deref().is_some_and(|text| ends_with_unit(text) || text.contains(':')));
 
     ResultColumn {
         title: surveyed.title.clone(),
-        name: words(&name).join("_"),
+        name: name_of(&surveyed.title),
         hint: infer_hint(survey, index),
-        texts: survey.table.column(index).iter().map(cell_text).collect(),
+        is_in_seconds: is_in_seconds.collect(),
+        texts,
         numbers,
         is_numeric: !surveyed.is_label(),
         has_unclear_commas: notation.is_unclear() && !commas_are_thousands,
-        is_throughput: false,
         follows_size: false,
-        index,
+        curve_labels: None,
     }
+}
+
+fn name_of(title: &str) -> String {
+    words(&plain(title)).join("_")
 }
 
 fn infer_hint(survey: &Survey, index: usize) -> ColumnHint {
@@ -320,9 +348,11 @@ fn infer_hint(survey: &Survey, index: usize) -> ColumnHint {
     let name = &column.name;
     // A count of successful tasks, calls or requests does not say whether the run as a whole succeeded.
     let counts_successful_runs = name.is_successes() && !name.has("task call request");
+    // The reader of nested files adds this column, even if there is only one section.
+    let is_only_section = column.title == SECTION && column.values.count == 1;
     if column.is_outcome() || counts_successful_runs {
         ColumnHint::Outcome
-    } else if name.is_repetition() {
+    } else if name.is_repetition() || is_only_section {
         ColumnHint::Repetition
     } else if name.has("unit") && !column.is_numeric {
         ColumnHint::Unit
@@ -345,6 +375,11 @@ fn ends_with_unit(text: &str) -> bool {
 }
 
 impl ResultColumn {
+    /// Returns true for the column that the curves of the table measure.
+    pub fn is_measure_of_curves(&self) -> bool {
+        [FITTED_TIME, ColumnHint::Throughput, ColumnHint::Speedup].contains(&self.hint)
+    }
+
     /// Applies the multiplier of a title such as `Tokens (k)` to the cells that have no unit of their own, and removes
     /// the multiplier from the name.
     fn apply_multiplier(&mut self) {
@@ -380,11 +415,9 @@ impl ResultColumn {
 
         for (row, (number, text)) in self.numbers.iter_mut().zip(&self.texts).enumerate() {
             let (Some(number), Some(text)) = (number, text) else { continue };
-            // The survey has already converted times such as `3 ms` and `1:30`.
-            let is_in_seconds = ends_with_unit(text) || text.contains(':');
             if is_percent || text.ends_with('%') {
                 *number /= 100.0;
-            } else if is_time && !is_in_seconds {
+            } else if is_time && !self.is_in_seconds[row] {
                 let row_scale = row_units.get(row).and_then(Option::as_deref).and_then(unit_column::seconds);
                 *number *= title_scale.or(row_scale).unwrap_or(1.0);
             }

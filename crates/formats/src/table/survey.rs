@@ -10,7 +10,7 @@ use crate::table::cells::{CellValue, DataTable, MAX_CELLS};
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::commas::{Commas, DecimalMark, has_decimals};
 use crate::table::source::{ImportContext, SourceFile};
-use crate::table::{format, totals};
+use crate::table::{format, totals, units};
 
 /// At most this many columns are examined.
 pub(super) const MAX_COLUMNS: usize = 256;
@@ -367,8 +367,20 @@ fn without_affixes(cell: &CellValue) -> CellValue {
         && text.parse::<f64>().is_err()
         && let Some(parts) = split_at_number(text)
     {
-        CellValue::from_text(parts.number)
+        match unit_after_margin(text) {
+            Some(unit) if parts.suffix.is_empty() && !parts.number.ends_with(char::is_alphabetic) => {
+                CellValue::from_text(&format!("{} {unit}", parts.number))
+            }
+            _ => CellValue::from_text(parts.number),
+        }
     } else {
         cell.clone()
     }
+}
+
+/// Returns the unit of time that follows a margin of error, as `ms` does in `850 ± 12 ms`.
+fn unit_after_margin(text: &str) -> Option<&str> {
+    let (_, margin) = ["±", "+/-", "+-"].into_iter().find_map(|mark| text.split_once(mark))?;
+    let unit = margin.trim_start_matches(|c: char| c.is_ascii_digit() || " .,".contains(c)).trim_end();
+    (unit == "min" || units::unambiguous(unit).is_some()).then_some(unit)
 }

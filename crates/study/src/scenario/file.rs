@@ -47,6 +47,7 @@ use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::table::SourceFile;
+use crate::table::commas::DecimalMark;
 use crate::table::encoding::unmarked_file;
 use crate::trace::ReadingRules;
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
@@ -83,6 +84,8 @@ pub struct ScenarioFile {
     plan_options: ReadOptions,
     /// The pilot that the document was generated from.
     pilot: Option<Arc<Pilot>>,
+    /// The decimal separator of the table of measurements; `None` if it is inferred.
+    pub(crate) measured_decimal: Option<DecimalMark>,
     /// Documents that earlier points have resolved, keyed by the text of all their settings.
     resolved: Memo<String, Arc<ResolvedSettings>>,
     /// Resolved documents, keyed only by the settings that the workload depends on.
@@ -542,6 +545,7 @@ impl ScenarioFile {
             pilot: self.pilot.clone(),
         };
         let mut scenario = ScenarioFile::from_tree(root, inputs)?;
+        scenario.measured_decimal = self.measured_decimal;
 
         // A document that was generated from a plan lists the tasks and does not name the plan, so the plan is carried
         // over.
@@ -588,6 +592,7 @@ impl ScenarioFile {
             plan: named_plan.map(|named_plan| Arc::new(named_plan.plan)),
             plan_options,
             pilot,
+            measured_decimal: None,
             resolved: Memo::default(),
             workloads: Memo::default(),
         })

@@ -7,6 +7,7 @@ use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::library::{PAPER, no_files};
 use crate::scenario::syntax::node::Node;
+use crate::table::commas::DecimalMark;
 
 const KEY: &str = "measured";
 
@@ -56,6 +57,14 @@ impl ScenarioFile {
         let set = root.set(KEY, Node::from(name));
         debug_assert!(set.is_ok(), "a scenario is a map");
         self.with_file(name, table).with_root(root)
+    }
+
+    /// Returns a copy whose table of measurements has this decimal separator.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_measured_decimal(mut self, decimal: Option<DecimalMark>) -> ScenarioFile {
+        self.measured_decimal = decimal;
+        self
     }
 
     /// Reads the table of this name.

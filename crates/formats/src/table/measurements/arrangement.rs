@@ -52,7 +52,7 @@ pub(in crate::table) struct ArrangedTable<'a> {
     /// In a stacked table, the column that names the original column of each row.
     series: Option<usize>,
     /// The titles of the original columns that `series` tells apart.
-    pub(super) sources: Vec<String>,
+    pub(in crate::table) sources: Vec<String>,
     pub(super) is_sweep: bool,
     /// The number of problems with rows, which were skipped. Reading goes on despite them, to find all problems in one
     /// pass.

@@ -18,13 +18,13 @@ impl CurveReader<'_> {
     /// Reads all curves. `user_named_both` is true if the user has given both `--x` and `--y`.
     pub(super) fn read_table(
         &self,
+        valid_rows: &[Option<ValidRow>],
         user_named_both: bool,
         is_sweep: bool,
         sources: Vec<String>,
         import: &mut ImportContext,
     ) -> MeasuredTable {
         let plan = self.plan;
-        let valid_rows = self.parse_rows(import);
         let title = |column: &usize| plan.curves.survey.columns[*column].title.clone();
         let by: Vec<String> = plan.by.iter().map(|(column, _)| title(column)).collect();
 
@@ -43,7 +43,7 @@ impl CurveReader<'_> {
             if all_rows.iter().all(|&row| valid_rows[row].is_none()) {
                 continue;
             }
-            let fitted_rows = without_failures(all_rows, has_failed.as_deref(), &valid_rows);
+            let fitted_rows = without_failures(all_rows, has_failed.as_deref(), valid_rows);
             failed_run_count += all_rows.len() - fitted_rows.len();
 
             let first_row = fitted_rows[0];
@@ -52,6 +52,7 @@ impl CurveReader<'_> {
                 name: values.join(", "),
                 source: source_of_row(first_row, valid_rows.len(), sources.len()),
                 doubts: pooling_doubt.iter().cloned().collect(),
+                rows: all_rows.clone(),
                 ..CurveContext::default()
             };
 
@@ -62,7 +63,7 @@ impl CurveReader<'_> {
                 context.failures = plan.curves.failures(all_rows, plan.y);
                 kind = self.examine_curve(&fitted_rows, user_named_both, &mut context, import);
             }
-            let (sample, measured_rows) = self.sample(kind, &fitted_rows, &valid_rows);
+            let (sample, measured_rows) = self.sample(kind, &fitted_rows, valid_rows);
             curves.push((curve_label(&by, &values), sample));
             single_rows.push(measured_rows);
             contexts.push(context);
@@ -133,7 +134,7 @@ impl CurveReader<'_> {
         let valid = rows.iter().filter_map(|&row| valid_rows[row].as_ref());
         let has_weights = self.cells.len() > WEIGHT_CELLS;
         if has_weights {
-            let weighted: Vec<_> = valid.map(|ValidRow { row, weight }| (row.n, row.value, *weight)).collect();
+            let weighted: Vec<_> = valid.map(|ValidRow { row, weight, .. }| (row.n, row.value, *weight)).collect();
             return (Sample::weighted(kind, &weighted), Vec::new());
         }
 

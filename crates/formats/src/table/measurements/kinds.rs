@@ -4,7 +4,7 @@ use crate::scaling::MeasurementKind;
 use crate::table::benchmarks::jmh::JmhColumns;
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource};
-use crate::table::measurements::model::CurveContext;
+use crate::table::measurements::model::{CurveContext, MeasuredWork};
 use crate::table::measurements::reader::CurveReader;
 use crate::table::source::ImportContext;
 
@@ -127,6 +127,9 @@ impl CurveReader<'_> {
         let y = self.y;
         let titles = CurveTitles { caption: self.caption, label: &context.name };
         match self.plan.curves.work(rows, self.plan.y, titles) {
+            Work::Fixed if self.plan.curves.falls(rows, self.plan.y) => {
+                context.work = MeasuredWork::Fixed(format!("{y} falls with {}", self.x));
+            }
             Work::Fixed => {}
             Work::Unknown if self.most_curves_fall => {}
             Work::Unknown => return self.kind_of_time_that_never_falls(rows, user_named_both, context, import),
@@ -135,11 +138,13 @@ impl CurveReader<'_> {
             }
             Work::Proportional(why) => return scaled_work(y, why, context, import),
             Work::Disproportionate(why) => {
+                context.work = MeasuredWork::Incomparable(format!("{why}, but not in proportion"));
                 context.void = Some(format!(
                     "{why}, so {y} is not the time of one job; fit a column of work per second with --y, or use --kind time if the job is the same"
                 ));
             }
             Work::FixedDuration => {
+                context.work = MeasuredWork::Incomparable(format!("{y} hardly changes, like the set length of a test"));
                 context.void = Some(format!(
                     "{y} hardly changes, so it may be the set length of the test; fit a column of work per second with --y, or use {RESPONSE_HINT}"
                 ));
@@ -215,6 +220,7 @@ fn scaled_work(y: &str, why: String, context: &mut CurveContext, import: &mut Im
         "{y} is taken as the time of work that grows with the size, as {why}; use --kind time for a fixed job, or --kind \
          throughput for a rate"
     ));
+    context.work = MeasuredWork::Scaled(why.clone());
     context.scaled = Some(why);
     MeasurementKind::Response
 }

@@ -18,15 +18,17 @@ mod rows;
 use crate::problem::Problems;
 pub use crate::table::measurement_columns::Columns;
 use crate::table::measurement_columns::{LEAST_SIZES, size_candidates};
+use crate::table::measurement_plan::ColumnPlan;
 pub(crate) use crate::table::measurement_plan::Suggestion;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::Survey;
 use crate::table::{format, team_runs};
 use arrangement::{ArrangedTable, ColumnScope};
 #[doc(hidden)]
-pub use model::{CurveContext, MeasuredTable, Unread};
+pub use model::{CurveContext, MeasuredTable, MeasuredWork, Unread};
 pub use model::{MeasuredRow, Measurements};
 use reader::CurveReader;
+pub(super) use rows::ValidRow;
 
 impl Measurements {
     /// Reads a table.
@@ -90,7 +92,22 @@ impl MeasuredTable {
             return None;
         }
 
-        let reader = CurveReader::new(&table.file, &plan, &wanted, table.preamble.scaling(), import)?;
-        Some(reader.read_table(user_named_both, table.is_sweep, table.sources.clone(), import))
+        let (curves, _) = read_curves(&table, &plan, &wanted, user_named_both, import)?;
+        Some(curves)
     }
+}
+
+/// Parses the chosen columns into curves, for `brooks fit` and `--measured` alike. It also returns each row of the
+/// table as it was parsed. Returns `None` after reporting separators whose meaning only the user can decide.
+pub(super) fn read_curves(
+    table: &ArrangedTable<'_>,
+    plan: &ColumnPlan<'_>,
+    wanted: &Columns,
+    user_named_both: bool,
+    import: &mut ImportContext,
+) -> Option<(MeasuredTable, Vec<Option<ValidRow>>)> {
+    let reader = CurveReader::new(&table.file, plan, wanted, table.preamble.scaling(), import)?;
+    let rows = reader.parse_rows(import);
+    let curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
+    Some((curves, rows))
 }

@@ -66,6 +66,25 @@ pub struct CurveContext {
     pub source: usize,
     /// Other reasons to doubt a fit.
     pub doubts: Vec<String>,
+    /// What the table shows about the work behind the curve.
+    pub work: MeasuredWork,
+    /// The indices of the curve's rows in the arranged table, including those that are not fitted.
+    pub rows: Vec<usize>,
+}
+
+/// What a table shows about the work behind its times. Each text gives the evidence, for the user.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum MeasuredWork {
+    /// Nothing tells, so the measurements suit a fixed job as well as a growing one.
+    #[default]
+    Unstated,
+    /// The job is the same at all sizes.
+    Fixed(String),
+    /// The work grows in proportion to the team.
+    Scaled(String),
+    /// The times belong to different jobs, or to a test of fixed length.
+    Incomparable(String),
 }
 
 /// The error for a table that could not be read: its problems, and the options that would help.

@@ -19,9 +19,11 @@ const MAX_LISTED_GAPS: usize = 3;
 const MAX_SIZE: f64 = 1e9;
 
 /// A row whose size, measurement and weight are valid.
-pub(super) struct ValidRow {
-    pub(super) row: MeasuredRow,
+pub(in crate::table) struct ValidRow {
+    pub(in crate::table) row: MeasuredRow,
     pub(super) weight: f64,
+    /// True if the value was converted by a unit in its cell or in a column of units.
+    pub(in crate::table) is_in_seconds: bool,
 }
 
 /// The number in a cell of the measured column.
@@ -44,13 +46,14 @@ impl ParsedRow {
     fn apply_unit(self, line: u32, scales: &Scales, tally: &mut RowTally) -> ValidRow {
         // A unit in the cell wins over the column of units.
         let seconds_per_unit = if self.value.has_unit { None } else { scales.get(&line).copied() };
-        if self.value.has_unit || seconds_per_unit.is_some() {
+        let is_in_seconds = self.value.has_unit || seconds_per_unit.is_some();
+        if is_in_seconds {
             tally.with_unit += 1;
         } else {
             tally.without_unit += 1;
         }
         let value = self.value.number * seconds_per_unit.unwrap_or(1.0);
-        ValidRow { row: MeasuredRow { line: line as usize, n: self.size, value }, weight: self.weight }
+        ValidRow { row: MeasuredRow { line: line as usize, n: self.size, value }, weight: self.weight, is_in_seconds }
     }
 }
 

@@ -15,9 +15,9 @@ use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::result::{SweepResult, curve_of, is_agents};
 use crate::scaling::Proportion;
 
-/// Where the noise of the measurements is unknown, a team must take this many times as long as another to count as
-/// slower.
-const CLEARLY_SLOWER: f64 = 1.25;
+/// Where the noise of the measurements is unknown, a team that gains a little must miss its simulated time by this
+/// share before the simulated gain is ruled out.
+const CLEAR_MISS: f64 = 0.25;
 /// Shares of finished runs that differ by at most this much are alike.
 const ALIKE_COMPLETION: f64 = 0.1;
 /// If a measured speedup is off by more than this factor, the simulated curve counts as refuted.
@@ -42,10 +42,12 @@ pub struct ScaledFigure {
 pub enum Contradiction {
     /// Another team was clearly faster.
     Slower(MeasuredRivals),
-    /// A smaller team, which the simulation finds too slow, was as fast.
+    /// A smaller team, which the simulation finds too slow or the sweep lacks, was as fast.
     NoFaster(MeasuredRivals),
     /// Far fewer of the measured runs at this row finished than in the simulation.
     Fails { row: usize, completion: f64, runs: u64 },
+    /// The advised row was not measured, and the measured sizes give no reason to prefer it to the `rival`.
+    Unmeasured { row: usize, rival: usize },
 }
 
 /// Two measured rows, and their mean times on the work that both did.
@@ -103,12 +105,15 @@ pub struct MeasuredAdvice {
     pub advised: Option<usize>,
     /// The row to use, if it has a measured size that the sweep lacks.
     pub advised_added: Option<usize>,
-    /// True if the simulation agrees that the rival is faster, and the sweep only lacked its size.
+    /// True if the simulation agrees with the measurements of the rival, and the sweep only lacked its size.
     pub is_gap_in_sweep: bool,
     /// A measured team that was not simulated, and that could change the advice.
     pub left_out: Option<LeftOutTeam>,
-    /// A smaller team that was about as fast, where the runs are too few to contradict the advice.
+    /// A smaller team that was about as fast, or else a faster team, where the runs are too few to contradict the
+    /// advice.
     pub as_fast: Option<MeasuredRivals>,
+    /// The nearest size on its curve that was measured, if `row` was not.
+    pub nearest: Option<usize>,
 }
 
 impl MeasuredComparison {
@@ -120,13 +125,13 @@ impl MeasuredComparison {
         let has_only_speedups = time == TIME && !self.has_figure(TIME);
         let time_figure = if has_only_speedups { SPEEDUP } else { time };
         let judge = Judge { measured: self, sweep, time_figure, simulated_choice: row };
-        let contradicted =
-            judge.stand_ins().into_iter().find_map(|team| Some((team, judge.contradiction(team, &contest)?)));
-        let contradiction = contradicted.map(|(_, contradiction)| contradiction);
+        let overruling = judge.overruling(&contest);
+        let contradiction = overruling.map(|(contradiction, _)| contradiction);
         let is_upheld = contradiction.is_none();
-        let advised = match contradicted {
-            Some((team, _)) => judge.best_measured(team, &contest),
-            None => Some(row),
+        let advised = overruling.map_or(Some(row), |(_, advised)| advised);
+        let is_gap_in_sweep = match contradiction {
+            Some(Contradiction::Slower(pair) | Contradiction::NoFaster(pair)) => judge.is_gap_in_sweep(&pair),
+            _ => false,
         };
 
         MeasuredAdvice {
@@ -136,9 +141,10 @@ impl MeasuredComparison {
             contradiction,
             advised: advised.filter(|&advised| !self.is_added(advised)),
             advised_added: advised.filter(|&advised| self.is_added(advised)),
-            is_gap_in_sweep: matches!(contradiction, Some(Contradiction::Slower(pair)) if !judge.is_unexpected(&pair)),
+            is_gap_in_sweep,
             left_out: if time == TIME { self.left_out_rival(sweep, advised.unwrap_or(row)) } else { None },
-            as_fast: if is_upheld { judge.smallest_as_fast(&contest) } else { None },
+            as_fast: if is_upheld { judge.undecided_rival(&contest) } else { None },
+            nearest: judge.nearest_size().filter(|&nearest| nearest != row),
         }
     }
 
@@ -292,6 +298,80 @@ struct Judge<'a> {
 }
 
 impl Judge<'_> {
+    /// Returns what speaks against the simulated choice, if anything does, and the row to advise instead.
+    fn overruling(&self, contest: &[usize]) -> Option<(Contradiction, Option<usize>)> {
+        let choice = self.simulated_choice;
+        if let Some(stand_in) = self.nearest_measured(choice)
+            && let Some(contradiction) = self.contradiction(stand_in, contest)
+        {
+            let best = self.best_measured(stand_in, contest);
+            if best != Some(choice) {
+                return Some((contradiction, best));
+            }
+        }
+
+        let nearest = self.nearest_size().filter(|&nearest| nearest != choice)?;
+        let best = self.best_measured(nearest, contest)?;
+        let is_supported = if self.agents(best) < self.agents(choice) {
+            self.promises_gain_over(best)?
+        } else {
+            self.keeps_up_with(self.fastest_of(&self.reliable_teams(nearest, contest))?)?
+        };
+        (!is_supported).then_some((Contradiction::Unmeasured { row: choice, rival: best }, Some(best)))
+    }
+
+    /// Returns true if the simulated choice, which was not measured, should be clearly faster than a smaller team that
+    /// was. If the next larger team gained less than simulated, the simulation is not trusted between the two.
+    fn promises_gain_over(&self, smaller: usize) -> Option<bool> {
+        if let Some(neighbours) = self.neighbours() {
+            let measured = self.time_ratio(neighbours.larger, smaller)?;
+            let simulated = self.simulated_ratio(neighbours.larger, smaller)?;
+            let has_gained = measured * tolerated_slowdown() < 1.0;
+            if !has_gained && measured > tolerated_slowdown() * simulated {
+                return Some(false);
+            }
+        }
+
+        // Among the teams of the sweep, the advice may knowingly rest on a small gain.
+        let simulated = self.simulated_ratio(smaller, self.simulated_choice)?;
+        let expects_small_gain = !self.measured.is_added(smaller) && simulated <= tolerated_slowdown();
+        let least_ratio = if expects_small_gain { 1.0 } else { tolerated_slowdown() };
+        Some(self.ratio_to_choice(smaller)? > least_ratio)
+    }
+
+    /// Returns true if the simulated choice, which was not measured, should be about as fast as a measured team. The
+    /// advice may knowingly accept a slower team, but only among the teams of the sweep.
+    fn keeps_up_with(&self, rival: usize) -> Option<bool> {
+        let simulated = self.simulated_ratio(self.simulated_choice, rival)?;
+        let accepted = if self.measured.is_added(rival) { 1.0 } else { simulated.max(1.0) };
+        Some(1.0 / self.ratio_to_choice(rival)? <= tolerated_slowdown() * accepted)
+    }
+
+    /// Estimates how many times as long as the simulated choice a measured row takes. The simulation bridges the gap to
+    /// the nearest measured size, or to both neighbours if the choice lies between two.
+    fn ratio_to_choice(&self, row: usize) -> Option<f64> {
+        let via = |team: usize| Some(self.time_ratio(row, team)? * self.simulated_ratio(team, self.simulated_choice)?);
+        let Some(neighbours) = self.neighbours() else { return via(self.nearest_size()?) };
+        let below = via(neighbours.smaller)?;
+        let above = via(neighbours.larger)?;
+        Some(below * exp(neighbours.position * ln(above / below)))
+    }
+
+    /// Returns the rows on the curve of the simulated choice whose speed was measured.
+    fn timed_rows(&self) -> Vec<usize> {
+        let rows = self.measured.on_curve(self.sweep, self.simulated_choice);
+        rows.filter(|&row| self.measured.value(row, self.time_figure).is_some()).collect()
+    }
+
+    fn neighbours(&self) -> Option<Neighbours> {
+        Neighbours::among(self.sweep, self.simulated_choice, &self.timed_rows())
+    }
+
+    /// Returns the row of `timed_rows` whose size is nearest to that of the simulated choice.
+    fn nearest_size(&self) -> Option<usize> {
+        self.timed_rows().into_iter().min_by_key(|&row| self.agents(row).abs_diff(self.agents(self.simulated_choice)))
+    }
+
     /// Looks for a contradiction in this order: a clearly faster rival, too many failures, a smaller team that is as
     /// fast. If the work grows with the team, the faster team is the one that does more work per hour.
     fn contradiction(&self, row: usize, contest: &[usize]) -> Option<Contradiction> {
@@ -308,15 +388,14 @@ impl Judge<'_> {
 
         let as_fast = pairs.iter().filter(|pair| self.is_no_faster(pair));
         let smallest = as_fast.min_by_key(|pair| self.agents(pair.rival))?;
-        // If a still larger team is the best, the times are too irregular to show that the gain has ended.
-        let is_best_larger = self.best_measured(row, contest).is_some_and(|best| self.agents(best) > self.agents(row));
-        (!is_best_larger).then_some(Contradiction::NoFaster(*smallest))
+        // If the best team is no smaller, the times are too irregular to show that the gain has ended.
+        let is_best_smaller = self.best_measured(row, contest).is_none_or(|best| self.agents(best) < self.agents(row));
+        is_best_smaller.then_some(Contradiction::NoFaster(*smallest))
     }
 
-    /// Returns the team to use in place of a contradicted row: the smallest measured team that is nearly as fast as the
-    /// fastest.
+    /// Returns the smallest measured team that is nearly as fast as the fastest, among those that could replace `row`.
     fn best_measured(&self, row: usize, contest: &[usize]) -> Option<usize> {
-        let candidates = self.reliable_alternatives(row, contest);
+        let candidates = self.reliable_teams(row, contest);
         let fastest = self.fastest_of(&candidates)?;
 
         let mut near_fastest = Vec::new();
@@ -347,11 +426,11 @@ impl Judge<'_> {
         Some(fastest)
     }
 
-    /// Returns the measured rows of `contest` that could replace `row`, and that finish about as often as the best of
-    /// them.
-    fn reliable_alternatives(&self, row: usize, contest: &[usize]) -> Vec<usize> {
+    /// Returns the measured rows of `contest` that are comparable to `row`, and that finish about as often as the best
+    /// of them.
+    fn reliable_teams(&self, row: usize, contest: &[usize]) -> Vec<usize> {
         let mut rows = contest.to_vec();
-        rows.retain(|&other| other != row && self.measured.value(other, self.time_figure).is_some());
+        rows.retain(|&other| self.measured.value(other, self.time_figure).is_some());
         rows.retain(|&other| self.is_comparable(other, row) && self.excess_failures(other).is_none());
 
         if let Some(best_completion) = rows.iter().map(|&other| self.completion(other)).reduce(f64::max) {
@@ -370,29 +449,21 @@ impl Judge<'_> {
     }
 
     /// Returns the smallest team that was measured to be about as fast as the advised one, or as the nearest measured
-    /// size, although the simulation finds it clearly slower than the advised team.
-    fn smallest_as_fast(&self, contest: &[usize]) -> Option<MeasuredRivals> {
+    /// size, although the simulation finds it clearly slower than the advised team. Failing that, it returns the
+    /// fastest team that would contradict the advice but for the noise.
+    fn undecided_rival(&self, contest: &[usize]) -> Option<MeasuredRivals> {
         let row = self.nearest_measured(self.simulated_choice)?;
         let rivals = contest.iter().copied().filter(|&other| self.is_comparable(other, row));
-        let pairs = rivals.filter_map(|other| self.pair(row, other));
-        pairs.filter(|pair| self.lacks_gain(pair, self.simulated_choice)).min_by_key(|pair| self.agents(pair.rival))
+        let pairs: Vec<MeasuredRivals> = rivals.filter_map(|other| self.pair(row, other)).collect();
+
+        let as_fast = pairs.iter().filter(|pair| self.lacks_gain(pair, self.simulated_choice));
+        let faster = pairs.iter().filter(|pair| pair.slowdown() > tolerated_slowdown() * self.accepted_ratio(pair));
+        let smallest = as_fast.min_by_key(|pair| self.agents(pair.rival));
+        smallest.or_else(|| faster.max_by(|a, b| a.slowdown().total_cmp(&b.slowdown()))).copied()
     }
 
     fn completion(&self, row: usize) -> f64 {
         self.measured.value(row, COMPLETION).unwrap_or(1.0)
-    }
-
-    /// Returns the measured rows that stand for the advised one. If it was not measured itself, they are the next
-    /// smaller measured size, and also the next larger one if that is nearer.
-    fn stand_ins(&self) -> Vec<usize> {
-        let mut rows = Vec::from_iter(self.nearest_measured(self.simulated_choice));
-        let measured_rows: Vec<usize> = self.measured.on_curve(self.sweep, self.simulated_choice).collect();
-        if let Some(neighbours) = Neighbours::among(self.sweep, self.simulated_choice, &measured_rows)
-            && neighbours.position > 0.5
-        {
-            rows.push(neighbours.larger);
-        }
-        rows
     }
 
     /// Returns the advised row if it was measured, or else the largest smaller team on its curve that was.
@@ -457,65 +528,64 @@ impl Judge<'_> {
         Some(excess.half_width)
     }
 
-    /// Returns true if the row was measured to be clearly slower than its rival. The advice may knowingly accept a
-    /// slower team, but only among the teams of the sweep.
+    /// Returns true if the row was measured to be slower than the advice accepts, by more than the noise.
     fn is_slower(&self, pair: &MeasuredRivals) -> bool {
-        if self.is_unexpected(pair) {
-            return true;
-        }
-        self.measured.is_added(pair.rival) && self.exceeds(pair, self.stand_in_ratio(pair.row))
+        self.exceeds(pair, self.accepted_ratio(pair))
     }
 
-    /// Returns how many times as long as the advised row the measured `row` takes, which may stand in for it. Between
-    /// two measured sizes, this rests on the interpolated time of the advised row.
-    fn stand_in_ratio(&self, row: usize) -> Option<f64> {
-        let advised = self.simulated_choice;
-        let measured_rows: Vec<usize> = self.measured.on_curve(self.sweep, advised).collect();
-        if self.time_figure == SPEEDUP || Neighbours::among(self.sweep, advised, &measured_rows).is_none() {
-            return self.simulated_ratio(row, advised);
-        }
-
-        let estimate = self.measured.scale_to_measurements(self.sweep, advised, self.time_figure)?;
-        let time = self.measured.value(row, self.time_figure)?;
-        Some(time / estimate.value / self.measured.measured_work_ratio(self.sweep, row, advised))
+    /// Returns how many times as long as its rival a row may take. The advice may knowingly accept a slower team, but
+    /// only among the teams of the sweep. A row that stands in for a larger one is expected to be slower.
+    fn accepted_ratio(&self, pair: &MeasuredRivals) -> f64 {
+        if self.is_choice_against_added(pair) { 1.0 } else { self.expected_slowdown(pair) }
     }
 
-    /// Returns true if the row is clearly further behind its rival than the simulation predicts.
-    fn is_unexpected(&self, pair: &MeasuredRivals) -> bool {
-        self.exceeds(pair, self.simulated_ratio(pair.row, pair.rival))
+    fn expected_slowdown(&self, pair: &MeasuredRivals) -> f64 {
+        self.simulated_ratio(pair.row, pair.rival).unwrap_or(1.0).max(1.0)
     }
 
-    /// Returns true if the row clearly takes longer than its rival, and longer than `accepted_ratio` times as long.
-    fn exceeds(&self, pair: &MeasuredRivals, accepted_ratio: Option<f64>) -> bool {
-        let accepted_time = pair.rival_pace() * accepted_ratio.unwrap_or(1.0).max(1.0);
-        match self.noise(pair) {
-            Some(noise) => pair.time > tolerated_slowdown() * accepted_time && pair.time - accepted_time > noise,
-            None => pair.time > CLEARLY_SLOWER * accepted_time,
-        }
+    fn is_choice_against_added(&self, pair: &MeasuredRivals) -> bool {
+        pair.row == self.simulated_choice && self.measured.is_added(pair.rival)
     }
 
-    /// Returns true if the simulation promises a clear gain over a smaller team, and the measurements rule that gain
-    /// out.
+    /// Returns true if the rival wins as the simulation predicts, and only was not among the sizes of the sweep.
+    fn is_gap_in_sweep(&self, pair: &MeasuredRivals) -> bool {
+        self.is_choice_against_added(pair)
+            && !self.exceeds(pair, self.expected_slowdown(pair))
+            && !self.lacks_gain(pair, pair.row)
+    }
+
+    /// Returns true if the row clearly takes more than `ratio` times as long as its rival. Where the noise is unknown,
+    /// the measurements are taken as they are.
+    fn exceeds(&self, pair: &MeasuredRivals, ratio: f64) -> bool {
+        let accepted_time = pair.rival_pace() * ratio;
+        pair.time > tolerated_slowdown() * accepted_time && pair.time - accepted_time > self.noise(pair).unwrap_or(0.0)
+    }
+
+    /// Returns true if a smaller team was about as fast, and the measurements rule out the gain that the simulation
+    /// promises over it. A size that the sweep lacks may have no such gain to rule out.
     fn is_no_faster(&self, pair: &MeasuredRivals) -> bool {
         let Some(ratio) = self.simulated_ratio(pair.row, pair.rival) else { return false };
         if !self.lacks_gain(pair, pair.row) {
-            return false;
+            return self.is_choice_against_added(pair) && self.is_rival_smaller_and_as_fast(pair);
         }
 
         let expected_time = ratio * pair.rival_pace();
-        let margin = self.noise(pair).unwrap_or((CLEARLY_SLOWER - 1.0) * expected_time);
-        pair.time - expected_time > margin
+        match self.noise(pair) {
+            Some(noise) => pair.time - expected_time > noise,
+            None => pair.slowdown() >= 1.0 || pair.time > (1.0 + CLEAR_MISS) * expected_time,
+        }
+    }
+
+    fn is_rival_smaller_and_as_fast(&self, pair: &MeasuredRivals) -> bool {
+        self.agents(pair.rival) < self.agents(pair.row) && pair.rival_pace() <= tolerated_slowdown() * pair.time
     }
 
     /// Returns true if the rival is smaller than the row and was measured about as fast, although it was simulated to
     /// be clearly slower than the row `favoured`.
     fn lacks_gain(&self, pair: &MeasuredRivals, favoured: usize) -> bool {
         let ratio = self.simulated_ratio(favoured, pair.rival);
-        let is_rival_smaller = self.agents(pair.rival) < self.agents(pair.row);
         let is_simulated_faster = ratio.is_some_and(|ratio| ratio * tolerated_slowdown() < 1.0);
-        let is_rival_as_fast = pair.rival_pace() <= tolerated_slowdown() * pair.time;
-
-        is_rival_smaller && is_simulated_faster && is_rival_as_fast
+        is_simulated_faster && self.is_rival_smaller_and_as_fast(pair)
     }
 
     /// Returns the simulated time of a row divided by the simulated time of its rival for the same work.

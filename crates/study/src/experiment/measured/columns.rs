@@ -78,7 +78,7 @@ impl<'a> ColumnRoles<'a> {
         roles.runs = roles.take(|column| ["runs", "n_runs", "num_runs", "replications"].contains(&&*column.name));
         // The number or date of a run and the unit of a value are neither settings nor figures.
         roles.unknown.retain(|column| !matches!(column.hint, ColumnHint::Repetition | ColumnHint::Unit));
-        roles.take_figures();
+        roles.take_figures(file);
         roles.take_fixed_settings(file);
         roles.take_size(file);
         roles.take_axes_by_values(file);
@@ -124,27 +124,44 @@ impl<'a> ColumnRoles<'a> {
         }
     }
 
-    /// Takes the columns of results. If none is named after the time, the likeliest column of times is used.
-    fn take_figures(&mut self) {
+    /// Takes the columns of results. The measure of `brooks fit` decides which column shows the speed of a team.
+    fn take_figures(&mut self, file: &ScenarioFile) {
         self.endings = Endings::take(&mut self.unknown, self.runs);
+        // The time of a request does not depend on how many are sent, so a workflow prefers it to any rate.
+        let has_times = self.unknown.iter().any(|column| matches!(column.hint, ColumnHint::Time(_)));
+        if !(has_times && file.workflow().is_some())
+            && let Some(column) = self.take(|column| column.hint == ColumnHint::Throughput)
+        {
+            self.figures.push((RATE, column));
+        }
+        if let Some(column) = self.take(|column| column.hint == ColumnHint::Speedup) {
+            self.figures.push((SPEEDUP, column));
+        }
+
+        let has_rates = self.column_of(RATE).is_some();
         for column in std::mem::take(&mut self.unknown) {
-            match figures::named(&column.name).filter(|figure| self.column_of(figure).is_none()) {
-                Some(figure) => self.figures.push((figure, column)),
-                None => self.unknown.push(column),
+            match figures::named(&column.name) {
+                Some(TIME | SPEEDUP) if has_rates => self.unknown.push(column),
+                // A benchmark sets these lengths, and measures a curve for each.
+                Some("input_tokens" | "output_tokens") if column.curve_labels.is_some() => self.unknown.push(column),
+                Some(figure) if self.column_of(figure).is_none() => self.figures.push((figure, column)),
+                _ => self.unknown.push(column),
             }
         }
-        if self.column_of(TIME).is_none()
+        if !has_rates
+            && self.column_of(TIME).is_none()
             && let Some(column) = self.take_best(|hint| matches!(hint, ColumnHint::Time(_)))
         {
             self.figures.push((TIME, column));
         }
-        if let Some(times) = self.column_of(TIME) {
-            self.endings.watch_times(times);
-        } else if self.column_of(SPEEDUP).is_none()
-            && let Some(column) = self.take(|column| column.is_throughput)
-        {
-            self.figures.push((RATE, column));
+        if let Some(column) = self.speed_column() {
+            self.endings.watch_measure(column);
         }
+    }
+
+    /// Returns the column by which teams are found to be faster or slower.
+    pub(super) fn speed_column(&self) -> Option<&'a ResultColumn> {
+        [TIME, RATE, SPEEDUP].into_iter().find_map(|figure| self.column_of(figure))
     }
 
     pub(super) fn column_of(&self, figure: &str) -> Option<&'a ResultColumn> {

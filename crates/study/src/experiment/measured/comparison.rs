@@ -101,7 +101,9 @@ impl MeasuredComparison {
 
         let note = comparison.baseline_note(sweep);
         comparison.table.notes.extend(note);
-        if !comparison.has_figure(SPEEDUP) {
+        // The speedups of a growing job may be mere ratios of its times, so they are always derived again.
+        let has_growing_times = table.scaling.as_deref() == Some("scaled") && comparison.has_figure(TIME);
+        if has_growing_times || !comparison.has_figure(SPEEDUP) {
             comparison.add_speedups(sweep);
         }
         MeasuredComparison { extended, ..comparison }

@@ -91,8 +91,8 @@ enum ColumnMeaning {
 #[derive(Default)]
 pub(super) struct Endings<'a> {
     columns: Vec<(&'a ResultColumn, ColumnMeaning)>,
-    /// The column of times, if it has words such as `timeout` in place of some times.
-    times: Option<&'a ResultColumn>,
+    /// The column of times or rates, if some of its cells mark a failure.
+    measure: Option<&'a ResultColumn>,
     /// The number of runs behind each row.
     runs: Option<&'a ResultColumn>,
 }
@@ -118,18 +118,18 @@ impl<'a> Endings<'a> {
         }
 
         *unknown = other_columns;
-        Endings { columns, times: None, runs }
+        Endings { columns, measure: None, runs }
     }
 
-    /// Also reads words for a failure in the column of times.
-    pub(super) fn watch_times(&mut self, times: &'a ResultColumn) {
-        if times.texts.iter().flatten().any(|text| success_in_words(text) == Some(false)) {
-            self.times = Some(times);
+    /// Also reads the marks of failures in the column of times or rates.
+    pub(super) fn watch_measure(&mut self, column: &'a ResultColumn) {
+        if (0..column.texts.len()).any(|row| marks_failure(column, row)) {
+            self.measure = Some(column);
         }
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.columns.is_empty() && self.times.is_none()
+        self.columns.is_empty() && self.measure.is_none()
     }
 
     /// Returns the number of runs behind a row.
@@ -150,9 +150,8 @@ impl<'a> Endings<'a> {
                 failures = Some(failures.unwrap_or(0.0) + share);
             }
         }
-        if let Some(times) = self.times {
-            let has_failed = times.texts[row].as_deref().and_then(success_in_words) == Some(false);
-            failures = Some(failures.unwrap_or(0.0) + f64::from(has_failed));
+        if let Some(column) = self.measure {
+            failures = Some(failures.unwrap_or(0.0) + f64::from(marks_failure(column, row)));
         }
 
         let not_failed = failures.map(|share| (1.0 - share).max(0.0));
@@ -216,6 +215,13 @@ impl<'a> Endings<'a> {
             Unit::Runs => number / self.runs(row).max(1.0),
         })
     }
+}
+
+/// Returns true for a word such as `timeout` in place of a measurement, and for a rate or a speedup of 0.
+fn marks_failure(column: &ResultColumn, row: usize) -> bool {
+    let is_speed = matches!(column.hint, ColumnHint::Throughput | ColumnHint::Speedup);
+    let has_word_for_failure = column.texts[row].as_deref().and_then(success_in_words) == Some(false);
+    has_word_for_failure || (is_speed && column.numbers[row] == Some(0.0))
 }
 
 /// Returns true if a cell in a column of errors or exit codes reports an error.

@@ -54,6 +54,11 @@ pub(super) fn named(column: &str) -> Option<&'static str> {
     alias.or_else(|| all().find(|figure| *figure == name))
 }
 
+/// Returns true if a column is named after a figure.
+pub(super) fn is_named(column: &str) -> bool {
+    named(column).is_some()
+}
+
 /// Returns true for a figure that is 1 for a single agent by definition.
 pub(super) fn is_relative(figure: &str) -> bool {
     figure == SPEEDUP || figure == TOKEN_MULTIPLIER

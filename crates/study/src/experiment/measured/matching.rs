@@ -10,7 +10,8 @@ use crate::experiment::measured::setups::{listed, values_in};
 use crate::experiment::result::{axis_number, short};
 use crate::problem::{one_line, plural};
 use crate::scenario::{ScenarioFile, TEAM_SIZE};
-use crate::table::result_table::{MeasuredWork, ResultTable};
+use crate::table::measurements::MeasuredWork;
+use crate::table::result_table::{ResultColumn, ResultTable};
 
 /// At most this many team sizes are simulated besides those of the sweep.
 const MAX_ADDED_SIZES: usize = 64;
@@ -134,14 +135,14 @@ impl MatchedRows {
             let mut comparable_count = 0;
             let mut conflicting = Vec::new();
             for (curve, work) in work_of_rows(table, &rows, roles) {
-                if let Some(reason) = conflict_of_work(&work, is_scaled) {
+                if let Some(reason) = conflict_of_work(work, is_scaled) {
                     self.other_work.get_or_insert(reason);
                     conflicting.extend(curve);
                 } else {
                     comparable_count += 1;
                 }
             }
-            // Failed runs are on no curve. They go too if no finished run is left.
+            // Rows without a measurement may be on no curve. They go too if no curve is left.
             let is_all_other_work = comparable_count == 0 && !conflicting.is_empty();
             left_out.extend(if is_all_other_work { rows } else { conflicting });
         }
@@ -168,12 +169,12 @@ impl MatchedRows {
     }
 
     fn warn_of_missing_times(&mut self, roles: &ColumnRoles<'_>) {
-        let Some(times) = roles.column_of(TIME) else { return };
+        let Some(times) = roles.speed_column() else { return };
         let lacks_time = |row: usize| times.texts[row].is_none() && roles.endings.completion(row) != Some(0.0);
         let count = self.points.values().flatten().filter(|&&row| lacks_time(row)).count();
         if count > 0 {
             let title = one_line(&times.title);
-            self.warnings.push(format!("the mean times leave out {} without a value of {title}", plural(count, "row")));
+            self.warnings.push(format!("the means leave out {} without a value of {title}", plural(count, "row")));
         }
     }
 }
@@ -225,19 +226,33 @@ fn name_of_rival(lacking: &[usize], row: usize, roles: &ColumnRoles<'_>) -> Opti
     Some(one_line(&parts.join(", ")).into_owned())
 }
 
-/// Returns the work behind the times of each curve among some rows, as `brooks fit` judges it.
-fn work_of_rows(table: &ResultTable, rows: &[usize], roles: &ColumnRoles<'_>) -> Vec<(Vec<usize>, MeasuredWork)> {
-    let (Some(sizes), Some(times)) = (roles.column_of_setting(TEAM_SIZE), roles.column_of(TIME)) else {
+/// Divides some rows into the curves of `brooks fit`, each with the work that it found. Rows at a single size say
+/// nothing about growth, and are not returned.
+fn work_of_rows<'t>(
+    table: &'t ResultTable,
+    rows: &[usize],
+    roles: &ColumnRoles<'_>,
+) -> Vec<(Vec<usize>, &'t MeasuredWork)> {
+    let Some(sizes) = roles.column_of_setting(TEAM_SIZE) else { return Vec::new() };
+    if !roles.speed_column().is_some_and(ResultColumn::is_measure_of_curves) {
         return Vec::new();
-    };
-    let finished: Vec<usize> = rows.iter().copied().filter(|&row| roles.endings.completion(row) != Some(0.0)).collect();
-    table.work_by_curve(&finished, [sizes, times], &roles.unknown)
+    }
+    let wanted: SortedSet<usize> = rows.iter().copied().collect();
+
+    let mut curves = Vec::new();
+    for curve in &table.curves {
+        let shared: Vec<usize> = curve.rows.iter().copied().filter(|row| wanted.contains(row)).collect();
+        if shared.iter().any(|&row| sizes.numbers[row] != sizes.numbers[shared[0]]) {
+            curves.push((shared, &curve.work));
+        }
+    }
+    curves
 }
 
 /// Returns the value of `scaling` that the whole table shows, if it shows one.
 pub(super) fn scaling_shown(table: &ResultTable, roles: &ColumnRoles<'_>) -> Option<&'static str> {
     let rows: Vec<usize> = (0..table.lines.len()).collect();
-    let scaling_of = |(_, work): (Vec<usize>, MeasuredWork)| match work {
+    let scaling_of = |(_, work): (Vec<usize>, &MeasuredWork)| match work {
         MeasuredWork::Fixed(_) => Some("fixed"),
         MeasuredWork::Scaled(_) => Some("scaled"),
         MeasuredWork::Unstated | MeasuredWork::Incomparable(_) => None,

@@ -6,16 +6,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::SortedSet;
 use crate::experiment::measured::columns::{ColumnRoles, SCALING, Setting, own_value};
-use crate::experiment::measured::figures::RATE;
+use crate::experiment::measured::figures::{self, RATE, TIME};
 use crate::experiment::measured::matching::{LeftOutTeam, MatchedRows, scaling_shown};
 use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint, mark_partial};
 use crate::experiment::measured::recordings;
-use crate::experiment::measured::setups::{Setups, listed, values_in};
-use crate::experiment::result::short;
+use crate::experiment::measured::setups::{ApartSetup, MAX_SETUPS, Setups, listed, values_in};
+use crate::experiment::result::{axis_number, short};
 use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::PAPER;
 use crate::scenario::{ScenarioFile, TEAM_SIZE, keys};
-use crate::table::result_table::{ResultColumn, ResultTable};
+use crate::table::commas::SETTLED_BY;
+use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
 
 /// The largest value that a figure may have.
 const LARGEST_FIGURE: f64 = 1e50;
@@ -51,6 +52,8 @@ pub struct MeasuredPoints {
     pub other_work: Option<String>,
     /// `fixed` or `scaled`, if the table shows whether its work grows with the team.
     pub scaling: Option<String>,
+    /// The setup that the `points` belong to, such as `temperature 0`, if the table has others too.
+    pub setup: Option<String>,
 }
 
 /// The means of a setup: runs that are kept apart because they differ in a column for which the sweep has no axis.
@@ -66,7 +69,8 @@ impl MeasuredPoints {
     /// Reads the measurements of a scenario, if it names any.
     pub fn read(file: &ScenarioFile) -> Result<Option<MeasuredPoints>, Problems> {
         let Some(name) = file.measured_name() else { return Ok(None) };
-        let table = ResultTable::read(&recordings::table_named(file, name)?)?;
+        let source = recordings::table_named(file, name)?;
+        let table = ResultTable::read(&source, file.measured_decimal, figures::is_named)?;
         let mut roles = ColumnRoles::new(&table, file);
         check_table(name, &table, &roles)?;
 
@@ -82,12 +86,8 @@ impl MeasuredPoints {
             let note = format!("{} has values above 1, so it is read as a percentage", one_line(&column.title));
             measured.notes.push(note);
         }
-        if let Some(rates) = roles.column_of(RATE) {
-            let title = one_line(&rates.title);
-            measured.notes.push(format!(
-                "{title} is compared as a speedup, for which the smallest measured team is assumed to match the simulation"
-            ));
-        }
+        measured.note_rates(&table, &roles);
+        measured.warn_of_failed_requests(&table, &roles);
         if let Some([taken, rival]) = &table.tied_sizes
             && roles.column_of_setting(TEAM_SIZE).is_some_and(|column| column.title == *taken)
         {
@@ -156,9 +156,37 @@ impl MeasuredPoints {
         self.notes.push(text);
     }
 
+    /// Says how a column of rates is compared, and passes on the doubts that `brooks fit` has about it.
+    fn note_rates(&mut self, table: &ResultTable, roles: &ColumnRoles<'_>) {
+        let Some(rates) = roles.column_of(RATE) else { return };
+        let title = one_line(&rates.title);
+        self.notes.push(format!(
+            "{title} is compared as a speedup, for which the smallest measured team is assumed to match the simulation"
+        ));
+        if let Some(times) = roles.unknown.iter().find(|column| matches!(column.hint, ColumnHint::Time(_))) {
+            let times = one_line(&times.title);
+            self.notes
+                .push(format!("{times} is not compared, because {title} times {times}, the work, is not constant"));
+        }
+        if let Some(doubt) = table.curves.iter().flat_map(|curve| &curve.doubts).next() {
+            self.warn(format!("brooks fit doubts these rates: {}", one_line(doubt)));
+        }
+    }
+
+    /// Warns of failures that are not those of whole runs, because a team that drops work may look fast.
+    fn warn_of_failed_requests(&mut self, table: &ResultTable, roles: &ColumnRoles<'_>) {
+        let failures = table.curves.iter().flat_map(|curve| &curve.failures);
+        if roles.endings.is_empty()
+            && let Some((size, share)) = failures.max_by(|(_, a), (_, b)| a.total_cmp(b))
+        {
+            let percent = 100.0 * share;
+            self.warn(format!("{percent:.0} % of the requests failed at size {size}, which the advice ignores"));
+        }
+    }
+
     /// Stores the means of the main runs and of each separate setup, with notes on missing work.
     fn average(&mut self, setups: Setups<'_>, roles: &ColumnRoles<'_>) {
-        let Setups { main, apart, work, notes } = setups;
+        let Setups { main, apart, work, notes, kept, .. } = setups;
         if main.is_empty() {
             return;
         }
@@ -183,13 +211,36 @@ impl MeasuredPoints {
             self.warn(text);
         }
 
+        if !kept.is_empty() {
+            let setup = kept.join(" and ");
+            self.warn(format!(
+                "the rows belong to several setups, for which the sweep has no axis; the measured values are those of \
+                 {setup}, and the other rows do not count for the advice"
+            ));
+            self.setup = Some(setup);
+        }
         for setup in apart {
-            let runs = setup.points.values().flatten().map(|&row| roles.endings.runs(row)).sum();
-            let points = setup
-                .points
-                .into_iter()
-                .map(|(labels, rows)| (labels, PointRows::new(&rows, &work).means(roles)))
-                .collect();
+            self.keep_apart(setup, &work, roles);
+        }
+    }
+
+    /// Stores the means of a separate setup, and its teams if they compete with those of the main runs.
+    fn keep_apart(&mut self, setup: ApartSetup, work: &[&ResultColumn], roles: &ColumnRoles<'_>) {
+        let size_axis = roles.settings.iter().position(|setting| setting.path == TEAM_SIZE);
+        let runs = setup.points.values().flatten().map(|&row| roles.endings.runs(row)).sum();
+
+        let mut points = Vec::new();
+        for (labels, rows) in setup.points {
+            let means = PointRows::new(&rows, work).means(roles);
+            if setup.is_rival
+                && let Some(&seconds) = means.get(TIME)
+            {
+                let agents = size_axis.and_then(|axis| axis_number(labels.get(axis)?));
+                self.left_out.push(LeftOutTeam { name: setup.label.clone(), seconds, agents, labels: labels.clone() });
+            }
+            points.push((labels, means));
+        }
+        if self.apart.len() < MAX_SETUPS {
             self.apart.push(SetupMeans { label: setup.label, runs, points });
         }
     }
@@ -256,7 +307,7 @@ fn check_table(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Resu
     for (_, column) in &roles.figures {
         if column.has_unclear_commas {
             let message = "its commas or points may separate thousands or decimals".to_owned();
-            report(0, &column.title, message, "numbers such as 1250 or 1.25");
+            report(0, &column.title, message, SETTLED_BY);
         }
         for (row, text) in column.texts.iter().enumerate() {
             let Some(text) = text else { continue };

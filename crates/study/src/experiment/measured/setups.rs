@@ -1,8 +1,10 @@
 //! Decides what to do with the columns of a table of measurements that match nothing in the sweep, such as
 //! `temperature`. The runs that share a value in such a column are called a setup.
 //!
-//! Runs are averaged over such a column, unless the mean would describe none of them. In that case some runs are set
-//! apart and compared separately. Runs are never divided by a column of results, and the order of the rows is ignored.
+//! Runs that `brooks fit` puts on different curves are not averaged: the main setup is kept, and the others are set
+//! apart and compared separately. The same happens wherever else a mean would describe none of its runs. There are two
+//! exceptions, which get a note: runs are averaged over pieces of work, and never divided by a column of results. The
+//! order of the rows is ignored.
 
 use std::cmp::Reverse;
 
@@ -11,15 +13,16 @@ use crate::engine::math::{exp, ln};
 use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::measured::columns::ColumnRoles;
 use crate::experiment::measured::endings::{truth, wrong_results};
-use crate::experiment::measured::figures::TIME;
+use crate::experiment::measured::figures::{RATE, TIME};
 use crate::experiment::measured::means::{RowsByPoint, mean};
 use crate::problem::{one_line, plural};
 use crate::table::result_table::{ColumnHint, ResultColumn};
 
 /// The maximum number of values that a note lists.
 const MAX_LISTED: usize = 5;
-/// A column with more values describes single runs or tasks, so no runs are set apart by it.
-const MAX_SETUPS: usize = 8;
+/// A column with more values may describe single runs or tasks, so only `brooks fit` can make it divide the runs. It is
+/// also the most setups that are compared separately.
+pub(super) const MAX_SETUPS: usize = 8;
 /// Setups whose times differ by more than this factor are not averaged.
 const FAR_APART: f64 = 2.0;
 /// In a planned experiment, no value of a setting has more than this multiple of the runs of another value.
@@ -42,6 +45,8 @@ pub(super) struct ApartSetup {
     /// The column and its value: `temperature 1`.
     pub(super) label: String,
     pub(super) points: RowsByPoint,
+    /// True if it seems to be another way to do the same job, so that its teams might have been advised.
+    pub(super) is_rival: bool,
 }
 
 /// The rows of a table, divided by its unmatched columns.
@@ -51,13 +56,19 @@ pub(super) struct Setups<'a> {
     /// The columns that name the work of a run, such as a task suite.
     pub(super) work: Vec<&'a ResultColumn>,
     pub(super) notes: Vec<String>,
+    /// The values that the main runs have in each column by which runs were set apart, such as `temperature 0`.
+    pub(super) kept: Vec<String>,
+    /// False for rates, whose units may differ between pieces of work.
+    averages_work: bool,
 }
 
 impl<'a> Setups<'a> {
     /// Goes through the columns that match nothing in the sweep, and for each either ignores it, averages the runs over
     /// it, or sets some runs apart. `main` starts with all matched rows.
     pub(super) fn new(roles: &ColumnRoles<'a>, main: RowsByPoint) -> Setups<'a> {
-        let mut setups = Setups { main, apart: Vec::new(), work: Vec::new(), notes: Vec::new() };
+        let averages_work = roles.column_of(RATE).is_none();
+        let mut setups =
+            Setups { main, apart: Vec::new(), work: Vec::new(), notes: Vec::new(), kept: Vec::new(), averages_work };
         let mut averaged_titles = Vec::new();
         let mut unused_titles = Vec::new();
 
@@ -65,8 +76,8 @@ impl<'a> Setups<'a> {
         let (work, others): (Vec<_>, Vec<_>) =
             roles.unknown.iter().copied().partition(|column| identifies_work(column));
         for column in work.into_iter().chain(others) {
-            let is_work = identifies_work(column);
-            if is_work && setups.differs_only_between_points(column) {
+            let is_work = setups.is_averaged_work(column);
+            if identifies_work(column) && setups.differs_only_between_points(column) {
                 let title = one_line(&column.title);
                 let note = format!("{title} differs from point to point, so the points may have done different work");
                 setups.notes.push(note);
@@ -81,6 +92,15 @@ impl<'a> Setups<'a> {
                         setups.work.push(column);
                     }
                 }
+            } else if column.curve_labels.is_some()
+                && setups.differs_within_points(column)
+                && !setups.follows_from_work(column, &setups.rows())
+            {
+                let title = one_line(&column.title);
+                setups.notes.push(format!(
+                    "{title} looks like a result of the runs, so they are averaged although brooks fit separates them; \
+                     if it is a setting, keep the rows of one value"
+                ));
             } else {
                 unused_titles.push(column.title.as_str());
             }
@@ -101,6 +121,20 @@ impl<'a> Setups<'a> {
         }
     }
 
+    fn is_averaged_work(&self, column: &ResultColumn) -> bool {
+        self.averages_work && identifies_work(column)
+    }
+
+    /// Returns true if `brooks fit` separates curves by a column, and the column is not a result of the runs. A number
+    /// or a flag counts as a result if its values have very different numbers of runs at some point.
+    fn separates_curves(&self, column: &ResultColumn) -> bool {
+        if column.curve_labels.is_none() || (has_word(column, RESULT_WORDS) && !has_word(column, SETTING_WORDS)) {
+            return false;
+        }
+        let is_even = |rows: &Vec<usize>| has_even_counts(column, rows, values_in(column, rows).len());
+        !is_number_or_flag(column, &self.rows()) || self.main.values().all(is_even)
+    }
+
     /// Returns the rows of the main runs at all points.
     fn rows(&self) -> Vec<usize> {
         self.main.values().flatten().copied().collect()
@@ -118,6 +152,10 @@ impl<'a> Setups<'a> {
     /// Returns false for an identifier such as `commit`, and for a result such as `patches`.
     fn divides_runs(&self, column: &ResultColumn) -> bool {
         let rows = self.rows();
+        if self.separates_curves(column) && !self.follows_from_work(column, &rows) {
+            return self.differs_within_points(column);
+        }
+
         let values = values_in(column, &rows);
         let has_gaps = rows.iter().any(|&row| column.texts[row].is_none());
         let is_mostly_unique = 2 * values.len() > rows.len();
@@ -139,8 +177,7 @@ impl<'a> Setups<'a> {
             return false;
         }
         // A number or a flag of unknown meaning may be a result, unless the runs were clearly planned around it.
-        let may_be_result = column.is_numeric || values.iter().all(|value| truth(value).is_some());
-        !may_be_result || self.is_balanced(column, values.len())
+        !is_number_or_flag(column, &rows) || self.is_balanced(column, values.len())
     }
 
     /// Returns true for a property of the work, such as the number of features in a task.
@@ -161,22 +198,26 @@ impl<'a> Setups<'a> {
     /// value is the one that covers the most points.
     fn set_apart(&mut self, column: &ResultColumn, roles: &ColumnRoles<'_>) {
         let groups = self.by_value(column);
-        if groups.len() > MAX_SETUPS {
+        let is_work = self.is_averaged_work(column);
+        let has_own_curves = !is_work && self.separates_curves(column);
+        if groups.len() > MAX_SETUPS && !has_own_curves {
             return;
         }
         let Some((main_value, main)) = widest_group(&groups) else { return };
-        let is_work = identifies_work(column);
         // Runs at different values of a number or a flag are never averaged: their mean would describe neither value.
-        let is_setting = !is_work && (column.is_numeric || groups.keys().all(|value| truth(value).is_some()));
+        let is_setting = !is_work && is_number_or_flag(column, &self.rows());
+        let is_rival = !column.is_numeric && !identifies_work(column);
 
-        let mut moved = Vec::new();
+        let mut moved = SortedSet::new();
         for (&value, setup) in groups.iter().filter(|(value, _)| **value != main_value) {
-            let must_stay_apart =
-                is_setting || is_stray(setup, main) || (!is_work && are_far_apart(setup, main, roles));
+            let must_stay_apart = has_own_curves
+                || is_setting
+                || is_stray(setup, main)
+                || (!is_work && are_far_apart(setup, main, roles));
             if must_stay_apart {
-                moved.push(value);
+                moved.insert(value);
                 let label = one_line(&format!("{} {value}", column.title)).into_owned();
-                self.apart.push(ApartSetup { label, points: setup.clone() });
+                self.apart.push(ApartSetup { label, points: setup.clone(), is_rival });
             }
         }
         if moved.is_empty() {
@@ -189,10 +230,7 @@ impl<'a> Setups<'a> {
         self.main.retain(|_, rows| !rows.is_empty());
         let title = one_line(&column.title);
         let kept = listed(groups.keys().copied().filter(|value| !moved.contains(value)).collect());
-        self.notes.push(format!(
-            "rows differ by {title}, which is no axis of the sweep; the measured values are those of {title} {kept}, and the \
-             other rows are compared separately"
-        ));
+        self.kept.push(format!("{title} {kept}"));
     }
 
     /// Groups the main rows by their value in `column`, and then by point.
@@ -207,11 +245,15 @@ impl<'a> Setups<'a> {
     }
 }
 
+fn is_number_or_flag(column: &ResultColumn, rows: &[usize]) -> bool {
+    column.is_numeric || values_in(column, rows).iter().all(|value| truth(value).is_some())
+}
+
 /// Returns true if these rows contain all `value_count` values of a column, each about equally often.
 fn has_even_counts(column: &ResultColumn, rows: &[usize], value_count: usize) -> bool {
     let mut counts = SortedMap::<_, f64>::default();
     for &row in rows {
-        *counts.entry(&column.texts[row]).or_default() += 1.0;
+        *counts.entry(cell_text(column, row)).or_default() += 1.0;
     }
     let fewest = counts.values().copied().fold(f64::INFINITY, f64::min);
     counts.len() == value_count && counts.values().all(|count| *count <= MAX_IMBALANCE * fewest)
@@ -271,7 +313,11 @@ fn identifies_work(column: &ResultColumn) -> bool {
 }
 
 fn cell_text(column: &ResultColumn, row: usize) -> &str {
-    column.texts[row].as_deref().unwrap_or("(empty)")
+    match (&column.curve_labels, &column.texts[row]) {
+        (_, None) => "(empty)",
+        (Some(labels), _) => &labels[row],
+        (None, Some(text)) => text,
+    }
 }
 
 /// Returns the different values of some rows, in their order.
