@@ -10,6 +10,8 @@ const STATUSES: [&str; 6] = ["conclusion", "ending", "outcome", "result", "run s
 const SUCCESS_FLAGS: [&str; 7] = ["completed", "finished", "ok", "passed", "succeeded", "success", "successful"];
 /// Names of a column that is true if a run failed.
 const FAILURE_FLAGS: [&str; 5] = ["aborted", "crashed", "failed", "killed", "timed out"];
+/// Names of a column that is 0 if a run succeeded.
+const EXIT_CODES: [&str; 5] = ["exit code", "exit status", "exitcode", "return code", "returncode"];
 
 const SUCCESS_WORDS: [&str; 11] = [
     "complete",
@@ -64,6 +66,11 @@ pub(super) fn failures_in(survey: &Survey, column: usize) -> Option<Vec<bool>> {
     let surveyed = &survey.columns[column];
     let title = plain(&surveyed.title);
     let name = title.strip_prefix("is ").unwrap_or(&title);
+
+    if EXIT_CODES.contains(&name) && surveyed.is_numeric {
+        let failures: Vec<bool> = surveyed.numbers.iter().map(|code| code.is_some_and(|code| code != 0.0)).collect();
+        return failures.contains(&true).then_some(failures);
+    }
 
     // A 1 under `failed` may be one request out of many.
     let may_count_requests = || surveyed.is_numeric && survey.columns.iter().any(summarises_requests);
