@@ -58,7 +58,7 @@ fn compare_groups(console: &Console, args: &AnalyzeArgs, sized: &SizedRuns, term
     };
 
     if let Some(path) = &args.page.html {
-        console.write_html(path, report.page_in(report::footer_without_seed(&command()), terms).to_html())?;
+        console.write_html(path, report.page_in(terms).footer(&report::footer_without_seed(&command())).to_html())?;
     }
     console.emit_with_footer(&Analysis { report: &report, terms }, None, None)
 }

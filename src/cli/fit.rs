@@ -205,8 +205,8 @@ fn write_picture_and_page(console: &Console, args: &FitArgs, answer: &FitAnswer<
     let picture = report::fit_picture::of_answer(answer, &title);
 
     if let Some(path) = &args.page.html {
-        let page = answer.page(&title, picture.clone(), report::footer(seed, &repeat(seed)));
-        console.write_html(path, page.to_html())?;
+        let mut page = answer.page(&title, picture.clone());
+        console.write_html(path, page.footer(&report::footer(seed, &repeat(seed))).to_html())?;
     }
     if let (Some(path), Some(picture)) = (&args.svg, &picture) {
         console.write(path, picture.as_bytes())?;

@@ -1,4 +1,4 @@
-//! Page of an answer: verdict, pictures, tables, assumptions, and the command that repeats it.
+//! The parts of an answer, for a front end with its own layout: verdict, pictures, tables, assumptions and command.
 
 use crate::report::document::{Document, TableFit};
 use crate::report::render::table::Table;
@@ -23,10 +23,6 @@ pub struct AnswerPage {
 impl AnswerPage {
     /// Returns the page as a self-contained file.
     pub fn to_html(&self) -> String {
-        self.document().to_html()
-    }
-
-    pub(crate) fn document(&self) -> Document {
         let mut page = Document::titled(&self.title);
         page.headline(lines(&self.verdict));
 
@@ -40,8 +36,7 @@ impl AnswerPage {
         if lines(&self.method).next().is_some() {
             page.heading("Method").details(&self.method);
         }
-        page.footer(&self.footer);
-        page
+        page.footer(&self.footer).to_html()
     }
 }
 

@@ -6,7 +6,6 @@ use crate::experiment::doubts::sentences;
 use crate::problem::Note;
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Advice, Audience, WorkflowView};
-use crate::report::answer_page::AnswerPage;
 use crate::report::diagrams::timeline::Timeline;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::runs::run::RunReport;
@@ -95,13 +94,14 @@ impl Advice for RunAdvice<'_> {
 
     fn html(&self, _: &Provenance, _: bool) -> String {
         let timeline = self.timeline.as_ref().map(Timeline::to_html).unwrap_or_default();
-        let mut page = match self.workflow.shown() {
-            Some(workflow) => {
-                AnswerPage { pictures: vec![("Timeline".to_owned(), timeline)], ..workflow.outline(false) }
-            }
-            None => self.diagnosed.page(timeline),
+        let mut pictures = vec![("Timeline".to_owned(), timeline)];
+        let mut page = if let Some(workflow) = self.workflow.shown() {
+            workflow.document(Detail::PAGE)
+        } else {
+            pictures.extend(self.diagnosed.picture());
+            self.diagnosed.document(Detail::PAGE)
         };
-        page.verdict.extend(sentences(&self.doubts));
-        page.to_html()
+        page.extend_opening(&sentences(&self.doubts));
+        page.illustrated(&pictures).to_html()
     }
 }

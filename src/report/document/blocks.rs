@@ -35,11 +35,18 @@ pub(super) enum Block {
         fit: TableFit,
     },
     /// Trusted SVG or HTML, which only a page shows.
-    Figure(String),
+    Figure(Markup),
     /// Lines whose spacing matters.
     Verbatim(String),
     /// An empty line on a terminal.
     Gap,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Markup {
+    /// The heading of a picture, as plain text. It is empty for markup that has its own frame.
+    pub(super) heading: String,
+    pub(super) html: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,10 +143,24 @@ impl Document {
 
     /// Adds [paragraphs](Self::paragraphs) to the opening text, before the first block of any other kind.
     pub(crate) fn extend_opening(&mut self, texts: &[String]) -> &mut Document {
-        let opening = self.blocks.iter().take_while(|block| matches!(block, Block::Text { .. })).count();
-        let rest = self.blocks.split_off(opening);
+        let rest = self.blocks.split_off(self.opening_length());
         self.paragraphs(texts);
         self.blocks.extend(rest);
+        self
+    }
+
+    /// Returns the number of blocks in the opening text.
+    pub(super) fn opening_length(&self) -> usize {
+        self.blocks.iter().take_while(|block| matches!(block, Block::Text { .. })).count()
+    }
+
+    /// Puts pictures with their headings between the opening text and the rest, which gets the heading "Figures".
+    pub(crate) fn illustrated(mut self, pictures: &[(String, String)]) -> Document {
+        let rest = self.blocks.split_off(self.opening_length());
+        for (heading, picture) in pictures {
+            self.figure(heading, picture);
+        }
+        self.heading("Figures").blocks.extend(rest);
         self
     }
 
@@ -237,13 +258,12 @@ impl Document {
         if picture.is_empty() {
             return self;
         }
-        let heading = crate::report::render::xml::escaped(heading);
-        self.markup(format!("<h2>{heading}</h2>\n<figure>{picture}</figure>"))
+        self.push(Block::Figure(Markup { heading: heading.to_owned(), html: picture.to_owned() }))
     }
 
     /// Adds HTML that the chart code has drawn and escaped. Only a page shows it.
     pub(crate) fn markup(&mut self, html: String) -> &mut Document {
-        self.push(Block::Figure(html))
+        self.push(Block::Figure(Markup { heading: String::new(), html }))
     }
 
     /// Adds text in a fixed-width font: a character plot, a transcript or a file.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::report::document::blocks::{Block, Document, ListStyle, Tone, without_columns};
+use crate::report::document::blocks::{Block, Document, ListStyle, Markup, Tone, without_columns};
 use crate::report::render::html;
 use crate::report::render::xml::escaped;
 
@@ -49,7 +49,10 @@ impl Document {
                     body.write_str(&html::region(table, section, false))
                 }
                 Block::Table { table, caption, .. } => body.write_str(&html::table(table, caption)),
-                Block::Figure(markup) => writeln!(body, "{markup}"),
+                Block::Figure(Markup { heading, html }) if heading.is_empty() => writeln!(body, "{html}"),
+                Block::Figure(Markup { heading, html }) => {
+                    writeln!(body, "<h2>{}</h2>\n<figure>{html}</figure>", escaped(heading))
+                }
                 Block::Verbatim(text) => {
                     let lines: Vec<String> = text.lines().map(escaped).collect();
                     writeln!(body, "<pre class=\"wide\" tabindex=\"0\">{}</pre>", lines.join("\n"))

@@ -6,6 +6,7 @@ mod common;
 mod html;
 mod markdown;
 pub(crate) mod notes;
+mod outline;
 mod report;
 mod terminal;
 

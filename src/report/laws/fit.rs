@@ -129,7 +129,8 @@ impl FitReport {
 
     /// Returns the page of all curves with their picture, an SVG.
     pub fn page(&self, title: &str, picture: Option<String>, footer: String) -> AnswerPage {
-        FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }.page(title, picture, footer)
+        let page = FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }.page(title, picture);
+        AnswerPage { footer, ..page.into_outline() }
     }
 
     /// Returns the points of all curves as CSV.
@@ -866,27 +867,11 @@ impl FitAnswer<'_> {
     }
 
     /// Returns the page of all curves with their picture, an SVG.
-    pub(crate) fn page(&self, title: &str, picture: Option<String>, footer: String) -> AnswerPage {
-        let fit = self.fit;
-        let curves = self.curves();
-        let mut page =
-            AnswerPage { title: title.to_owned(), footer, verdict: self.headline(&curves), ..AnswerPage::default() };
-        page.pictures.extend(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
-        if curves.len() > 1 {
-            page.tables.push((
-                "curves".to_owned(),
-                fit_overview::table(&curves, &fit.predict, self.layout.has_named_laws, usize::MAX),
-            ));
-            page.method.extend(curves.iter().map(|curve| fit.verdict(curve)));
-        }
-
-        for curve @ CurveView { label, study, .. } in &curves {
-            page.tables.push((labelled(label, "parameters"), parameter_table(study, true)));
-            page.tables.push((labelled(label, "measurements"), fit.points_table(study)));
-            page.tables.extend(self.prediction_table(curve).map(|table| (labelled(label, "predictions"), table)));
-            page.method.push(methods(study));
-        }
-        page
+    pub(crate) fn page(&self, title: &str, picture: Option<String>) -> Document {
+        let pictures = Vec::from_iter(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
+        let mut page = Document::titled(title);
+        page.append(self.document(Detail::PAGE));
+        page.illustrated(&pictures)
     }
 
     /// Returns the JSON of one curve, with its points and predictions.

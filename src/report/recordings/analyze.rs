@@ -90,11 +90,11 @@ impl AnalyzeReport {
 
     /// Returns the page of the groups.
     pub fn page(&self, footer: String) -> AnswerPage {
-        self.page_in(footer, Terms::default())
+        AnswerPage { footer, ..self.page_in(Terms::default()).into_outline() }
     }
 
     /// Returns the page of the groups, worded in the terms of a team or of a workflow.
-    pub(crate) fn page_in(&self, footer: String, terms: Terms) -> AnswerPage {
+    pub(crate) fn page_in(&self, terms: Terms) -> Document {
         let mean_lengths = self.groups.iter().filter_map(|group| {
             let figures = group.of_completed.as_ref()?;
             Some((self.group_name(group, terms), figures.wall_clock_s.mean))
@@ -107,21 +107,10 @@ impl AnalyzeReport {
             title.to_owned()
         };
 
-        AnswerPage {
-            title: "Recorded runs".to_owned(),
-            verdict: self.answer(terms),
-            pictures: if bars.is_empty() {
-                Vec::new()
-            } else {
-                vec![(heading, waterfall::bars(title, &bars, number::seconds))]
-            },
-            tables: vec![
-                ("Groups".to_owned(), self.table_with_terms(terms)),
-                ("Tests".to_owned(), self.finding_table(terms)),
-            ],
-            method: vec![format!("speedup: {}", describe_baseline(&self.baseline, terms))],
-            footer,
-        }
+        let picture = if bars.is_empty() { String::new() } else { waterfall::bars(title, &bars, number::seconds) };
+        let mut page = Document::titled("Recorded runs");
+        page.append(self.document(Detail::PAGE, terms));
+        page.illustrated(&[(heading, picture)])
     }
 
     /// Names a group by its labels, as in `agents 4, model small`.

@@ -2,59 +2,44 @@
 //!
 //! A *cell* is a group of recorded runs with the same conditions, such as architecture and team size.
 
-use std::fmt::Write as _;
-
 use crate::engine::{SortedMap, math};
 use crate::prediction::validation::Validation;
+use crate::report::document::{Document, TableFit};
 use crate::report::recordings::validate::ValidateReport;
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::style::{Look, key};
 use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
+use crate::report::render::number;
 use crate::report::render::table::{self, Column, Table};
-use crate::report::render::xml::escaped;
-use crate::report::render::{html, number};
 
 /// The indices of the makespan and of the tokens among the measures of a validation.
 const MAKESPAN: usize = 0;
 const TOKENS: usize = 3;
+const SCATTER_KEY: &str = "On the dashed line, simulated and recorded means are the same; a bar spans the 80 % interval \
+                           of a single simulated run.";
 
 /// Returns the page.
 pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
-    let mut page = "<h1>Simulated teams against recorded ones</h1>\n".to_owned();
-    for line in report.verdict().lines() {
-        let _ = writeln!(page, "<p class=\"v\">{}</p>", escaped(line));
-    }
-
-    page.push_str(&html::table(&report.shown(), "Figures"));
-    page.push_str("<ul>\n");
-    for note in report.notes() {
-        let _ = writeln!(page, "<li>{}</li>", escaped(&note));
-    }
-    page.push_str("</ul>\n");
+    let mut page = Document::titled("Simulated teams against recorded ones");
+    page.headline([report.verdict()])
+        .captioned_table("Figures", report.shown(), TableFit::Whole)
+        .list("", &report.notes());
 
     if let Some(picture) = scatter(report.validation) {
-        let _ = writeln!(
-            page,
-            "<h2>Time of every cell</h2>\n<p>On the dashed line, simulated and recorded means are the same; a bar spans \
-             the 80 % interval of a single simulated run.</p>\n{picture}"
-        );
+        page.heading("Time of every cell").line(SCATTER_KEY).markup(picture);
     }
 
     let curves = speedup_charts(report.validation);
     if !curves.is_empty() {
-        let _ = writeln!(
-            page,
-            "<h2>Speedup over one agent</h2>\n<p>Geometric means over cells.</p>\n<ul class=\"key\"><li>{} recorded</li><li>{} \
-             simulated</li><li>{} Amdahl's law</li></ul>\n<div>{curves}</div>",
-            key(Look::Style(RECORDED)),
-            key(Look::Style(SIMULATED)),
-            key(Look::Dashed)
-        );
+        let [recorded, simulated, law] = [Look::Style(RECORDED), Look::Style(SIMULATED), Look::Dashed].map(key);
+        page.heading("Speedup over one agent").line("Geometric means over cells.").markup(format!(
+            "<ul class=\"key\"><li>{recorded} recorded</li><li>{simulated} simulated</li><li>{law} Amdahl's law</li></ul>\n\
+             <div>{curves}</div>"
+        ));
     }
 
-    let _ = writeln!(page, "<h2>Cells</h2>\n{}", html::table(&cells(report.validation), "A row a scored cell"));
-    let _ = writeln!(page, "<p>{}</p>", escaped(footer.trim_end()));
-    html::page("brooks validate", &page)
+    page.heading("Cells").captioned_table("One row for each scored cell", cells(report.validation), TableFit::Whole);
+    page.footer(footer).to_html()
 }
 
 /// Builds a table with one row per scored cell.

@@ -5,12 +5,10 @@ use serde_json::Value;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::record::ClassTimes;
-use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::render::table::TERMINAL_WIDTH;
-use crate::report::runs::budget::{classes_json, waste_line};
+use crate::report::runs::budget::classes_json;
 use crate::report::runs::run::RunReport;
-use crate::report::runs::run_page;
 use crate::report::wording::{causes, findings};
 
 /// What `brooks run` prints: one run, and what holds its team back.
@@ -53,19 +51,9 @@ impl<'a> DiagnosedRun<'a> {
         json
     }
 
-    /// Returns the page of the run with its timeline, an SVG.
-    pub(crate) fn page(&self, timeline: String) -> AnswerPage {
-        let mut page = AnswerPage {
-            verdict: self.report.answer(self.causes(), self.time),
-            ..run_page::page(self.report, timeline)
-        };
-        if let Some(line) = self.classes.and_then(waste_line) {
-            page.method.push(line);
-        }
-        if let Some(bars) = self.diagnosis.as_ref().and_then(causes::picture) {
-            page.pictures.push((causes::HEADING.to_owned(), bars));
-        }
-        page
+    /// Draws what removing each cause would save, with a heading.
+    pub(crate) fn picture(&self) -> Option<(String, String)> {
+        Some((causes::HEADING.to_owned(), causes::picture(self.diagnosis.as_ref()?)?))
     }
 }
 

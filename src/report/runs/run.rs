@@ -148,7 +148,9 @@ impl RunReport {
     ) -> Document {
         let mut document = Document::titled(format!("{}: one run", self.scenario));
         document.headline(self.answer(causes, time_metric)).gap();
-        if !detail.is_terminal() {
+        if detail.is_page() {
+            document.table(self.figures_by_row(), TableFit::Whole);
+        } else if !detail.is_terminal() {
             let mut table = self.table();
             table.retain(|column, _| MAIN.contains(&column.key.as_str()));
             document.table(table, TableFit::Whole);
@@ -157,13 +159,30 @@ impl RunReport {
         let waste = time_by_activity.and_then(waste_line).unwrap_or_default();
         let mut details = vec![budget_lines(&self.run, &self.queues) + &waste, wrapped(&self.figures())];
         details.extend(self.remarks());
+        details.extend(detail.is_page().then(|| format!("one run; speedup over {}", self.over)));
         document.line(self.limits()).details(details);
         document.gap().footer(&footer(self.seed, &self.command));
         document
     }
 
+    /// Builds a table with one row for each of the main figures.
+    fn figures_by_row(&self) -> Table {
+        let mut table = Table::new(vec![Column::text("figure", "figure"), Column::number("value", "value")]);
+        let all = self.table();
+        for (column, cell) in all.columns().iter().zip(all.rows().iter().flatten()) {
+            let is_priced = column.key != "cost" || self.has_prices;
+            if is_priced && MAIN.contains(&column.key.as_str()) {
+                let quality = self.run.quality;
+                let is_quality = column.key == "quality";
+                let cell = if is_quality { Cell::number(quality, number::percent(quality)) } else { cell.clone() };
+                table.push(vec![Cell::text(column.title.clone()), cell]);
+            }
+        }
+        table
+    }
+
     /// Returns the lines on cost, tokens, incidents and anomalies.
-    pub(in crate::report) fn remarks(&self) -> Vec<String> {
+    fn remarks(&self) -> Vec<String> {
         let lines =
             [self.cost_line(), self.token_line(), incidents::of_run(&self.run.incidents), self.anomalies.clone()];
         lines.into_iter().flatten().map(|line| format!("  {line}")).collect()
@@ -427,7 +446,7 @@ fn metrics_json(metrics: Vec<&Metric>, run: &Metrics) -> Value {
 }
 
 /// The keys of the main columns, which are shown in Markdown and on the page of a run.
-pub(in crate::report) const MAIN: [&str; 11] = [
+const MAIN: [&str; 11] = [
     "architecture",
     "agents",
     "ending",

@@ -62,7 +62,6 @@ const SIMULATION_TOLERANCE: f64 = 0.1;
 /// The lower limit, in seconds, for the denominator of a share of time. This avoids a division by zero.
 const MIN_TOTAL_S: f64 = 1e-9;
 
-const TIMELINE: &str = "Timeline";
 const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
     while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
     Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
@@ -105,14 +104,6 @@ struct ReplayedRun {
     source: SweepSource,
     /// The analysis that ranks the roles of a workflow, filled in through [`ReplayReport::only_run_mut`].
     diagnosis: Option<Diagnosis>,
-}
-
-/// The pictures that workflows add to a page.
-struct WorkflowPictures {
-    /// The heading and the markup of each picture.
-    figures: Vec<(String, String)>,
-    /// The timeline for narrow screens.
-    narrow_timeline: String,
 }
 
 impl ReplayReport {
@@ -312,101 +303,43 @@ impl ReplayReport {
         document.gap().footer(&footer_without_seed(command)).to_text(color, usize::MAX)
     }
 
-    /// Returns the first paragraph of the text for a terminal, so that a page can open with the same words.
-    fn opening_paragraph(&self, command: &str) -> String {
-        let text = self.to_text(false, command);
-        text.split("\n\n").next().unwrap_or_default().to_owned()
-    }
-
     /// Returns the page of the replayed runs, with the timeline of a single one.
     pub fn page(&self, timeline: Option<String>, command: &str) -> AnswerPage {
-        let verdict = vec![self.opening_paragraph(command)];
-        let logs = self.spending_of_logs();
-        if let Some(logs) = &logs
-            && self.is_untimed()
-        {
-            return self.untimed_page(logs, verdict, command);
-        }
-
-        let mut page = AnswerPage {
-            title: match self.runs.as_slice() {
-                [run] => format!("{}: replayed", run.trace),
-                runs => format!("{} replayed runs", runs.len()),
-            },
-            verdict,
-            pictures: timeline.map(|picture| (TIMELINE.to_owned(), picture)).into_iter().collect(),
-            tables: Vec::new(),
-            method: Vec::new(),
-            footer: footer_without_seed(command),
-        };
-        match logs {
-            Some(logs) => self.add_logs_to_page(&mut page, &logs),
-            None => self.add_replays_to_page(&mut page),
-        }
-        self.add_workflows_to_page(&mut page);
-        page
+        self.to_page(timeline, command).into_outline()
     }
 
-    /// Adds the figures of simulated runs or runs in rounds.
-    fn add_replays_to_page(&self, page: &mut AnswerPage) {
-        let table = if let [run] = self.runs.as_slice() {
-            page.verdict.extend(run.bill.as_ref().map(describe_bill));
-            page.method.extend([budget_lines(&run.replay.metrics, &run.queues), run.describe_counts()]);
-            run.agent_table()
-        } else {
-            self.full_table()
-        };
-        page.tables.push(("Figures".to_owned(), table));
-    }
-
-    /// Adds where the time and the money of logged runs went.
-    fn add_logs_to_page(&self, page: &mut AnswerPage, logs: &[&Spending]) {
-        page.tables.push(("Models".to_owned(), spending::model_table(logs)));
-        if let [run] = self.runs.as_slice() {
-            page.tables.push(("Agents".to_owned(), run.agent_table()));
-            page.method.push(run.describe_counts());
-        } else {
-            page.tables.push(("Runs".to_owned(), self.log_table(usize::MAX)));
-            // The page has a picture of the graph, so the verdict is replaced by one without the graph in text.
-            let failures = workflow::errors(&self.workflows());
-            page.verdict = vec![self.headline(logs), failures];
-            page.method.extend(workflow::assumption(&self.workflows()).map(str::to_owned));
-        }
-
-        let breakdown = pictures::breakdown(&spending::elapsed(logs), self.ledger.total_bill().as_ref());
-        page.pictures.insert(0, ("Where time and money went".to_owned(), breakdown));
-        page.method.extend([LOG_METHOD.to_owned(), self.describe_agreement()]);
-    }
-
-    /// Puts the pictures and the roles of workflows first, and gives the timeline a version for narrow screens.
-    fn add_workflows_to_page(&self, page: &mut AnswerPage) {
-        let workflows = self.workflows();
-        let pictures = workflow::as_application(&workflows, |application| WorkflowPictures {
-            figures: application.figures(),
-            narrow_timeline: application.narrow_timeline(),
+    /// Returns the document with its pictures.
+    pub(crate) fn to_page(&self, timeline: Option<String>, command: &str) -> Document {
+        let mut page = Document::titled(match self.runs.as_slice() {
+            _ if self.is_untimed() => "Tokens and costs".to_owned(),
+            [run] => format!("{}: replayed", run.trace),
+            runs => format!("{} replayed runs", runs.len()),
         });
-        let Some(pictures) = pictures else { return };
-
-        for (heading, picture) in &mut page.pictures {
-            if heading == TIMELINE {
-                *picture = by_width(picture, &pictures.narrow_timeline);
-            }
-        }
-        page.pictures.splice(0..0, pictures.figures);
-        page.tables.insert(0, ("Roles".to_owned(), workflow::role_table(&workflows, usize::MAX)));
+        page.append(self.document(Detail::PAGE)).footer(&footer_without_seed(command));
+        page.illustrated(&self.pictures(timeline))
     }
 
-    /// Returns the page of logs without durations, which has only tokens and costs.
-    fn untimed_page(&self, logs: &[&Spending], verdict: Vec<String>, command: &str) -> AnswerPage {
-        let roles = workflow::role_table(&self.workflows(), usize::MAX);
-        AnswerPage {
-            title: "Tokens and costs".to_owned(),
-            verdict,
-            pictures: Vec::new(),
-            tables: vec![("Models".to_owned(), spending::model_table(logs)), ("Roles".to_owned(), roles)],
-            method: Vec::new(),
-            footer: footer_without_seed(command),
+    /// Returns the pictures with their headings: those of workflows, where time and money went, and the timeline.
+    fn pictures(&self, mut timeline: Option<String>) -> Vec<(String, String)> {
+        let logs = self.spending_of_logs();
+        if logs.is_some() && self.is_untimed() {
+            return Vec::new();
         }
+
+        let mut figures = Vec::new();
+        let of_workflows = workflow::as_application(&self.workflows(), |application| {
+            (application.figures(), application.narrow_timeline())
+        });
+        if let Some((graphs, narrow_timeline)) = of_workflows {
+            figures = graphs;
+            timeline = timeline.map(|wide| by_width(&wide, &narrow_timeline));
+        }
+        if let Some(logs) = logs {
+            let breakdown = pictures::breakdown(&spending::elapsed(&logs), self.ledger.total_bill().as_ref());
+            figures.push(("Where time and money went".to_owned(), breakdown));
+        }
+        figures.extend(timeline.map(|picture| ("Timeline".to_owned(), picture)));
+        figures
     }
 
     /// Builds a table with one row per run. If there are more than `max_rows`, it keeps those with the largest errors.
@@ -488,21 +421,33 @@ impl ReplayReport {
         }
     }
 
-    /// Adds the report on logs with durations. Its table lists roles, agents or runs.
-    fn add_timed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize) {
-        document.headline([self.headline(logs), self.describe_workflows()]).gap();
+    /// Adds the report on logs with durations. Its table lists roles, agents or runs, and a page has all that apply.
+    fn add_timed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, is_page: bool) {
+        let workflows = self.workflows();
+        // A page has a picture of the graph that many requests share, so it leaves out the graph in text.
+        let draws_graph = is_page && self.runs.len() > 1;
+        let description = if draws_graph { workflow::errors(&workflows) } else { self.describe_workflows() };
+        document.headline([self.headline(logs), description]).gap();
         if let [run] = self.runs.as_slice() {
             document.details([run.describe_counts()]).gap();
         }
 
-        let workflows = self.workflows();
-        if workflows.len() == self.runs.len() {
+        let are_all_workflows = workflows.len() == self.runs.len();
+        if are_all_workflows || (is_page && !workflows.is_empty()) {
             document.table(workflow::role_table(&workflows, max_rows), TableFit::Whole);
-        } else if let [run] = self.runs.as_slice() {
-            document.table(run.agent_table(), TableFit::Whole);
-        } else {
-            document.table(self.log_table(max_rows), TableFit::Whole);
-            document.lines(self.truncation_note(max_rows, "most expensive"));
+        }
+        if is_page {
+            document.heading("Models").table(spending::model_table(logs), TableFit::Whole);
+            document.heading(if self.runs.len() == 1 { "Agents" } else { "Runs" });
+        }
+        if is_page || !are_all_workflows {
+            let table = if let [run] = self.runs.as_slice() { run.agent_table() } else { self.log_table(max_rows) };
+            document.table(table, TableFit::Whole).lines(self.truncation_note(max_rows, "most expensive"));
+        }
+
+        if is_page {
+            let assumption = if draws_graph { workflow::assumption(&workflows) } else { None };
+            document.heading("Method").details(assumption.into_iter().chain([LOG_METHOD]));
         }
         document.gap().line(self.describe_agreement());
     }
@@ -518,7 +463,7 @@ impl Report for ReplayReport {
             if self.is_untimed() {
                 self.add_untimed_logs(&mut document, &logs, max_rows);
             } else {
-                self.add_timed_logs(&mut document, &logs, max_rows);
+                self.add_timed_logs(&mut document, &logs, max_rows, detail.is_page());
             }
         } else if let [run] = self.runs.as_slice() {
             run.add_to(&mut document);

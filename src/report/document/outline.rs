@@ -1,0 +1,29 @@
+//! A document as an [`AnswerPage`], for the released functions that return one.
+
+use crate::report::answer_page::AnswerPage;
+use crate::report::document::blocks::{Block, Document, Markup};
+
+impl Document {
+    /// Sorts the blocks by their kind. Text after the opening counts as method.
+    pub(crate) fn into_outline(self) -> AnswerPage {
+        let opening_length = self.opening_length();
+        let mut page =
+            AnswerPage { title: self.title, footer: self.footer.unwrap_or_default(), ..AnswerPage::default() };
+
+        let mut section = String::new();
+        for (index, block) in self.blocks.into_iter().enumerate() {
+            match block {
+                Block::Heading(heading) => section = heading,
+                Block::Text { text, .. } if index < opening_length => page.verdict.push(text),
+                Block::Text { text, .. } | Block::Verbatim(text) => page.method.push(text),
+                Block::List { items, .. } => page.method.extend(items),
+                Block::Table { table, caption, .. } => {
+                    page.tables.push((if caption.is_empty() { section.clone() } else { caption }, table));
+                }
+                Block::Figure(Markup { heading, html }) => page.pictures.push((heading, html)),
+                Block::Gap => {}
+            }
+        }
+        page
+    }
+}
