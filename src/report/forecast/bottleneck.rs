@@ -55,6 +55,9 @@ fn structural_limit(forecast: &Forecast, qualifier: &str) -> Option<String> {
         return Some("Bottleneck: there is only one task.".to_owned());
     }
     let max_parallel_tasks = measure.width.value();
+    if max_parallel_tasks == 1 && is_order_assumed(forecast) {
+        return Some("Bottleneck: the assumed order, one task at a time. The plan does not state it.".to_owned());
+    }
     if max_parallel_tasks == 1 {
         return Some("Bottleneck: each task waits for the one before.".to_owned());
     }
@@ -75,5 +78,10 @@ fn describe(forecast: &Forecast, cause: &Cause) -> String {
     if length > LONGEST_CHAIN {
         path.splice(2..length - 1, ["...".to_owned()]);
     }
-    format!("dependencies, in a chain of {length} tasks ({})", path.join(" -> "))
+    let assumed = if is_order_assumed(forecast) { "assumed " } else { "" };
+    format!("{assumed}dependencies, in a chain of {length} tasks ({})", path.join(" -> "))
+}
+
+fn is_order_assumed(forecast: &Forecast) -> bool {
+    forecast.scenario().plan().is_some_and(|plan| plan.is_order_assumed)
 }

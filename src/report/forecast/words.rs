@@ -130,15 +130,7 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
 /// Returns a sentence for each other assumption that was forecast: another reading of the plan, another overlap of the
 /// edits to shared files, and a short review of each task.
 fn advice_under_other_assumptions(forecast: &Forecast) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some((reading, team)) = forecast.alternative() {
-        let rule = reading.rule();
-        let name = reading.name();
-        let answer = time_and_cost(team);
-        let simultaneous_tasks =
-            if reading == Reading::Lanes { side_by_side(forecast).unwrap_or_default() } else { String::new() };
-        lines.push(format!("If {rule} (--reading {name}), use {}: {answer}.{simultaneous_tasks}", team_phrase(team)));
-    }
+    let mut lines = Vec::from_iter(other_reading(forecast));
     for (shared_files, team) in &forecast.by_coupling {
         let verb = if *shared_files == SharedFiles::SameLines { "edit" } else { "do not edit" };
         let name = shared_files.name();
@@ -153,6 +145,28 @@ fn advice_under_other_assumptions(forecast: &Forecast) -> Vec<String> {
         lines.push(format!("With {review}, use {}: {}.", team_phrase(team), time_and_cost(team)));
     }
     lines
+}
+
+/// Returns the advice under the plan's other reading, and the words or the tasks by which the user can judge it.
+fn other_reading(forecast: &Forecast) -> Option<String> {
+    let plan = forecast.scenario().plan()?;
+    let reading = plan.alternative()?.reading();
+    let condition = format!("If {} (--reading {})", reading.rule(), reading.name());
+    // The forecast of a scenario that names a plan tries no other reading.
+    let was_tried = forecast.is_of_plan() && forecast.teams().len() > 1;
+    let advice = match forecast.alternative() {
+        Some((_, team)) => format!("use {}: {}", team_phrase(team), time_and_cost(team)),
+        None if was_tried && plan.is_order_assumed => "the same team is advised".to_owned(),
+        None => return None,
+    };
+
+    let grounds = match &plan.parallel_hint {
+        Some(hint) => format!(" Line {} suggests it: \"{}\".", hint.line, hint.words),
+        None if reading == Reading::Lanes => side_by_side(forecast).unwrap_or_default(),
+        None if reading == Reading::Sections => " No words were found that suggest it.".to_owned(),
+        None => String::new(),
+    };
+    Some(format!("{condition}, {advice}.{grounds}"))
 }
 
 /// A plan's file can hold several lists. Returns the advice for another list than the chosen one, if that list might

@@ -9,11 +9,11 @@ use crate::plan::readers::shape;
 use crate::support::binary::brooks;
 use crate::support::files::project;
 
-fn read_as(text: &str, reading: Reading) -> Plan {
+pub(super) fn read_as(text: &str, reading: Reading) -> Plan {
     Plan::parse("p.md", text.as_bytes(), ReadOptions::new(false, reading)).unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn read(text: &str) -> Plan {
+pub(super) fn read(text: &str) -> Plan {
     read_as(text, Reading::Default)
 }
 
@@ -21,7 +21,7 @@ fn titles(text: &str) -> String {
     read(text).tasks().iter().map(|task| task.title.as_str()).collect::<Vec<_>>().join(" ")
 }
 
-fn warnings(text: &str) -> String {
+pub(super) fn warnings(text: &str) -> String {
     read(text).warnings().iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
@@ -274,4 +274,53 @@ fn forecast_reports_time_for_alternative_task_list() {
     assert!(
         found["findings"][0].as_str().is_some_and(|line| line.starts_with("If the plan has 9 tasks (--tasks-at 3)"))
     );
+}
+
+/// Two numbered tasks with this mark, each followed by `body`.
+fn two_tasks(mark: &str, body: &str) -> String {
+    format!("## TODOs\n- [{mark}] 1. a\n\n{body}\n\n- [ ] 2. b\n\n{body}\n")
+}
+
+#[test]
+fn checkboxes_under_a_label_of_checks_belong_to_their_task() {
+    for body in [
+        "  **Acceptance Criteria** (for agents):\n  - [ ] x\n  - [ ] y",
+        "  **Acceptance Criteria**:\n\n  **If TDD:**\n  - [ ] x\n\n  **Evidence to Capture**\n  - [ ] y",
+        "  - Verification:\n    - [ ] x\n    - [ ] y",
+        "  - Done when:\n  - [ ] x\n  - [ ] y",
+        "  - [ ] AC1: x\n  - [ ] AC2: y",
+        "  验收标准：\n  - [ ] x\n  - [ ] y",
+    ] {
+        let text = two_tasks(" ", body);
+        assert_eq!((titles(&text).as_str(), warnings(&text).as_str()), ("a b", ""), "{body}");
+        assert_eq!(titles(&two_tasks("x", body)), "b", "{body}");
+    }
+}
+
+#[test]
+fn subtasks_beside_checks_stay_tasks() {
+    let body = "  Evidence:\n  - [ ] x\n\n  Subtasks:\n  - [ ] y";
+    assert_eq!(titles(&two_tasks(" ", body)), "y y");
+    assert_eq!(titles("- Backend\n  - Tests:\n    - [ ] x\n    - [ ] y\n"), "x y");
+}
+
+#[test]
+fn checkboxes_that_could_be_checks_get_a_warning_with_both_counts() {
+    for body in ["  **Deliverables**:\n  - [ ] x\n  - [ ] y", "  - [ ] The build passes\n  - [ ] The page loads"] {
+        let found = warnings(&two_tasks(" ", body));
+        assert!(found.contains("2 checkboxes") && found.contains("in place of the 4 below them"), "{found}");
+    }
+    assert!(warnings("- [x] a\n  - [ ] x\n  - [ ] y\n").contains("then the plan is finished"));
+    assert_eq!(warnings(&two_tasks(" ", "  - [ ] Add x\n  - [ ] Add y")), "");
+}
+
+#[test]
+fn tasks_at_takes_checkboxes_at_the_named_depth_in_all_phases() {
+    let text =
+        "## Phase 1\n- [ ] 1. a\n  - [ ] 1.1 x\n  - [ ] 1.2 y\n## Phase 2\n- [ ] 2. b\n- [ ] 2.1 z\n- [ ] 3. c\n";
+    assert_eq!(shape(&read_at(text, 2)), "1 2<1 3<2");
+    assert_eq!(shape(&read_at(text, 3)), "1.1 1.2<1.1 2.1<1.2 3<2.1");
+
+    let kiro = "- [ ] 1. a\n  - [ ] x\n  - [ ] y\n  - _Requirements: 1_\n- [ ] 2. b\n";
+    assert_eq!((read(kiro).tasks().len(), read_at(kiro, 2).tasks().len()), (2, 3));
 }

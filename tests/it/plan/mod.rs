@@ -2,6 +2,7 @@
 
 mod formats;
 mod markdown;
+mod parallel_work;
 mod partial_exports;
 pub(crate) mod readers;
 mod trackers;

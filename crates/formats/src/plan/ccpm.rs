@@ -46,7 +46,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         let stages = indices.chunk_by(|&a, &b| is_parallel(a) && is_parallel(b));
         draft.chain(Vec::new(), stages.map(<[usize]>::to_vec).collect());
         draft.rule = Some("tasks run by number, but those marked parallel may overlap");
-        draft.alternative = Some(Reading::Independent);
+        draft.alternatives = vec![Reading::Independent];
     }
 }
 

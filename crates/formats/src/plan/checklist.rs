@@ -3,7 +3,7 @@
 use crate::plan::draft::{Draft, PlanSource};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{Outline, choice, describe, dialect, entries, order};
+use crate::plan::markdown::{Outline, checks, choice, describe, dialect, entries, order};
 
 pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) {
     let Some(chosen) = choice::choose(draft, &file.path, outline) else { return };
@@ -16,6 +16,7 @@ pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) 
         (ids, names, stated) = references(outline, &tasks);
     }
 
+    checks::report_possible_checks(draft, &file.path, outline, &tasks);
     entries::add(draft, &file.path, outline, &tasks, &ids, &names);
     draft.selection = Some(describe::summary(outline, &tasks, &entries::leaves(draft)));
     order::add(draft, &file.path, outline, &tasks, &names, &stated);

@@ -37,10 +37,10 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     let later_todos = draft.entries.len().saturating_sub(1);
     let half_state_dependencies = with_dependencies > 0 && 2 * with_dependencies >= later_todos;
     if half_state_dependencies {
-        draft.alternative = Some(Reading::Sequential);
+        draft.alternatives = vec![Reading::Sequential];
     } else {
         draft.chain(Vec::new(), (0..draft.entries.len()).map(|index| vec![index]).collect());
         draft.rule = Some("todos run in file order");
-        draft.alternative = Some(Reading::Lanes);
+        draft.alternatives = vec![Reading::Lanes];
     }
 }

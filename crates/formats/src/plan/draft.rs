@@ -108,6 +108,14 @@ pub(super) struct RivalList {
     pub(super) is_close: bool,
 }
 
+/// Words of a plan that suggest parallel work.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct ParallelHint {
+    pub line: u32,
+    pub words: String,
+}
+
 /// Everything that has been read from a plan so far. Entries still refer to each other by id.
 pub(super) struct Draft {
     pub(super) options: ReadOptions,
@@ -119,10 +127,16 @@ pub(super) struct Draft {
     pub(super) selection: Option<String>,
     /// The rule behind `assumed` under the default reading.
     pub(super) rule: Option<&'static str>,
-    /// A second plausible way to order the tasks.
-    pub(super) alternative: Option<Reading>,
+    /// True if `assumed` only spells out waves that the plan states.
+    pub(super) states_stages: bool,
+    /// Other plausible ways to order the tasks. The first that changes the order is offered.
+    pub(super) alternatives: Vec<Reading>,
+    /// Set if the tasks run in file order although the plan speaks of parallel work.
+    pub(super) parallel_hint: Option<ParallelHint>,
     /// True if `Reading::Sections` applies.
     pub(super) has_sections: bool,
+    /// True if `Reading::Tracks` applies.
+    pub(super) has_tracks: bool,
     /// Other lists that may be the tasks, the most plausible first.
     pub(super) rivals: Vec<RivalList>,
     pub(super) warnings: Vec<Problem>,
@@ -144,8 +158,11 @@ impl Draft {
             assumed: Vec::new(),
             selection: None,
             rule: None,
-            alternative: None,
+            states_stages: false,
+            alternatives: Vec::new(),
+            parallel_hint: None,
             has_sections: false,
+            has_tracks: false,
             rivals: Vec::new(),
             warnings: Vec::new(),
             errors: Problems::default(),

@@ -122,6 +122,8 @@ pub enum Reading {
     Independent,
     /// Neighbouring tasks of a section may overlap if they name different files.
     Lanes,
+    /// Markdown: neighbouring sections such as "Track A" or "Agent 1" may overlap, and the tasks of each run in order.
+    Tracks,
 }
 
 impl Reading {
@@ -134,6 +136,7 @@ impl Reading {
         Reading::Sequential,
         Reading::Independent,
         Reading::Lanes,
+        Reading::Tracks,
     ];
 
     /// Returns the value of `--reading`.
@@ -146,6 +149,7 @@ impl Reading {
             Reading::Sequential => "sequential",
             Reading::Independent => "independent",
             Reading::Lanes => "lanes",
+            Reading::Tracks => "tracks",
         }
     }
 
@@ -159,6 +163,7 @@ impl Reading {
             Reading::Sequential => "tasks must run one at a time",
             Reading::Independent => "tasks may overlap unless a dependency is stated",
             Reading::Lanes => "tasks in different files may overlap",
+            Reading::Tracks => "tracks may overlap",
         }
     }
 }

@@ -152,7 +152,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     if phases.len() > 1 && (has_phase_folders || has_plan_numbers(draft)) {
         draft.chain(Vec::new(), phases.into_values().collect());
         draft.rule = Some("phases run in order");
-        draft.alternative = Some(Reading::Independent);
+        draft.alternatives = vec![Reading::Independent];
     }
 }
 

@@ -56,6 +56,8 @@ mod task_table;
 mod tree;
 
 pub use discover::discover;
+#[doc(hidden)]
+pub use draft::ParallelHint;
 pub use finished::FinishedTasks;
 #[doc(hidden)]
 pub use format::ONLY_FOR_PLANS;

@@ -1,5 +1,6 @@
 //! The neutral plan that every reader produces.
 
+use crate::plan::draft::ParallelHint;
 use crate::plan::finished::FinishedTasks;
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::problem::{Problem, plural};
@@ -41,6 +42,12 @@ pub struct Plan {
     /// The number of tasks whose estimate was not used, because it seems meant for a person.
     pub(super) unused_estimates: usize,
     pub(super) rule: &'static str,
+    /// True if most dependencies follow from a rule such as file order, and not from what the plan says.
+    #[doc(hidden)]
+    pub is_order_assumed: bool,
+    /// The words of the plan that suggest its alternative reading.
+    #[doc(hidden)]
+    pub parallel_hint: Option<ParallelHint>,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
     /// The plan with another list as its tasks, where that is plausible and changes the work by more than a factor of

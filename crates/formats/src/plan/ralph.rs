@@ -24,5 +24,5 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     order.order_by(|&a, &b| priority(a).total_cmp(&priority(b)));
     draft.chain(Vec::new(), order.into_iter().map(|index| vec![index]).collect());
     draft.rule = Some("stories run in priority order");
-    draft.alternative = Some(Reading::Independent);
+    draft.alternatives = vec![Reading::Independent];
 }

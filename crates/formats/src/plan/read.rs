@@ -1,6 +1,6 @@
 //! Opens a plan and hands it to the reader of its format.
 
-use crate::plan::draft::{Draft, PlanSource, problem};
+use crate::plan::draft::{Draft, ParallelHint, PlanSource, problem};
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::plan::input::{self, PlanContent, PlanInput, bytes_of, decode, is_json};
 use crate::plan::limits::{MAX_LINES, MAX_PLAN_BYTES};
@@ -178,23 +178,39 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
 
     // A plan without any order may also be meant to run one task at a time.
     let is_unordered = draft.rule.is_none() && !draft.states_dependencies();
-    let alternative = match draft.alternative {
-        None if is_unordered => Some(Reading::Sequential),
-        alternative => alternative,
-    };
+    let mut alternatives = std::mem::take(&mut draft.alternatives);
+    if is_unordered && alternatives.is_empty() {
+        alternatives.push(Reading::Sequential);
+    }
+    let hint = draft.parallel_hint.take();
     let rivals = std::mem::take(&mut draft.rivals);
     let read_at = |line: u32| build(path, ReadOptions { tasks_at: Some(line), ..options }, fill).ok();
     let mut plan =
         resolve(path, draft).map_err(|problems| other_tasks::with_hint(problems, path, &rivals, &read_at))?;
     other_tasks::report(&mut plan, &rivals, &read_at);
 
-    if let Some(reading) = alternative
-        && options.reading == Reading::Default
-    {
-        let other = build(path, ReadOptions { reading, ..options }, fill).ok();
-        plan.alternative = other.filter(|other| other.tasks != plan.tasks).map(Box::new);
+    if options.reading == Reading::Default {
+        let mut others =
+            alternatives.into_iter().filter_map(|reading| build(path, ReadOptions { reading, ..options }, fill).ok());
+        plan.alternative = others.find(|other| other.tasks != plan.tasks).map(Box::new);
+    }
+    if let Some(hint) = hint {
+        report_parallel_hint(&mut plan, hint);
     }
     Ok(plan)
+}
+
+/// Quotes the words that suggest parallel work, if the plan has a reading under which tasks overlap.
+fn report_parallel_hint(plan: &mut Plan, hint: ParallelHint) {
+    let Some(reading) = plan.alternative().map(Plan::reading) else { return };
+    let message = format!(
+        "\"{}\" suggests parallel work, but file order is assumed; with --reading {}, {}",
+        hint.words,
+        reading.name(),
+        reading.rule()
+    );
+    plan.warnings.push(problem(&plan.path, hint.line, message, ""));
+    plan.parallel_hint = Some(hint);
 }
 
 /// Reports the options that do not apply to this plan.
@@ -205,7 +221,8 @@ fn check_options(draft: &mut Draft, path: &str, options: ReadOptions) {
     }
 
     let applies = match options.reading {
-        Reading::Stories => draft.alternative == Some(Reading::Stories),
+        Reading::Stories => draft.alternatives.contains(&Reading::Stories),
+        Reading::Tracks => draft.has_tracks,
         Reading::Sections => draft.has_sections,
         Reading::Lanes => draft.rule.is_some(),
         Reading::Subtasks => draft.format == PlanFormat::TaskMaster,

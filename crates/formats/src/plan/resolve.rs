@@ -74,7 +74,9 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     let unused_estimates = apply_estimates(&mut draft, &counted);
     warn_of_container_size(&mut draft, &ancestors, &counted);
 
-    let edges = dependency_graph(path, &mut draft, &index, &ancestors, &counted)?;
+    let mut edges = stated_graph(path, &mut draft, &index, &ancestors, &counted)?;
+    let stated_count = edge_count(&edges);
+    add_assumed_edges(&mut draft, &mut edges, &counted);
     check_size_of_ids(path, &draft, &edges)?;
 
     let rule = ordering_rule(&draft, &edges, counted.len());
@@ -89,6 +91,8 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         finished: finished.len(),
         unused_estimates,
         rule,
+        is_order_assumed: !draft.states_stages && 2 * stated_count < edge_count(&edges),
+        parallel_hint: None,
         warnings: draft.warnings,
         alternative: None,
         other_tasks: None,
@@ -136,8 +140,8 @@ fn no_tasks_error(path: &str, finished: usize, open_parents: Vec<Problem>) -> Pr
     problems
 }
 
-/// Returns the stated and assumed dependencies between the counted tasks. Fails on a cycle, or if there are too many.
-fn dependency_graph(
+/// Returns the stated dependencies between the counted tasks. Fails on a cycle, or if the plan has too many.
+fn stated_graph(
     path: &str,
     draft: &mut Draft,
     index: &EntryIndex,
@@ -153,8 +157,11 @@ fn dependency_graph(
 
     let order = topological_order(&edges, &nodes).map_err(|cycle| Problems::one(cycle_error(draft, &edges, &cycle)))?;
     bypass_gates(draft, &mut edges, &order).ok_or_else(|| too_many_dependencies(path))?;
-    add_assumed_edges(draft, &mut edges, counted);
     Ok(edges)
+}
+
+fn edge_count(edges: &Edges) -> usize {
+    edges.iter().map(SortedMap::len).sum()
 }
 
 fn too_many_dependencies(path: &str) -> Problems {
@@ -163,8 +170,7 @@ fn too_many_dependencies(path: &str) -> Problems {
 
 /// Describes the rule that orders the tasks, for the summary of the plan.
 fn ordering_rule(draft: &Draft, edges: &Edges, tasks: usize) -> &'static str {
-    let dependencies: usize = edges.iter().map(SortedMap::len).sum();
-    let is_sparse = TASKS_PER_SPARSE_DEPENDENCY * (dependencies + 1) < tasks;
+    let is_sparse = TASKS_PER_SPARSE_DEPENDENCY * (edge_count(edges) + 1) < tasks;
     if draft.options.reading != Reading::Default {
         draft.options.reading.rule()
     } else if let Some(rule) = draft.rule {

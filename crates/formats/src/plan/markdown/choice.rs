@@ -13,7 +13,7 @@ use crate::plan::markdown::evidence::{self, MIN_SCORE, TASK_COLUMN_WEIGHT};
 use crate::plan::markdown::lists::{self, ListRole};
 use crate::plan::markdown::sets::{self, TaskSet};
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, words};
+use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, parallel, words};
 
 /// Headings such as "2. Setup" need at least this score to count as the phases around a few checkboxes.
 const MIN_PLAIN_PHASE_SCORE: f64 = MIN_SCORE / 2.0;
@@ -214,8 +214,8 @@ fn listed_tasks(outline: &Outline<'_>, phases: &TaskSet) -> Option<Vec<usize>> {
     lists.iter().find(|list| is_task_list(outline, phases, list)).map(lists::PhaseList::tasks)
 }
 
-/// Returns true if a list is work, at least half of the phases have it, and it is either labelled as tasks or numbered
-/// consecutively across the phases.
+/// Returns true if a list is work, at least half of the phases have it, and it is labelled as tasks, assigns the work
+/// of waves to agents, or is numbered consecutively across the phases.
 fn is_task_list(outline: &Outline<'_>, phases: &TaskSet, list: &lists::PhaseList) -> bool {
     let phases_without_items = list.bare.len();
     let phases_with_items = phases.nodes.len() - phases_without_items;
@@ -223,7 +223,11 @@ fn is_task_list(outline: &Outline<'_>, phases: &TaskSet, list: &lists::PhaseList
     if !is_work || phases_with_items < phases_without_items {
         return false;
     }
-    list.role == ListRole::Tasks || (phases_with_items > 1 && lists::are_numbered_consecutively(outline, &list.items))
+
+    let assigns_work = outline.cells(list.items[0]).is_some_and(|(header, _)| words::is_assignment_table(header));
+    list.role == ListRole::Tasks
+        || (assigns_work && parallel::is_wave(phases.first(outline)))
+        || (phases_with_items > 1 && lists::are_numbered_consecutively(outline, &list.items))
 }
 
 /// Returns true if the members of `inner` are the tasks within the headings `outer`, and not their steps or details.
@@ -285,7 +289,7 @@ fn restarts_numbering(outline: &Outline<'_>, set: &TaskSet) -> bool {
         .filter_map(|&node| outline.nodes[node].label)
         .filter(|label| !label.prefix.is_empty())
         .collect();
-    let numbers: SortedSet<_> = labels.iter().map(|label| (label.letter(), label.number)).collect();
+    let numbers: SortedSet<_> = labels.iter().map(|label| (label.prefix, label.number)).collect();
     let most_have_labels = 2 * labels.len() > set.nodes.len();
     let numbers_repeat = 3 * numbers.len() <= 2 * labels.len();
     most_have_labels && numbers_repeat
@@ -354,7 +358,7 @@ fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, tasks: &mut 
     if let Some(first) = recap.iter().map(|&task| &outline.nodes[task]).find(|node| is_open(node)) {
         let line = first.line;
         let recap = describe(outline, &recap);
-        draft.warn(file, line, format!("left out as a repetition: {recap}; --tasks-at {line} takes all checkboxes"));
+        draft.warn(file, line, format!("left out as a repetition: {recap}; --tasks-at {line} includes them"));
     }
 }
 

@@ -76,9 +76,14 @@ fn under_heading(outline: &Outline<'_>, section: usize) -> String {
     if section == 0 || section == outline.title {
         return String::new();
     }
-    let title = one_line(outline.nodes[section].text.trim_matches(['*', ':', ' ']));
-    let dots = if title.chars().count() > MAX_QUOTED { ".." } else { "" };
-    format!(" under \"{}{dots}\"", title.chars().take(MAX_QUOTED).collect::<String>())
+    format!(" under \"{}\"", shortened(outline.nodes[section].text.trim_matches(['*', ':', ' ']), MAX_QUOTED))
+}
+
+/// Returns a text of the plan on one line, cut after `max_chars` characters.
+pub(super) fn shortened(text: &str, max_chars: usize) -> String {
+    let text = one_line(text);
+    let dots = if text.chars().count() > max_chars { ".." } else { "" };
+    format!("{}{dots}", text.chars().take(max_chars).collect::<String>())
 }
 
 fn noun(kind: OutlineKind) -> &'static str {

@@ -97,13 +97,17 @@ fn is_annotated(outline: &Outline<'_>, tasks: &[usize], stated: &StatedOrder) ->
         || sizes.any(|(_, note)| !matches!(note, SizeNote::Doubtful))
 }
 
-/// Keeps only the numbered tasks of a Spec Kit or Kiro plan. Their other checkboxes are steps or review lists.
+/// Keeps only the numbered tasks of a Spec Kit or Kiro plan. Their other checkboxes are steps or review lists,
+/// unless the user has chosen them.
 pub(in crate::plan) fn numbered_tasks(
     draft: &mut Draft,
     file: &str,
     outline: &Outline<'_>,
     tasks: &[usize],
 ) -> Vec<usize> {
+    if draft.options.tasks_at.is_some() {
+        return tasks.to_vec();
+    }
     let is_task = match draft.format {
         PlanFormat::SpecKit => Label::is_t_number,
         PlanFormat::Kiro => Label::is_plain_number,

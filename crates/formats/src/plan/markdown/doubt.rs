@@ -80,7 +80,8 @@ impl ListChoice<'_, '_> {
         let outline = self.outline;
         let stray = self.stray_checkboxes();
         if outline.nodes[self.tasks[0]].kind != OutlineKind::Checkbox
-            && let Some(&open) = stray.iter().find(|&&node| is_open_box(outline, node))
+            && let Some(&open) =
+                stray.iter().find(|&&node| is_open_box(outline, node) && outline.below(node, &stray).is_empty())
         {
             draft.rivals.push(self.rival(&stray, outline.nodes[open].line, Closeness::NearlyWon));
         }
@@ -103,6 +104,10 @@ impl ListChoice<'_, '_> {
         let allowance = if is_foreign { FOREIGN_ALLOWANCE } else { 0.0 };
         let mut added_count = 0;
         for set in other_sets.iter().filter(|set| reads_as_tasks(outline, &set.nodes)) {
+            // A table under "Dependency matrix" refers to the tasks.
+            if is_table(outline, set) && words::mentions("matrix", outline.nodes[set.first(outline).section].text) {
+                continue;
+            }
             let Some(closeness) = self.closeness(set, allowance) else { continue };
             let line = set.first(outline).line;
             let nodes = sets::at_line(outline, self.sets, line).unwrap_or_else(|| set.nodes.clone());

@@ -81,11 +81,12 @@ fn split_id<'o>(outline: &'o Outline<'_>, task: usize) -> SplitText<'o> {
 fn id_cell<'o>(outline: &'o Outline<'_>, task: usize) -> Option<&'o str> {
     let (header, cells) = outline.cells(task)?;
     let column = fields::ID.iter().find_map(|key| header.iter().position(|name| key_of(name) == *key))?;
-    // If the first cell starts with a label, as in `T1 Add routes`, the id is the label and not the whole cell.
-    if column == 0 && outline.nodes[task].label.is_some() {
-        return None;
-    }
-    cells.get(column).map(|cell| cell.trim())
+    let cell = cells.get(column)?.trim();
+
+    // If the cell that names the row starts with a label, as in `T1 Add routes`, the id is only the label.
+    let node = &outline.nodes[task];
+    let names_row = column == 0 || words::normalized(cell) == words::normalized(node.text);
+    if names_row && node.label.is_some() { None } else { Some(cell) }
 }
 
 /// Adds an entry for each task, so that entry `i` is `tasks[i]`.

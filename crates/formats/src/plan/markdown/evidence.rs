@@ -249,12 +249,17 @@ impl ScoredSet<'_, '_> {
 pub(super) fn header_score(outline: &Outline<'_>, row: usize) -> f64 {
     let header = outline.cells(row).map_or(&[][..], |(header, _)| header);
     let has = |list: &str| header.iter().any(|name| words::mentions(list, name));
+    // The type of an agent says who does a task.
+    let describes_other_things = header.iter().any(|name| {
+        words::mentions("risk|mitigation|requirement|question|decision|scenario|expected|type|default", name)
+            && !words::mentions("agent|subagent", name)
+    });
     let evidence = [
         (header.iter().any(|name| markers::column_direction(name).is_some()), DEPENDENCY_COLUMN_WEIGHT),
         (has(TASK_NAMES), TASK_COLUMN_WEIGHT),
         (has("status|done|time|estimate|effort|files"), PROGRESS_COLUMN_WEIGHT),
         (has("id|phase|stage|milestone"), ID_COLUMN_WEIGHT),
-        (has("risk|mitigation|requirement|question|decision|scenario|expected|type|default"), -NON_TASK_COLUMN_PENALTY),
+        (describes_other_things, -NON_TASK_COLUMN_PENALTY),
     ];
     evidence.iter().filter(|(is_present, _)| *is_present).map(|(_, weight)| weight).sum()
 }

@@ -6,10 +6,11 @@
 //! Each line has a *rank*, which decides how nodes nest: a node lies within the nearest node above it that has a lower
 //! rank. The rank of a heading is its level. Paragraphs rank higher than headings, and list items higher still.
 //!
-//!
 //! pulldown-cmark finds the blocks. List items are matched line by line, as the planning tools do, because their files
 //! use marks (`[~]`, `[ ]*`) and indentation that are not task lists in standard Markdown.
 
+mod box_label;
+pub(super) mod checks;
 pub(super) mod choice;
 pub(super) mod describe;
 pub(super) mod dialect;
@@ -23,16 +24,19 @@ mod lists;
 mod markers;
 pub(super) mod names;
 pub(super) mod order;
+mod parallel;
 mod sets;
 pub(super) mod stated;
 mod statements;
 mod status;
+mod waves;
 pub(super) mod words;
 
 use std::ops::Range;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
+use box_label::BoxLabel;
 use label::Label;
 
 use crate::engine::SortedSet;
@@ -71,7 +75,7 @@ enum OutlineKind {
 struct OutlineNode<'a> {
     kind: OutlineKind,
     line: u32,
-    /// The text without bullet or checkbox; the first cell of a row.
+    /// The text without bullet or checkbox; for a row, the cell that names it.
     text: &'a str,
     label: Option<Label<'a>>,
     /// The text between the brackets of a checkbox.
@@ -84,13 +88,20 @@ struct OutlineNode<'a> {
     /// The index of the node's first line in `Outline::lines`.
     first_line: usize,
     /// The node, itself or an ancestor, that makes this one an *aside*: a part of the plan that is not work, such as
-    /// "Risks".
+    /// "Risks". The checks of a task are asides too, and have their parent here.
     aside: Option<usize>,
+    /// For an item within another item, the label that it stands under.
+    box_label: Option<BoxLabel>,
 }
 
 impl<'a> OutlineNode<'a> {
     fn is_heading(&self) -> bool {
         matches!(self.kind, OutlineKind::Heading(_))
+    }
+
+    /// Returns true for an item that can have checks. A plain bullet is more often a category, such as "Backend".
+    fn can_have_checks(&self) -> bool {
+        matches!(self.kind, OutlineKind::Checkbox | OutlineKind::Numbered)
     }
 
     /// Returns the text after the label.
@@ -165,7 +176,9 @@ impl<'a> Outline<'a> {
         let kinds = outline.read_blocks(text);
         outline.read_lines(text, &kinds);
         outline.find_title();
+        outline.name_assigned_rows();
         outline.mark_asides();
+        outline.mark_checks();
         outline
     }
 
@@ -300,6 +313,7 @@ impl<'a> Outline<'a> {
             end,
             first_line,
             aside: None,
+            box_label: None,
         });
 
         if kind == OutlineKind::Checkbox {
@@ -316,6 +330,68 @@ impl<'a> Outline<'a> {
         let spans_rest_of_file = heading.end == self.nodes.len();
         if heading.kind == OutlineKind::Heading(1) && (spans_rest_of_file || heading.label.is_none()) {
             self.title = first;
+        }
+    }
+
+    /// Names the rows of a table such as `Agent | Task` by their task. The first column stays the name if it numbers
+    /// the rows, as `A1`, `A2` and `B1` do, and the tasks have no numbers of their own.
+    fn name_assigned_rows(&mut self) {
+        let mut rows = Vec::new();
+        let mut assignees = SortedSet::new();
+        let mut are_ids = true;
+        for (index, node) in self.nodes.iter().enumerate() {
+            let Some(column) = self.cells(index).and_then(|(header, _)| words::assigned_task_column(header)) else {
+                continue;
+            };
+            let mut cells = self.lines[node.first_line].text.trim_start_matches('|').split('|');
+            let task = cells.nth(column).unwrap_or_default().trim();
+            let task_label = label::parse(task).filter(Label::is_distinct);
+
+            are_ids &= assignees.insert(node.text) && node.label.is_some() && task_label.is_none();
+            rows.push((index, task, task_label));
+        }
+
+        if !are_ids {
+            for (index, task, task_label) in rows {
+                self.nodes[index].text = task;
+                self.nodes[index].label = task_label;
+            }
+        }
+    }
+
+    /// Finds the label above each item that lies within another item, and sets aside the checkboxes that are checks.
+    fn mark_checks(&mut self) {
+        // The label that applies to the next child of each node.
+        let mut labels: Vec<Option<BoxLabel>> = vec![None; self.nodes.len()];
+        for line in &self.lines {
+            let index = line.node;
+            let node = &self.nodes[index];
+            let parent = node.parent;
+            if node.line != line.number {
+                if node.can_have_checks() {
+                    labels[index] = BoxLabel::after(labels[index], BoxLabel::of_line(line.text));
+                }
+                continue;
+            }
+
+            // An item with an id such as `1.2` is work under any label.
+            let is_in_task = self.ancestors(index).any(|above| self.nodes[above].can_have_checks());
+            if !is_in_task || node.label.is_some_and(|label| label.is_task_id()) {
+                continue;
+            }
+            let is_checkbox = node.kind == OutlineKind::Checkbox;
+            let own_label = if is_checkbox { BoxLabel::of_checkbox(node.text) } else { BoxLabel::of_line(node.text) };
+            labels[index] = BoxLabel::after(labels[parent], own_label);
+            // A bullet without children labels the items that follow it.
+            if !is_checkbox && node.end == index + 1 {
+                labels[parent] = labels[index];
+            }
+
+            let node = &mut self.nodes[index];
+            node.box_label = labels[index];
+            if is_checkbox && node.box_label == Some(BoxLabel::Checks) {
+                node.aside = node.aside.or(Some(parent));
+            }
         }
     }
 

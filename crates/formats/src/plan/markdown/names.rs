@@ -123,7 +123,7 @@ impl NodeNames {
         }
 
         let title = node.title();
-        self.by_name_or_title.entry(words::normalized(without_remark(title))).or_default().push(index);
+        self.by_name_or_title.entry(words::normalized(words::without_remark(title))).or_default().push(index);
         if !is_task {
             self.add_aliases(title, index);
         }
@@ -465,10 +465,6 @@ fn canonical_noun(noun: &str) -> &str {
 
 fn canonical_number(number: &str) -> String {
     number.trim_start_matches('0').to_lowercase()
-}
-
-fn without_remark(title: &str) -> &str {
-    title.split(['(', '（']).next().unwrap_or(title)
 }
 
 /// A phrase that is split at its round brackets.

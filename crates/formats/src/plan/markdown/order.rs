@@ -1,24 +1,23 @@
 //! Orders the tasks of a Markdown plan: by its statements where they are complete, and otherwise as in the file.
 //!
 //! A *statement* is a dependency that the text states. A task or phase is *declared* if it lists all its dependencies.
-//! There are three ways to order a plan: by Kiro's `waves` block, as a graph of the statements if enough tasks are
+//! There are three ways to order a plan: by the waves that it assigns, as a graph of the statements if enough tasks are
 //! declared, or phase by phase in file order.
-//! A *stage* is a group of tasks that may overlap. Each stage of a chain waits for the stage before it.
-//!
-//!
-//! Three kinds of indices occur: a *node* indexes the outline, an *entry* or *leaf* indexes `Draft::entries`, and a
-//! *position* indexes `Sequencer::leaves`.
+//! A *stage* is a set of tasks that may overlap. Each stage of a chain waits for the stage before it. The module
+//! `parallel` explains *groups* and *lanes*.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use crate::engine::OrderBy;
-use crate::plan::draft::{Draft, Link, MAX_DEPENDENCIES};
+use crate::plan::draft::{Draft, Link, MAX_DEPENDENCIES, PlanEntry};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::limits;
 use crate::plan::markdown::names::{NodeNames, Referent};
+use crate::plan::markdown::parallel::{self, GroupLane};
 use crate::plan::markdown::stated::{OrderStatement, StatedOrder};
-use crate::plan::markdown::{Outline, OutlineKind, entries, words};
-use crate::plan::tree::{self, Tree};
+use crate::plan::markdown::waves::{self, WaveNumbers};
+use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, entries, words};
 
 /// The maximum number of pairs of tasks that are examined. It exceeds the limit on dependencies, because a dependency
 /// may be stated several times.
@@ -26,13 +25,38 @@ const MAX_EXAMINED_PAIRS: usize = 5 * MAX_DEPENDENCIES;
 /// A plan has few statements if it has more than this many tasks for each declared task.
 const TASKS_PER_SPARSE_DECLARATION: usize = 3;
 
+/// An index into `Outline::nodes`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct OutlineIndex(usize);
+
+/// An index into `Draft::entries`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct DraftIndex(usize);
+
+/// An index into `Sequencer::leaves`.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct LeafPosition(usize);
+
+impl DraftIndex {
+    fn entry(self, draft: &Draft) -> &PlanEntry {
+        &draft.entries[self.0]
+    }
+
+    /// Returns true if the entry is work to be forecast.
+    fn counts(self, draft: &Draft) -> bool {
+        draft.counts(self.entry(draft))
+    }
+}
+
 /// Derives the dependencies of the entries from the outline and from the statements of the plan.
 struct Sequencer<'o, 'a> {
     outline: &'o Outline<'a>,
     /// The node of each entry.
     tasks: &'o [usize],
+    /// The lane of each entry.
+    lanes: Vec<Option<GroupLane>>,
     /// The entries that contain no others.
-    leaves: Vec<usize>,
+    leaves: Vec<DraftIndex>,
     stated: &'o StatedOrder,
     /// The number of pairs of tasks examined so far.
     examined_pairs: usize,
@@ -42,15 +66,14 @@ struct Sequencer<'o, 'a> {
 #[derive(Default)]
 struct PhaseChain {
     /// The last tasks of each phase so far, by the position of the phase's first task.
-    last_tasks: BTreeMap<usize, Vec<usize>>,
+    last_tasks: BTreeMap<LeafPosition, Vec<DraftIndex>>,
     /// The tasks that no later phase waits for yet.
-    loose_ends: BTreeSet<usize>,
+    loose_ends: BTreeSet<DraftIndex>,
     /// The tasks that every user story waits for.
-    foundation: BTreeSet<usize>,
-    /// The position of the first task of the current phase.
-    position: usize,
-    /// The node of the previous phase.
-    previous_phase: Option<usize>,
+    foundation: BTreeSet<DraftIndex>,
+    /// The first task of the current phase.
+    position: LeafPosition,
+    previous_phase: Option<OutlineIndex>,
     examined_pairs: usize,
 }
 
@@ -74,12 +97,13 @@ pub(in crate::plan) fn add(
     names: &NodeNames,
     stated: &StatedOrder,
 ) {
-    let leaves = entries::leaves(draft);
-    let mut sequencer = Sequencer { outline, tasks, leaves, stated, examined_pairs: stated.list.len() };
+    let reading = draft.options.reading;
+    let leaves = entries::leaves(draft).into_iter().map(DraftIndex).collect();
+    let lanes = parallel::lanes(outline, tasks, reading);
+    let mut sequencer = Sequencer { outline, tasks, lanes, leaves, stated, examined_pairs: stated.list.len() };
     sequencer.report_unread_dependencies(draft, file);
 
-    let reading = draft.options.reading;
-    let waves = if reading == Reading::Sections { None } else { read_waves(draft, file, outline, &sequencer.leaves) };
+    let waves = if reading == Reading::Sections { None } else { sequencer.read_waves(draft, file) };
     // A task has a name if it is written like `api: Add routes`.
     let most_tasks_have_names = 2 * names.with_name.len() > sequencer.leaves.len();
     let is_graph = waves.is_none() && reading != Reading::Sections && sequencer.is_graph(draft, most_tasks_have_names);
@@ -88,12 +112,15 @@ pub(in crate::plan) fn add(
     sequencer.add_stated_links(draft, links_phases);
 
     if let Some(waves) = waves {
-        draft.chain(Vec::new(), waves);
+        draft.chain(Vec::new(), waves::stages(sequencer.leaves.iter().map(|leaf| leaf.0), &waves));
         draft.rule = Some("waves run in order, and a task outside them is a barrier");
+        draft.states_stages = true;
     } else if is_graph {
         sequencer.place_undeclared_tasks(draft, most_tasks_have_names);
     } else {
-        sequencer.chain_phases(draft);
+        let departs_from_file_order = sequencer.chain_phases(draft);
+        sequencer.describe_phases(draft, departs_from_file_order);
+        sequencer.offer_parallel_readings(draft, departs_from_file_order);
     }
 
     if sequencer.examined_pairs > MAX_EXAMINED_PAIRS || stated.list.len() > MAX_DEPENDENCIES {
@@ -101,25 +128,63 @@ pub(in crate::plan) fn add(
     }
 }
 
+/// The conversions between the three kinds of index.
+impl<'a> Sequencer<'_, 'a> {
+    fn node(&self, index: OutlineIndex) -> &OutlineNode<'a> {
+        &self.outline.nodes[index.0]
+    }
+
+    fn node_of(&self, entry: DraftIndex) -> OutlineIndex {
+        OutlineIndex(self.tasks[entry.0])
+    }
+
+    fn entry_of(&self, node: OutlineIndex) -> Option<DraftIndex> {
+        self.tasks.binary_search(&node.0).ok().map(DraftIndex)
+    }
+
+    /// Returns the nodes above an entry, nearest first.
+    fn ancestors(&self, entry: DraftIndex) -> impl Iterator<Item = OutlineIndex> {
+        self.outline.ancestors(self.node_of(entry).0).map(OutlineIndex)
+    }
+
+    /// Returns the nearest heading above an entry.
+    fn section_of(&self, entry: DraftIndex) -> OutlineIndex {
+        OutlineIndex(self.node(self.node_of(entry)).section)
+    }
+
+    fn lane_of(&self, entry: DraftIndex) -> Option<GroupLane> {
+        self.lanes[entry.0]
+    }
+
+    fn group_of(&self, entry: DraftIndex) -> Option<OutlineIndex> {
+        self.lane_of(entry).map(|lane| OutlineIndex(lane.group))
+    }
+
+    /// Returns the position of the first leaf that does not come before `node`.
+    fn position_of(&self, node: OutlineIndex) -> LeafPosition {
+        LeafPosition(self.leaves.partition_point(|&leaf| self.node_of(leaf) < node))
+    }
+
+    /// Returns the positions of the leaves from the node `first` to the end of the node `last`.
+    fn span(&self, first: OutlineIndex, last: OutlineIndex) -> Range<LeafPosition> {
+        self.position_of(first)..self.position_of(OutlineIndex(self.node(last).end))
+    }
+
+    fn leaves_in(&self, span: Range<LeafPosition>) -> &[DraftIndex] {
+        &self.leaves[span.start.0..span.end.0]
+    }
+}
+
 impl Sequencer<'_, '_> {
-    fn entry_of(&self, node: usize) -> Option<usize> {
-        self.tasks.binary_search(&node).ok()
-    }
-
-    /// Returns the positions in `leaves` of the tasks from the node `first` to the end of the node `last`.
-    fn span(&self, first: usize, last: usize) -> std::ops::Range<usize> {
-        let position = |node: usize| self.leaves.partition_point(|&leaf| self.tasks[leaf] < node);
-        position(first)..position(self.outline.nodes[last].end)
-    }
-
     fn report_unread_dependencies(&self, draft: &mut Draft, file: &str) {
         for (node, line, text) in &self.stated.unknown {
-            let name = match self.entry_of(*node).map(|entry| &draft.entries[entry]) {
-                Some(entry) if !draft.counts(entry) => continue,
-                Some(entry) => entry.id.clone(),
+            let node = OutlineIndex(*node);
+            let name = match self.entry_of(node) {
+                Some(entry) if !entry.counts(draft) => continue,
+                Some(entry) => entry.entry(draft).id.clone(),
                 // Spec Kit runs its phases in order, whatever they state.
                 None if draft.format == PlanFormat::SpecKit && draft.options.reading == Reading::Default => continue,
-                None => self.outline.nodes[*node].text.to_owned(),
+                None => self.node(node).text.to_owned(),
             };
             draft.warn(file, *line, format!("unknown dependency \"{text}\" of \"{name}\" is ignored"));
         }
@@ -132,14 +197,31 @@ impl Sequencer<'_, '_> {
         }
     }
 
-    /// Returns the nearest heading above an entry.
-    fn section_of(&self, entry: usize) -> usize {
-        self.outline.nodes[self.tasks[entry]].section
+    /// Returns the waves of Kiro's block, or else those that the tasks state in place of their dependencies.
+    fn read_waves(&self, draft: &mut Draft, file: &str) -> Option<WaveNumbers> {
+        let block = waves::from_block(draft, file, self.outline);
+        if block.is_some() || self.is_half_declared() { block } else { waves::from_tasks(self.outline, self.tasks) }
+    }
+
+    fn is_declared(&self, node: OutlineIndex) -> bool {
+        self.stated.declared.contains(&node.0)
     }
 
     /// Counts the leaves that list all their dependencies.
     fn declared_leaves(&self) -> usize {
-        self.leaves.iter().filter(|&&leaf| self.stated.declared.contains(&self.tasks[leaf])).count()
+        self.leaves.iter().filter(|&&leaf| self.is_declared(self.node_of(leaf))).count()
+    }
+
+    fn is_half_declared(&self) -> bool {
+        let declared = self.declared_leaves();
+        // The 1 allows for a first task, which has nothing to declare.
+        declared > 0 && 2 * declared + 1 >= self.leaves.len()
+    }
+
+    fn is_one_section(&self) -> bool {
+        let first_section = self.leaves.first().map(|&leaf| self.section_of(leaf));
+        let last_section = self.leaves.last().map(|&leaf| self.section_of(leaf));
+        first_section == last_section
     }
 
     /// Returns true if the tasks themselves say what they wait for. A few remarks do not replace the order of the file.
@@ -148,18 +230,14 @@ impl Sequencer<'_, '_> {
             return false;
         }
 
-        let first_section = self.leaves.first().map(|&leaf| self.section_of(leaf));
-        let last_section = self.leaves.last().map(|&leaf| self.section_of(leaf));
-        let is_one_named_list = most_tasks_have_names && first_section == last_section;
+        let is_one_named_list = most_tasks_have_names && self.is_one_section();
         if draft.format == PlanFormat::Table && (draft.states_dependencies() || is_one_named_list) {
             return true;
         }
 
-        let any_task_states_order = self.stated.list.iter().any(|stated| self.entry_of(stated.later).is_some());
-        let declared = self.declared_leaves();
-        // The 1 allows for a first task, which has nothing to declare.
-        let is_half_declared = declared > 0 && 2 * declared + 1 >= self.leaves.len();
-        (most_tasks_have_names && any_task_states_order) || is_half_declared
+        let any_task_states_order =
+            self.stated.list.iter().any(|stated| self.entry_of(OutlineIndex(stated.later)).is_some());
+        (most_tasks_have_names && any_task_states_order) || self.is_half_declared()
     }
 
     /// Turns the statements about tasks into links. A statement about a phase is linked only if `with_phases` is set,
@@ -168,14 +246,15 @@ impl Sequencer<'_, '_> {
         let mut statements = self.stated.list.clone();
         statements.order_by_key(|stated| stated.later);
 
-        // The position of the latest task that waits for all earlier tasks. A link to that task implies links to all
-        // tasks before it, so those links are left out. `awaited_entries` advances the position.
-        let mut barrier = 0;
+        // The latest task that waits for all earlier tasks. A link to that task implies links to all tasks before it,
+        // so those links are left out. `awaited_entries` advances the position.
+        let mut barrier = LeafPosition::default();
         for OrderStatement { later, earlier, line } in statements {
+            let later = OutlineIndex(later);
             let links_phase = with_phases || (draft.format != PlanFormat::SpecKit && points_forward(later, earlier));
             let waiting_entries = match self.entry_of(later) {
                 Some(entry) => vec![entry],
-                None if links_phase => self.leaves[self.span(later, later)].to_vec(),
+                None if links_phase => self.leaves_in(self.span(later, later)).to_vec(),
                 None => continue,
             };
             let awaited_entries = self.awaited_entries(draft, later, earlier, &mut barrier);
@@ -185,9 +264,9 @@ impl Sequencer<'_, '_> {
                 return;
             }
             let links: Vec<Link> =
-                awaited_entries.iter().map(|&other| Link { id: draft.entries[other].id.clone(), line }).collect();
+                awaited_entries.iter().map(|other| Link { id: other.entry(draft).id.clone(), line }).collect();
             for entry in waiting_entries {
-                draft.entries[entry].depends_on.extend(links.iter().cloned());
+                draft.entries[entry.0].depends_on.extend(links.iter().cloned());
             }
         }
     }
@@ -196,26 +275,33 @@ impl Sequencer<'_, '_> {
     ///
     /// "All earlier tasks" reach back only to the position `barrier`, which then moves up to `later`. It does not move
     /// if `later` has no work left to forecast.
-    fn awaited_entries(&self, draft: &Draft, later: usize, earlier: Referent, barrier: &mut usize) -> Vec<usize> {
+    fn awaited_entries(
+        &self,
+        draft: &Draft,
+        later: OutlineIndex,
+        earlier: Referent,
+        barrier: &mut LeafPosition,
+    ) -> Vec<DraftIndex> {
         let later_span = self.span(later, later);
         let start = later_span.start;
+        let own_leaves = self.leaves_in(later_span);
         match earlier {
             Referent::Span(first, last) => {
                 if first == last
-                    && let Some(entry) = self.entry_of(first)
+                    && let Some(entry) = self.entry_of(OutlineIndex(first))
                 {
                     return vec![entry];
                 }
-                let positions = self.span(first, last).filter(|position| !later_span.contains(position));
-                positions.map(|position| self.leaves[position]).collect()
+                let leaves = self.leaves_in(self.span(OutlineIndex(first), OutlineIndex(last)));
+                leaves.iter().copied().filter(|leaf| own_leaves.binary_search(leaf).is_err()).collect()
             }
             Referent::Previous if self.entry_of(later).is_some() => {
-                self.leaves[start.saturating_sub(1)..start].to_vec()
+                self.leaves_in(LeafPosition(start.0.saturating_sub(1))..start).to_vec()
             }
             // A phase that waits for "the previous one" waits for all earlier tasks.
             Referent::Previous | Referent::AllEarlier => {
-                let awaited = self.leaves[start.min(*barrier)..start].to_vec();
-                if self.leaves[later_span].iter().any(|&leaf| draft.counts(&draft.entries[leaf])) {
+                let awaited = self.leaves_in(start.min(*barrier)..start).to_vec();
+                if own_leaves.iter().any(|leaf| leaf.counts(draft)) {
                     *barrier = start;
                 }
                 awaited
@@ -223,57 +309,92 @@ impl Sequencer<'_, '_> {
         }
     }
 
+    /// Returns true if some heading lets tasks overlap.
+    fn has_parallel_lanes(&self) -> bool {
+        self.leaves
+            .iter()
+            .zip(self.leaves.iter().skip(1))
+            .any(|(&a, &b)| self.group_of(a) == self.group_of(b) && self.lane_of(a) != self.lane_of(b))
+    }
+
     /// Orders the tasks that state no dependencies in a plan that is read as a graph.
     ///
     /// Such a task can start at once if it is in the first section and other tasks wait for it. Otherwise it follows
-    /// the tasks before it, as a final check does. In a table or a list of named tasks, it has no dependencies.
+    /// the tasks before it, as a final check does, except for the other lanes of its group. In a table or a list of
+    /// named tasks without groups, it has no dependencies.
     fn place_undeclared_tasks(&self, draft: &mut Draft, most_tasks_have_names: bool) {
-        if most_tasks_have_names || draft.format == PlanFormat::Table {
+        if (most_tasks_have_names || draft.format == PlanFormat::Table) && !self.has_parallel_lanes() {
             let is_sparse = draft.states_dependencies()
                 && TASKS_PER_SPARSE_DECLARATION * self.declared_leaves() < self.leaves.len();
-            draft.alternative = is_sparse.then_some(Reading::Sequential);
+            if is_sparse {
+                draft.alternatives = vec![Reading::Sequential];
+            }
             return;
         }
 
         let awaited: BTreeSet<Referent> = self.stated.list.iter().map(|stated| stated.earlier).collect();
+        let open_leaves: Vec<DraftIndex> = self.leaves.iter().copied().filter(|leaf| leaf.counts(draft)).collect();
         let mut earlier = Vec::new();
-        for &leaf in &self.leaves {
-            let node = self.tasks[leaf];
-            let is_declared = std::iter::once(node)
-                .chain(self.outline.ancestors(node))
-                .any(|node| self.stated.declared.contains(&node));
-            let can_start_at_once = awaited.contains(&Referent::Span(node, node))
-                && self.section_of(leaf) == self.section_of(self.leaves[0]);
+        for group in open_leaves.chunk_by(|&a, &b| self.group_of(a) == self.group_of(b)) {
+            let assumed_count = draft.assumed.len();
+            let mut ends = Vec::new();
+            for lane in group.chunk_by(|&a, &b| self.lane_of(a) == self.lane_of(b)) {
+                ends.extend(self.place_in_lane(draft, &earlier, lane, &awaited));
+            }
 
-            if !draft.counts(&draft.entries[leaf]) {
-                continue;
+            // Once a task of the group waits for the earlier tasks, later tasks need not.
+            if draft.assumed.len() > assumed_count {
+                earlier.clear();
             }
-            if is_declared || can_start_at_once {
-                earlier.push(leaf);
-            } else {
-                earlier = draft.chain(earlier, vec![vec![leaf]]);
-            }
+            earlier.extend(ends);
         }
 
         if !draft.assumed.is_empty() {
             draft.rule = Some("dependencies as stated, and file order for tasks that state none");
-            draft.alternative = Some(Reading::Lanes);
+            draft.alternatives = vec![Reading::Lanes];
         }
     }
 
-    /// Runs the tasks of each phase in file order. A phase follows the phases that it names, or else all earlier ones.
-    fn chain_phases(&mut self, draft: &mut Draft) {
+    /// Makes each undeclared task of a lane wait for the tasks `before` the lane and above it in the lane. Returns the
+    /// tasks of the lane that no such task follows. `awaited` holds all that the statements refer to.
+    fn place_in_lane(
+        &self,
+        draft: &mut Draft,
+        mut before: &[DraftIndex],
+        lane: &[DraftIndex],
+        awaited: &BTreeSet<Referent>,
+    ) -> Vec<DraftIndex> {
+        let mut ends = Vec::new();
+        for &leaf in lane {
+            let node = self.node_of(leaf);
+            let is_declared = std::iter::once(node).chain(self.ancestors(leaf)).any(|node| self.is_declared(node));
+            let can_start_at_once = awaited.contains(&Referent::Span(node.0, node.0))
+                && self.section_of(leaf) == self.section_of(self.leaves[0]);
+
+            if !is_declared && !can_start_at_once {
+                ends.extend_from_slice(before);
+                chain_stages(draft, &ends, &[&[leaf]]);
+                ends.clear();
+                before = &[];
+            }
+            ends.push(leaf);
+        }
+        ends
+    }
+
+    /// Orders the tasks phase by phase. A phase follows the phases that it names, or else all earlier ones. Returns
+    /// true if a statement makes a phase wait for other tasks than file order would.
+    fn chain_phases(&mut self, draft: &mut Draft) -> bool {
         let reading = draft.options.reading;
-        let mut referents_by_node: BTreeMap<usize, Vec<Referent>> = BTreeMap::new();
+        let mut referents_by_node: BTreeMap<OutlineIndex, Vec<Referent>> = BTreeMap::new();
         for stated in &self.stated.list {
-            referents_by_node.entry(stated.later).or_default().push(stated.earlier);
+            referents_by_node.entry(OutlineIndex(stated.later)).or_default().push(stated.earlier);
         }
         let format = draft.format;
 
         let mut chain = PhaseChain::default();
-        // Becomes true once a statement makes a phase wait for other tasks than file order would.
         let mut departs_from_file_order = false;
-        let phase_of = |leaf: usize| self.phase_of(leaf, format, reading);
+        let phase_of = |leaf: DraftIndex| self.phase_of(leaf, format, reading);
         for leaves in self.leaves.chunk_by(|&a, &b| phase_of(a) == phase_of(b)) {
             let phase = phase_of(leaves[0]);
             let start = self.phase_start(draft, phase, chain.previous_phase);
@@ -289,12 +410,11 @@ impl Sequencer<'_, '_> {
             for task in &awaited_tasks {
                 chain.loose_ends.remove(task);
             }
-            let stages = leaves.chunk_by(|&a, &b| self.may_overlap(draft, a, b)).map(<[usize]>::to_vec).collect();
-            let last_stage = draft.chain(awaited_tasks.into_iter().collect(), stages);
+            let last_tasks = self.chain_phase(draft, awaited_tasks.into_iter().collect(), leaves);
 
-            chain.loose_ends.extend(&last_stage);
-            chain.last_tasks.insert(chain.position, last_stage);
-            chain.position += leaves.len();
+            chain.loose_ends.extend(&last_tasks);
+            chain.last_tasks.insert(chain.position, last_tasks);
+            chain.position.0 += leaves.len();
             chain.previous_phase = Some(phase);
             if reading == Reading::Stories && start != PhaseStart::AfterFoundation {
                 chain.foundation.clone_from(&chain.loose_ends);
@@ -302,17 +422,36 @@ impl Sequencer<'_, '_> {
         }
 
         self.examined_pairs += chain.examined_pairs;
-        self.describe_phases(draft, departs_from_file_order);
+        departs_from_file_order
+    }
+
+    /// Runs the `leaves` of one phase after the tasks `previous`: in file order, except that the lanes of a group
+    /// overlap. Returns the last tasks.
+    fn chain_phase(&self, draft: &mut Draft, mut previous: Vec<DraftIndex>, leaves: &[DraftIndex]) -> Vec<DraftIndex> {
+        for group in leaves.chunk_by(|&a, &b| self.group_of(a) == self.group_of(b)) {
+            let mut ends = Vec::new();
+            for lane in group.chunk_by(|&a, &b| self.lane_of(a) == self.lane_of(b)) {
+                // A plan with too many dependencies is refused later.
+                if draft.assumed.len() <= MAX_DEPENDENCIES && lane.iter().any(|leaf| leaf.counts(draft)) {
+                    let stages: Vec<&[DraftIndex]> = lane.chunk_by(|&a, &b| self.may_overlap(draft, a, b)).collect();
+                    ends.extend(chain_stages(draft, &previous, &stages));
+                }
+            }
+            if !ends.is_empty() {
+                previous = ends;
+            }
+        }
+        previous
     }
 
     /// Decides which rule applies to the start of `phase`.
-    fn phase_start(&self, draft: &Draft, phase: usize, previous_phase: Option<usize>) -> PhaseStart {
+    fn phase_start(&self, draft: &Draft, phase: OutlineIndex, previous_phase: Option<OutlineIndex>) -> PhaseStart {
         // A phase resumes when more of its tasks follow one of its subsections. The node of the previous phase then
         // does not come before this node.
         let resumes = previous_phase.is_some_and(|previous| previous >= phase);
         if draft.options.reading == Reading::Stories && self.is_story(phase) {
             PhaseStart::AfterFoundation
-        } else if self.is_declared(phase, draft.format) && !resumes {
+        } else if self.is_declared_phase(phase, draft.format) && !resumes {
             PhaseStart::AsDeclared
         } else {
             PhaseStart::AfterAllEarlier
@@ -326,7 +465,7 @@ impl Sequencer<'_, '_> {
         chain: &mut PhaseChain,
         start: PhaseStart,
         referents: &[Referent],
-    ) -> BTreeSet<usize> {
+    ) -> BTreeSet<DraftIndex> {
         let mut awaited = if start == PhaseStart::AfterFoundation { chain.foundation.clone() } else { BTreeSet::new() };
         let names_all_earlier =
             referents.iter().any(|referent| matches!(referent, Referent::Previous | Referent::AllEarlier));
@@ -350,75 +489,103 @@ impl Sequencer<'_, '_> {
     fn last_tasks_of<'e>(
         &self,
         earlier: Referent,
-        last_tasks: &'e BTreeMap<usize, Vec<usize>>,
-        position: usize,
-    ) -> Vec<&'e Vec<usize>> {
+        last_tasks: &'e BTreeMap<LeafPosition, Vec<DraftIndex>>,
+        position: LeafPosition,
+    ) -> Vec<&'e Vec<DraftIndex>> {
         let Referent::Span(first, last) = earlier else { return Vec::new() };
-        let span = self.span(first, last);
+        let span = self.span(OutlineIndex(first), OutlineIndex(last));
         if span.start >= position {
             return Vec::new();
         }
 
         // The span may begin in the middle of a phase, which then counts as a whole.
-        let phase_start = last_tasks.range(..=span.start).next_back().map_or(0, |(&start, _)| start);
+        let phase_start = last_tasks.range(..=span.start).next_back().map(|(&start, _)| start).unwrap_or_default();
         last_tasks.range(phase_start..span.end.max(phase_start)).map(|(_, tasks)| tasks).collect()
     }
 
-    /// Records the rule by which `chain_phases` ordered the tasks, and the alternative reading.
+    fn has_marks(&self) -> bool {
+        self.leaves.iter().any(|&leaf| self.is_marked_parallel(leaf))
+    }
+
+    /// Records the rule by which `chain_phases` ordered the tasks.
     fn describe_phases(&self, draft: &mut Draft, departs_from_file_order: bool) {
-        let has_marks = self.leaves.iter().any(|&leaf| self.is_marked_parallel(leaf));
-        draft.rule = Some(if departs_from_file_order {
+        draft.rule = Some(if self.has_parallel_lanes() {
+            "the parts of a wave or parallel section overlap, and the rest runs in order"
+        } else if departs_from_file_order {
             "phases depend on each other as stated, and their tasks run in file order"
-        } else if has_marks {
+        } else if self.has_marks() {
             "file order, but tasks marked P may overlap"
         } else {
             "tasks run in file order"
         });
-
-        let is_any_task_in_story =
-            self.leaves.iter().any(|&leaf| self.outline.ancestors(self.tasks[leaf]).any(|node| self.is_story(node)));
-        let has_stories = draft.format == PlanFormat::SpecKit && is_any_task_in_story;
-        draft.alternative = Some(if has_stories { Reading::Stories } else { Reading::Lanes });
         draft.has_sections = true;
+        draft.has_tracks = self.tasks.iter().any(|&task| parallel::track_of(self.outline, task).is_some());
+        draft.states_stages = self.leaves.iter().all(|&leaf| self.lane_of(leaf).is_some());
     }
 
-    fn is_story(&self, node: usize) -> bool {
-        let node = &self.outline.nodes[node];
+    /// Records the readings under which more tasks overlap, and the words of the plan that suggest one.
+    fn offer_parallel_readings(&self, draft: &mut Draft, departs_from_file_order: bool) {
+        let has_stories = self.leaves.iter().any(|&leaf| self.ancestors(leaf).any(|node| self.is_story(node)));
+        if draft.format == PlanFormat::SpecKit && has_stories {
+            draft.alternatives = vec![Reading::Stories];
+            return;
+        }
+
+        // Where the plan marks its parallel work, its remarks on parallel work have been followed.
+        let is_file_order = !departs_from_file_order && !self.has_marks() && !self.has_parallel_lanes();
+        if is_file_order && draft.format != PlanFormat::SpecKit && draft.options.reading == Reading::Default {
+            draft.parallel_hint = parallel::hint(self.outline, self.tasks);
+        }
+
+        draft.alternatives = if draft.parallel_hint.is_some() {
+            vec![Reading::Tracks, Reading::Sections]
+        } else if is_file_order && !self.is_one_section() {
+            vec![Reading::Lanes, Reading::Sections]
+        } else {
+            // Nothing suggests that all tasks of a flat list can start together.
+            vec![Reading::Lanes]
+        };
+        if !draft.has_tracks {
+            draft.alternatives.retain(|&reading| reading != Reading::Tracks);
+        }
+    }
+
+    fn is_story(&self, node: OutlineIndex) -> bool {
+        let node = self.node(node);
         node.is_heading() && is_story_title(node.text)
     }
 
     /// Returns true if a phase lists all its dependencies. Spec Kit runs its phases in order, whatever they state.
-    fn is_declared(&self, phase: usize, format: PlanFormat) -> bool {
-        format != PlanFormat::SpecKit && self.stated.declared.contains(&phase)
+    fn is_declared_phase(&self, phase: OutlineIndex, format: PlanFormat) -> bool {
+        format != PlanFormat::SpecKit && self.is_declared(phase)
     }
 
     /// Returns the node that counts as the phase of a task: its user story if stories may overlap, or else the nearest
-    /// ancestor that lists its dependencies, or else its section.
-    fn phase_of(&self, leaf: usize, format: PlanFormat, reading: Reading) -> usize {
-        let ancestors = || self.outline.ancestors(self.tasks[leaf]).filter(|&node| node != self.outline.title);
+    /// ancestor that lists its dependencies, or else its group, or else its section.
+    fn phase_of(&self, leaf: DraftIndex, format: PlanFormat, reading: Reading) -> OutlineIndex {
+        let ancestors = || self.ancestors(leaf).filter(|node| node.0 != self.outline.title);
         if reading == Reading::Stories
             && let Some(story) = ancestors().filter(|&node| self.is_story(node)).last()
         {
             return story;
         }
-        ancestors().find(|&node| self.is_declared(node, format)).unwrap_or(self.section_of(leaf))
+        let declared_phase = ancestors().find(|&node| self.is_declared_phase(node, format));
+        declared_phase.or(self.group_of(leaf)).unwrap_or(self.section_of(leaf))
     }
 
-    /// Returns true for `[P]`, and for a task in a section such as "Wave 2 (parallel)".
-    fn is_marked_parallel(&self, entry: usize) -> bool {
-        let node = &self.outline.nodes[self.tasks[entry]];
-        let section_title = self.outline.nodes[node.section].text;
-        ["[P]", "(P)", "(parallel)", "parallel: true"].iter().any(|mark| node.text.contains(mark))
-            || ["(parallel)", "(Parallel)", "(in parallel)"].iter().any(|mark| section_title.ends_with(mark))
+    /// Returns true for a task with a mark such as `[P]`.
+    fn is_marked_parallel(&self, entry: DraftIndex) -> bool {
+        let text = self.node(self.node_of(entry)).text;
+        ["[P]", "(P)", "(parallel)", "(Parallel)", "parallel: true"].iter().any(|mark| text.contains(mark))
     }
 
     /// Returns true if the neighbouring entries `a` and `b` belong to the same stage.
-    fn may_overlap(&self, draft: &Draft, a: usize, b: usize) -> bool {
-        let first = &self.outline.nodes[self.tasks[a]];
-        let second = &self.outline.nodes[self.tasks[b]];
-        let parent = &draft.entries[a].parent;
+    fn may_overlap(&self, draft: &Draft, a: DraftIndex, b: DraftIndex) -> bool {
+        let first = self.node(self.node_of(a));
+        let second = self.node(self.node_of(b));
+        let parent = &a.entry(draft).parent;
         // A top-level Kiro task counts as a separate section.
-        let are_siblings = *parent == draft.entries[b].parent && (draft.format != PlanFormat::Kiro || parent.is_some());
+        let are_siblings = *parent == b.entry(draft).parent && (draft.format != PlanFormat::Kiro || parent.is_some());
         let are_alike = (first.kind == OutlineKind::Checkbox) == (second.kind == OutlineKind::Checkbox);
         let are_marked = self.is_marked_parallel(a) && self.is_marked_parallel(b);
 
@@ -429,61 +596,23 @@ impl Sequencer<'_, '_> {
     }
 }
 
+/// Calls `Draft::chain`, which takes plain indices.
+fn chain_stages(draft: &mut Draft, previous: &[DraftIndex], stages: &[&[DraftIndex]]) -> Vec<DraftIndex> {
+    let stages = stages.iter().copied().map(plain_indices).collect();
+    draft.chain(plain_indices(previous), stages).into_iter().map(DraftIndex).collect()
+}
+
+fn plain_indices(entries: &[DraftIndex]) -> Vec<usize> {
+    entries.iter().map(|entry| entry.0).collect()
+}
+
 /// Returns true if the node `later` waits for something that comes after it in the file.
-fn points_forward(later: usize, earlier: Referent) -> bool {
-    matches!(earlier, Referent::Span(first, _) if first > later)
+fn points_forward(later: OutlineIndex, earlier: Referent) -> bool {
+    matches!(earlier, Referent::Span(first, _) if OutlineIndex(first) > later)
 }
 
 /// Recognises `Phase 3: User Story 1` and `Phase 3: US1 - Login`.
 fn is_story_title(heading: &str) -> bool {
     words::mentions("user story", heading)
         || heading.split_once(": US").is_some_and(|(_, rest)| rest.starts_with(|c: char| c.is_ascii_digit()))
-}
-
-/// A stage of a plan with waves. Keys sort in the order in which the stages run.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct StageKey {
-    wave: usize,
-    /// `None` for the wave itself, or the entry of a single task that follows the wave.
-    following_task: Option<usize>,
-}
-
-/// Returns the stages of Kiro's `waves` block. A task in no wave, usually a checkpoint, forms a separate stage after
-/// the last wave that holds a task listed above it.
-fn read_waves(draft: &mut Draft, file: &str, outline: &Outline<'_>, leaves: &[usize]) -> Option<Vec<Vec<usize>>> {
-    let (line, code) = outline.code.iter().find(|(_, code)| code.contains("\"waves\""))?;
-    let block = tree::json(code).unwrap_or_default();
-    // The waves are numbered from 1, so that a task can come before all of them.
-    let mut wave_of: BTreeMap<&str, usize> = BTreeMap::new();
-    for (wave, number) in block.iter().flat_map(|block| block.list_of("waves")).zip(1..) {
-        let ids = wave.get("tasks").unwrap_or(wave).items();
-        wave_of.extend(ids.iter().map(|id| (Tree::text(id), number)));
-    }
-    if wave_of.is_empty() {
-        draft.warn(file, *line, "the waves block is not valid and is not used".to_owned());
-        return None;
-    }
-
-    let ids: BTreeSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
-    for id in wave_of.keys() {
-        if !ids.contains(*id) {
-            draft.warn(file, *line, format!("a wave lists unknown task \"{id}\""));
-        }
-    }
-
-    let mut stages: BTreeMap<StageKey, Vec<usize>> = BTreeMap::new();
-    let mut latest_wave = 0;
-    for &index in leaves {
-        let entry = &draft.entries[index];
-        let wave_of_parent = || entry.parent.as_deref().and_then(|parent| wave_of.get(parent));
-        let stage = match wave_of.get(entry.id.as_str()).or_else(wave_of_parent) {
-            Some(&wave) => {
-                latest_wave = latest_wave.max(wave);
-                StageKey { wave, following_task: None }
-            }
-            None => StageKey { wave: latest_wave, following_task: Some(index) },
-        };
-        stages.entry(stage).or_default().push(index);
-    }
-    Some(stages.into_values().collect())
 }

@@ -4,6 +4,7 @@
 //! bullets of a section, or the rows of tables. Each set gets a score, by which `choice` picks the tasks.
 
 use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::plan::markdown::box_label::BoxLabel;
 use crate::plan::markdown::evidence::{is_work_checkbox, score};
 use crate::plan::markdown::label::Label;
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, lists, words};
@@ -11,6 +12,8 @@ use crate::plan::task_table;
 
 /// A lead-in can be the title of a list of work if it has fewer bytes than this.
 const WORK_LEAD_IN_BYTES: usize = 32;
+/// The tables of several phases form one set if this many of their first columns are the same.
+const COMPARED_COLUMNS: usize = 2;
 
 pub(super) struct TaskSet {
     /// The members, ascending. There is at least one.
@@ -71,6 +74,9 @@ fn is_title_of_work(node: &OutlineNode<'_>) -> bool {
 /// corresponding lists in the other phases.
 pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Option<Vec<usize>> {
     let node = outline.nodes.iter().position(|node| node.line == line && node.kind != OutlineKind::LeadIn)?;
+    if outline.nodes[node].kind == OutlineKind::Checkbox {
+        return Some(checkboxes_like(outline, node));
+    }
     let own_set = sets.iter().find(|set| set.contains(node));
 
     if let Some(phases) = enclosing_phases(outline, sets, node) {
@@ -92,6 +98,49 @@ pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Opt
     }
     let siblings = lists::siblings(outline, node);
     (siblings.len() > 1).then_some(siblings)
+}
+
+/// Returns the checkboxes that are of the same kind as `example` and nested as deeply, and those around them. If the
+/// example's list is numbered, unnumbered checkboxes at its depth are another kind.
+fn checkboxes_like(outline: &Outline<'_>, example: usize) -> Vec<usize> {
+    let kind = non_work_kind(outline, example);
+    let mut boxes = outline.checkboxes.clone();
+    boxes.retain(|&other| non_work_kind(outline, other) == kind);
+
+    let depths = nesting_depths(outline, &boxes);
+    let example_depth = boxes.binary_search(&example).map_or(0, |position| depths[position]);
+    let needs_number = lists::siblings(outline, example).iter().all(|&sibling| outline.nodes[sibling].label.is_some());
+    let selected = boxes.into_iter().zip(depths).filter(|&(other, depth)| {
+        let is_same_kind = !needs_number || outline.nodes[other].label.is_some();
+        depth < example_depth || (depth == example_depth && is_same_kind)
+    });
+    selected.map(|(other, _)| other).collect()
+}
+
+/// Returns `None` for a checkbox that is work. Otherwise returns the title of its section, which is empty for the
+/// checks of a task.
+fn non_work_kind(outline: &Outline<'_>, checkbox: usize) -> Option<String> {
+    let node = &outline.nodes[checkbox];
+    if is_work_checkbox(node) {
+        None
+    } else if node.box_label == Some(BoxLabel::Checks) {
+        Some(String::new())
+    } else {
+        node.aside.map(|aside| words::normalized(outline.nodes[aside].text))
+    }
+}
+
+/// Returns for each of the ascending `boxes` how many of them enclose it. `4` encloses `4.1` even without indentation.
+fn nesting_depths(outline: &Outline<'_>, boxes: &[usize]) -> Vec<usize> {
+    let ids: SortedSet<&str> = boxes.iter().filter_map(|&node| Some(outline.nodes[node].label?.id)).collect();
+    let mut depths = Vec::new();
+    for &node in boxes {
+        let id = outline.nodes[node].label.map_or("", |label| label.id);
+        let by_number = id.match_indices('.').filter(|&(dot, _)| ids.contains(&id[..dot])).count();
+        let by_indentation = outline.ancestors(node).filter(|above| boxes.binary_search(above).is_ok()).count();
+        depths.push(by_number.max(by_indentation));
+    }
+    depths
 }
 
 /// Returns the outermost series of numbered headings above a node. Unnumbered headings count as phases only if there
@@ -275,12 +324,16 @@ fn unnumbered_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     sets.into_values().filter(|nodes| nodes.len() > 1).collect()
 }
 
-/// Groups the rows of the tables that have the same header, and an id column or numbered rows.
+/// Groups the rows of the tables that have the same header, and an id column or numbered rows. The tables of phases
+/// need only start alike, because the first phase often has no column of dependencies.
 fn table_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     let mut sets: SortedMap<(&[String], bool), Vec<usize>> = SortedMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
         if let Some((header, _)) = outline.cells(index).filter(|(_, cells)| cells.iter().any(|cell| !cell.is_empty())) {
-            sets.entry((header, node.aside.is_some())).or_default().push(index);
+            let first_columns = &header[..header.len().min(COMPARED_COLUMNS)];
+            let is_in_phase = words::is_phase_prefix(outline.nodes[node.section].prefix());
+            let columns = if is_in_phase && task_table::has_id(first_columns) { first_columns } else { header };
+            sets.entry((columns, node.aside.is_some())).or_default().push(index);
         }
     }
 

@@ -10,19 +10,21 @@ const NOT_WORK: &str = "criteria|acceptance|definition of done|done when|success
     readiness|self review|rollback|decision log|testing strategy|test strategy|test plan|testing plan|\
     testing checklist|test checklist|verification checklist|validation checklist|review checklist|qa checklist|\
     manual testing|manual verification|manual tests|manual qa|test scenarios|test cases|constitution check|rationale|\
+    dev agent record|developer review|\
     akzeptanzkriterien|abnahmekriterien|risiken|anhang|criterios|critérios|critères|riesgos|risques|критерии|риски|\
     验收|驗收|风险|風險|成功标准|完成标准|成功指标|附录|受け入れ|完了条件|完了基準|成功基準|成功指標|リスク|완료 기준|성공 기준|성공 지표|위험|부록|목차";
 /// Sections that are not work if the title has nothing but these words and `FILLERS`.
 const NOT_WORK_ALONE: &str = "verification|verify|validation|review|prerequisites|preconditions|requirements|dependencies|\
     blockers|assumptions|constraints|goals|goal|objectives|questions|decisions|notes|metrics|outcomes|examples|usage|\
-    faq|problem|problems|findings|considerations|principles|invariants|checkpoint|future|scenarios|flows|verifikation|verificación|\
+    faq|problem|problems|findings|considerations|principles|invariants|checkpoint|future|scenarios|flows|\
+    evidence|checks|qa|dod|verifikation|verificación|\
     verificação|vérification|проверка|验证|検証|검증";
 /// Sections that introduce a plan. They are not work, but sections of work may be nested in them.
 const PREAMBLE: &str = "overview|context|background|summary|introduction|motivation|architecture|scope";
 /// Words that do not change the meaning of a title, such as "final" in "Final review".
 const FILLERS: &str = "and|checklist|plan|steps|manual|automated|final|key|design|technical|functional|non|expected|end|to|\
     post|implementation|testing|status|commands|current|statement|executive|project|work|enhancements|improvements|phase|\
-    task|results|e2e|external";
+    task|results|e2e|external|capture|required";
 /// Words before a number that mark a section as not work.
 const NOT_WORK_PREFIX: &str =
     "option|approach|alternative|decision|risk|scenario|test|case|example|question|tc|adr|appendix|方案";
@@ -64,6 +66,10 @@ const VERBS: &str = "add|adjust|apply|audit|build|bump|change|check|clean|commit
 /// Words in the title of a section about the order of tasks.
 const ORDER: &str = "dependencies|dependency|order|ordering|sequence|sequencing|parallelization|abhängigkeiten|\
     reihenfolge|dependencias|dependências|dépendances|зависимост|порядок|依赖|依存|의존";
+/// Words in the name of a column that says who does a task, or when.
+const ASSIGNMENT: &str = "agent|subagent|worker|owner|assignee|teammate|session|who|wave";
+/// The names of a column that identifies a task, the preferred name first.
+const TASK_COLUMNS: &str = "task id|id|task|tasks|title|story|ticket|work";
 /// A title that calls a list tasks has at most this many words.
 const MAX_TASKS_TITLE_WORDS: usize = 3;
 
@@ -97,7 +103,8 @@ fn has_whole_phrase(text: &str, phrase: &str) -> bool {
     })
 }
 
-fn without_remark(title: &str) -> &str {
+/// Returns a title up to its first bracket.
+pub(super) fn without_remark(title: &str) -> &str {
     title.split(['(', '（']).next().unwrap_or(title)
 }
 
@@ -157,6 +164,19 @@ pub(super) fn names_tasks(title: &str) -> bool {
 /// Returns true for the title of a list that describes a phase, such as "Files" or "Tests".
 pub(super) fn names_details(title: &str) -> bool {
     mentions(DETAILS, title)
+}
+
+/// Returns true if the first column of a table assigns the rows to agents or waves.
+pub(super) fn is_assignment_table(header: &[String]) -> bool {
+    header.first().is_some_and(|name| mentions(ASSIGNMENT, name))
+}
+
+/// Returns the column of the tasks, if the first column of a table only assigns them.
+pub(super) fn assigned_task_column(header: &[String]) -> Option<usize> {
+    if !is_assignment_table(header) {
+        return None;
+    }
+    TASK_COLUMNS.split('|').find_map(|wanted| header.iter().position(|name| normalized(name) == wanted))
 }
 
 pub(super) fn has_foreign_particle(text: &str) -> bool {

@@ -350,6 +350,12 @@ impl Forecast {
         self.alternative.as_ref().map(|(reading, team)| (*reading, team))
     }
 
+    /// Returns true if the input was a plan, and false if it was a scenario.
+    #[doc(hidden)]
+    pub fn is_of_plan(&self) -> bool {
+        self.yaml.is_some()
+    }
+
     /// Returns the scenario that was simulated.
     pub fn scenario(&self) -> &ScenarioFile {
         &self.file
