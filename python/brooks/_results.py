@@ -60,6 +60,7 @@ ComparedDesign = TypedDict(
         "request_success.mean": float | None,
         "request_success.ci95_low": float | None,
         "request_success.ci95_high": float | None,
+        "overloaded": int,
     },
 )
 """One row of a comparison. The differences are to the first design, and an unknown figure is None."""

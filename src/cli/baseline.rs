@@ -30,6 +30,7 @@ use crate::experiment::baseline::{
 use crate::problem::{Note, plural};
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario, first_few};
+use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms;
 use crate::report::document::Document;
@@ -187,8 +188,8 @@ impl NewBaseline<'_> {
             self.metrics.join(", ")
         );
         if self.details.workflow.is_some() {
-            text +=
-                "After an edit, it simulates both versions, and also compares the p95 and the success of a request.\n";
+            text += "After an edit, it simulates both versions, and compares the mean time, p95, cost and success \
+                     of a request.\n";
         } else if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
             let _ = writeln!(
                 text,
@@ -517,6 +518,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         .and_then(|scenario| review_edited_workflow(scenario, &stored, recorded, new))
         .unwrap_or_else(|| baseline::review(recorded, relabelled.as_ref().unwrap_or(new)));
 
+    let is_workflow = scenario.as_ref().is_some_and(|scenario| scenario.file.workflow().is_some());
     let scenario = CheckedScenario {
         scenario: new.scenario.clone(),
         source: new.source.scenario.clone(),
@@ -529,7 +531,11 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         notes,
         advice: Vec::new(),
     };
-    Ok(Some(CheckResult::new(scenario, steps)))
+    let mut review = CheckResult::new(scenario, steps);
+    if is_workflow {
+        review.names = PointNames::for_workflow(old.points.iter().map(|point| point.agents));
+    }
+    Ok(Some(review))
 }
 
 /// Judges the edit of a handwritten workflow as the check did, because the recorded runs may never reach it. `recorded`

@@ -81,7 +81,8 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
     }
     if let (Some(path), Some(format)) = (&args.trace_out, format) {
         let run_facts = RunFacts { facts: facts.clone(), ..RunFacts::of(scenario, args.replication, &logged.log) };
-        console.write(path, format.write_simulated(&run_facts, log).as_bytes())?;
+        let drawn = scenario.of_replication(args.replication);
+        console.write(path, format.write_simulated(&drawn, &run_facts, log).as_bytes())?;
     }
     if args.require_complete && report.run.ending != Ending::Completed {
         return Err(Failure::Finding(format!("the run did not complete: {}", report.verdict())));

@@ -4,6 +4,8 @@ use std::path::Path;
 
 use crate::cli::console::Failure;
 use crate::record::Log;
+use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::trace::export::{chrome, otlp};
 use crate::trace::{RunFacts, Trace, native, replay};
 
@@ -33,12 +35,22 @@ impl TraceFormat {
         }
     }
 
-    /// Formats a simulated run.
-    pub(super) fn write_simulated(&self, run: &RunFacts, log: &Log) -> String {
+    /// Formats a simulated run. `scenario` has the graph of that run.
+    pub(super) fn write_simulated(&self, scenario: &Scenario, run: &RunFacts, log: &Log) -> String {
+        let trace = || {
+            let mut trace = Trace::of_run(run, log);
+            // The log does not show which calls were billed at the prices of a stronger model.
+            if let Some(script) = scenario.graph.script()
+                && Spec::of(scenario).rules.hard_tasks.stronger.is_none()
+            {
+                trace.state_workflow_costs(script);
+            }
+            trace
+        };
         match self {
-            TraceFormat::Native => native::write(&Trace::of_run(run, log)),
+            TraceFormat::Native => native::write(&trace()),
             TraceFormat::Chrome => chrome::write(run, log),
-            TraceFormat::Otlp => otlp::write(&Trace::of_run(run, log)),
+            TraceFormat::Otlp => otlp::write(&trace()),
         }
     }
 

@@ -35,6 +35,7 @@ use crate::experiment::baseline::{
 };
 use crate::problem::suggest::suggestion;
 use crate::report::check::{self as report, CheckedScenario};
+use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
 use crate::report::document::Detail;
@@ -300,6 +301,9 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     };
 
     let mut result = CheckResult::new(scenario, job.steps.clone());
+    if job.now.file.workflow().is_some() {
+        result.names = PointNames::for_workflow(job.grid.points.iter().map(|point| point.agents));
+    }
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
         result.skip("makespan_s", "the arrivals changed");

@@ -4,7 +4,7 @@ use crate::experiment::baseline::Overall;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::one_line;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, overall_of, reason};
+use crate::report::checks::scenario::{CheckedScenario, claim_found_with, claim_name, overall_of, reason_with};
 
 /// The maximum number of annotations for the results of a check. GitHub shows only ten per step.
 const MAX_ANNOTATIONS: usize = 10;
@@ -70,7 +70,7 @@ fn remarks(entry: &CheckResult, strict: bool) -> Vec<Remark> {
         // An old baseline can let an inconclusive point pass. Such a point is annotated all the same.
         let overall_without_excuse = Overall::new(entry.effective_verdict(point), strict);
         let overall = entry.overall_of_point(point, strict).max(overall_without_excuse);
-        let text = format!("{}: {}", entry.point_verdict_name(point), reason(entry, point));
+        let text = format!("{}: {}", entry.point_verdict_name(point), reason_with(entry, point, entry.names));
         remarks.push(Remark::on_whole_file(overall, text));
     }
     for rule in entry.rules() {
@@ -78,7 +78,7 @@ fn remarks(entry: &CheckResult, strict: bool) -> Vec<Remark> {
         remarks.push(Remark::on_whole_file(entry.overall_of_rule(rule, strict), text));
     }
     for claim in &entry.claims {
-        let text = format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found(claim));
+        let text = format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found_with(claim, entry.names));
         remarks.push(Remark { overall: overall_of(claim.status), line: claim.claim.line.max(FIRST_LINE), text });
     }
     remarks

@@ -5,7 +5,9 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::experiment::baseline::{CheckVerdict, Overall, PointOutcome};
 use crate::report::checks::result::{CheckResult, Skipped, StepCase};
-use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};
+use crate::report::checks::scenario::{
+    CheckedScenario, claim_found_with, claim_name, difference, overall_of, reason_with,
+};
 
 /// Returns `JUnit` XML; the same results give the same bytes.
 pub fn to_xml(entries: &[CheckedScenario], strict: bool) -> String {
@@ -48,7 +50,8 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
     for claim in &entry.claims {
         let name = claim_name(claim);
         let overall = overall_of(claim.status);
-        suite.add_test_case(case(entry, "claims", &name, overall, claim.status.name(), &claim_found(claim)));
+        let found = claim_found_with(claim, entry.names);
+        suite.add_test_case(case(entry, "claims", &name, overall, claim.status.name(), &found));
     }
     for Skipped { name, reason } in &entry.skipped {
         suite.add_test_case(skipped("not checked", name, reason));
@@ -61,8 +64,8 @@ fn point_case(entry: &CheckResult, point: &PointOutcome, strict: bool) -> TestCa
     let text = match overall {
         Overall::Pass if point.verdict < CheckVerdict::Inconclusive => describe_unchanged(point),
         // The point differs, but the check lets it pass, so the text has to name its verdict.
-        Overall::Pass => format!("{}: {}", entry.point_verdict_name(point), reason(entry, point)),
-        _ => reason(entry, point),
+        Overall::Pass => format!("{}: {}", entry.point_verdict_name(point), reason_with(entry, point, entry.names)),
+        _ => reason_with(entry, point, entry.names),
     };
     case(entry, "points", &entry.place(point), overall, point.verdict.name(), &text)
 }

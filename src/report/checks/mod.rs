@@ -7,6 +7,7 @@ pub(crate) mod findings;
 pub mod github;
 #[cfg(feature = "cli")]
 pub mod junit;
+pub(crate) mod point_names;
 pub(crate) mod result;
 mod scenario;
 pub(crate) mod steps;

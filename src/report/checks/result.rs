@@ -24,6 +24,7 @@ use crate::experiment::baseline::{
 };
 use crate::report::checks::curve_change::CurveChange;
 use crate::report::checks::findings;
+use crate::report::checks::point_names::PointNames;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, shown, verdict_of_claims};
 use crate::report::listed;
 use crate::trace::ledger::Ledger;
@@ -97,6 +98,7 @@ pub(crate) struct CheckResult {
     /// The items that reports list as "not checked". They do not affect the verdict.
     pub(crate) skipped: Vec<Skipped>,
     pub(crate) allowed: Allowed,
+    pub(crate) names: PointNames,
     /// How the best teams differ from the baseline's.
     pub(crate) change: CurveChange,
     /// The path of [`CheckedScenario::file`] from the root of the repository, if that is known.
@@ -154,6 +156,7 @@ impl CheckResult {
         CheckResult {
             skipped,
             allowed: Allowed::default(),
+            names: PointNames::default(),
             change: CurveChange::default(),
             base: scenario,
             steps,
@@ -317,10 +320,10 @@ impl CheckResult {
 
     /// Describes the outcome, without the word for the verdict.
     pub(crate) fn summary(&self) -> String {
-        let Some(steps) = &self.steps else { return self.base.summary() };
+        let Some(steps) = &self.steps else { return self.base.summary_with(self.names) };
         if steps.is_repeat && steps.overall() == Overall::Pass {
             // The steps have nothing to report, so the points and claims describe the outcome.
-            return self.base.summary() + &findings::cost_caveat(steps);
+            return self.base.summary_with(self.names) + &findings::cost_caveat(steps);
         }
 
         let mut parts = vec![findings::headline(steps)];
@@ -333,7 +336,7 @@ impl CheckResult {
         let has_unsettled_point = self.points().iter().any(|point| point.verdict > CheckVerdict::Equivalent);
         if steps.is_repeat && has_unsettled_point {
             // The points of a repeat are judged, so the usual summary of a check applies too.
-            parts.push(self.base.summary());
+            parts.push(self.base.summary_with(self.names));
         } else if !self.claims.is_empty() {
             parts.push(verdict_of_claims(&self.claims));
         }

@@ -12,6 +12,7 @@ use crate::experiment::baseline::{
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
+use crate::report::checks::point_names::PointNames;
 use crate::report::render::number;
 use crate::scenario::library::{self, SCENARIOS};
 
@@ -81,10 +82,14 @@ impl CheckedScenario {
 
     /// Describes the outcome without the word for the verdict, as a review shows it.
     pub fn summary(&self) -> String {
+        self.summary_with(PointNames::Teams)
+    }
+
+    pub(super) fn summary_with(&self, names: PointNames) -> String {
         let mut parts = Vec::new();
         if let Some(checked) = &self.checked {
             parts.push(verdict_of_points(checked));
-            if let Some(change) = gravest_point(checked).and_then(|point| self.largest_change(point)) {
+            if let Some(change) = gravest_point(checked).and_then(|point| self.largest_change(point, names)) {
                 parts.push(change);
             }
         }
@@ -95,19 +100,19 @@ impl CheckedScenario {
     }
 
     /// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
-    fn largest_change(&self, point: &PointOutcome) -> Option<String> {
+    fn largest_change(&self, point: &PointOutcome, names: PointNames) -> Option<String> {
         let metric = point.most_moved()?;
         let name = if metric.held.metric == "makespan_s" { "time" } else { metric.held.metric };
         let (size, _) = size_and_interval(metric)?;
         let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_CURVE_NAME;
-        let location = if is_long { plural(point.agents, "agent") } else { size_first(&self.place(point)) };
+        let location = at(&if is_long { names.size(point.agents) } else { names.shown(&self.place(point)) });
         // The utilisation has no tolerance if exactly one version is overloaded.
         if name == UTILISATION && metric.held.tolerance == 0.0 {
             let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
             let [recorded, now] = [metric.recorded?, metric.now?].map(number::percent);
-            return Some(format!("{change} overloaded: utilisation {recorded} -> {now} at {location}"));
+            return Some(format!("{change} overloaded: utilisation {recorded} -> {now}{location}"));
         }
-        Some(format!("largest change: {name} {size} at {location}"))
+        Some(format!("largest change: {name} {size}{location}"))
     }
 
     /// Returns the outcome in one line.
@@ -119,16 +124,9 @@ impl CheckedScenario {
     }
 }
 
-/// Reorders the label that files give a point, so that it reads like any other team on a screen:
-/// `preassigned, 4 agents` becomes `4 agents, preassigned`. The label of a curve has no size, and stays as it is.
-pub(super) fn size_first(label: &str) -> String {
-    let Some((settings, size)) = label.rsplit_once(", ") else { return label.to_owned() };
-    let agents = size.split(' ').next().and_then(|count| count.parse::<u32>().ok());
-    if agents.is_some_and(|agents| plural(agents, "agent") == size) {
-        format!("{size}, {settings}")
-    } else {
-        label.to_owned()
-    }
+/// Returns ` at NAME`, or nothing if the name is empty.
+fn at(name: &str) -> String {
+    if name.is_empty() { String::new() } else { format!(" at {name}") }
 }
 
 /// Returns the point with the gravest verdict, and among those the one that moved most. Ignores points that have not
@@ -267,13 +265,18 @@ fn format_in_units(figure: BoundedFigure, value: f64) -> String {
 
 /// Returns the measured value of a claim: `2.31x [2.24, 2.38] at 8 agents, preassigned`.
 pub fn claim_found(outcome: &AssertOutcome) -> String {
+    claim_found_with(outcome, PointNames::Teams)
+}
+
+pub(super) fn claim_found_with(outcome: &AssertOutcome, names: PointNames) -> String {
     let mut value_and_place = Vec::new();
     if let Some(interval) = claim_interval(outcome) {
         value_and_place.push(interval);
     }
     // The witness is the point or the curve that decides the claim.
-    if !outcome.witness.is_empty() {
-        value_and_place.push(format!("at {}", size_first(&outcome.witness)));
+    let witness = names.shown(&outcome.witness);
+    if !witness.is_empty() {
+        value_and_place.push(format!("at {witness}"));
     }
 
     let mut parts = Vec::new();
@@ -365,14 +368,19 @@ fn signed_percentage(share: f64, decimals: usize) -> String {
 
 /// Explains in one line the verdict of a `point` of the scenario `entry`, by the metric that has moved most.
 pub fn reason(entry: &CheckedScenario, point: &PointOutcome) -> String {
+    reason_with(entry, point, PointNames::Teams)
+}
+
+pub(super) fn reason_with(entry: &CheckedScenario, point: &PointOutcome, names: PointNames) -> String {
     let Some(metric) = point.most_moved() else { return String::new() };
     let [recorded, now] = [metric.recorded, metric.now]
         .map(|value| value.map_or_else(|| number::NONE.to_owned(), |value| shown(metric.held.metric, value)));
     let found = difference(metric).unwrap_or_else(|| "too few runs completed to tell".to_owned());
     let tolerance = tolerance(metric.held.tolerance);
+    let name = names.shown(&entry.place(point));
+    let separator = if name.is_empty() { "" } else { ": " };
     format!(
-        "{}: {} {recorded} -> {now}, {found}, tolerance {tolerance}, {} runs",
-        size_first(&entry.place(point)),
+        "{name}{separator}{} {recorded} -> {now}, {found}, tolerance {tolerance}, {} runs",
         metric.held.metric,
         number::count(point.runs as u64),
     )

@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{claim_found, claim_name, difference, shown, size_first, tolerance};
+use crate::report::checks::scenario::{claim_found_with, claim_name, difference, shown, tolerance};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
@@ -56,6 +56,7 @@ pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
     if !is_full_table {
         // The difference column already shows the interval.
         table.retain(|column, _| !matches!(column.key.as_str(), "ci90_low" | "ci90_high"));
+        table.retain(|column, cells| column.key != "point" || cells.iter().any(|cell| !cell.shown.is_empty()));
         drop_scenario_column_if_single(&mut table, entries);
     }
     table
@@ -92,7 +93,7 @@ fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec
     let label = entry.place(point);
     vec![
         Cell::text(entry.scenario.as_str()),
-        Cell { shown: size_first(&label), ..Cell::text(label.as_str()) },
+        Cell { shown: entry.names.shown(&label), ..Cell::text(label.as_str()) },
         Cell::text(metric.held.metric),
         recorded,
         now,
@@ -135,7 +136,12 @@ pub(super) fn claims(entries: &[CheckResult]) -> Table {
 
     for entry in entries {
         for claim in &entry.claims {
-            let cells = [entry.scenario.clone(), claim_name(claim), claim_found(claim), number::count(claim.runs)];
+            let cells = [
+                entry.scenario.clone(),
+                claim_name(claim),
+                claim_found_with(claim, entry.names),
+                number::count(claim.runs),
+            ];
             let mut cells: Vec<Cell> = cells.into_iter().map(Cell::text).collect();
             let tint = if claim.status == ClaimStatus::Violated { Tint::Bad } else { Tint::Plain };
             cells.push(Cell::text(claim.status.name()).tinted(tint));

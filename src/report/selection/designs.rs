@@ -23,7 +23,6 @@ const NEGLIGIBLE_HALF_WIDTH: f64 = 1e-6;
 
 pub(crate) fn report(comparison: &DesignComparison) -> TableReport {
     let labels: Vec<_> = comparison.rows.iter().map(|row| one_line(&row.label)).collect();
-    let full = full_table(comparison);
     TableReport {
         title: format!("Comparison of {}", listed(&labels)),
         subject: labels.join(", "),
@@ -34,9 +33,9 @@ pub(crate) fn report(comparison: &DesignComparison) -> TableReport {
         json: json!({
             "fastest": clear_winner(comparison, Measure::Time),
             "cheapest": clear_winner(comparison, Measure::Cost),
-            "rows": full.to_json(),
+            "rows": full_table(comparison, OverloadedTimes::Kept).to_json(),
         }),
-        full,
+        full: full_table(comparison, OverloadedTimes::Blank),
     }
 }
 
@@ -286,8 +285,16 @@ fn table(comparison: &DesignComparison) -> Table {
     table
 }
 
+/// What a table does with the times of an overloaded design, which depend on the length of its runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OverloadedTimes {
+    Blank,
+    /// As in the JSON of a sweep, programs get numbers beside the flag `overloaded`.
+    Kept,
+}
+
 /// Returns the table for CSV and JSON. Intervals are given by their half-width.
-fn full_table(comparison: &DesignComparison) -> Table {
+fn full_table(comparison: &DesignComparison, overloaded_times: OverloadedTimes) -> Table {
     let mut columns = ["design", "basis", "time_of"].map(|name| Column::text(name, name)).to_vec();
     columns
         .extend(["agents", "runs", "p95_s", "success", "llm_calls", "tokens"].map(|name| Column::number(name, name)));
@@ -299,9 +306,13 @@ fn full_table(comparison: &DesignComparison) -> Table {
     for name in RequestFigure::ALL.map(RequestFigure::name) {
         columns.extend(["mean", "ci95_low", "ci95_high"].map(|part| Column::number(&format!("{name}.{part}"), name)));
     }
+    columns.push(Column::number("overloaded", "overloaded"));
 
+    let shows = |row: &DesignRow, measure| overloaded_times == OverloadedTimes::Kept || row.has_figure(measure);
+    let first = &comparison.rows[0];
     let mut table = Table::new(columns);
     for row in &comparison.rows {
+        let shows_times = shows(row, Measure::Time);
         let mut cells = vec![
             Cell::text(row.label.clone()),
             Cell::text(basis(row)),
@@ -309,12 +320,15 @@ fn full_table(comparison: &DesignComparison) -> Table {
             Cell::count(row.agents.into()),
             Cell::count(row.runs() as u64),
         ];
-        let figures = [row.p95(), row.success, row.calls(), row.tokens()];
+        let p95 = if shows_times { row.p95() } else { None };
+        let figures = [p95, row.success, row.calls(), row.tokens()];
         cells.extend(figures.map(|value| Cell::shown(value, number::plain)));
 
         let measures = [Measure::Time, Measure::Cost];
-        let means = measures.map(|measure| row.mean(measure));
-        let differences = measures.map(|measure| row.excess_over(&comparison.rows[0], measure));
+        let means = measures.map(|measure| if shows(row, measure) { row.mean(measure) } else { None });
+        let differences = measures.map(|measure| {
+            if shows(row, measure) && shows(first, measure) { row.excess_over(first, measure) } else { None }
+        });
         // Each interval fills two columns. The half-width stays empty for a single run, where it is infinite.
         for interval in means.into_iter().chain(differences) {
             let half_width = interval.map(|interval| interval.half_width).filter(|width| width.is_finite());
@@ -322,10 +336,13 @@ fn full_table(comparison: &DesignComparison) -> Table {
             cells.extend([estimate, half_width].map(|value| Cell::shown(value, number::plain)));
         }
         cells.push(Cell::shown(row.overload.map(|overload| overload.sustained), number::plain));
-        for estimate in RequestFigure::ALL.map(|figure| row.request_figure(figure)) {
+        for figure in RequestFigure::ALL {
+            let is_time = figure == RequestFigure::Mean || figure.share().is_some();
+            let estimate = if shows_times || !is_time { row.request_figure(figure) } else { None };
             let parts = estimate.map_or([f64::NAN; 3], |estimate| [estimate.value, estimate.low, estimate.high]);
             cells.extend(parts.map(|value| Cell::shown(value.is_finite().then_some(value), number::plain)));
         }
+        cells.push(Cell::count(row.overload.is_some().into()));
         table.push(cells);
     }
     table
@@ -355,7 +372,8 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
         lines.push("In a stream, the times are those of one task; cost, calls and tokens are of all tasks.".to_owned());
     }
 
-    let mut gaps = rows.iter().skip(1).filter_map(|row| row.excess_over(&rows[0], Measure::Time));
+    let compared = rows.iter().skip(1).filter(|row| row.has_figure(Measure::Time) && rows[0].has_figure(Measure::Time));
+    let mut gaps = compared.filter_map(|row| row.excess_over(&rows[0], Measure::Time));
     let brackets = if gaps.any(|gap| has_interval(gap.half_width)) { " Brackets are 95 % intervals." } else { "" };
     lines.push(format!(
         "A success is an answer with no failed call, no simulated error and no loop cut off by its cap.{brackets}"

@@ -120,6 +120,40 @@ fn an_edit_that_overloads_a_rate_limit_fails_although_its_burst_hides_that() {
 }
 
 #[test]
+fn an_edit_under_load_is_judged_and_named_by_its_requests() {
+    let load = "  requests: { count: 10, interarrival: 20s }\n";
+    let job = Job::recorded(&scenario(&[ANSWER], load));
+    let answer = job.check(&scenario(&[&ANSWER.replace("10s", "12s")], load), 1);
+
+    let metrics = answer["points"][0]["metrics"].as_array().unwrap();
+    assert!(metrics.iter().all(|metric| metric["metric"] != "makespan_s" && metric["metric"] != "quality"), "{answer}");
+    assert_near(&metric(&answer, "request_mean_s")["difference_percent"], 20.0, 1e-6);
+    for text in [job.run("check job.yaml").exits(1).stdout, job.run("baseline review").done()] {
+        assert!(text.contains("+20.0 %") && !text.contains("agent"), "{text}");
+    }
+}
+
+#[test]
+fn the_csv_of_compare_has_no_time_of_an_overloaded_design() {
+    let load = "  requests: { count: 10, interarrival: 20s, slots: 1 }\n";
+    let job = Job::recorded(&scenario(&[ANSWER], load));
+    job.write("job.yaml", &scenario(&[ANSWER], &load.replace("20s", "5s")));
+
+    let csv = job.run("compare before.yaml job.yaml -r 2 --format csv").done();
+    let lines: Vec<Vec<&str>> = csv.lines().map(|line| line.split(',').collect()).collect();
+    let column = |name: &str| {
+        let index = lines[0].iter().position(|title| *title == name).unwrap();
+        [lines[1][index], lines[2][index]]
+    };
+    for name in ["time_s.mean", "p95_s", "request_mean_s.mean", "request_p99_s.mean"] {
+        assert_eq!(column(name), ["10", ""], "{name}");
+    }
+    assert_eq!(column("time_difference_s.mean"), ["0", ""]);
+    assert_eq!(column("request_calls.mean"), ["1", "1"]);
+    assert_eq!(column("overloaded"), ["0", "1"]);
+}
+
+#[test]
 fn only_an_unchanged_workflow_is_identical() {
     let rare = "{ role: note, probability: 0.0001, time: 60s }";
     let job = Job::recorded(&scenario(&[ANSWER, rare], ""));

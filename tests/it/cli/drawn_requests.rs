@@ -99,6 +99,26 @@ fn exported_traces_of_a_load_replay_with_every_call() {
 }
 
 #[test]
+fn exported_traces_state_the_cost_of_each_call() {
+    let folder = Folder::new();
+    let scenario = "
+workload:
+  history: none
+  workflow: [{ role: triage, time: 1s, input: 100000 }, { role: answer, time: 1s, output: 20000 }]
+  requests: { count: 2, interarrival: 1s }
+prices: { input: 3, output: 15 }
+roles: { answer: { prices: { output: 50 } } }
+";
+    std::fs::write(folder.0.path().join("priced.yaml"), scenario).unwrap();
+    for trace in ["t.steps.jsonl", "t.otlp.jsonl"] {
+        folder.run(&format!("run priced.yaml --trace-out {trace}"));
+        // Each of the two requests costs $0.30 + $1.00.
+        let replay = folder.run(&format!("replay {trace}")).stdout;
+        assert!(replay.contains("$2.60"), "{replay}");
+    }
+}
+
+#[test]
 fn a_request_that_runs_out_of_retries_is_narrated_as_failed() {
     let folder = Folder::new();
     let failing = "--set api_errors.rate=1 --set retry.attempts=1 --narrate";

@@ -141,7 +141,9 @@ fn assertions_on_a_law_hold_or_fail_by_the_verdict() {
         let scenario = format!("{CONTENDED}\nsweep: {{agents: [1, 2, 4, 8, 16]}}\nassert: [{{{claim}}}]");
         std::fs::write(folder.path().join("job.yaml"), scenario).unwrap();
 
-        brooks("check job.yaml").within(&folder).run().exits(code);
+        let screen = brooks("check job.yaml").within(&folder).run().exits(code).stdout;
+        // The parameter has three significant digits, like its bounds.
+        assert!(!claim.starts_with("sigma") || screen.contains("0.100 ["), "{screen}");
     }
 }
 

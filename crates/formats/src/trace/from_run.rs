@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 use crate::engine::{Digest, Time};
 use crate::record::{Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes};
 use crate::simulation::{Pacing, Scenario};
+use crate::team::Prices;
 use crate::trace::leads;
 use crate::trace::model::{
     self, Class, Extra, Header, Operation, Outcome, Quality, RELEASE_US, TaskNote, TaskNoteKind, Trace, TraceAgent,
@@ -18,7 +19,9 @@ use crate::trace::run_events::RunEvents;
 use crate::trace::run_files;
 use crate::trace::run_steps::{self, RunStep};
 use crate::trace::run_times::{self, RunTimes};
+use crate::trace::stated::StatedUsage;
 use crate::trace::vocabulary::CALL_KINDS;
+use crate::workload::Script;
 
 /// Facts about a simulated run that its log does not contain.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -132,6 +135,18 @@ impl Trace {
 
         add_totals(&mut trace, log);
         trace
+    }
+
+    /// States the cost of each call in the run of a workflow, whose steps have prices but may name no model.
+    #[doc(hidden)]
+    pub fn state_workflow_costs(&mut self, script: &Script) {
+        for call in self.steps.iter_mut().filter(|step| step.is_call()) {
+            let Some(step) = call.task.and_then(|task| script.steps.get(task.index())) else { continue };
+            let [input, cache_write, cached_input, output] = step.prices;
+            let prices = Prices { input, cache_write, cached_input, output };
+            let cost = call.tokens().map(|tokens| prices.cost(tokens.billed()));
+            StatedUsage { cost, total: None, reasoning: None }.store_in_call(call);
+        }
     }
 }
 

@@ -90,7 +90,7 @@ fn is_plausible_cost(cost: f64) -> bool {
     cost > 0.0 && cost < HIGHEST_COST
 }
 
-fn stated_cost(extra: &Extra) -> Option<f64> {
+pub(super) fn stated_cost(extra: &Extra) -> Option<f64> {
     extra.get(COST).and_then(Value::as_f64).filter(|&cost| is_plausible_cost(cost))
 }
 

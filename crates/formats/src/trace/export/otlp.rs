@@ -12,6 +12,7 @@ use crate::table::timestamp;
 use crate::team::AgentId;
 use crate::trace::model::{Name, Operation, Trace, TraceStep};
 use crate::trace::run_classes::CLASSES_US;
+use crate::trace::stated::stated_cost;
 
 /// Key of the span kind in `OpenInference`.
 const OPENINFERENCE_KIND: &str = "openinference.span.kind";
@@ -249,6 +250,9 @@ impl<'a> OtlpWriter<'a> {
         attributes.optional_number("gen_ai.usage.output_tokens", step.usage.output);
         attributes.optional_number("gen_ai.usage.cache_read.input_tokens", step.usage.cache_read);
         attributes.optional_number("gen_ai.usage.cache_creation.input_tokens", step.usage.cache_write);
+        if let Some(cost) = stated_cost(&more.extra) {
+            attributes.put("gen_ai.usage.cost", &json!({"doubleValue": cost}));
+        }
         if let Some(wait) = more.first_chunk {
             attributes.put("gen_ai.response.time_to_first_chunk", &json!({"doubleValue": wait.as_secs()}));
         }

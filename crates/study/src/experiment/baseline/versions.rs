@@ -15,6 +15,7 @@ use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::workload::{ExpectedStep, Script};
 
 /// By default, an undecided point gets at most this many times the runs that its rarest step needs.
@@ -156,7 +157,7 @@ impl Versions {
     }
 
     /// Adds the mean, the p95 and the success of a request to the held figures. Each takes the tolerance of the held
-    /// figures that it resembles.
+    /// figures that it resembles, and replaces those that say less about a request.
     fn with_request_figures(&self, held: &[Held]) -> Vec<Held> {
         let widest_tolerance = |metrics: &[&str]| {
             let tolerances = held.iter().filter(|held| metrics.contains(&held.metric)).map(|held| held.tolerance);
@@ -173,7 +174,15 @@ impl Versions {
         if held.iter().all(|held| held.metric != p95) {
             all.push(Held { metric: p95, tolerance: widest_tolerance(&["makespan_s"]) });
         }
-        all.push(Held { metric: success, tolerance: widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]) });
+        let success_tolerance = widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]);
+        all.push(Held { metric: success, tolerance: success_tolerance });
+
+        // The success includes the quality, which is kept only for a stricter tolerance of its own.
+        all.retain(|held| held.metric != "quality" || held.tolerance < success_tolerance);
+        // If requests arrive over time, the makespan is mostly the time until the last one arrives.
+        if self.has_load() && self.scenarios.iter().any(has_arrivals) {
+            all.retain(|held| held.metric != "makespan_s");
+        }
         all
     }
 
@@ -271,6 +280,10 @@ impl Versions {
         }
         edited.into_iter().min_by(|(_, a), (_, b)| a.chance.total_cmp(&b.chance))
     }
+}
+
+fn has_arrivals(scenario: &Scenario) -> bool {
+    Spec::of(scenario).rules.requests.as_ref().is_some_and(|load| load.interarrival > 0.0)
 }
 
 fn is_time(metric: &str) -> bool {

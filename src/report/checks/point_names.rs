@@ -1,0 +1,48 @@
+//! How screens name the points of a check. Files keep the label of a point, such as `preassigned, 4 agents`.
+
+use crate::problem::plural;
+
+/// What the size in the label of a point means.
+#[derive(Clone, Copy, Default)]
+pub(crate) enum PointNames {
+    #[default]
+    Teams,
+    /// The size is the concurrency of a workflow.
+    Concurrencies,
+    /// A workflow has the same concurrency at all points, so only the other settings are named.
+    SettingsOnly,
+}
+
+impl PointNames {
+    /// Chooses the names for a workflow whose points have these concurrencies.
+    #[cfg(feature = "cli")]
+    pub(crate) fn for_workflow(mut concurrencies: impl Iterator<Item = u32>) -> PointNames {
+        let first = concurrencies.next();
+        if concurrencies.all(|other| Some(other) == first) {
+            PointNames::SettingsOnly
+        } else {
+            PointNames::Concurrencies
+        }
+    }
+
+    /// Names the size of a point, or returns an empty text.
+    pub(super) fn size(self, agents: u32) -> String {
+        match self {
+            PointNames::Teams => plural(agents, "agent"),
+            PointNames::Concurrencies => format!("concurrency {agents}"),
+            PointNames::SettingsOnly => String::new(),
+        }
+    }
+
+    /// Turns a label into a name that starts with the size: `4 agents, preassigned`. The name is empty for the only
+    /// point of a workflow. The label of a curve has no size, and stays as it is.
+    pub(super) fn shown(self, label: &str) -> String {
+        let (settings, size) = label.rsplit_once(", ").unwrap_or(("", label));
+        let count = size.split(' ').next().and_then(|count| count.parse::<u32>().ok());
+        let Some(agents) = count.filter(|&agents| plural(agents, "agent") == size) else { return label.to_owned() };
+
+        let size = self.size(agents);
+        let separator = if size.is_empty() || settings.is_empty() { "" } else { ", " };
+        format!("{size}{separator}{settings}")
+    }
+}
