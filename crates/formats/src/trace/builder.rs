@@ -151,7 +151,7 @@ impl Trace {
 
     /// Returns the totals that follow from the steps.
     pub fn counted(&self) -> Vec<(String, Value)> {
-        let end = self.steps.iter().map(|step| step.end).max().unwrap_or(Time::ZERO);
+        let end = self.steps.iter().map(|step| step.end + step.commit_delay()).max().unwrap_or(Time::ZERO);
         let calls = self.steps.iter().filter(|step| step.is_call());
         let sum = |tokens: fn(&TraceStep) -> Option<u32>| calls.clone().filter_map(tokens).map(u64::from).sum::<u64>();
         let total = |key: &str, value: u64| (key.to_owned(), json!(value));

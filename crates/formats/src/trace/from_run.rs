@@ -5,7 +5,9 @@
 use serde_json::{Map, Value};
 
 use crate::engine::{Digest, Time};
-use crate::record::{Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes};
+use crate::record::{
+    AddedIncident, Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes,
+};
 use crate::simulation::{Pacing, Scenario};
 use crate::team::Prices;
 use crate::trace::leads;
@@ -260,7 +262,7 @@ impl RunStep {
         let agents = trace.header.agents.len();
         let mut trace_step = model::TraceStep {
             id: self.id.as_str().into(),
-            operation: if step.kind == StepKind::Tool { Operation::ExecuteTool } else { Operation::Chat },
+            operation: self.operation(trace),
             agent: step.agent,
             start: step.start,
             end: step.end,
@@ -295,6 +297,17 @@ impl RunStep {
         let run_events = &entries.happened;
         run_events.write((&run.facts, agents), Some(step.agent), &mut more.extra);
         trace_step
+    }
+
+    fn operation(&self, trace: &mut Trace) -> Operation {
+        let mut incidents = self.own.happened.incidents.iter();
+        if incidents.any(|incident| matches!(AddedIncident::of(incident), Some(AddedIncident::PersonStep))) {
+            Operation::of(model::PERSON_TASK, &mut trace.names)
+        } else if self.step.kind == StepKind::Tool {
+            Operation::ExecuteTool
+        } else {
+            Operation::Chat
+        }
     }
 
     /// Returns the step's extra keys, which start with `x.` and are specific to brooks.

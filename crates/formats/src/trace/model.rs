@@ -107,6 +107,11 @@ pub struct TraceTask {
 /// Additional key that holds the arrival time of a task in microseconds, if it arrived after a simulated run began.
 pub const RELEASE_US: &str = "x.release_us";
 
+/// Additional key that holds [`TraceStep::commit_delay`] in microseconds, for a step without task events.
+pub(crate) const COMMIT_DELAY_US: &str = "x.commit_delay_us";
+/// The operation of a simulated step whose task a person did, without a model call.
+pub(crate) const PERSON_TASK: &str = "x.person_task";
+
 impl TraceTask {
     /// Returns the time at which the task arrived, or zero if no later arrival is recorded.
     pub fn release(&self) -> Time {
@@ -331,6 +336,20 @@ impl TraceStep {
     #[doc(hidden)]
     pub fn processed_at(&self) -> Time {
         self.more().tests.last().map_or(self.end, |test| test.end.max(self.end))
+    }
+
+    /// Returns how long after its end the step was committed. The result of a simulated step may first have to pass a
+    /// reviewer, a merge queue or a person.
+    pub(crate) fn commit_delay(&self) -> Time {
+        let outcomes = self.events.iter().filter(|note| note.agent.is_none() && note.task == self.task);
+        let delay = outcomes.map(|note| self.delay_of(note)).max();
+        delay.or_else(|| self.extra_time(COMMIT_DELAY_US)).unwrap_or(Time::ZERO).min(Time::LONGEST)
+    }
+
+    /// Returns how long after the end of the step one of its task events happened; zero for an earlier event.
+    pub(crate) fn delay_of(&self, note: &TaskNote) -> Time {
+        let at = note.extra.get("x.at_us").and_then(Value::as_u64).map_or(self.end, Time::from_us);
+        at.min(Time::LONGEST) - self.end
     }
 
     /// Returns true for model calls. A call that the end of a simulated run has cut off does not count.

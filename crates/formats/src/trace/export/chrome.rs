@@ -17,6 +17,14 @@ use crate::trace::export::chrome_events::ChromeEvents;
 use crate::trace::run_classes;
 use crate::trace::run_times::cause_name;
 
+/// The first bytes of every file, by which brooks recognizes its own export.
+#[doc(hidden)]
+pub const OPENING: &str = "{\"displayTimeUnit\":\"ms\",\"otherData\":";
+/// What to do instead of reading such a file.
+#[doc(hidden)]
+pub const NOT_READ: &str = "this is a trace for Perfetto or Chrome, which brooks writes but does not read; write the run \
+                            with --trace-out NAME.steps.jsonl instead";
+
 /// Id of the one process, which holds all threads.
 const TEAM: u32 = 1;
 /// Id of the thread of the rounds. The threads of the agents follow from 1.
@@ -77,7 +85,7 @@ fn format_document(run: &RunFacts, event_writer: &ChromeEvents<'_>, events: &[Va
     metadata.extend(event_writer.missing_arrows_note());
     metadata.extend(run.labels.iter().map(|(name, value)| (name.clone(), Value::from(value.as_str()))));
 
-    let mut text = String::from("{\"displayTimeUnit\":\"ms\",\"otherData\":");
+    let mut text = String::from(OPENING);
     text.push_str(&Value::from(metadata).to_string());
     text.push_str(",\"traceEvents\":[\n");
     let lines: Vec<String> = events.iter().map(Value::to_string).collect();

@@ -118,7 +118,7 @@ impl<'a> OtlpWriter<'a> {
         attributes.text("gen_ai.workflow.name", name);
         attributes.flag(SYNTHETIC_FLAG);
 
-        let end = self.trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
+        let end = self.trace.steps.iter().map(|step| step.end + step.commit_delay()).max().unwrap_or_default();
         let span_name = format!("invoke_workflow {name}");
         let mut span = self.span(id, None, &span_name, KIND_INTERNAL, (Time::ZERO, end), &attributes);
         // An id beyond the last agent stands for the harness that runs the team, which has no span of its own.
@@ -276,6 +276,10 @@ impl<'a> OtlpWriter<'a> {
         }
         if step.round > 0 {
             attributes.optional_number("brooks.round", Some(step.round));
+        }
+        let commit_delay = step.commit_delay();
+        if commit_delay > Time::ZERO {
+            attributes.put("brooks.commit_delay_us", &json!({"intValue": commit_delay.as_us().to_string()}));
         }
 
         let task = step.task.and_then(|task| trace.header.tasks.get(task.index()));

@@ -7,6 +7,7 @@ use crate::engine::SortedSet;
 use crate::table::encoding::ByteOrder;
 use crate::table::json::MAX_LINE;
 use crate::table::{Head, RowSubject, SourceFile, TableFormat, names_of, team_runs};
+use crate::trace::export::chrome;
 use crate::trace::hints;
 use crate::trace::import::{IMPORTERS, Importer};
 use crate::trace::read::banner;
@@ -88,6 +89,9 @@ impl FileEnds {
     pub(super) fn export_hint(&self, name: &str) -> Option<String> {
         if self.is_node_console() {
             return Some(hints::NODE_CONSOLE.to_owned());
+        }
+        if self.start.starts_with(chrome::OPENING.as_bytes()) && self.contains("\"producer\":\"brooks") {
+            return Some(chrome::NOT_READ.to_owned());
         }
         let is_database = self.start.starts_with(b"SQLite format 3") && name.contains("opencode");
         (is_database || name.ends_with("opencode.db")).then(|| {

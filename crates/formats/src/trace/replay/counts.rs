@@ -3,6 +3,7 @@
 use crate::engine::SortedMap;
 use crate::record::{Metrics, Observer, Round, Step, TaskEvent, TaskEventKind, TestRun, Write};
 use crate::trace::model::Trace;
+use crate::trace::replay::effects::is_work_of_person;
 use crate::workload::ArtifactId;
 
 /// How often something happened, such as a model call, in the recording and in the replay.
@@ -35,9 +36,10 @@ impl Counts {
     /// Pairs each count of the replay with the same total in the header of the trace. Counts that the header lacks are
     /// left out. The counts of rewrites and concurrent writes come from `metrics`.
     pub fn beside(&self, trace: &Trace, metrics: &Metrics) -> Vec<Counted> {
+        let person_tasks = trace.steps.iter().filter(|step| is_work_of_person(trace, step)).count() as u64;
         let counts = [
             ("rounds", self.rounds),
-            ("llm_calls", self.calls),
+            ("llm_calls", self.calls.saturating_sub(person_tasks)),
             ("tests", self.tests),
             ("failed_tests", self.failed_tests),
             ("writes", self.writes),

@@ -11,7 +11,7 @@ use crate::record::{
     self, Message, Observer, Start, StepKind, TaskEvent, TaskEventKind, TestRun, TimeSplit, Wait, WaitCause, Write,
 };
 use crate::team::AgentId;
-use crate::trace::model::{Class, Operation, TaskNote, TaskNoteKind, Trace, TraceStep};
+use crate::trace::model::{Class, Operation, PERSON_TASK, TaskNote, TaskNoteKind, Trace, TraceStep};
 use crate::trace::run_times;
 use crate::trace::vocabulary::CALL_KINDS;
 use crate::workload::{ArtifactId, TaskId};
@@ -80,7 +80,9 @@ fn emit_writes_and_task_events<O: Observer>(step: &TraceStep, landing: Landing, 
     for note in &step.events {
         let agent = note.agent.unwrap_or(step.agent);
         let task = note.task.unwrap_or(TaskId::MAX);
-        observer.task(&TaskEvent { task, agent, at: landing.end, kind: event_kind(note) });
+        // A task is complete only once its review, vote, merge or person is done with it.
+        let delay = if note.event == TaskNoteKind::Complete { step.delay_of(note) } else { Time::ZERO };
+        observer.task(&TaskEvent { task, agent, at: landing.end + delay, kind: event_kind(note) });
     }
 }
 
@@ -202,6 +204,9 @@ fn step_kind(trace: &Trace, step: &TraceStep) -> StepKind {
     if let Some((_, kind)) = CALL_KINDS.iter().find(|(name, _)| Some(*name) == stated_kind) {
         return *kind;
     }
+    if is_work_of_person(trace, step) {
+        return StepKind::Work;
+    }
 
     match step.operation {
         Operation::Chat | Operation::Plan if step.class == Some(Class::Coordinate) => {
@@ -213,6 +218,12 @@ fn step_kind(trace: &Trace, step: &TraceStep) -> StepKind {
         Operation::Other(name) if trace.name(name).is_empty() => StepKind::Wait,
         _ => StepKind::Tool,
     }
+}
+
+/// Returns true for a person's task that is replayed as in its simulation: as work, with an incident that deducts it
+/// from the calls. A step that was exported to OTLP has lost its task events and incidents.
+pub(super) fn is_work_of_person(trace: &Trace, step: &TraceStep) -> bool {
+    matches!(step.operation, Operation::Other(name) if trace.name(name) == PERSON_TASK) && !step.events.is_empty()
 }
 
 /// Splits the self time of a step into categories: as recorded, or by the class of the step.

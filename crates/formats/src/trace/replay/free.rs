@@ -104,7 +104,7 @@ pub(super) fn replay<O: Observer>(
                 if let Some(agent) = replay.agents.get_mut(step.agent.index()) {
                     add_step_time(agent, step, landing, self_time);
                 }
-                run_end = run_end.max(now + commit_delay(step));
+                run_end = run_end.max(now + step.commit_delay());
                 std::mem::take(&mut node.after_end)
             }
         };
@@ -129,17 +129,6 @@ fn add_step_time(agent: &mut AgentTime, step: &TraceStep, landing: Landing, self
     }
     agent.from = agent.from.min(landing.start);
     agent.to = agent.to.max(landing.end);
-}
-
-/// Returns how long after its end a step was committed. The result of a step may first have to pass a reviewer, a merge
-/// queue or a person.
-fn commit_delay(step: &TraceStep) -> Time {
-    let outcomes = step.events.iter().filter(|note| note.agent.is_none() && note.task == step.task);
-    let Some(committed_us) = outcomes.filter_map(|note| note.extra.get("x.at_us")?.as_u64()).max() else {
-        return Time::ZERO;
-    };
-    // Subtraction of times stops at zero, so a commit before the end of the step gives no delay.
-    Time::from_us(committed_us).min(Time::LONGEST) - step.end
 }
 
 /// Builds the dependency graph. Only steps earlier in time are dependencies, which rules out cycles. Recorded

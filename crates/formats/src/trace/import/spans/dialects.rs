@@ -117,6 +117,8 @@ pub(in crate::trace) enum SpanField {
     /// Present if the exported step has no parent step.
     BrooksRoot,
     Round,
+    /// The microseconds from the end of the step to the commit of its result.
+    CommitDelay,
     Task,
     /// How the step contributes to the work; see `trace::Class`.
     Class,
@@ -155,6 +157,7 @@ const ATTRIBUTES: KeyList = &[
     ("brooks.made", SpanField::BrooksMade),
     ("brooks.root", SpanField::BrooksRoot),
     ("brooks.round", SpanField::Round),
+    ("brooks.commit_delay_us", SpanField::CommitDelay),
     ("brooks.task", SpanField::Task),
     ("brooks.class", SpanField::Class),
     ("brooks.est", SpanField::Est),

@@ -739,6 +739,9 @@ fn to_step(span: &Span, end: Moment, builder: &mut Builder) -> TraceStep {
     }
     // Despite its name, the method `tokens` reads any field that holds a whole number.
     step.round = facts.tokens(SpanField::Round).unwrap_or(0);
+    if let Some(delay_us) = facts.number(SpanField::CommitDelay) {
+        step.more_mut().extra.set(crate::trace::model::COMMIT_DELAY_US, Time::from_us_f64(delay_us).as_us());
+    }
     step.task = facts.name(SpanField::Task).map(|task| builder.task(task));
     step.class = facts.text(SpanField::Class).and_then(Class::of);
     step
