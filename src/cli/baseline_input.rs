@@ -181,6 +181,16 @@ impl BaselineInput {
         let (prices_path, price_table) = self.prices.unzip();
         let mut details = BaselineDetails::new(&file, self.requests);
         details.add_terms(&file, written.as_ref());
+        if let Some(terms) = &mut details.contract {
+            if self.recording.is_some() {
+                terms.files.set_mapping(&traces::Disk::default(), self.import.get("--columns").map(String::as_str));
+            }
+            if let Some(path) = &prices_path {
+                let bytes = regular_file::open(path).and_then(regular_file::read_all);
+                let bytes = bytes.map_err(|error| Failure::Io { path: path.clone(), error })?;
+                terms.files.add("the file of --prices", &bytes);
+            }
+        }
         details.import = self.import;
         details.prices = prices_path.map(|path| path.display().to_string());
 

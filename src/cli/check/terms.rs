@@ -9,7 +9,7 @@ use super::job::CheckJob;
 use crate::cli::baseline_input::compare_under;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
-use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings};
+use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings, TermChange};
 use crate::report::check::first_few;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
@@ -42,12 +42,31 @@ pub(super) fn add_changes(
         result.skip("changes to tolerances and assertions", &reason);
         result.annotate(format!("{name}: {reason}"));
     }
+    add_unknown_files(job, stored, result);
 
     // A check that fails anyway has gained nothing from looser terms.
     let strict = false;
     if result.overall(strict) != Overall::Fail {
+        if let Some(change) = job.term_changes.iter().find(|change| matches!(change, TermChange::Mapping { .. })) {
+            let text = format!("the recordings may not be comparable, because {}", words::change(change));
+            result.omissions.push((Overall::Pass, text));
+        }
         add_wider_tolerances(job, stored, settings, result);
         add_evaded_assertions(job, stored, judge, result);
+    }
+}
+
+/// Adds a note if the input reads files, and its baseline is too old to hold their fingerprints.
+fn add_unknown_files(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+    let Some(terms) = &job.now.details.contract else { return };
+    let names = terms.files.names();
+    if stored.older_model.is_some() && !names.is_empty() {
+        result.notes.push(format!(
+            "{}: this baseline of brooks {} has no fingerprint of {}, so an edit there may go unnoticed",
+            result.scenario,
+            stored.recorded.brooks,
+            first_few(&names)
+        ));
     }
 }
 

@@ -24,6 +24,12 @@ pub(crate) fn change(change: &TermChange) -> String {
         TermChange::AssertionWeakened { before, now } => format!("weakened the assertion {before} to {now}"),
         TermChange::AssertionAdded(now) => format!("added the assertion {now}"),
         TermChange::Reference { before, now } => format!("changed the speedup's baseline from {before} to {now}"),
+        TermChange::Mapping { removed, added } => {
+            let [removed, added] =
+                [removed, added].map(|parts| if parts.is_empty() { "(nothing)".to_owned() } else { parts.join(",") });
+            format!("the mapping was edited: {removed} -> {added}")
+        }
+        TermChange::File(edit) => edit.clone(),
     };
     one_line(&text).into_owned()
 }

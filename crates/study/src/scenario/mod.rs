@@ -57,6 +57,7 @@ pub(crate) use same_json::is_same_json;
 pub use schema::schema;
 #[doc(hidden)]
 pub use sections::servers::servers_text;
+pub(crate) use syntax::distribution::observations_file;
 pub use syntax::distribution::{FAMILIES, Family, MAX_OBSERVED};
 pub use syntax::node::{Node, NodeKey, NodeKind};
 #[doc(hidden)]

@@ -91,12 +91,16 @@ impl BaselineDetails {
         values
     }
 
-    /// Returns the changes to tolerances and assertions. The list is empty if the baseline is too old to hold them.
+    /// Returns the changes to tolerances, assertions and the reading of a recording. The list is empty if the baseline
+    /// is too old to hold them.
     pub fn term_changes(&self, now: &BaselineDetails) -> Vec<TermChange> {
-        match (&self.contract, &now.contract) {
-            (Some(recorded), Some(present)) => recorded.changes(present),
-            _ => Vec::new(),
+        let (Some(recorded), Some(present)) = (&self.contract, &now.contract) else { return Vec::new() };
+        let mut changes = recorded.changes(present);
+        // For any other input, an edited file changes the simulation, and is among the changed settings.
+        if !self.requests.is_empty() {
+            changes.extend(recorded.files.edits(&present.files).into_iter().map(TermChange::File));
         }
+        changes
     }
 
     /// Returns false if the stored workflow lists its roles in another order than `file`.

@@ -22,9 +22,11 @@ mod details;
 pub mod difference;
 mod earlier;
 pub mod file;
+mod file_references;
 pub mod grid;
 pub mod identity;
 mod law_claims;
+mod named_files;
 mod outcome;
 mod overrides;
 mod profile_files;
@@ -56,6 +58,8 @@ pub use details::BaselineDetails;
 pub use difference::{Difference, DifferenceMethod};
 pub use grid::Grid;
 pub use identity::Identity;
+#[doc(hidden)]
+pub use named_files::NamedFiles;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};
 #[doc(hidden)]
 pub use outcome::{FAILED_REQUESTS, UTILISATION, WAITING_TIMES};

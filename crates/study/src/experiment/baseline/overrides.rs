@@ -10,6 +10,7 @@ use crate::experiment::baseline::details::{
 };
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
+use crate::experiment::baseline::named_files::NamedFiles;
 use crate::experiment::baseline::profile_files::values_in_profile_files;
 use crate::experiment::baseline::recorded::ScenarioSource;
 use crate::experiment::baseline::terms::ContractTerms;
@@ -40,6 +41,7 @@ impl BaselineDetails {
     pub fn add_terms(&mut self, file: &ScenarioFile, written: Option<&ScenarioFile>) {
         let mut terms = ContractTerms::new(file, written.unwrap_or(file));
         terms.profile_files = values_in_profile_files(file);
+        terms.files = NamedFiles::new(file, written);
 
         if let Some(written) = written {
             let mut written_values = values_of(written);
@@ -111,11 +113,16 @@ impl OverriddenEdits {
             edited.retain(|path| is_hidden(path, &simulated_changes, source));
         }
 
-        OverriddenEdits {
-            options: responsible_options(&edited, source),
-            is_in_named_file: is_all_hidden && edited.is_empty(),
-            settings: edited.into_iter().map(|path| describe_change(path, old.get(path), new.get(path))).collect(),
+        let mut settings: Vec<String> =
+            edited.iter().map(|path| describe_change(path, old.get(*path), new.get(*path))).collect();
+        let mut options = responsible_options(&edited, source);
+        if let (Some(recorded), Some(present)) = (&before.contract, &now.contract) {
+            settings.extend(recorded.files.overridden_edits(&present.files));
         }
+        if settings.len() > edited.len() {
+            options = source.options();
+        }
+        OverriddenEdits { options, is_in_named_file: is_all_hidden && settings.is_empty(), settings }
     }
 
     pub fn is_empty(&self) -> bool {

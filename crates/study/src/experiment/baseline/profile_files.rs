@@ -12,8 +12,13 @@ const LEARNED: &str = "behaviour";
 /// Returns the values in profile files that take effect, leaving out those that the scenario or an earlier file
 /// replaces.
 pub(super) fn values_in_profile_files(file: &ScenarioFile) -> Values {
+    nodes_in_profile_files(file).into_iter().map(|(path, node)| (path, stored_text(&node))).collect()
+}
+
+/// Like [`values_in_profile_files`], but returns the nodes instead of their text.
+pub(super) fn nodes_in_profile_files(file: &ScenarioFile) -> Vec<(String, Node)> {
     let stated = leaves_of(file);
-    let mut values = Values::new();
+    let mut values: Vec<(String, Node)> = Vec::new();
 
     for (path, node) in &stated {
         let Some(profile_path) = profile_named_at(path) else { continue };
@@ -23,9 +28,10 @@ pub(super) fn values_in_profile_files(file: &ScenarioFile) -> Values {
         for profile_file in file.profile_files(node) {
             for (parameter_path, value) in parameters(profile_path, &profile_file) {
                 let overlaps = |known: &String| is_within(known, &parameter_path) || is_within(&parameter_path, known);
-                let is_replaced = other_stated_paths.iter().copied().any(overlaps) || values.keys().any(overlaps);
+                let is_replaced = other_stated_paths.iter().copied().any(overlaps)
+                    || values.iter().map(|(path, _)| path).any(overlaps);
                 if !is_replaced {
-                    values.insert(parameter_path, stored_text(value));
+                    values.push((parameter_path, value.clone()));
                 }
             }
         }

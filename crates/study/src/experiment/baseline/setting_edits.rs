@@ -34,6 +34,12 @@ impl BaselineDetails {
             edits.push(format!("{WORKFLOW}: the order of the steps changed"));
         }
         edits.extend(step_edits);
+
+        if let (Some(recorded), Some(present)) = (&self.contract, &now.contract)
+            && self.requests.is_empty()
+        {
+            edits.extend(recorded.files.edits(&present.files));
+        }
         edits
     }
 

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::baseline::contract::Assertion;
+use crate::experiment::baseline::named_files::NamedFiles;
 use crate::experiment::baseline::outcome::{DEFAULT_TOLERANCE, Held};
 use crate::scenario::{Baseline, Node, NodeKind, ScenarioFile, TEAM_SIZE, to_yaml};
 
@@ -33,6 +34,8 @@ pub struct ContractTerms {
     /// the files that the scenario names.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) written: Option<String>,
+    #[serde(skip_serializing_if = "NamedFiles::is_empty")]
+    pub files: NamedFiles,
 }
 
 /// A difference between the recorded terms and the present ones. Assertions are given as YAML.
@@ -60,6 +63,13 @@ pub enum TermChange {
         before: String,
         now: String,
     },
+    /// The recording is read by a mapping with other parts.
+    Mapping {
+        removed: Vec<String>,
+        added: Vec<String>,
+    },
+    /// The edit of a file that applies to both of two recordings, such as their prices.
+    File(String),
 }
 
 impl TermChange {
@@ -72,9 +82,11 @@ impl TermChange {
             TermChange::Tolerance { before, now, .. } => {
                 now.unwrap_or(DEFAULT_TOLERANCE) > before.unwrap_or(DEFAULT_TOLERANCE)
             }
-            TermChange::AssertionRemoved(_) | TermChange::AssertionWeakened { .. } | TermChange::Reference { .. } => {
-                true
-            }
+            TermChange::AssertionRemoved(_)
+            | TermChange::AssertionWeakened { .. }
+            | TermChange::Reference { .. }
+            | TermChange::Mapping { .. }
+            | TermChange::File(_) => true,
             TermChange::MaxReplications { .. } | TermChange::AssertionAdded(_) => false,
         }
     }
@@ -126,6 +138,9 @@ impl ContractTerms {
         }
 
         changes.extend(self.changed_assertions(now));
+        if let Some([removed, added]) = self.files.mapping_edit(&now.files) {
+            changes.push(TermChange::Mapping { removed, added });
+        }
         changes
     }
 

@@ -97,6 +97,14 @@ pub(in crate::scenario) fn read(node: &Node, unit: Unit) -> Result<Written<'_>, 
     }
 }
 
+/// Returns the name of the file in `empirical(FILE)`; `None` for any other value.
+pub(crate) fn observations_file(node: &Node) -> Option<&str> {
+    match read(node, Unit::Count) {
+        Ok(Written::File(name)) => Some(name),
+        _ => None,
+    }
+}
+
 /// Parses `family(arguments)`, or a plain value as a constant.
 fn from_text(text: &str, unit: Unit) -> Result<Written<'_>, String> {
     let text = text.trim();
