@@ -161,7 +161,7 @@ impl<'a> Assembly<'a> {
     fn add(&mut self, point: Finished) -> Result<(), Failure> {
         let Finished { row, runs, .. } = point;
         if let Some(file) = &mut self.runs {
-            file.add(&self.head, row.clone(), runs)?;
+            file.add(&self.head, &self.focus, row.clone(), runs)?;
         }
         self.group.push(row);
         if self.group.len() >= ROWS_PER_GROUP { self.flush() } else { Ok(()) }
@@ -172,6 +172,8 @@ impl<'a> Assembly<'a> {
         let first_row = self.total.points;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
+        let lacks_cost: Vec<bool> = chunk.rows.iter().map(|row| self.focus.lacks_cost(&chunk.axes, row)).collect();
+        rows::clear_costs(&mut series, &lacks_cost);
         let row_columns = series.len();
         series.extend(rows::curve_series(&self.survey.verdicts, first_row..first_row + chunk.rows.len()));
         if self.console.format == Format::Csv {

@@ -6,6 +6,7 @@ use crate::cli::args::PerRun;
 use crate::cli::atomic_file::AtomicFile;
 use crate::cli::console::{Console, Failure};
 use crate::cli::sweep::stored_model;
+use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
 use crate::report::parquet;
@@ -77,32 +78,39 @@ pub(super) struct RunFile {
     pub(super) file: RowFile,
     /// The buffered points, each with the metrics of its runs.
     points: Vec<(PointResult, Vec<Metrics>)>,
-    /// The number of runs in `points`.
-    runs: usize,
+    /// For each run in `points`, true if its cost is unknown.
+    lacks_cost: Vec<bool>,
     /// The version of the model that simulated the runs.
     model: u32,
 }
 
 impl RunFile {
     pub(super) fn new(file: RowFile, model: u32) -> RunFile {
-        RunFile { file, points: Vec::new(), runs: 0, model }
+        RunFile { file, points: Vec::new(), lacks_cost: Vec::new(), model }
     }
 
     /// Adds the runs of a point; writes a row group when it is full.
-    pub(super) fn add(&mut self, head: &SweepResult, row: PointResult, runs: Vec<Metrics>) -> Result<(), Failure> {
-        self.runs += runs.len();
+    pub(super) fn add(
+        &mut self,
+        head: &SweepResult,
+        focus: &Focus,
+        row: PointResult,
+        runs: Vec<Metrics>,
+    ) -> Result<(), Failure> {
+        self.lacks_cost.extend(std::iter::repeat_n(focus.lacks_cost(&head.axes, &row), runs.len()));
         self.points.push((row, runs));
-        if self.runs >= RUN_GROUP { self.flush(head) } else { Ok(()) }
+        if self.lacks_cost.len() >= RUN_GROUP { self.flush(head) } else { Ok(()) }
     }
 
     /// Writes the buffered runs.
     pub(super) fn flush(&mut self, head: &SweepResult) -> Result<(), Failure> {
-        if self.runs == 0 {
+        if self.lacks_cost.is_empty() {
             return Ok(());
         }
-        self.runs = 0;
         let points = std::mem::take(&mut self.points);
         let group: Vec<(&PointResult, &[Metrics])> = points.iter().map(|(row, runs)| (row, runs.as_slice())).collect();
-        self.file.write(&stored_model::run_series(head, &group, self.model))
+        let mut series = stored_model::run_series(head, &group, self.model);
+        rows::clear_costs(&mut series, &std::mem::take(&mut self.lacks_cost));
+        self.file.write(&series)
     }
 }

@@ -148,6 +148,21 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
     columns
 }
 
+/// Returns true for the columns in money.
+pub(crate) fn is_cost(column: &str) -> bool {
+    column.split('.').next().is_some_and(|metric| metric == "cost" || metric.ends_with("_cost"))
+}
+
+/// Empties the costs of the rows that are marked in `is_unknown`. A zero or a partial sum would pass for the real cost.
+pub(crate) fn clear_costs(columns: &mut [Series], is_unknown: &[bool]) {
+    for series in columns.iter_mut().filter(|series| is_cost(&series.name)) {
+        let Values::Real(values) = &mut series.values else { continue };
+        for (value, _) in values.iter_mut().zip(is_unknown).filter(|(_, is_unknown)| **is_unknown) {
+            *value = None;
+        }
+    }
+}
+
 /// Returns the columns that identify a point: its axes, its architecture and its team size.
 fn axis_columns(sweep: &SweepResult) -> Vec<Series> {
     let rows = || sweep.rows.iter();

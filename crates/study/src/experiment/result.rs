@@ -136,6 +136,12 @@ impl Baseline<'_> {
 }
 
 impl PointResult {
+    /// Returns true if the row has a cost, and one of the `axes` of its sweep supplies prices or models.
+    pub(crate) fn is_priced_by_axis(&self, axes: &[String]) -> bool {
+        let varies_prices = axes.iter().any(|path| path.contains("prices") || path.rsplit('.').next() == Some("model"));
+        varies_prices && self.metric("cost").is_some_and(|cost| cost.mean > 0.0)
+    }
+
     /// Summarises a point and compares it with its baseline. If each replication draws its work, the bounds are
     /// averaged over the replications; the bounds passed in are used for fixed work only.
     pub fn from_sample(

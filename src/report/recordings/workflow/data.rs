@@ -56,24 +56,12 @@ fn range_columns(
     columns
 }
 
-/// Returns true for the columns in money.
-fn is_cost(column: &str) -> bool {
-    column.split('.').next().is_some_and(|metric| metric == "cost" || metric.ends_with("_cost"))
-}
-
 /// Returns the columns of any sweep, and then those of a workflow.
 pub(super) fn csv(answer: &WorkflowAnswer) -> String {
     let mut series = rows::series(&answer.result);
     // Two of the columns on the load have older places in this table.
     series.retain(|series| !LOAD_COLUMNS.contains(&series.name.as_str()));
-    for Series { values, .. } in series.iter_mut().filter(|series| is_cost(&series.name)) {
-        let rows::Values::Real(values) = values else { continue };
-        for (value, &is_unpriced) in values.iter_mut().zip(&answer.is_unpriced) {
-            if is_unpriced {
-                *value = None;
-            }
-        }
-    }
+    rows::clear_costs(&mut series, &answer.is_unpriced);
 
     series.extend(workflow_columns(answer));
     series.push(flag_column(answer, "order_unknown", &|row| row.doubt.is_some()));
@@ -125,7 +113,7 @@ fn extend_rows(document: &mut Value, answer: &WorkflowAnswer) {
 
     for (values, &is_unpriced) in json_rows(document).zip(&answer.is_unpriced) {
         for (column, value) in values.as_object_mut().into_iter().flatten() {
-            if is_unpriced && is_cost(column) {
+            if is_unpriced && rows::is_cost(column) {
                 *value = Value::Null;
             }
         }

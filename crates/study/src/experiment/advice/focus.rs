@@ -24,6 +24,7 @@ use crate::team::Learned;
 /// [`Sweep::focus`](crate::experiment::Sweep::focus).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the scenario")]
 pub struct Focus {
     /// What the user's question is about.
     #[serde(skip_serializing_if = "Subject::is_teams")]
@@ -35,6 +36,9 @@ pub struct Focus {
     pub(crate) has_arrivals: bool,
     /// True if the workload can grow with the team.
     pub(crate) can_scale: bool,
+    /// True if a workflow calls a model that has no price.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_partial_cost: bool,
     /// True if the runs were adaptive: teams that had clearly lost were stopped early.
     #[doc(hidden)]
     pub is_adaptive: bool,
@@ -84,6 +88,7 @@ impl Focus {
             subject: Subject::of(file),
             metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
             has_arrivals,
+            has_partial_cost: file.workflow().is_some_and(|workflow| workflow.has_partial_cost),
             is_adaptive: false,
             can_scale: accepts_scaled_work(file),
             corrections,
@@ -92,6 +97,12 @@ impl Focus {
             measured: None,
             loads: BTreeMap::new(),
         }
+    }
+
+    /// Returns true if the cost of a row is unknown. `axes` are those of the row's sweep.
+    #[doc(hidden)]
+    pub fn lacks_cost(&self, axes: &[String], row: &PointResult) -> bool {
+        self.has_partial_cost && !row.is_priced_by_axis(axes)
     }
 
     /// Finds the load of each team of a sweep with a stream. For a row that does not store it, this takes further runs.

@@ -344,13 +344,7 @@ fn is_set_or_swept(question: Question<'_>, key: &str) -> bool {
 
 /// Returns for each row whether its cost is unknown. An axis of prices or models can supply the missing prices.
 fn unpriced_rows(workflow: &ResolvedWorkflow, result: &SweepResult) -> Vec<bool> {
-    let varies_prices =
-        result.axes.iter().any(|path| path.contains("prices") || path.rsplit('.').next() == Some("model"));
-    let is_unpriced = |row: &PointResult| {
-        let has_cost = row.metric("cost").is_some_and(|cost| cost.mean > 0.0);
-        let is_priced_by_axis = varies_prices && has_cost;
-        workflow.has_partial_cost && !is_priced_by_axis
-    };
+    let is_unpriced = |row: &PointResult| workflow.has_partial_cost && !row.is_priced_by_axis(&result.axes);
     result.rows.iter().map(is_unpriced).collect()
 }
 
