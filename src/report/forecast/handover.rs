@@ -1,7 +1,7 @@
 //! The schedule of a forecast as instructions for a lead agent.
 //!
-//! The schedule is a Markdown table of one typical simulated run of the advised team. Each task has a row, and so has
-//! each stall, which is a long wait for the provider's quota or rate limit.
+//! The schedule is a Markdown table of one typical simulated run of the advised team. Each task has a row. A stall is a
+//! long wait for the provider's quota or rate limit. Stalls follow the table, so that it can be read again as a plan.
 
 use std::fmt::Write as _;
 
@@ -15,7 +15,7 @@ use crate::report::render::table::markdown;
 use crate::workload::contention::contested;
 
 const COLUMNS: [&str; 8] = ["task", "line", "title", "agent", "start", "takes", "after", "files"];
-/// The shortest wait for the provider that gets a row of its own, in seconds.
+/// The shortest wait for the provider that the schedule names, in seconds.
 const MIN_STALL: f64 = 300.0;
 
 /// A long wait for the provider.
@@ -42,7 +42,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
         plan.into_iter().flat_map(Plan::tasks).map(|task| (task.id.as_str(), task)).collect();
     let stalls = stalls(forecast);
 
-    let mut rows: Vec<Row> = stalls.iter().map(|&stall| stall_row(forecast, stall)).collect();
+    let mut rows: Vec<Row> = Vec::new();
     let mut writers = Writers::new();
     for task in &forecast.handover.tasks {
         let plan_task = plan_tasks.get(task.task.as_str()).copied();
@@ -63,17 +63,21 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
         plan.map(describe_origin).unwrap_or_default(),
         table(&rows)
     );
+    text.push_str(&describe_stalls(forecast, &stalls));
     text.push_str(&shared_files_section(forecast, &writers));
     text
 }
 
-fn stall_row(forecast: &Forecast, stall: Stall) -> Row {
+/// Returns a paragraph on the stalls; empty if there are none.
+fn describe_stalls(forecast: &Forecast, stalls: &[Stall]) -> String {
+    if stalls.is_empty() {
+        return String::new();
+    }
     let limit = if forecast.stalls.is_some() { "the quota resets" } else { "the rate limit allows more" };
-    let title = format!("*pause until {limit}*");
-    let start = rough_time(stall.start_s);
-    let duration = rough_time(stall.end_s - stall.start_s);
-    let empty = String::new;
-    Row { start_s: stall.start_s, cells: [empty(), empty(), title, empty(), start, duration, empty(), empty()] }
+    let pauses = stalls
+        .iter()
+        .map(|stall| format!("at {} for {}", rough_time(stall.start_s), rough_time(stall.end_s - stall.start_s)));
+    format!("\nExpect a pause until {limit}: {}.\n", comma_list(pauses))
 }
 
 /// Returns the row of a task. `plan_task` is the task's description in the plan, if the forecast is of a plan.

@@ -21,12 +21,15 @@ fn schedule_cites_line_numbers_of_the_plan_and_keeps_file_names_verbatim() {
 }
 
 #[test]
-fn schedule_shows_quota_pause_in_separate_row() {
+fn schedule_names_a_quota_pause_outside_its_table_of_tasks() {
     let text =
         schedule(&[("p.csv", "id,time,after\na,30m,\nb,30m,a\n")], "p.csv --quota 7d=100usd,used=99%,resets=100h");
-    let (stalls, tasks): (Vec<&str>, Vec<&str>) =
-        text.lines().filter(|line| line.starts_with('|')).partition(|line| line.contains("pause until"));
+    let stalls: Vec<&str> = text.lines().filter(|line| line.contains("pause until")).collect();
+    let tasks: Vec<&str> = text.lines().filter(|line| line.starts_with('|')).collect();
     assert!(stalls.len() == 1 && stalls[0].contains("100 h"), "{text}");
+    let folder = project(&[("s.md", &text)]);
+    let read_again = brooks("plan s.md --format json").within(&folder).run().json();
+    assert_eq!(read_again["work"]["tasks"], 2, "{text}");
     let takes = |row: &str| row.split(" | ").nth(5).is_some_and(|cell| cell.ends_with(" min"));
     assert!(tasks.len() == 4 && tasks[2..].iter().all(|row| takes(row)), "{text}");
 }
