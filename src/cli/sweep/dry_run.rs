@@ -10,6 +10,10 @@ use crate::report::document::Document;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 
+/// The screen shows only the first and the last values of an axis that has more than this many.
+const MOST_SHOWN: usize = 40;
+const SHOWN_AT_EACH_END: usize = 5;
+
 pub(super) fn dry_run(console: &Console, job: &Job, sweep: &Sweep<'_>) -> CommandResult {
     let points = sweep.points();
     let replications = sweep.replications();
@@ -17,7 +21,12 @@ pub(super) fn dry_run(console: &Console, job: &Job, sweep: &Sweep<'_>) -> Comman
 
     let mut table = Table::new(vec![Column::text("axis", "axis"), Column::text("values", "values")]);
     for axis in sweep.axes() {
-        let values: Vec<String> = axis.values.iter().map(ToString::to_string).collect();
+        let mut values: Vec<String> = axis.values.iter().map(ToString::to_string).collect();
+        if console.is_prose() && values.len() > MOST_SHOWN {
+            let left_out = values.len() - 2 * SHOWN_AT_EACH_END;
+            values.drain(SHOWN_AT_EACH_END..SHOWN_AT_EACH_END + left_out);
+            values.insert(SHOWN_AT_EACH_END, format!("({} more)", number::count(left_out as u64)));
+        }
         let name = if console.is_prose() { job.axis_name(&axis.label) } else { &axis.label };
         table.push(vec![Cell::text(name), Cell::text(values.join(", "))]);
     }

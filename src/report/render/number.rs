@@ -113,7 +113,7 @@ pub fn p_value(p: f64) -> String {
     } else if p != 0.0 && p < 0.001 {
         format!("{p:.1e}")
     } else {
-        format!("{p:.3}")
+        fixed(p, 3)
     }
 }
 
@@ -170,7 +170,8 @@ pub fn interval_seconds(mean: f64, half_width: f64) -> String {
         return format!("{} [{}, {}]", seconds(mean), seconds(low), seconds(high));
     }
     let decimals = decimals_for_half_width(half_width);
-    format!("{mean:.decimals$} s [{low:.decimals$}, {high:.decimals$}]")
+    let [mean, low, high] = [mean, low, high].map(|value| fixed(value, decimals));
+    format!("{mean} s [{low}, {high}]")
 }
 
 /// Formats a share with the ends of its interval, which may be asymmetric: `97.1 % [96.8, 97.4]`.
@@ -203,7 +204,9 @@ pub fn difference_seconds(mean: f64, half_width: f64) -> String {
 }
 
 fn signed_seconds(value: f64) -> String {
-    if value < 0.0 { format!("-{}", seconds(-value)) } else { seconds(value) }
+    let size = seconds(value.abs());
+    let is_shown_as_negative = value < 0.0 && size.contains(|digit: char| matches!(digit, '1'..='9'));
+    if is_shown_as_negative { format!("-{size}") } else { size }
 }
 
 /// Formats a number with this many decimals. A number that rounds to zero has no sign, and one that is not finite is
@@ -279,7 +282,8 @@ mod tests {
         let formatters = [significant, plain, mean_count, percent, percent_of, whole_percent, tokens, money];
         for value in [f64::NAN, f64::INFINITY, -0.0, -1e-20] {
             let mut texts = formatters.map(|formatter| formatter(value)).to_vec();
-            texts.extend([speedup(value, 1), interval(value, 0.0), signed_percent(value, 0)]);
+            texts.extend([speedup(value, 1), interval(value, 0.0), signed_percent(value, 0), seconds(value)]);
+            texts.extend([interval_seconds(value, 1.0), difference_seconds(value, 0.0), p_value(value.abs().floor())]);
             for text in texts {
                 assert!(!text.contains(['-', 'N', 'i']), "{value}: {text}");
             }

@@ -16,6 +16,8 @@ use crate::trace::import::decompress;
 
 /// Largest size of a table of measurements in bytes, packed or not.
 pub const MAX_BYTES: usize = 256 << 20;
+/// The most sizes of one curve. The time of a fit grows with their number, and is a few seconds at this limit.
+const MAX_SIZES: usize = 5_000;
 
 /// The fitted curves of a table.
 pub struct MeasuredCurves {
@@ -143,6 +145,11 @@ pub fn fit_read(
     is_robust: bool,
 ) -> Result<FittedTable, Problems> {
     let Measurements { x, y, kind, curves: samples, rows, mut notes } = table.measurements;
+    if let Some((_, sample)) = samples.iter().find(|(_, sample)| sample.points.len() > MAX_SIZES) {
+        let message = format!("{x} has {} different values", sample.points.len());
+        let expected = format!("at most {MAX_SIZES} sizes. Round them; rows with the same size count as repetitions");
+        return Err(Problems::one(Problem::new("table", path, 0, "", message, &expected)));
+    }
     let has_several_curves = samples.len() > 1;
     let pooled_rows = rows_of_first_source(&samples, &table.contexts);
 

@@ -6,6 +6,7 @@ mod idle_keys;
 mod model_limits;
 mod question;
 mod replaced_parameters;
+mod token_counts;
 
 pub use codes::NO_EFFECT;
 pub use idle_keys::changes_runs;

@@ -1,0 +1,60 @@
+//! Detects a step with more tokens than brooks can count.
+//!
+//! The totals of a run have 64 bits, but the counts of one step have 32, and stop at their maximum.
+
+use crate::engine::Samplers;
+use crate::problem::Note;
+use crate::record::{Observer, Step};
+use crate::simulation::Simulator;
+use crate::spec::Spec;
+
+/// A trial run is made only if one part of a step has this many tokens. That leaves a factor of 400 for the sum of the
+/// parts, and for repeated calls.
+const LARGE_PART: f64 = 1e7;
+/// A trial run is also made if a tool loop writes this many tokens, which takes about a thousand calls.
+const LONG_LOOP: f64 = 5e5;
+
+/// Becomes true when a count of a step is at its maximum.
+struct IsSaturated(bool);
+
+impl Observer for IsSaturated {
+    fn step(&mut self, step: &Step) {
+        self.0 |= step.input_tokens == u32::MAX || step.output_tokens == u32::MAX;
+    }
+}
+
+/// Returns a warning if a step of the first replication has more tokens than it can hold.
+pub(super) fn note(spec: &Spec<'_>) -> Option<Note> {
+    if !has_large_parts(spec) {
+        return None;
+    }
+
+    let mut observer = IsSaturated(false);
+    Simulator::compile(spec.clone(), &Samplers::default()).run(spec.architecture, 0, &mut observer);
+    let text = "a call or a task has more than 4.29 billion tokens, which is the most that brooks counts for one, so \
+                tokens and costs are too low; check the token settings, or split the task";
+    observer.0.then(|| Note::warning("too-many-tokens", text))
+}
+
+fn has_large_parts(spec: &Spec<'_>) -> bool {
+    let tasks = spec.graph.tasks();
+    let largest_task = tasks.iter().map(|task| task.size).fold(0.0, f64::max);
+    if spec.has_tool_loops() {
+        return largest_task >= LONG_LOOP;
+    }
+
+    let most_dependencies = tasks.iter().map(|task| task.depends_on.len()).max().unwrap_or(0) as f64;
+    let recorded_costs = tasks.iter().filter_map(|task| task.recorded);
+    let largest_call = recorded_costs.map(|cost| cost.input_tokens.max(cost.output_tokens)).max().unwrap_or(0);
+
+    spec.team.iter().any(|agent| {
+        let tokens = &agent.profile.tokens;
+        let sizes = [largest_call, tokens.system, tokens.briefing, tokens.history_limit, tokens.overhead];
+        let products = [
+            largest_task * tokens.verbosity * (1.0 + most_dependencies),
+            f64::from(tokens.board_per_task.max(tokens.per_artifact)) * tasks.len() as f64,
+            f64::from(tokens.per_message) * spec.team.len() as f64,
+        ];
+        sizes.map(f64::from).into_iter().chain(products).any(|part| part >= LARGE_PART)
+    })
+}
