@@ -7,7 +7,7 @@ use clap::{CommandFactory, Parser};
 use crate::cli::args::{self, Global};
 use crate::cli::forecast::ForecastArgs;
 use crate::cli::{
-    agent_flags, baseline, check, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep,
+    accepted, agent_flags, baseline, check, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep,
 };
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
@@ -38,5 +38,5 @@ pub(super) fn definition() -> clap::Command {
         .mut_subcommand("new", |new| {
             new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
         });
-    help::grouped(agent_flags::declare(root).mut_subcommand("sweep", help::with_sweep_headings))
+    help::grouped(agent_flags::declare(accepted::describe(root)).mut_subcommand("sweep", help::with_sweep_headings))
 }

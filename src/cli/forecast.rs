@@ -27,7 +27,7 @@ use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 #[derive(Debug, Args)]
 pub(super) struct ForecastArgs {
-    /// Plan file or folder (Markdown checklist, Beads, Task Master, CSV, JSON, ..), a scenario, or `-` for stdin
+    /// A plan is a file or a folder (Markdown checklist, Beads, Task Master, CSV, JSON, ..); `-` reads stdin
     /// [default: the plan in the current project]
     plan: Option<String>,
     #[command(flatten)]

@@ -1,6 +1,7 @@
 //! The command line, with a module for most subcommands. This is layer 12 of the library, and the only layer that uses
 //! files, the environment, the clock and the terminal.
 
+mod accepted;
 mod agent_flags;
 mod analyze;
 mod anomalies;
@@ -107,7 +108,8 @@ fn execute() -> u8 {
             print_choices(&console, &matches);
             Ok(())
         }
-        Some(command) => dispatch(&console, command, &matches).map_err(|failure| agent_flags::blame(failure, &matches)),
+        Some(command) => dispatch(&console, command, &matches)
+            .map_err(|failure| accepted::explain(agent_flags::blame(failure, &matches), &matches)),
     };
 
     // Notes on a scenario would only distract from an error in it.

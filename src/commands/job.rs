@@ -17,6 +17,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use crate::commands::accepted::{Kind, kinds_of};
 use crate::commands::answer::{Answer, CauseVisibility};
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
@@ -553,9 +554,10 @@ impl Job {
         matches!(self.subject, Subject::Teams | Subject::Votes)
     }
 
-    /// Fails if the input is a pilot. `command` is the name of a command that needs simulated teams.
+    /// Fails if the input is a pilot, and `command` does not take one.
     pub(crate) fn refuse_pilot(&self, command: &str) -> Result<(), Problems> {
-        if self.subject == Subject::Votes { self.refuse_unless_teams(command) } else { Ok(()) }
+        let is_refused = self.subject == Subject::Votes && !kinds_of(command).contains(&Kind::Pilot);
+        if is_refused { self.refuse_unless_teams(command) } else { Ok(()) }
     }
 
     /// Fails unless the job is about plain teams of agents. `command` is the name of the command that needs them.

@@ -3,6 +3,7 @@
 //! A caller opens an input as a `Job`, applies the user's `Changes` to it, and gets an `Answer` that can be printed in
 //! any format. This module does no I/O. "L11" is its layer in `docs/ARCHITECTURE.md`.
 
+pub(crate) mod accepted;
 mod answer;
 mod causes;
 mod changes;

@@ -8,7 +8,7 @@ use crate::cli::args::common::{ScenarioArgs, TypedCount, threads};
 
 #[derive(Debug, Args)]
 pub struct CheckArgs {
-    /// Scenarios and baseline files (.json) [default: every baseline in --baselines]
+    /// Several may be given [default: every baseline in --baselines]
     #[arg(value_name = "BASELINE|SCENARIO")]
     pub targets: Vec<String>,
     /// Folder of the baselines

@@ -76,7 +76,7 @@ impl From<DecimalChoice> for DecimalMark {
 /// Scenario and the changes to it.
 #[derive(Clone, Debug, Args)]
 pub struct ScenarioArgs {
-    /// Scenario file, plan, recorded run, pilot (sweep only), name of a built-in scenario (see `brooks list scenarios`), or `-` for stdin
+    /// `-` reads stdin
     pub scenario: String,
     /// Team size, such as 4; some commands also accept a range (1..8) or a list (1,2,4)
     #[arg(short = 'n', long)]

@@ -8,7 +8,7 @@ use crate::cli::args::common::{PageArgs, TypedCount};
 
 #[derive(Debug, Args)]
 pub struct DiffArgs {
-    /// Two scenarios or recorded runs; or one scenario with --between
+    /// Give two, or one with --between
     #[arg(required = true, num_args = 1..=2, value_name = "A B")]
     pub sides: Vec<PathBuf>,
     /// Two architectures or settings of the scenario: consistency=lock,consistency=optimistic

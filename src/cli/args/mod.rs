@@ -189,7 +189,7 @@ pub struct LessonArgs {
 
 #[derive(Debug, Args)]
 pub struct MergeArgs {
-    /// Folders of shards, or folders that contain them
+    /// Give the folders of its shards, or folders that contain them
     #[arg(required = true, value_name = "DIR")]
     pub folders: Vec<PathBuf>,
     /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv, stacks.csv, curve.svg and report.html
@@ -202,8 +202,7 @@ pub struct MergeArgs {
 
 #[derive(Debug, Args)]
 pub struct ReportArgs {
-    /// Output folder of `sweep` or `merge`. If the sweep is unfinished, the page shows the finished points and the exit
-    /// code is 3
+    /// If the sweep is unfinished, the page shows the finished points and the exit code is 3
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
     /// HTML page to write, or `-` for stdout [default: DIR/report.html]
@@ -329,7 +328,7 @@ pub enum Listed {
 
 #[derive(Debug, Args)]
 pub struct FitArgs {
-    /// Table of measurements: CSV, Excel, JSON, Parquet or Markdown; `-` for stdin
+    /// `-` reads stdin
     #[arg(value_name = "TABLE")]
     pub table: PathBuf,
     /// Column of team sizes [default: whole numbers named with a word such as agents, threads, users or concurrency]

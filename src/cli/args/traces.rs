@@ -9,7 +9,7 @@ use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, f
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]
 pub struct TraceArgs {
-    /// Files and folders with recorded runs, in any format of `brooks list importers`
+    /// Give files or folders
     #[arg(required = true, value_name = "TRACE")]
     pub traces: Vec<PathBuf>,
     /// Format of the files (see `brooks list importers`) [default: detected]
@@ -35,7 +35,7 @@ pub struct ImportArgs {
     /// Format of the files (see `brooks list importers`), or auto to detect it
     #[arg(value_name = "FORMAT")]
     pub from: String,
-    /// Files and folders with recorded runs
+    /// Give files or folders
     #[arg(required = true, value_name = "PATH")]
     pub paths: Vec<PathBuf>,
     /// Output: one .steps.jsonl or .steps.jsonl.zst file for all runs, or a folder with one file per run
@@ -118,7 +118,7 @@ pub enum StudyPreset {
 
 #[derive(Debug, Args)]
 pub struct ValidateArgs {
-    /// Calibrated profile, then files and folders with recorded runs; the profile is optional with --holdout
+    /// Give a calibrated profile first, then files or folders; the profile is optional with --holdout
     #[arg(required = true, value_name = "PROFILE.yaml TRACE")]
     pub inputs: Vec<PathBuf>,
     /// Hold out part of the recordings, calibrate on the rest, and predict the held-out part. Choose a label such as
@@ -204,8 +204,7 @@ pub enum CalibrateMethod {
 
 #[derive(Debug, Args)]
 pub struct AnomaliesArgs {
-    /// Files or folders with recorded runs (see `brooks list importers`), or one scenario to simulate (a file, a
-    /// built-in name, or `-` for stdin)
+    /// Only recordings may be several; `-` reads stdin
     #[arg(required = true, value_name = "RUN")]
     pub runs: Vec<PathBuf>,
     /// Show the events of every occurrence, not just the most severe ones

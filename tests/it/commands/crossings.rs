@@ -40,3 +40,90 @@ fn slow_a_dry_run_counts_a_long_range_of_sizes() {
 
     assert_eq!(plan["points"], 20_000);
 }
+
+#[test]
+fn a_table_with_too_many_sizes_is_refused_by_its_limit() {
+    let rows: Vec<String> = (1..=5001).map(|size| format!("{size},{}\n", 10.0 + 90.0 / f64::from(size))).collect();
+    let folder = project(&[("long.csv", &format!("n,time\n{}", rows.concat()))]);
+
+    let error = brooks("fit long.csv").within(&folder).run().exits(2).stderr;
+    assert!(error.contains("at most 5000 sizes"), "{error}");
+}
+
+#[test]
+fn a_call_with_more_tokens_than_fit_its_count_gets_a_warning() {
+    let warns = |tokens: u64| {
+        let line = format!("run hello --set tokens.system={tokens} --set tokens.briefing={tokens} --format json");
+        brooks(&line).run().json()["notes"].to_string().contains("too-many-tokens")
+    };
+
+    assert!(warns(3_000_000_000));
+    assert!(!warns(1_000_000_000));
+}
+
+#[test]
+fn a_trace_keeps_the_tasks_of_a_person_and_late_commits() {
+    let job = "
+workload: { tasks: 2 }
+team: { agents: 1, profile: { latency: 10s, error_rate: 1 } }
+escalation: { after: 1, person: 50s }
+";
+    let folder = project(&[("job.yaml", job)]);
+    let json = |line: &str| brooks(&format!("{line} --format json")).within(&folder).run().json();
+
+    for trace in ["t.steps.jsonl", "t.otlp.jsonl"] {
+        // The first call fails after 10 s. The person then does one task after the other.
+        let run = json(&format!("run job.yaml --trace-out {trace}"));
+        assert_eq!(run["metrics"]["llm_calls"], 2);
+        assert_eq!(run["metrics"]["makespan_s"], 110.0);
+
+        let replay = json(&format!("replay {trace}"));
+        assert_eq!(replay["summary"]["calls"], 2, "{trace}");
+        assert_eq!(replay["runs"][0]["replayed_s"], 110.0, "{trace}");
+        assert_eq!(replay["runs"][0]["counts_equal"], true, "{trace}");
+    }
+    let analysis = json("analyze t.steps.jsonl");
+    assert_eq!(analysis["groups"][0]["response_s"]["mean"], 85.0);
+    assert_eq!(analysis["groups"][0]["llm_calls"]["mean"], 2.0);
+}
+
+#[test]
+fn the_tables_of_a_sweep_have_no_cost_if_a_model_has_no_price() {
+    let log = "agent,start,end,model,input_tokens,output_tokens\na,0,1,gpt-4.1,100,10\nb,1,2,home-made,100,10\n";
+    let folder = project(&[("calls.csv", log)]);
+    brooks("sweep calls.csv -n 1 -r 2 -o out --per-run csv").within(&folder).run().done();
+
+    for (table, column) in [("sweep", "cost.mean"), ("runs", "cost"), ("points", "cost")] {
+        let text = fs::read_to_string(folder.path().join(format!("out/{table}.csv"))).unwrap();
+        let rows: Vec<&str> = text.lines().collect();
+        let cell = rows[0].split(',').zip(rows[1].split(',')).find(|(name, _)| *name == column);
+        assert_eq!(cell, Some((column, "")), "{table}");
+    }
+}
+
+#[test]
+fn slow_a_command_names_the_kind_of_an_input_that_it_does_not_take() {
+    let folder = project(&[("job.yaml", "workload: { tasks: 2 }\n"), ("plan.md", "- [ ] Write it\n- [ ] Test it\n")]);
+    let outputs = [
+        "sweep job.yaml -n 1 -r 2 -o out",
+        "run job.yaml --trace-out t.trace.json",
+        "baseline record job.yaml -o b.json",
+    ];
+    for line in outputs {
+        brooks(line).within(&folder).run().done();
+    }
+
+    for (line, advice) in [
+        ("replay job.yaml", "brooks sweep job.yaml"),
+        ("analyze plan.md", "brooks sweep plan.md"),
+        ("sweep out", "brooks report out"),
+        ("replay out/sweep.parquet", "brooks fit out/sweep.parquet"),
+        ("plan out/sweep.csv", "brooks fit out/sweep.csv"),
+        ("run b.json", "brooks check b.json"),
+        ("replay t.trace.json", "NAME.steps.jsonl"),
+        ("sweep t.trace.json", "NAME.steps.jsonl"),
+    ] {
+        let error = brooks(line).within(&folder).run().exits(2).stderr;
+        assert!(error.contains(advice) && !error.contains("--columns"), "{line}: {error}");
+    }
+}
