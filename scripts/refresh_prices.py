@@ -59,17 +59,21 @@ GROK_CODE = "input: 0.2, cached_input: 0.02, output: 1.5"
 GEMINI_PRO_PREVIEW = (
     "input: 1.25, cached_input: 0.31, output: 10, audio_input: 0.7, tiers: [{ above: 200k, input: 2.5, output: 15 }]"
 )
-# Rows that replace those of the catalogue. docs/prices.md gives the evidence for each.
+# Rows that replace those of the catalogue, with the evidence for each.
 CORRECTIONS = {
+    # The tier applies to logs from before May 2026: genai-prices, and LiteLLM's Bedrock and Vertex entries.
     "claude-sonnet-4-5": (
         "input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, batch: 0.5, "
         "tiers: [{ above: 200k, input: 6, cache_write: 7.5, cache_write_1h: 12, cached_input: 0.6, output: 22.5 }]"
     ),
+    # Cached input: genai-prices.
     "gemini-1.5-flash-latest": (
         "input: 0.075, cached_input: 0.01875, output: 0.3, tiers: [{ above: 128k, input: 0.15, output: 0.6 }]"
     ),
+    # Cached input: models.dev.
     "gemini-2.5-pro-preview-05-06": GEMINI_PRO_PREVIEW,
     "gemini-2.5-pro-preview-06-05": GEMINI_PRO_PREVIEW,
+    # Cached input: genai-prices; also models.dev for glm-4.5, glm-4.5-air and grok-4.
     "glm-4.5": "input: 0.6, cached_input: 0.11, output: 2.2",
     "glm-4.5-air": "input: 0.2, cached_input: 0.03, output: 1.1",
     "glm-4.5-airx": "input: 1.1, cached_input: 0.22, output: 4.5",
@@ -78,9 +82,11 @@ CORRECTIONS = {
     "grok-4": f"input: 3, cached_input: 0.75, output: 15, {GROK_4_TIER}",
     "grok-4-0709": f"input: 3, cached_input: 0.75, output: 15, {GROK_4_TIER}",
     "grok-4-latest": f"input: 3, cached_input: 0.75, output: 15, {GROK_4_TIER}",
+    # From May to November 2026 these names led to the more expensive grok-build-0.1: genai-prices, models.dev.
     "grok-code-fast": GROK_CODE,
     "grok-code-fast-1": GROK_CODE,
     "grok-code-fast-1-0825": GROK_CODE,
+    # Half the catalogue's price: Mistral's documentation.
     "open-mistral-nemo": "input: 0.15, cached_input: 0.015, output: 0.15",
 }
 

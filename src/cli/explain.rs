@@ -17,6 +17,7 @@ use crate::scaling::law::all_laws;
 use crate::scenario::assumed_defaults;
 use crate::scenario::concept_hint;
 use crate::scenario::keys::{self, Expects};
+use crate::trace::import::IMPORTERS;
 
 // The kinds of entry that have rules of their own for matching names.
 const WORD: &str = "word";
@@ -225,6 +226,11 @@ fn all_entries() -> Vec<Entry> {
     for law in all_laws() {
         let text = format!("{}: {}\n{}", law.equation, law.about, law.source);
         entries.push(Entry { kind: "law", name: law.name.to_owned(), text });
+    }
+    for row in IMPORTERS {
+        let text =
+            format!("Reads {}.\nrecorded exactly: {}\ninferred or estimated: {}", row.about, row.exact, row.inferred);
+        entries.push(Entry { kind: "importer", name: row.name.to_owned(), text });
     }
     entries.extend(anomalies());
     entries.extend(scenario_keys());

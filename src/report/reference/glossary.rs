@@ -28,8 +28,16 @@ pub fn words() -> impl Iterator<Item = Word> {
 }
 
 static WORDS: &[Word] = &[
-    word("run", "One simulation of a scenario: one seed, one replication, one team.", &["scenario", "replication"]),
-    word("scenario", "Complete input of a run: work, team, protocol, faults and limits.", &["run", "sweep"]),
+    word(
+        "run",
+        "One simulation of one team doing the job. Runs differ in their random numbers.",
+        &["scenario", "replication"],
+    ),
+    word(
+        "scenario",
+        "A YAML file that describes a job, the agents and their faults, and the values to sweep.",
+        &["run", "sweep"],
+    ),
     word(
         "discovered task",
         "Task that becomes known during a run, when another one is completed. Its existence is drawn by name, so that every team meets the same tasks. Keys: `workload.discovery`, `discovered_by`, `one_of`, `splits`, `repeats`.",
@@ -40,11 +48,7 @@ static WORDS: &[Word] = &[
         "Dependency that nobody knows before its task is first tried. The attempt that finds it is lost. Keys: `found_late`, `workload.discovery.late_edges`.",
         &["discovered task"],
     ),
-    word(
-        "sweep",
-        "All points of a scenario: every combination of the values on its axes, each with many replications.",
-        &["point", "replication"],
-    ),
+    word("sweep", "Many runs of every combination of the values on a scenario's axes.", &["point", "replication"]),
     word(
         "trace",
         "A run as a file: a header and one line per step, recorded elsewhere or written by brooks. It contains names, times and counts, and no text of prompts or replies.",
@@ -81,7 +85,8 @@ static WORDS: &[Word] = &[
         "Policy learned from recorded runs, instead of parameters. Each agent follows a script, the calls of one recorded agent, while its observations are similar. The scripts of a team share one style of work. The rules of the board decide the outcome.",
         &["calibration", "run"],
     ),
-    word("point", "One combination of a sweep: one value per axis.", &["sweep", "design"]),
+    word("point", "One combination of a sweep, with one value for each axis.", &["sweep", "design"]),
+    word("curve", "The points of a sweep that differ only in team size.", &["point", "speedup"]),
     word(
         "shard",
         "A part of a sweep in a process of its own, `--shard 3/12`. `brooks merge` combines all shards. A hash of its values assigns a point to a shard.",
@@ -165,19 +170,20 @@ static WORDS: &[Word] = &[
     word("digest", "Hash of every metric of every run of a point. Equal results have equal digests.", &["seed"]),
     word("agent", "An LLM with its own context that takes part in the work.", &["lead", "worker", "profile"]),
     word(
+        "team",
+        "A number of agents with an architecture, written as `4 agents, self_claim`. A `*` marks the advised team.",
+        &["agent", "architecture", "advice"],
+    ),
+    word(
         "lead",
-        "Agent that assigns tasks or monitors, in architectures with a lead. It works on tasks only if it is alone.",
+        "An agent that assigns tasks or supervises. It counts towards the team's size, but does tasks only if it is alone.",
         &["worker", "architecture"],
     ),
     word("worker", "An agent that works on tasks.", &["lead"]),
-    word(
-        "profile",
-        "Parameters of one kind of agent: speed, tokens, error rates and faults, with their source. A profile is data: the code contains no model names.",
-        &["agent"],
-    ),
+    word("profile", "The parameters of one kind of agent, such as its latency, tokens and error rate.", &["agent"]),
     word(
         "architecture",
-        "Coordination protocol of a team: assignment of tasks, messages, and the time at which a claim is granted.",
+        "How a team decides who does what: for example, tasks are assigned up front, claimed from a board, or handed out by a lead.",
         &["solo", "preassigned", "self_claim"],
     ),
     word("solo", "One agent does every task: the baseline of every team.", &["baseline"]),
@@ -226,7 +232,7 @@ static WORDS: &[Word] = &[
     ),
     word(
         "task",
-        "Node of the task graph: a number of output tokens of useful work, after its dependencies.",
+        "A piece of the job that one agent can do once the tasks that it depends on are done.",
         &["artifact", "span"],
     ),
     word(
@@ -265,9 +271,15 @@ static WORDS: &[Word] = &[
         "Last agent of a round. The straggler gap is the slowest latency minus the mean latency.",
         &["round"],
     ),
+    word("error rate", "The probability that an attempt at a task is wrong.", &["rework", "quality"]),
+    word(
+        "conflict probability",
+        "The probability that an attempt conflicts with another task, for each task that was accepted while it ran.",
+        &["conflict"],
+    ),
     word(
         "latency",
-        "Duration of a call, including the tool calls of the agent after it.",
+        "How long one model call takes, including the tools that it runs.",
         &["ttft", "variance components"],
     ),
     word("ttft", "Time to the first token of a reply.", &["latency"]),

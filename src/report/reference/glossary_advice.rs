@@ -13,7 +13,7 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ),
     (
         "condition",
-        "An axis of a sweep that you cannot choose, such as the error rate. Advice is given under each.",
+        "One combination of the axes that you cannot choose, such as an error rate and a latency. Each gets its own advice.",
         &["axis"],
     ),
     (
@@ -59,7 +59,17 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
         &["verification"],
     ),
     ("cache", "The provider's store of a prompt's beginning. Input that is read from it costs less.", &[]),
-    ("recording", "A trace or log of real runs.", &["trace", "request"]),
+    ("recording", "A trace or log of real runs, which brooks can replay and vary.", &["trace", "request"]),
+    (
+        "workflow",
+        "An application whose program decides which call comes next. It is measured by its requests, and swept over its concurrency.",
+        &["request", "concurrency"],
+    ),
+    (
+        "plan",
+        "A task list in Markdown or from a tracker, for which `brooks forecast` predicts a team of coding agents.",
+        &["forecast"],
+    ),
     ("request", "One run of a workflow, from its input to its answer.", &["load", "concurrency"]),
     ("concurrency", "The most branches of one request that may run at once.", &["branch", "slot"]),
     (

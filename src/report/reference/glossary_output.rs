@@ -118,7 +118,7 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
     ("residual", "Value in the data minus the fitted one, as a share of the fitted one.", &["fitted"]),
     ("Karp-Flatt e", "Serial fraction that a given speedup implies: (1/S - 1/n)/(1 - 1/n).", &["serial fraction"]),
     ("note", "Remark on a row.", &[]),
-    ("axis", "Value of a scenario that a sweep varies.", &["sweep", "point"]),
+    ("axis", "A setting that a sweep varies, such as the team size or the error rate.", &["sweep", "point"]),
     ("range", "The lowest and highest value of an axis.", &["axis"]),
     ("alone", "First-order Sobol index of an axis.", &["sobol index"]),
     ("with interactions", "Total Sobol index of an axis: its effect with all interactions.", &["sobol index"]),

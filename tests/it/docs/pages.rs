@@ -15,6 +15,7 @@ use brooks::scenario::keys::{self, Key};
 use brooks::scenario::library::no_files;
 use brooks::trace::import::IMPORTERS;
 
+use crate::support::binary::brooks;
 use crate::support::golden;
 
 /// The page with `text` between the marks of that name in place of what is there.
@@ -98,14 +99,55 @@ fn distributions() -> String {
 }
 
 fn importers() -> String {
-    let mut text = String::new();
+    let mut text = "| name | reads | where to find the files |\n|---|---|---|\n".to_owned();
     for importer in IMPORTERS {
-        let _ = writeln!(text, "## `{}`\n\nReads {}.\n", importer.name, importer.about);
-        let _ = writeln!(text, "- **Source:** {}", importer.obtain);
-        let _ = writeln!(text, "- **Recorded exactly:** {}", importer.exact);
-        let _ = writeln!(text, "- **Inferred or estimated:** {}\n", importer.inferred);
+        let _ = writeln!(text, "| `{}` | {} | {} |", importer.name, cell(importer.about), cell(importer.obtain));
     }
     text
+}
+
+/// The terms of docs/glossary.md, by topic. `brooks explain` has their definitions.
+const GLOSSARY: [(&str, &[&str]); 4] = [
+    (
+        "The model",
+        &[
+            "scenario",
+            "task",
+            "agent",
+            "team",
+            "architecture",
+            "lead",
+            "claim",
+            "profile",
+            "latency",
+            "error rate",
+            "conflict probability",
+        ],
+    ),
+    ("Sweeps and checks", &["run", "sweep", "axis", "point", "curve", "condition", "baseline", "assertion"]),
+    ("Scaling", &["time", "speedup", "critical path", "serial share", "amdahl", "gustafson", "gunther"]),
+    ("Other inputs", &["recording", "workflow", "plan", "pilot"]),
+];
+
+fn glossary_tables() -> String {
+    let mut text = String::new();
+    for (topic, terms) in GLOSSARY {
+        let _ = writeln!(text, "## {topic}\n\n| term | meaning |\n|---|---|");
+        for term in terms {
+            let word = glossary::find(term).unwrap_or_else(|| panic!("{term} is not defined"));
+            let _ = writeln!(text, "| {term} | {} |", cell(word.means));
+        }
+        text.push('\n');
+    }
+    text
+}
+
+#[test]
+fn explain_says_what_each_importer_records_and_infers() {
+    for importer in IMPORTERS {
+        let text = brooks(&["explain", importer.name]).run().done();
+        assert!(text.contains(importer.exact) && text.contains(importer.inferred), "{text}");
+    }
 }
 
 #[test]
@@ -131,6 +173,7 @@ fn reference_tables_match_the_program() {
     let parts = [("scenario keys", scenario_keys()), ("distributions", distributions()), ("lessons", lesson_keys())];
     check("scenario-keys.md", &parts);
     check("importers.md", &[("importers", importers())]);
+    check("glossary.md", &[("glossary", glossary_tables())]);
 }
 
 #[test]

@@ -191,8 +191,8 @@ Each preset reproduces a figure of a publication: `brooks run published/NAME`, `
 - **Ordering**: only the order of the values is reproduced.
 - **Illustration**: the published figure is an input of the preset. It shows what the figure means, and predicts nothing.
 
-Each file's header gives its source, assumptions, tolerance and test. tests/it/scenario/published.rs generates this page, and names
-the tests of the figures without a preset.
+Each file's header gives its source, assumptions, tolerance and test. tests/it/scenario/published.rs generates this page, and lists
+the further figures that a test reaches without a preset.
 ";
 
 /// A preset and its headings.
@@ -281,6 +281,13 @@ fn every_preset_is_built_in_and_documented() {
 }
 
 #[test]
+fn figures_without_a_preset_name_their_tests() {
+    for [_figure, _source, _kind, test] in WITHOUT_A_PRESET {
+        assert_test(test);
+    }
+}
+
+#[test]
 fn published_readme_matches_preset_headings() {
     let mut page = INTRODUCTION.to_owned();
     page.push_str("\n| preset | published | reached | kind |\n");
@@ -290,11 +297,6 @@ fn published_readme_matches_preset_headings() {
         let columns = ["Published", "Reached", "Kind"];
         let cells = columns.map(|heading| preset.heading(heading).trim_end_matches('.').to_owned());
         writeln!(page, "| [{name}]({name}.yaml) | {} |", cells.join(" | ")).expect("a text");
-    }
-    page.push_str("\n## Figures without a preset\n\n| figure | source | kind |\n|---|---|---|\n");
-    for row in WITHOUT_A_PRESET {
-        assert_test(row[3]);
-        writeln!(page, "| {} |", row[..3].join(" | ")).expect("a text");
     }
     page.push_str("\n## Not reproduced\n\n| figure | source | reason |\n|---|---|---|\n");
     for row in NOT_REPRODUCED {
