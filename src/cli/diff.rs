@@ -10,6 +10,7 @@ use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::prices;
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
+use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::assumptions::{Assumption, StudiedTeams};
 use crate::experiment::attribution::{SideRuns, attribute};
 use crate::experiment::baseline::requests::{RequestComparison, StepRow, Tolerances};
@@ -172,6 +173,11 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     let delay = if needs_explanation { explain_delay(slower, faster) } else { None };
     // The explanation goes after the first line of the verdict.
     verdict.splice(1..1, delay.iter().flat_map(|delay| delay.lines(&slower.results.label)));
+    if sides.iter().filter_map(|side| side.team.as_ref()).any(has_arrivals) {
+        let caveat =
+            "These are the times of whole runs, which depend on the arrivals; brooks compare gives response times.";
+        verdict.push(caveat.to_owned());
+    }
     json["causes"] = delay.map(|delay| delay.to_json()).into();
 
     let output = TableReport {
@@ -185,6 +191,10 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
         json,
     };
     console.emit_assuming(&output, assumptions(args, sides).as_deref(), seed, args.page.html.as_deref())
+}
+
+fn has_arrivals(team: &SimulatedTeam) -> bool {
+    Focus::new(&team.file, None).time() != TimeMetric::Makespan
 }
 
 /// Finds out why one team is slower. Returns `None` if a side was recorded rather than simulated.

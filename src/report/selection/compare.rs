@@ -199,7 +199,7 @@ pub fn noise(comparisons: &[Comparison]) -> Option<String> {
 
 /// Builds a table with one row per architecture and team size.
 pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
-    table_in_terms(comparisons, has_prices, Terms::default(), None)
+    table_in_terms(comparisons, has_prices, Terms::default(), None, &|_| false)
 }
 
 fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
@@ -207,11 +207,13 @@ fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
 }
 
 /// Builds [`table`] with the time metric of `terms`. If `extra_metric` is given, a final column shows that metric too.
+/// An overloaded team gets no times.
 pub(super) fn table_in_terms(
     comparisons: &[Comparison],
     has_prices: bool,
     terms: Terms,
     extra_metric: Option<TimeMetric>,
+    is_overloaded: &dyn Fn(&PointResult) -> bool,
 ) -> Table {
     let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
     let over_one_agent = rows.clone().all(|row| row.over_one_agent);
@@ -238,10 +240,11 @@ pub(super) fn table_in_terms(
 
     let mut table = Table::new(columns);
     for entry in comparisons.iter().flat_map(|comparison| &comparison.entries) {
-        let mut cells = standard_cells(entry, terms.time);
+        let is_overloaded = is_overloaded(&entry.row);
+        let mut cells = standard_cells(entry, terms.time, is_overloaded);
         cells.extend(incidents::cells(&incident_kinds, &entry.row));
         if let Some(extra_metric) = extra_metric {
-            cells.push(time_cell(&entry.row, extra_metric));
+            cells.push(if is_overloaded { Cell::none() } else { time_cell(&entry.row, extra_metric) });
         }
         table.push(cells);
     }
@@ -251,15 +254,25 @@ pub(super) fn table_in_terms(
 }
 
 /// Returns the cells of the columns that every comparison has, from the team size to the completed runs.
-fn standard_cells(entry: &ArchitectureResult, time: TimeMetric) -> Vec<Cell> {
+fn standard_cells(entry: &ArchitectureResult, time: TimeMetric, is_overloaded: bool) -> Vec<Cell> {
     let row = &entry.row;
+    let [mean_time, slower_by, speedup] = if is_overloaded {
+        [Cell { shown: "overloaded".to_owned(), ..Cell::none() }, Cell::none(), Cell::none()]
+    } else {
+        [
+            time_cell(row, time),
+            Cell::interval(entry.slower_by, number::difference_seconds),
+            Cell::speedup(row.speedup.map(|speedup| speedup.estimate)),
+        ]
+    };
+
     let time_share = |part: &str| Cell::shown((row.completed > 0).then(|| row.shares.part(part)), number::percent);
     vec![
         Cell::count(u64::from(row.agents)),
         Cell::text(row.architecture.clone()),
-        time_cell(row, time),
-        Cell::interval(entry.slower_by, number::difference_seconds),
-        Cell::speedup(row.speedup.map(|speedup| speedup.estimate)),
+        mean_time,
+        slower_by,
+        speedup,
         sweep_table::mean(row, "llm_calls", number::mean_count),
         sweep_table::tokens(row),
         Cell::ratio(row.token_multiplier),

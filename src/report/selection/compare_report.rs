@@ -65,9 +65,21 @@ impl CompareReport {
         answer.with_headline([advice, doubts].concat())
     }
 
+    fn is_overloaded(&self, row: &PointResult) -> bool {
+        self.findings.focus.overload(row).is_some()
+    }
+
+    /// Removes the overloaded teams from a comparison. Returns `None` if it has no other teams.
+    fn without_overloaded(&self, comparison: &Comparison) -> Option<Comparison> {
+        let mut stable = comparison.clone();
+        stable.entries.retain(|entry| !self.is_overloaded(&entry.row));
+        (comparison.entries.is_empty() || !stable.entries.is_empty()).then_some(stable)
+    }
+
     /// Builds the table of `comparisons`. If `extra_metric` is given, a final column shows that metric too.
     fn table(&self, comparisons: &[Comparison], terms: Terms, extra_metric: Option<TimeMetric>) -> Table {
-        let mut table = compare::table_in_terms(comparisons, self.has_prices, terms, extra_metric);
+        let is_overloaded = |row: &PointResult| self.is_overloaded(row);
+        let mut table = compare::table_in_terms(comparisons, self.has_prices, terms, extra_metric, &is_overloaded);
         table.set_title("speedup.mean", sweep_table::speedup_title(&self.rows.baseline));
         table
     }
@@ -139,16 +151,18 @@ impl Report for CompareReport {
         let terms = self.terms();
         let single_size = if detail.is_screen() { self.size_to_show(answer.advised()) } else { None };
         let shown = single_size.map_or(&self.comparisons[..], std::slice::from_ref);
+        let ranked: Vec<Comparison> =
+            shown.iter().filter_map(|comparison| self.without_overloaded(comparison)).collect();
         let verdict_for_size = if detail.is_verbose { compare::verdict_in_terms } else { compare::fastest };
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
         document
             .headline(answer.headline())
-            .lines(shown.iter().map(|comparison| verdict_for_size(comparison, terms)))
+            .lines(ranked.iter().map(|comparison| verdict_for_size(comparison, terms)))
             .gap();
 
         if detail.is_page() {
-            let differences: String = shown
+            let differences: String = ranked
                 .iter()
                 .filter_map(|comparison| compare::differences_in_terms(comparison, answer.advised(), terms))
                 .collect();

@@ -59,6 +59,13 @@ fn slow_an_overloaded_team_is_never_advised() {
 }
 
 #[test]
+fn slow_compare_gives_an_overloaded_team_no_time_and_no_size_that_is_still_too_small() {
+    let screen = text("compare", "-n 2 -a self_claim,preassigned");
+    assert!(screen.starts_with("Overload") && screen.contains(" overloaded "), "{screen}");
+    assert!(!screen.contains("fastest") && !screen.contains("team.agents=3"), "{screen}");
+}
+
+#[test]
 fn slow_a_sweep_says_when_more_agents_would_not_keep_up() {
     let screen = text("sweep", "-n 8 --set servers=[{\"slots\":4}]");
     assert!(screen.contains("agents would not keep up."), "{screen}");

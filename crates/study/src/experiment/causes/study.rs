@@ -5,12 +5,12 @@
 
 use crate::engine::{OrderBy, Samplers};
 use crate::experiment::Variant;
-use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy};
+use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy, StreamWarning};
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
 use crate::experiment::causes::{remedies, work};
-use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow};
+use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE};
 use crate::workload::Measure;
 
 /// Reported effects are measured on this many times the screening runs.
@@ -48,6 +48,12 @@ impl Subject<'_> {
         if let Some(study) = CauseStudy::new(self, team) {
             study.explain(&mut diagnosis);
             diagnosis.stream = self.stream_warning(&study.team, diagnosis.seconds);
+        }
+        // The warning of an overload names a size that keeps up. The size of a remedy may still be overloaded.
+        if matches!(diagnosis.stream, Some(StreamWarning::Overloaded { .. })) {
+            for finding in &mut diagnosis.findings {
+                finding.remedies.retain(|remedy| !remedy.set.iter().any(|setting| setting.starts_with(TEAM_SIZE)));
+            }
         }
         Some(diagnosis)
     }
