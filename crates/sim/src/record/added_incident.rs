@@ -13,6 +13,10 @@ use crate::workload::TaskId;
 const ESCALATION: u32 = 1;
 const STRONGER_STEP: u32 = 2;
 const PERSON_STEP: u32 = 3;
+const STEP_TIMED_OUT: u32 = 4;
+const STEP_CANCELLED: u32 = 5;
+const LOOP_CAPPED: u32 = 6;
+const REQUEST_FAILED: u32 = 7;
 
 /// An incident that has no `IncidentKind` of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,6 +30,14 @@ pub enum AddedIncident {
     PersonStep,
     /// A call is the first to find a quota empty, `seconds` before the quota resets.
     QuotaStall { seconds: u32 },
+    /// The timeout of a workflow's step cuts an attempt off.
+    StepTimedOut,
+    /// A running step is cancelled, because its race is lost or another step of its scope has failed.
+    StepCancelled,
+    /// A loop inside a race or a fallback reaches its cap.
+    LoopCapped,
+    /// A request with races or fallbacks has no alternative left. The task is any of the request's.
+    RequestFailed,
 }
 
 impl AddedIncident {
@@ -35,6 +47,10 @@ impl AddedIncident {
             AddedIncident::Escalation => (IncidentKind::Reassignment, ESCALATION),
             AddedIncident::StrongerStep => (IncidentKind::Reassignment, STRONGER_STEP),
             AddedIncident::PersonStep => (IncidentKind::Reassignment, PERSON_STEP),
+            AddedIncident::StepTimedOut => (IncidentKind::Reassignment, STEP_TIMED_OUT),
+            AddedIncident::StepCancelled => (IncidentKind::Reassignment, STEP_CANCELLED),
+            AddedIncident::LoopCapped => (IncidentKind::Reassignment, LOOP_CAPPED),
+            AddedIncident::RequestFailed => (IncidentKind::Reassignment, REQUEST_FAILED),
             // The number 0 would mean an ordinary outage.
             AddedIncident::QuotaStall { seconds } => (IncidentKind::Outage, seconds.max(1)),
         };
@@ -47,6 +63,10 @@ impl AddedIncident {
             (IncidentKind::Reassignment, ESCALATION) => Some(AddedIncident::Escalation),
             (IncidentKind::Reassignment, STRONGER_STEP) => Some(AddedIncident::StrongerStep),
             (IncidentKind::Reassignment, PERSON_STEP) => Some(AddedIncident::PersonStep),
+            (IncidentKind::Reassignment, STEP_TIMED_OUT) => Some(AddedIncident::StepTimedOut),
+            (IncidentKind::Reassignment, STEP_CANCELLED) => Some(AddedIncident::StepCancelled),
+            (IncidentKind::Reassignment, LOOP_CAPPED) => Some(AddedIncident::LoopCapped),
+            (IncidentKind::Reassignment, REQUEST_FAILED) => Some(AddedIncident::RequestFailed),
             (IncidentKind::Outage, seconds @ 1..) => Some(AddedIncident::QuotaStall { seconds }),
             _ => None,
         }
@@ -59,13 +79,26 @@ impl AddedIncident {
             AddedIncident::StrongerStep => "stronger_step",
             AddedIncident::PersonStep => "person_step",
             AddedIncident::QuotaStall { .. } => "quota_stall",
+            AddedIncident::StepTimedOut => "step_timed_out",
+            AddedIncident::StepCancelled => "step_cancelled",
+            AddedIncident::LoopCapped => "loop_capped",
+            AddedIncident::RequestFailed => "request_failed",
         }
     }
 
     /// The inverse of [`AddedIncident::name`]. Only a stall has `seconds`.
     pub fn named(name: &str, seconds: u32) -> Option<AddedIncident> {
-        use AddedIncident::{Escalation, PersonStep, QuotaStall, StrongerStep};
-        [Escalation, StrongerStep, PersonStep, QuotaStall { seconds }].into_iter().find(|added| added.name() == name)
+        let all = [
+            AddedIncident::Escalation,
+            AddedIncident::StrongerStep,
+            AddedIncident::PersonStep,
+            AddedIncident::QuotaStall { seconds },
+            AddedIncident::StepTimedOut,
+            AddedIncident::StepCancelled,
+            AddedIncident::LoopCapped,
+            AddedIncident::RequestFailed,
+        ];
+        all.into_iter().find(|added| added.name() == name)
     }
 
     /// Returns the sentence that narrates this incident. It is a template with placeholders such as `{task}`, like
@@ -78,6 +111,10 @@ impl AddedIncident {
             AddedIncident::QuotaStall { seconds } => {
                 format!("finds the quota used up; it resets in {}", Time::from_secs(seconds.into()))
             }
+            AddedIncident::StepTimedOut => "stops {task} at its timeout".to_owned(),
+            AddedIncident::StepCancelled => "cancels {task}, which is no longer needed".to_owned(),
+            AddedIncident::LoopCapped => "reaches the cap of a loop".to_owned(),
+            AddedIncident::RequestFailed => "has no retry or alternative left".to_owned(),
         }
     }
 }

@@ -3,16 +3,18 @@
 //! The agents that simulate a workflow are anonymous slots, which take whichever step is ready. A reader wants to
 //! follow a request instead. A single request therefore gets a lane for each role, and a load gets a lane for each
 //! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and so
-//! are the steps that a failed request skips. The time for which a ready step found no free slot is added as a wait.
+//! are the steps that a failed request, a lost race or an unused fallback skips. The time for which a ready step found
+//! no free slot is added as a wait.
 
 use crate::engine::{OrderBy, SortedSet, Time};
+use crate::record::added_incident::AddedIncident;
 use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCause, Write};
 use crate::record::facts::{AgentFacts, Facts};
-use crate::record::incident::IncidentKind;
+use crate::record::incident::{Incident, IncidentKind};
 use crate::record::log::Log;
 use crate::record::workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
 use crate::team::AgentId;
-use crate::workload::{Script, TaskGraph, TaskId};
+use crate::workload::{Script, StepAction, TaskGraph, TaskId};
 
 /// The name of the lane for the time that a request spends outside all roles.
 const PROGRAM: &str = "program";
@@ -81,6 +83,8 @@ struct Attempt {
     start: Time,
     /// True if the simulator only passes over the step, because its request has failed.
     is_skipped: bool,
+    /// True if the attempt was cancelled or has run out of retries.
+    is_abandoned: bool,
 }
 
 /// Reads a log in order, and gives each attempt the first free lane of its group.
@@ -98,6 +102,8 @@ struct Layout<'a> {
     ended: Vec<Option<(usize, Time)>>,
     /// For each request, the time at which it failed.
     failures: Vec<Option<Time>>,
+    /// For each request, true if a loop in one of its fallbacks reached its cap.
+    capped: Vec<bool>,
     /// For each task, true if it began with a wait for a tool or a server.
     is_queued: Vec<bool>,
 }
@@ -123,6 +129,7 @@ impl<'a> Layout<'a> {
             running: vec![None; slots],
             ended: vec![None; graph.len()],
             failures: vec![None; requests],
+            capped: vec![false; requests],
             is_queued: vec![false; graph.len()],
         }
     }
@@ -142,13 +149,34 @@ impl<'a> Layout<'a> {
                     self.is_queued[attempt.task.index()] |= wait.start == attempt.start;
                 }
             }
-            Entry::Incident(incident) if incident.kind == IncidentKind::RetriesExhausted => {
-                let request = self.request_of(incident.task?);
-                self.failures[request].get_or_insert(incident.at);
+            Entry::Incident(incident) => self.read_incident(incident),
+            Entry::Task(event) if matches!(event.kind, TaskEventKind::Completed { .. }) => {
+                // A task that ends without an attempt passes its time on to the tasks that wait for it.
+                let group = self.attempts.last()?.group;
+                self.ended[event.task.index()].get_or_insert((group, event.at)).1 = event.at;
             }
             _ => {}
         }
         Some(())
+    }
+
+    fn read_incident(&mut self, incident: &Incident) {
+        let Some(task) = incident.task else { return };
+        let request = self.request_of(task);
+        let added = AddedIncident::of(incident);
+        let is_out_of_retries = incident.kind == IncidentKind::RetriesExhausted;
+
+        if (is_out_of_retries || added == Some(AddedIncident::StepCancelled))
+            && let Some(&Some(index)) = self.running.get(incident.agent.index())
+        {
+            self.attempts[index].is_abandoned = true;
+        }
+        if added == Some(AddedIncident::RequestFailed) || (is_out_of_retries && !self.script.has_scopes()) {
+            self.failures[request].get_or_insert(incident.at);
+        }
+        if added == Some(AddedIncident::LoopCapped) {
+            self.capped[request] |= self.script.controls[task.index()].action == StepAction::CutOff;
+        }
     }
 
     fn begin(&mut self, start: &Start) -> Option<()> {
@@ -169,7 +197,7 @@ impl<'a> Layout<'a> {
         let free_since = lanes[lane].take()?;
 
         let ready = if has_failed { start.at } else { self.ready_at(task).max(free_since).min(start.at) };
-        self.attempts.push(Attempt { task, group, lane, ready, start: start.at, is_skipped });
+        self.attempts.push(Attempt { task, group, lane, ready, start: start.at, is_skipped, is_abandoned: false });
         Some(())
     }
 
@@ -189,7 +217,10 @@ impl<'a> Layout<'a> {
     }
 
     fn ready_at(&self, task: TaskId) -> Time {
-        self.predecessor(task).map_or(self.graph[task].release, |(_, end)| end)
+        let ready = self.predecessor(task).map_or(self.graph[task].release, |(_, end)| end);
+        // The copy of a hedged step is not due before its delay is over.
+        let delay = self.script.controls.get(task.index()).and_then(|control| control.hedge_delay);
+        ready + delay.unwrap_or_default()
     }
 
     fn group_of(&mut self, task: TaskId) -> usize {
@@ -198,13 +229,17 @@ impl<'a> Layout<'a> {
         }
 
         // A join or an end that takes no time needs no lane of its own.
-        let role = self.role_of(task);
+        let mut role = self.role_of(task);
         let takes_time = self.graph[task].recorded.is_some_and(|cost| cost.time > Time::ZERO);
         if role.is_none()
             && !takes_time
             && let Some((group, _)) = self.predecessor(task)
         {
             return group;
+        }
+        // Nor does the start of a request with scopes.
+        if task.index() == 0 && self.script.has_scopes() {
+            role = TaskId::all(self.graph.len()).find_map(|later| self.role_of(later));
         }
 
         let name = role.unwrap_or(PROGRAM);
@@ -251,7 +286,7 @@ impl<'a> Layout<'a> {
 
         let index = self.request_of(task);
         let request = &self.script.requests[index];
-        let is_capped = self.script.steps[task.index()].is_cut_off;
+        let is_capped = self.script.steps[task.index()].is_cut_off || self.capped[index];
         match (self.failures[index], self.ended[task.index()]) {
             (Some(at), _) => TaskMeaning::End(RequestEnding::Failed, at - request.arrival),
             (None, Some((_, at))) if is_capped => TaskMeaning::End(RequestEnding::Capped, at - request.arrival),
@@ -306,6 +341,7 @@ impl<'a> Mover<'a> {
                     let own_claims = claims.extract_if(.., |claim| claim.agent == start.agent).collect();
                     self.begin(start, own_claims, &mut entries);
                 }
+                Entry::Task(event) if self.is_closed_without_attempt(&event) => {}
                 Entry::Task(TaskEvent { agent, kind: TaskEventKind::Completed { .. }, .. })
                 | Entry::Write(Write { agent, .. })
                 | Entry::Input(agent, _)
@@ -347,6 +383,14 @@ impl<'a> Mover<'a> {
     /// Returns the attempt that a slot is running.
     fn running(&self, slot: AgentId) -> Option<Attempt> {
         if *self.is_running.get(slot.index())? { self.latest[slot.index()] } else { None }
+    }
+
+    /// Returns true for the completion of a task that a race or a fallback only passes over.
+    fn is_closed_without_attempt(&self, event: &TaskEvent) -> bool {
+        let is_completion = matches!(event.kind, TaskEventKind::Completed { .. });
+        let is_attempted =
+            self.running(event.agent).is_some_and(|attempt| attempt.task == event.task && !attempt.is_abandoned);
+        self.layout.script.has_scopes() && is_completion && !is_attempted
     }
 
     fn is_skipping(&self, slot: AgentId) -> bool {

@@ -302,6 +302,8 @@ impl Stats {
                 }
                 counts.increase(AddedFigure::QuotaWaitSeconds, seconds);
             }
+            AddedIncident::StepTimedOut => counts.add(IncidentKind::CallFailed),
+            AddedIncident::StepCancelled | AddedIncident::LoopCapped | AddedIncident::RequestFailed => {}
         }
     }
 }

@@ -28,6 +28,8 @@ pub(crate) enum Event {
     Release(TaskId),
     /// The lease on a forgotten claim expires.
     Reclaim(TaskId),
+    /// The delay before this copy of a workflow's hedged step is over.
+    Hedge(TaskId),
     /// The scripted fault with this index strikes.
     Fault(u32),
     /// An agent crashes, whatever it is doing, and recovers according to its profile. `kept` is the number of writes
@@ -56,10 +58,12 @@ pub(crate) enum Timer {
     Lease,
     /// Its agent crashes.
     Crash,
+    /// Its step of a workflow times out.
+    Timeout,
 }
 
 impl Timer {
-    pub(crate) const COUNT: usize = 6;
+    pub(crate) const COUNT: usize = 7;
 }
 
 /// Events of the network and of everything that runs over it.
@@ -101,6 +105,7 @@ mod rank {
     pub(super) const GOSSIP: u8 = 6;
     pub(super) const FAILURE_DETECTOR: u8 = 7;
     pub(super) const HEDGE: u8 = 8;
+    pub(super) const TIMEOUT: u8 = 9;
     pub(super) const CRASH: u8 = 11;
     pub(super) const LOCK_TIMEOUT: u8 = 12;
     pub(super) const LEASE: u8 = 13;
@@ -132,7 +137,8 @@ impl Event {
             Event::Recover(_) => rank::RECOVERY,
             Event::Attempt(_, Timer::DetachedStage) => rank::DETACHED_STAGE,
             Event::Coordination(event) => event.rank(),
-            Event::Attempt(_, Timer::Hedge) => rank::HEDGE,
+            Event::Hedge(_) | Event::Attempt(_, Timer::Hedge) => rank::HEDGE,
+            Event::Attempt(_, Timer::Timeout) => rank::TIMEOUT,
             Event::Fault(_) | Event::Crash { .. } | Event::Attempt(_, Timer::Crash) => rank::CRASH,
             Event::Attempt(_, Timer::LockTimeout) => rank::LOCK_TIMEOUT,
             Event::Attempt(_, Timer::Lease) => rank::LEASE,

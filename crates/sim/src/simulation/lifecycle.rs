@@ -54,6 +54,12 @@ fn fire_other(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, event: Event) {
                     }
                 }
                 Timer::Crash => crash(cx, mechanisms, cx.world.attempts[id].agent, None, None),
+                Timer::Timeout => time_out(cx, mechanisms, id),
+            }
+        }
+        Event::Hedge(task) => {
+            if let Some(workflow) = &mut mechanisms.workflow {
+                workflow.on_hedge(cx, task);
             }
         }
         Event::Release(task) => mechanisms.dispatch.release(cx, task),
@@ -61,6 +67,15 @@ fn fire_other(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, event: Event) {
         Event::Crash { agent, kept } => crash(cx, mechanisms, agent, Some(kept.into()), None),
         Event::Recover(agent) => recover(cx, mechanisms, agent),
         Event::Coordination(event) => mechanisms.coordination.fire(cx, event),
+    }
+}
+
+/// Ends an attempt at the timeout of its step, unless its reply has arrived or its agent has crashed.
+fn time_out(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, id: AttemptId) {
+    let attempt = &cx.world.attempts[id];
+    if attempt.is_live() && attempt.stage == Stage::Calling {
+        mechanisms.on_timeout(cx, id);
+        abort(cx, mechanisms, id, Outcome::Cancelled);
     }
 }
 

@@ -146,7 +146,7 @@ impl<'s> Model<'s> {
     /// Returns how many agents are awake at the start. If requests share a pool of agents, the rest of the pool sleeps
     /// until it is needed.
     pub(crate) fn awake_at_start(&self) -> usize {
-        match &self.rules().requests {
+        match self.rules().pool() {
             Some(pool) if !self.has_rounds() => (pool.slots as usize).min(self.agents()),
             _ => self.agents(),
         }

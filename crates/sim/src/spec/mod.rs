@@ -75,10 +75,17 @@ settings! {
         pub servers: Vec<ServerSpec>,
         /// The correlation between the verdicts of two members of a panel on one output.
         pub panel_correlation: f64,
+        /// The agents of a workflow that has races but no load. Its racers run beside the steps of its team.
+        pub racers: Option<RequestPool>,
     }
 }
 
 impl Rules {
+    /// Returns the agents that replace the team of a workflow with a load or with races.
+    pub fn pool(&self) -> Option<&RequestPool> {
+        self.requests.as_ref().or(self.racers.as_ref())
+    }
+
     /// Returns the prices of each agent, and then those of the stronger profile if there is one.
     pub fn team_prices(&self, common: Prices, team: &[Agent]) -> TeamPrices {
         let profiles = team.iter().map(|agent| &agent.profile).chain(&self.hard_tasks.stronger);

@@ -3,6 +3,7 @@
 //! "L1" is this module's layer in the project: a module only builds on the layers below its own.
 
 pub mod contention;
+mod control;
 pub mod discovery;
 pub mod drawn;
 pub mod generate;
@@ -18,6 +19,8 @@ mod shapes;
 pub mod task;
 pub mod unfolding;
 
+#[doc(hidden)]
+pub use control::{CacheUse, Scope, ScriptPolicy, StepAction, StepControl, StepTimeout};
 pub use discovery::Discovery;
 pub use drawn::DrawnWork;
 pub use generate::{CompiledGenerator, Generator};

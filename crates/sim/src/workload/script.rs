@@ -7,6 +7,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use crate::engine::Time;
+use crate::workload::control::{Scope, ScriptPolicy, StepControl, StepTimeout};
+use crate::workload::task::TaskId;
 
 /// The steps and requests of a workflow. Each task of its graph is one step.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -19,6 +21,12 @@ pub struct Script {
     pub models: Arc<[String]>,
     pub slots: ScriptSlots,
     pub origin: ScriptOrigin,
+    /// `None` unless the workflow has a timeout, a race, a fallback or a cache.
+    pub policy: Option<Arc<ScriptPolicy>>,
+    /// The control of each task, by the task's index. Empty without a policy.
+    pub controls: Vec<StepControl>,
+    /// Empty without a policy.
+    pub scopes: Vec<Scope>,
 }
 
 /// Where the requests of a workflow come from. It is the same in all replications.
@@ -36,7 +44,8 @@ pub enum ScriptOrigin {
     },
 }
 
-/// The mean request of a handwritten workflow, computed from its probabilities. It assumes that no step fails.
+/// The mean request of a handwritten workflow, computed from its probabilities. It assumes that no step fails, so it
+/// is only an estimate for a workflow with a [`ScriptPolicy`].
 #[derive(Clone, Debug, PartialEq)]
 #[doc(hidden)]
 pub struct ExpectedRequest {
@@ -176,11 +185,37 @@ impl Script {
         if let ScriptOrigin::Handwritten(expected) = &self.origin { Some(expected) } else { None }
     }
 
+    /// See [`ScriptPolicy::handles_failures`].
+    pub fn handles_failures(&self) -> bool {
+        self.policy.as_deref().is_some_and(ScriptPolicy::handles_failures)
+    }
+
+    /// Returns true if the workflow has a race, a hedge or a fallback.
+    pub fn has_scopes(&self) -> bool {
+        self.policy.as_deref().is_some_and(|policy| policy.has_scopes)
+    }
+
+    pub fn has_timeouts(&self) -> bool {
+        self.policy.as_deref().is_some_and(|policy| !policy.timeouts.is_empty())
+    }
+
+    pub fn cache_lifetime(&self) -> Option<Time> {
+        self.policy.as_deref()?.cache_lifetime
+    }
+
+    pub(crate) fn timeout_of(&self, task: TaskId) -> Option<&StepTimeout> {
+        let index = self.controls.get(task.index())?.timeout?;
+        self.policy.as_deref()?.timeouts.get(index as usize)
+    }
+
     /// Returns the text that identifies the script in saved results (baselines), so its form must not change. The text
     /// has the prices of each call, but not the call's model or `max_tokens`.
     pub fn identity(&self) -> String {
         let steps: Vec<String> = self.steps.iter().map(step_identity).collect();
-        let identity = format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests);
+        let mut identity = format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests);
+        if let Some(policy) = &self.policy {
+            identity = format!("{identity} under {}, {:?}, {:?}", policy.identity(), self.controls, self.scopes);
+        }
         if self.slots == ScriptSlots::default() {
             return identity;
         }

@@ -84,7 +84,7 @@ static CORRECTIONS: &[Correction] = &[
     },
     Correction {
         model: 10,
-        text: "a workflow's steps without a prompt neither read nor write the cache",
+        text: "a handwritten workflow caches by role, and steps without a prompt neither read nor write the cache",
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["tokens.cache_lifetime"]),
     },
     Correction {

@@ -938,7 +938,9 @@ impl ScenarioFile {
     fn changes_workload(&self, path: &str) -> bool {
         let is_workload_key = WORKLOAD_KEYS.iter().any(|part| path.starts_with(part));
         let reprices_workflow = path.starts_with("prices") && self.workflow().is_some();
-        is_workload_key || reprices_workflow
+        // The profile's `cache_lifetime` is another name for the workflow's.
+        let may_set_cache = path.starts_with("team.profile") && "team.profile.tokens.cache_lifetime".starts_with(path);
+        is_workload_key || reprices_workflow || (may_set_cache && self.is_handwritten_workflow())
     }
 
     /// Bundles `root` with what is needed to resolve the names in it.

@@ -130,6 +130,11 @@ impl Resolver<'_> {
         let consistency = self.consistency();
         resources.extend(self.merge_queue());
         let rules = self.rules();
+        // An axis can give a step a timeout, so an idle `retry` in a handwritten workflow only gets a note.
+        let workflow = workload.as_ref().and_then(|workload| workload.workflow.as_ref());
+        if workload.is_some() && workflow.is_none_or(|workflow| workflow.recording().is_some()) {
+            self.refuse_idle_retry();
+        }
         let prices = root.key("prices").map_or(Prices::default(), |node| self.prices(node, "prices"));
         self.check_asserts();
 
@@ -179,6 +184,7 @@ impl Resolver<'_> {
             hard_tasks: self.hard_tasks(),
             // A placeholder too: `adapt_to_team` fills in the pool of agents that serves the requests.
             requests: None,
+            racers: None,
             servers: servers::read(self.root),
             panel_correlation: self.panel_correlation(),
         }
@@ -321,11 +327,11 @@ impl Parts {
     ) -> Result<Rules, Problems> {
         let loops = self.team.tool_loops(size);
         let agent_model = self.coding_team.apply(scenario, loops, &self.rules.hard_tasks, &self.workload, source)?;
-        let requests = match self.workflow() {
-            Some(workflow) => workflow.pool(scenario, source)?,
-            None => None,
-        };
-        Ok(Rules { agent_model, requests, ..self.rules.clone() })
+        let mut rules = Rules { agent_model, ..self.rules.clone() };
+        if let Some(workflow) = self.workflow() {
+            workflow.add_pool(&mut rules, scenario, source)?;
+        }
+        Ok(rules)
     }
 
     /// Checks that the team of a point fits the tasks, the architecture and the mechanisms.

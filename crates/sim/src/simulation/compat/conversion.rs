@@ -24,7 +24,7 @@ impl<'s> Spec<'s> {
         }
 
         // If a pool of agents serves a workflow's requests, the pool replaces the scenario's team.
-        let request_pool = attached_rules.and_then(|attached| attached.requests.as_ref());
+        let request_pool = attached_rules.and_then(Rules::pool);
         let team = match request_pool {
             Some(pool) => &pool.agents[..],
             None => &scenario.team[..],

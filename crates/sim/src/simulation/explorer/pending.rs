@@ -138,7 +138,7 @@ impl Pending {
                     });
                 }
                 // Leases and crashes are up to the adversary. Scenarios with other timers are refused.
-                Event::Attempt(..) | Event::Begin | Event::Crash { .. } | Event::Coordination(_) => {}
+                Event::Attempt(..) | Event::Begin | Event::Hedge(_) | Event::Crash { .. } | Event::Coordination(_) => {}
             }
         }
 

@@ -23,8 +23,11 @@ struct CachedPrefix {
 }
 
 impl PromptCache {
-    /// Returns `None` if no profile uses a prompt cache.
+    /// Returns `None` if no profile uses a prompt cache, or if a workflow caches the prompts of its roles instead.
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        if model.graph().script().is_some_and(|script| script.cache_lifetime().is_some()) {
+            return None;
+        }
         let has_cache = model.profiles().iter().any(|profile| profile.tokens.cache_lifetime.is_some());
         has_cache.then(|| Self { prefixes: IdVec::new(model.agents()) })
     }

@@ -313,7 +313,7 @@ impl Mechanisms {
             panels.on_start(cx, id),
         );
         each!(self:
-            provider.on_start(id),
+            provider.on_start(cx, id),
             coordination.on_start(cx, id),
             workflow.on_start(cx, id),
         );
@@ -389,7 +389,20 @@ impl Mechanisms {
     /// Notes that nothing happens to an attempt before `until`, unless the attempt is interrupted.
     #[inline(always)]
     pub(super) fn on_wait(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) {
-        each!(self: crashes.on_wait(cx, id, until), hedging.on_wait(cx, id, until));
+        each!(self:
+            crashes.on_wait(cx, id, until),
+            hedging.on_wait(cx, id, until),
+            workflow => workflow::start_timeout(cx, id, until),
+        );
+    }
+
+    /// Decides whether a workflow's step is tried again after its timeout. The attempt is then cancelled.
+    pub(super) fn on_timeout(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let mut retry_at = None;
+        each!(self:
+            provider => retry_at = provider.on_timeout(cx, id),
+            workflow.on_timeout(cx.world.attempts[id].task, retry_at),
+        );
     }
 
     /// Takes an attempt from its reply to its commit, through a series of gates that may hold it. A held attempt starts

@@ -5,6 +5,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use crate::engine::{Time, key_of};
+use crate::workload::control::{Scope, ScriptPolicy, StepControl};
 use crate::workload::graph::TaskGraph;
 use crate::workload::script::{Script, ScriptOrigin, ScriptRequest, ScriptSlots, ScriptStep};
 use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
@@ -39,6 +40,19 @@ impl ScriptBuilder {
 
     pub fn set_origin(&mut self, origin: ScriptOrigin) {
         self.script.origin = origin;
+    }
+
+    pub fn set_policy(&mut self, policy: Option<Arc<ScriptPolicy>>) {
+        self.script.policy = policy;
+    }
+
+    /// Adds a control for each task of the current request, and the request's scopes. Their indices count from the
+    /// start of the request.
+    pub fn add_controls(&mut self, controls: &[StepControl], scopes: &[Scope]) {
+        let earlier_tasks = self.request_first_task;
+        let earlier_scopes = self.script.scopes.len() as u32;
+        self.script.controls.extend(controls.iter().map(|control| control.shifted(earlier_tasks, earlier_scopes)));
+        self.script.scopes.extend(scopes.iter().map(|scope| scope.shifted(earlier_tasks, earlier_scopes)));
     }
 
     /// Returns the index of a model.

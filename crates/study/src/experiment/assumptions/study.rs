@@ -174,7 +174,8 @@ impl<'a> TeamStudy<'a> {
         let changes = self.compare_until_clear(changed, &figures);
         let effects: Vec<AssumptionEffect> =
             changes.iter().filter(|change| change.moves()).map(|change| self.effect(change)).collect();
-        if effects.is_empty() {
+        let saves = effects.iter().any(|effect| effect.figure == MovedFigure::Cost && effect.after < effect.before);
+        if effects.is_empty() || (default.must_save && !saves) {
             return None;
         }
         let key = default.paths[0].clone();

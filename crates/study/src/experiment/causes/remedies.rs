@@ -32,6 +32,17 @@ const TASKS_PER_LEASE: f64 = 2.0;
 /// The time-out that is proposed against false suspicions lasts this many mean tasks.
 const TASKS_PER_LONG_TIMEOUT: f64 = 4.0;
 
+/// Returns the key that sets when the team's prompt cache expires.
+fn cache_lifetime_key(team: &Trial) -> &'static str {
+    if team.rules.agent_model.tool_loops().is_some() {
+        "team.profile.tool_loop.cache_lifetime"
+    } else if team.is_workflow() && team.scenario.team[0].profile.tokens.cache_lifetime.is_none() {
+        "workload.cache_lifetime"
+    } else {
+        "team.profile.tokens.cache_lifetime"
+    }
+}
+
 /// Returns the candidates against a cause, the smallest change first. Each is a list of settings, joined by `+`.
 pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String> {
     if cause.resource.is_some() {
@@ -52,7 +63,7 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
         format!("failure.detector.heartbeat={heartbeat}+failure.detector.timeout={timeout}{enable_reassign}");
     let lease = format!("team.profile.lease={}", round_time(TASKS_PER_LEASE * mean_task));
     let long_timeout = round_time(TASKS_PER_LONG_TIMEOUT * mean_task);
-    let cache = format!("team.profile.{}.cache_lifetime", if has_loops { "tool_loop" } else { "tokens" });
+    let cache = cache_lifetime_key(team);
 
     match (cause.kind.key, goal) {
         ("errors", RemedyGoal::Quality) => {

@@ -386,8 +386,9 @@ fn remove_quotas(trial: &mut Trial) {
 }
 
 fn remove_cache_expiry(trial: &mut Trial) {
+    let has_role_cache = trial.scenario.graph.script().is_some_and(|script| script.cache_lifetime().is_some());
     trial.edit_profiles(|Profile { tokens, .. }| {
-        if tokens.cache_lifetime.is_some() {
+        if has_role_cache || tokens.cache_lifetime.is_some() {
             tokens.cache_lifetime = Some(Time::LONGEST);
         }
     });

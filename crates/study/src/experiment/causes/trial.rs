@@ -239,7 +239,15 @@ impl Trial {
         samplers: &Samplers,
         read: impl Fn(&Metrics) -> T,
     ) -> Vec<T> {
-        let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
+        let edited_pool;
+        let mut spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
+        // A workflow's pool consists of copies of the first agent, so it must follow an edit of that agent.
+        let first_agent = &self.scenario.team[0];
+        if self.rules.pool().is_some() && !Arc::ptr_eq(&first_agent.profile, &spec.team[0].profile) {
+            edited_pool = vec![first_agent.clone(); spec.team.len()];
+            spec.team = &edited_pool;
+        }
+
         let mut stats = Stats::new(spec.team_prices());
         let never_stop = || false;
         let mut runs = Vec::new();

@@ -99,8 +99,8 @@ impl Replications {
         for_each_run(&spec, &mut replications, samplers, &mut measure_work, &mut run_one);
         sample.works = works;
 
-        // If a workflow serves a pool of requests, its team size is the number of slots that each request has.
-        sample.agents = spec.rules.requests.as_ref().map_or(sample.agents, |pool| pool.slots);
+        // If a workflow has a pool of agents, its team size is the number of slots that each request has.
+        sample.agents = spec.rules.pool().map_or(sample.agents, |pool| pool.slots);
         sample
     }
 

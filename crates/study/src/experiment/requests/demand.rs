@@ -2,20 +2,23 @@
 //!
 //! The resources are the pool of workers, tools with slots, model servers, and the allowances of rate limits. The demand
 //! of a handwritten workflow follows from its probabilities, so it does not depend on the seed. The demand of a
-//! recording is sampled, and so is the time in a pool whose requests overlap their steps or wait inside it.
+//! recording is sampled, and so is the time in a pool whose requests overlap their steps or wait inside it. With
+//! timeouts, races, fallbacks or a cache, the demand is that of simulated requests.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use crate::engine::{Samplers, Time};
 use crate::experiment::oversized_calls::calls_under;
 use crate::experiment::requests::exact::takes_its_work;
+use crate::experiment::requests::step_use::{StepUse, simulated_uses, written_uses};
 use crate::record::{Observer, WorkflowTotals};
 use crate::scaling::stats::Welford;
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::{ServerSpec, Spec};
 use crate::team::provider::CountedTokens;
 use crate::team::{CountedUse, LimitScope, Renewal};
-use crate::workload::{ExpectedStep, RecordedCost, Script, ScriptOrigin, ScriptSlots, ScriptStep, TaskGraph};
+use crate::workload::{Script, ScriptOrigin, ScriptSlots, TaskGraph};
 
 const POOL_KEY: &str = "workload.requests.slots";
 /// Under load, a demand is sampled over about this many steps.
@@ -127,7 +130,7 @@ impl Demand {
     pub fn all(scenario: &Scenario, pool_time: PoolTime) -> Vec<Demand> {
         let spec = Spec::of(scenario);
         let Some(script) = spec.graph.script() else { return Vec::new() };
-        let meter = Meter { spec: &spec, script };
+        let meter = Meter { spec: &spec, script, simulated: OnceCell::new() };
 
         let mut demands = meter.tools();
         demands.extend(meter.servers());
@@ -151,36 +154,6 @@ impl Demand {
     }
 }
 
-/// One execution of a step, or its mean executions in a request.
-struct StepUse {
-    step: ScriptStep,
-    uses: f64,
-    /// The time of the call or tool, without the program's gap before it.
-    seconds: f64,
-    input: f64,
-    output: f64,
-}
-
-impl StepUse {
-    fn once(step: ScriptStep, cost: RecordedCost) -> StepUse {
-        let seconds = (cost.time - step.gap).as_secs();
-        StepUse { step, uses: 1.0, seconds, input: cost.input_tokens.into(), output: cost.output_tokens.into() }
-    }
-
-    fn expected(&ExpectedStep { step, uses, seconds, input, output, .. }: &ExpectedStep) -> StepUse {
-        StepUse { step, uses, seconds, input, output }
-    }
-
-    /// Returns the tokens that an allowance counts.
-    fn tokens(&self, counted: CountedTokens) -> f64 {
-        let cached = self.uses * f64::from(self.step.cache_read);
-        let kinds =
-            [(counted.input, (self.input - cached).max(0.0)), (counted.cached, cached), (counted.output, self.output)];
-        let tokens: f64 = kinds.into_iter().map(|(is_counted, tokens)| if is_counted { tokens } else { 0.0 }).sum();
-        tokens.max(self.uses * counted.reserved(&self.step) as f64)
-    }
-}
-
 /// What a step uses of one resource.
 type Weight<'a> = &'a dyn Fn(&StepUse) -> f64;
 
@@ -197,6 +170,8 @@ struct Amount {
 struct Meter<'a> {
     spec: &'a Spec<'a>,
     script: &'a Script,
+    /// The steps of each sampled replication, if what they use is decided while they run.
+    simulated: OnceCell<Vec<Vec<StepUse>>>,
 }
 
 impl Meter<'_> {
@@ -288,13 +263,18 @@ impl Meter<'_> {
             let mut sampled_work = Welford::default();
             let mut held = Welford::default();
             for (graph, replication) in self.graphs().zip(0..) {
-                for request in amounts_by_request(&graph, work) {
+                for request in self.amounts_by_request(written_uses(&graph), work) {
                     sampled_work.push(request);
                 }
                 held.push(self.simulate_seconds_in_pool(graph, replication, pool_time));
             }
-            seconds.mean *= held.mean() / sampled_work.mean();
-            seconds.relative_error = relative_error(&sampled_work);
+            if self.script.policy.is_some() {
+                // The graphs do not show the work of the steps that are cut off or skipped.
+                seconds.mean = held.mean();
+            } else {
+                seconds.mean *= held.mean() / sampled_work.mean();
+                seconds.relative_error = relative_error(&sampled_work);
+            }
         }
         Some(self.demand(Bottleneck::Pool, Some(slots), 60.0 * f64::from(slots), seconds))
     }
@@ -329,14 +309,38 @@ impl Meter<'_> {
 
     /// Returns what a request uses of a resource.
     fn amount(&self, weight: Weight<'_>) -> Amount {
-        let by_request = amounts_by_request(self.spec.graph, weight);
+        if self.script.policy.is_some() {
+            return self.simulated_amount(weight);
+        }
+
+        let by_request = self.amounts_by_request(written_uses(self.spec.graph), weight);
         if let Some(expected) = self.script.expected() {
             let mean = expected.total(|step| weight(&StepUse::expected(step)));
             return Amount { mean, relative_error: 0.0, by_request };
         }
 
-        let amounts: Welford = self.graphs().flat_map(|graph| amounts_by_request(&graph, weight)).collect();
+        let amounts: Welford =
+            self.graphs().flat_map(|graph| self.amounts_by_request(written_uses(&graph), weight)).collect();
         Amount { mean: amounts.mean(), relative_error: relative_error(&amounts), by_request }
+    }
+
+    fn simulated_amount(&self, weight: Weight<'_>) -> Amount {
+        let runs = self.simulated.get_or_init(|| {
+            self.graphs().zip(0..).map(|(graph, replication)| simulated_uses(self.spec, &graph, replication)).collect()
+        });
+        let mut by_run = runs.iter().map(|uses| self.amounts_by_request(uses.iter().copied(), weight));
+        let by_request = by_run.next().unwrap_or_default();
+        let amounts: Welford = by_request.iter().copied().chain(by_run.flatten()).collect();
+        Amount { mean: amounts.mean(), relative_error: relative_error(&amounts), by_request }
+    }
+
+    /// Returns what each request of a run uses of a resource.
+    fn amounts_by_request(&self, uses: impl Iterator<Item = StepUse>, weight: Weight<'_>) -> Vec<f64> {
+        let mut amounts = vec![0.0; self.script.requests.len()];
+        for used in uses {
+            amounts[used.step.request as usize] += weight(&used);
+        }
+        amounts
     }
 
     /// Returns the graphs of the replications that a sample covers.
@@ -355,16 +359,6 @@ impl Meter<'_> {
             None => Arc::clone(spec.graph),
         })
     }
-}
-
-/// Returns what each request of a graph uses of a resource.
-fn amounts_by_request(graph: &TaskGraph, weight: Weight<'_>) -> Vec<f64> {
-    let Some(script) = graph.script() else { return Vec::new() };
-    let mut amounts = vec![0.0; script.requests.len()];
-    for (task, &step) in graph.tasks().iter().zip(&script.steps) {
-        amounts[step.request as usize] += weight(&StepUse::once(step, task.recorded.unwrap_or_default()));
-    }
-    amounts
 }
 
 fn relative_error(amounts: &Welford) -> f64 {

@@ -8,7 +8,7 @@ use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
 use crate::spec::{Pacing, ProviderSpec, Rules, Spec};
 use crate::team::{Fallibility, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
-use crate::workload::ExpectedRequest;
+use crate::workload::{ExpectedRequest, Script};
 
 /// Returns a figure of a scenario's requests, or `None` if it must be sampled.
 pub fn exact(scenario: &Scenario, figure: RequestFigure) -> Option<f64> {
@@ -37,7 +37,7 @@ pub(super) fn exact_in(spec: &Spec<'_>, figure: RequestFigure) -> Option<f64> {
             let waits_for_pool = script.slots.requests.is_some_and(|slots| (slots as usize) < script.requests.len());
             (!waits_for_pool && takes_its_work(spec, expected)).then(|| expected.work())
         }
-        RequestFigure::Cost => expected.has_flat_prices.then(|| expected.cost()),
+        RequestFigure::Cost => (expected.has_flat_prices && script.cache_lifetime().is_none()).then(|| expected.cost()),
         RequestFigure::Calls => Some(expected.calls()),
         RequestFigure::Tokens => Some(expected.tokens()),
         RequestFigure::Success => Some(expected.success),
@@ -77,6 +77,7 @@ fn runs_each_step_once(spec: &Spec<'_>) -> bool {
     let is_plain_team = spec.architecture_name == "self_claim" && spec.pacing == Pacing::Async;
 
     *rules == harmless
+        && !spec.graph.script().is_some_and(Script::handles_failures)
         && !refuses_calls
         && is_plain_team
         && all_profiles(spec, |profile| {

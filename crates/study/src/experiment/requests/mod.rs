@@ -6,6 +6,7 @@
 //! | `exact` | which figures follow from the probabilities of a handwritten workflow |
 //! | `histogram` | the times of all requests, in bounded memory |
 //! | `sample` | the requests of many runs, and the figures that are pooled from them |
+//! | `step_use` | what the steps of a workflow use, as written or as simulated |
 //! | `demand` | the requests a minute that each pool, tool, server and rate limit sustains |
 //! | `load` | the use of the tightest of them, as the row of a sweep stores it |
 
@@ -15,6 +16,7 @@ mod figure;
 mod histogram;
 mod load;
 mod sample;
+mod step_use;
 
 pub use demand::{Bottleneck, Demand, LimitUse, PoolTime};
 pub use exact::{exact, needed_runs, undersampled_step};

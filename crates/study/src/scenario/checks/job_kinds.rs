@@ -71,7 +71,7 @@ const DIFFERENCES: &[Difference] = &[
     },
     Difference {
         keys: &["profile.tokens.cache_lifetime"],
-        when: is_workflow,
+        when: |spec| spec.graph.script().is_some_and(|script| script.cache_lifetime().is_none()),
         unless: &[],
         meaning: "this cache keeps tokens.system, but not the input of a workflow's step; tokens.cached_share caches a \
                   share of that",

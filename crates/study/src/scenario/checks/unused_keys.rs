@@ -75,7 +75,12 @@ const UNUSED: &[Unused] = &[
     },
     Unused {
         paths: &["prices.cached_input", "profile.prices.cached_input", "rate_limits[].counts_cached"],
-        when: |spec| !spec.is_all_learned() && !reads_cache(spec),
+        when: |spec| is_handwritten(spec) && !reads_cache(spec),
+        because: "no input is read from a cache; set workload.cache_lifetime",
+    },
+    Unused {
+        paths: &["prices.cached_input", "profile.prices.cached_input", "rate_limits[].counts_cached"],
+        when: |spec| !spec.is_all_learned() && !is_handwritten(spec) && !reads_cache(spec),
         because: "no input is read from a cache; set tokens.cached_share in the profile",
     },
     Unused {
@@ -100,9 +105,14 @@ const UNUSED: &[Unused] = &[
     },
 ];
 
+fn is_handwritten(spec: &Spec<'_>) -> bool {
+    spec.graph.script().is_some_and(|script| script.expected().is_some())
+}
+
 pub(in crate::scenario) fn writes_cache(spec: &Spec<'_>) -> bool {
     let mut steps = spec.graph.script().into_iter().flat_map(|script| &script.steps);
     spec.has_tool_loops()
+        || spec.graph.script().is_some_and(|script| script.cache_lifetime().is_some())
         || spec.team.iter().any(|agent| agent.profile.tokens.cache_lifetime.is_some())
         || steps.any(|step| step.cache_write > 0)
 }

@@ -24,6 +24,8 @@ pub(crate) struct UnsetDefault {
     pub(crate) other: Node,
     /// True if the default can affect the results even if tokens are free. False if it only scales the token counts.
     pub(crate) counts_without_prices: bool,
+    /// True if the other value is of interest only where it lowers the cost.
+    pub(crate) must_save: bool,
 }
 
 impl ScenarioFile {
@@ -53,6 +55,7 @@ impl ScenarioFile {
                     assumes: row.assumes.to_owned(),
                     other,
                     counts_without_prices: row.counts_without_prices,
+                    must_save: row.must_save,
                 });
             }
         }
@@ -88,6 +91,7 @@ fn guessed_task_time(seconds: f64) -> UnsetDefault {
         assumes: format!("a task without an estimate takes about {:.0} min on average", (seconds / 60.0).max(1.0)),
         other: Node::new(NodeKind::Text(format!("{:.0}s", seconds / 2.0))),
         counts_without_prices: true,
+        must_save: false,
     }
 }
 

@@ -10,6 +10,7 @@ use crate::scenario::checks::unused_keys::{reads_cache, writes_cache};
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
 use crate::team::{Consistency, Fallibility, Latency};
+use crate::workload::Script;
 
 /// A default, and the value that is tried in its place.
 pub(super) struct AssumedDefault {
@@ -23,6 +24,8 @@ pub(super) struct AssumedDefault {
     pub(super) applies: fn(&Point<'_>) -> bool,
     /// True if the default can affect the results even if tokens are free. False if it only scales the token counts.
     pub(super) counts_without_prices: bool,
+    /// True if the other value is of interest only where it lowers the cost.
+    pub(super) must_save: bool,
 }
 
 /// The value that is tried in place of a default.
@@ -41,7 +44,14 @@ const fn row(
     assumes: &'static str,
     applies: fn(&Point<'_>) -> bool,
 ) -> AssumedDefault {
-    AssumedDefault { key, other: OtherValue::Written(other), assumes, applies, counts_without_prices: true }
+    AssumedDefault {
+        key,
+        other: OtherValue::Written(other),
+        assumes,
+        applies,
+        counts_without_prices: true,
+        must_save: false,
+    }
 }
 
 /// Creates a row whose alternative value is `factor` times the input price.
@@ -58,6 +68,11 @@ impl AssumedDefault {
     /// Marks the default as relevant only if tokens have a price.
     const fn needing_prices(self) -> AssumedDefault {
         AssumedDefault { counts_without_prices: false, ..self }
+    }
+
+    /// Marks the other value as relevant only if it lowers the cost.
+    const fn if_cheaper(self) -> AssumedDefault {
+        AssumedDefault { must_save: true, ..self.needing_prices() }
     }
 }
 
@@ -154,6 +169,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("workload.history", "none", "a call reads the previous step's output besides its own input",
         |team| team.lists_steps() && !team.steps_affect_history())
         .needing_prices(),
+    row("workload.cache_lifetime", "5m", "prompts are not cached",
+        |team| team.has_cheaper_cached_input() && !reads_cache(team.spec)).if_cheaper(),
 
     // Prices.
     price_row("prices.cached_input", 0.1, "cached input costs as much as other input",
@@ -261,6 +278,15 @@ impl Point<'_> {
         self.root.get("workload.workflow").is_some_and(|steps| !steps.items().is_empty())
     }
 
+    /// Returns true for a handwritten workflow with a call whose cached input would cost less than other input.
+    fn has_cheaper_cached_input(&self) -> bool {
+        let Some(expected) = self.spec.graph.script().and_then(Script::expected) else { return false };
+        expected.steps.iter().any(|expected| {
+            let [input, _, cached_input, _] = expected.step.prices;
+            cached_input < input
+        })
+    }
+
     /// Returns true if the workload states a time or a number of calls anywhere.
     fn states_effort(&self) -> bool {
         self.workload_has_key("time") || self.workload_has_key("calls")
@@ -319,7 +345,8 @@ impl Point<'_> {
     }
 
     fn calls_can_fail(&self) -> bool {
-        self.is_set("api_errors") || self.is_set("rate_limits")
+        let has_timeouts = self.spec.graph.script().is_some_and(Script::has_timeouts);
+        has_timeouts || self.is_set("api_errors") || self.is_set("rate_limits")
     }
 }
 

@@ -13,7 +13,7 @@ const TOKENS: Expects = Expects::Count(0, 100_000_000);
 const ROUNDS: Expects = Expects::Count(1, 100);
 
 /// The keys that make an entry of a workflow a group.
-pub(in crate::scenario) const GROUPS: [&str; 3] = ["steps", "parallel", "one_of"];
+pub(in crate::scenario) const GROUPS: [&str; 4] = ["steps", "parallel", "one_of", "first_of"];
 /// The maximum depth to which groups can be nested.
 pub(in crate::scenario) const MOST_NESTED_GROUPS: usize = 12;
 
@@ -25,6 +25,12 @@ pub(in crate::scenario) const SPEAKERS: Key =
     key("speakers", COUNT, "(as recorded, or 1)", "Members of the group chat of a workflow.");
 pub(in crate::scenario) const HISTORY: Key =
     key("history", HISTORIES, "previous", "What a call of a handwritten workflow reads besides its input.");
+pub(in crate::scenario) const CACHE_LIFETIME: Key = key(
+    "cache_lifetime",
+    Expects::Duration,
+    "(no prompt cache)",
+    "Time for which a handwritten workflow caches a role's prompt and history after its answer.",
+);
 pub(in crate::scenario) const REQUESTS: Key =
     key("requests", Expects::Section(&LOAD), "(one)", "Requests that run a workflow side by side.");
 pub(in crate::scenario) const READING: Key =
@@ -62,7 +68,7 @@ const HISTORIES: Expects = Expects::OneOf(&[
 ]);
 
 pub(in crate::scenario) static ENTRY: Section = Section {
-    exactly_one: &["role", "steps", "parallel", "one_of"],
+    exactly_one: &["role", "steps", "parallel", "one_of", "first_of"],
     ..section(
         "A step of a workflow, or a group of steps.",
         &[
@@ -71,11 +77,25 @@ pub(in crate::scenario) static ENTRY: Section = Section {
             key("input", TOKENS, "0", "Tokens of its own prompt."),
             key("output", TOKENS, "0", "Output tokens. A step without tokens is a tool."),
             key("per", PER, "request", "How often an entry of the outer list runs."),
-            key("returns", TOKENS, "(none)", "Tokens that a tool adds to what later calls read."),
+            key(
+                "returns",
+                TOKENS,
+                "(none)",
+                "Tokens that a tool or a group adds to what later calls read. A group then has its own context.",
+            ),
             key("compacts", Expects::Bool, "false", "Whether the output of a call replaces the history that it read."),
+            key(
+                "timeout",
+                Expects::Duration,
+                "(none)",
+                "Longest attempt at a step. It is tried again as `retry` says, and then fails.",
+            ),
+            key("hedge", Expects::Duration, "(none)", "Delay after which a copy of a step races it."),
             key("steps", ENTRIES, "", "A group of entries that run in sequence."),
             key("parallel", ENTRIES, "", "A group of entries that run side by side."),
             key("one_of", ENTRIES, "", "A group of entries, of which one is drawn."),
+            key("first_of", ENTRIES, "", "A group of entries that race. The first to finish cancels the others."),
+            key("fallback", ENTRIES, "(none)", "Entries that run if this one fails, or if its loop reaches the cap."),
             key(
                 "probability",
                 Expects::Probability,

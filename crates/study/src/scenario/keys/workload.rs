@@ -3,7 +3,9 @@
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
-use crate::scenario::keys::workflow::{COLUMNS, HISTORY, ITEMS, MODELS, READING, REQUESTS, SPEAKERS, WORKFLOW};
+use crate::scenario::keys::workflow::{
+    CACHE_LIFETIME, COLUMNS, HISTORY, ITEMS, MODELS, READING, REQUESTS, SPEAKERS, WORKFLOW,
+};
 use crate::scenario::sections::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
@@ -36,6 +38,7 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         ITEMS,
         SPEAKERS,
         HISTORY,
+        CACHE_LIFETIME,
         REQUESTS,
         READING,
         COLUMNS,

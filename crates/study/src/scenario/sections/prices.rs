@@ -2,6 +2,7 @@
 //! built-in table or of a price file.
 
 use crate::problem::Problems;
+use crate::problem::quantity::duration;
 use crate::problem::suggest::suggestion;
 use crate::scenario::price_file::{PriceFile, model_prices};
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
@@ -15,7 +16,25 @@ const SHORT_REQUEST: u64 = 0;
 const SECONDS_PER_HOUR: f64 = 3600.0;
 /// The share of cache writes that are billed at the price for keeping them an hour: none, or all.
 const NO_HOUR_WRITES: f64 = 0.0;
-const ALL_HOUR_WRITES: f64 = 1.0;
+pub(in crate::scenario) const ALL_HOUR_WRITES: f64 = 1.0;
+/// The lifetime of a cache entry that is written at the standard price.
+const STANDARD_CACHE_SECONDS: f64 = 300.0;
+/// The two names of the lifetime of a handwritten workflow's prompt cache.
+pub(in crate::scenario) const CACHE_LIFETIME_PATHS: [&str; 2] =
+    ["workload.cache_lifetime", "team.profile.tokens.cache_lifetime"];
+
+/// Returns the seconds for which a handwritten workflow caches its prompts, if it does.
+pub(in crate::scenario) fn workflow_cache_lifetime(root: &Node) -> Option<f64> {
+    if root.get("workload.workflow")?.items().is_empty() {
+        return None;
+    }
+    CACHE_LIFETIME_PATHS.iter().find_map(|path| duration(root.get(path)?.text()?).ok())
+}
+
+/// Returns true if a workflow's cache lasts so long that providers bill it as their one-hour cache.
+pub(in crate::scenario) fn needs_hour_cache(seconds: f64) -> bool {
+    seconds > STANDARD_CACHE_SECONDS
+}
 
 impl Resolver<'_> {
     /// Returns the prices that a map contains, or those of the model that it names.
@@ -53,11 +72,12 @@ impl Resolver<'_> {
             return states_one_hour_cache(node);
         }
 
-        // Without a stated lifetime, the profile decides. Only providers that charge extra for cache writes charge
-        // more for keeping them an hour.
+        // Without a stated lifetime, the workflow or the profile decides. Only providers that charge extra for cache
+        // writes charge more for keeping them an hour.
         let base = list_prices.at(SHORT_REQUEST, NO_HOUR_WRITES);
         let charges_for_cache_writes = base.cache_write > base.input;
-        charges_for_cache_writes && self.profile_caches_an_hour(node)
+        let workflow_caches_an_hour = workflow_cache_lifetime(self.root).is_some_and(needs_hour_cache);
+        charges_for_cache_writes && (workflow_caches_an_hour || self.profile_caches_an_hour(node))
     }
 
     /// Returns true if the agents that these prices are for keep their cache for an hour.

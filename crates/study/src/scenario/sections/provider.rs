@@ -127,13 +127,6 @@ impl Resolver<'_> {
         let limits = root.key("rate_limits");
         let errors = root.key("api_errors");
         let retry = root.key("retry");
-        if let Some(retry) = retry
-            && limits.is_none()
-            && errors.is_none()
-        {
-            let message = "no call fails: neither \"api_errors\" nor \"rate_limits\" is given".to_owned();
-            self.report("combination", retry.line, "retry", message, "one of them, or no retry");
-        }
 
         let items = limits.map_or(&[][..], Node::items).iter().enumerate();
         ProviderSpec {
@@ -142,6 +135,18 @@ impl Resolver<'_> {
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
             retry: retry.map_or_else(RetryPolicy::default, |node| self.retry(node)),
             quotas: self.quotas(),
+        }
+    }
+
+    /// Reports `retry` in a scenario in which no call can fail.
+    pub(in crate::scenario) fn refuse_idle_retry(&mut self) {
+        let root = self.root;
+        if let Some(retry) = root.key("retry")
+            && root.key("rate_limits").is_none()
+            && root.key("api_errors").is_none()
+        {
+            let message = "no call fails: neither \"api_errors\" nor \"rate_limits\" is given".to_owned();
+            self.report("combination", retry.line, "retry", message, "one of them, or no retry");
         }
     }
 

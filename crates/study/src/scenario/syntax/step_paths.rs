@@ -3,8 +3,8 @@
 //! The full form is `workload.workflow.writer.time`. It stands for the key `time` of every step with the role `writer`.
 //! To set a value, it is translated to paths by position, such as `workload.workflow[2].time`.
 //!
-//! An entry of a workflow is a step or a group of entries. The keys `probability`, `items` and `repeats` belong to the
-//! innermost entry that has them: the step itself, or a group around it.
+//! An entry of a workflow is a step or a group of entries. The keys `probability`, `items`, `repeats` and `returns`
+//! belong to the innermost entry that has them: the step itself, or a group around it.
 
 use crate::problem::suggest::suggestion;
 use crate::scenario::keys::{GROUPS, expected_at};
@@ -14,7 +14,9 @@ const WORKFLOW: &str = "workload.workflow";
 /// Prefixes that may precede the role.
 const PREFIXES: [&str; 6] = ["workload.workflow.", "workflow.", "steps.", "roles.", "tools.", ""];
 /// The keys that a step may get from a group around it.
-const INHERITED: [&str; 3] = ["probability", "items", "repeats"];
+const INHERITED: [&str; 4] = ["probability", "items", "repeats", "returns"];
+/// The keys of an entry that do not apply to its fallback.
+const INSIDE_FALLBACK: [&str; 2] = ["repeats", "returns"];
 
 /// Returns the name of a role or tool as it can be written in a path such as `roles.NAME.time_factor`.
 pub(crate) fn role_key(role: &str) -> String {
@@ -29,6 +31,19 @@ struct Located<'a> {
     node: &'a Node,
     /// True for an alternative of a `one_of` group, which has a probability even if it states none.
     is_route: bool,
+    /// True while the fallback of this entry is visited.
+    is_in_fallback: bool,
+}
+
+impl<'a> Located<'a> {
+    fn new(path: String, node: &'a Node, is_route: bool) -> Located<'a> {
+        Located { path, node, is_route, is_in_fallback: false }
+    }
+
+    fn has_key(&self, key: &str) -> bool {
+        let applies = !(self.is_in_fallback && INSIDE_FALLBACK.contains(&key));
+        applies && (self.node.key(key).is_some() || (key == "probability" && self.is_route))
+    }
 }
 
 /// Calls `visit` for every step in a list. `visit` gets the step's role and the entries that lead to the step: the
@@ -36,14 +51,18 @@ struct Located<'a> {
 fn walk<'a>(list: &Located<'a>, enclosing: &mut Vec<Located<'a>>, visit: &mut dyn FnMut(&str, &[Located<'a>])) {
     for (index, node) in list.node.items().iter().enumerate() {
         let path = format!("{}[{index}]", list.path);
-        enclosing.push(Located { path: path.clone(), node, is_route: list.is_route });
+        enclosing.push(Located::new(path.clone(), node, list.is_route));
         if let Some(role) = node.key("role").and_then(Node::text) {
             visit(role, enclosing);
         }
         for kind in GROUPS {
             if let Some(node) = node.key(kind) {
-                walk(&Located { path: format!("{path}.{kind}"), node, is_route: kind == "one_of" }, enclosing, visit);
+                walk(&Located::new(format!("{path}.{kind}"), node, kind == "one_of"), enclosing, visit);
             }
+        }
+        if let (Some(fallback), Some(entry)) = (node.key("fallback"), enclosing.last_mut()) {
+            entry.is_in_fallback = true;
+            walk(&Located::new(format!("{path}.fallback"), fallback, false), enclosing, visit);
         }
         enclosing.pop();
     }
@@ -52,7 +71,7 @@ fn walk<'a>(list: &Located<'a>, enclosing: &mut Vec<Located<'a>>, visit: &mut dy
 /// Calls `visit` for every step of the workflow in `root`, as `walk` does.
 fn each_step<'a>(root: &'a Node, visit: &mut dyn FnMut(&str, &[Located<'a>])) {
     if let Some(node) = root.get(WORKFLOW) {
-        walk(&Located { path: WORKFLOW.to_owned(), node, is_route: false }, &mut Vec::new(), visit);
+        walk(&Located::new(WORKFLOW.to_owned(), node, false), &mut Vec::new(), visit);
     }
 }
 
@@ -108,8 +127,7 @@ pub(super) fn with_unknown_role(root: &Node, path: &str) -> Option<String> {
 
 /// Returns the entry that owns `key`. `entries` holds the groups around a step, from the outermost, and then the step.
 fn owner<'e, 'a>(entries: &'e [Located<'a>], key: &str) -> Option<&'e Located<'a>> {
-    let has_key = |entry: &&Located<'_>| entry.node.key(key).is_some() || (key == "probability" && entry.is_route);
-    let nearest = if INHERITED.contains(&key) { entries.iter().rev().find(has_key) } else { None };
+    let nearest = if INHERITED.contains(&key) { entries.iter().rev().find(|entry| entry.has_key(key)) } else { None };
     nearest.or(entries.last())
 }
 

@@ -175,6 +175,11 @@ impl StepChanges {
         Some(ModelChange { model: index_or_push(models, model), is_speed_known: *is_speed_known })
     }
 
+    /// Returns the factor on the time of a handwritten step.
+    pub(super) fn time_factor(&self, role: &str, is_call: bool) -> f64 {
+        if is_call { self.role_factor(role) } else { self.tool_factor(role) }
+    }
+
     fn role_factor(&self, role: &str) -> f64 {
         setting_for_role(&self.role_factors, role).copied().unwrap_or(1.0)
     }

@@ -29,8 +29,8 @@ use crate::scenario::workflow::slots;
 use crate::scenario::workflow::source::{Load, Runs, WorkflowGraphs, WorkflowSource};
 use crate::scenario::workflow::totals::StepTotals;
 use crate::simulation::{GraphSource, Scenario};
-use crate::spec::{RequestPool, Spec};
-use crate::team::{Batching, Latency, Prices, Profile};
+use crate::spec::{DependencyCheck, Pacing, RequestPool, Rules, Spec};
+use crate::team::{Batching, Claims, Latency, Prices, Profile};
 use crate::trace::ReadingRules;
 use crate::trace::workflow::{OrderReading, StepClass, Workflow, WorkflowStep};
 use crate::workload::{MAX_TASKS, ScriptSlots, TaskGraph};
@@ -43,12 +43,13 @@ const DEFAULTS: [(&str, &str); 3] = [
     ("baseline", "self"),
 ];
 /// Keys that apply only to a workflow.
-const WORKFLOW_KEYS: [&str; 9] = [
+const WORKFLOW_KEYS: [&str; 10] = [
     "roles",
     "tools",
     "workload.items",
     "workload.speakers",
     "workload.history",
+    "workload.cache_lifetime",
     "workload.requests",
     "workload.reading",
     "workload.prices",
@@ -282,7 +283,7 @@ impl ResolvedWorkflow {
     /// Returns notes on the settings of the workflow, in the scenario and on its axes.
     pub(in crate::scenario) fn notes(&self, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Vec<Note> {
         let mut notes = match self.source.design() {
-            Some(design) => design::notes(design, root, axes),
+            Some(design) => design::notes(design, root, axes, points),
             None => self.inspect_role_settings(root, axes, roles::ineffective_cap_note),
         };
         notes.extend(roles::price_notes(root, axes, &self.roles(), self.recording().is_some()));
@@ -366,21 +367,60 @@ impl ResolvedWorkflow {
         wanted.next_multiple_of(run_cycle) as u64
     }
 
-    /// Checks that the team of a point can run the workflow. If there are many requests, returns their pool of agents.
-    pub(in crate::scenario) fn pool(
+    /// Checks that the team of a point can run the workflow. Adds a pool of agents to `rules` if there are many
+    /// requests or races.
+    pub(in crate::scenario) fn add_pool(
         &self,
+        rules: &mut Rules,
         scenario: &Scenario,
         document: ScenarioDocument<'_>,
-    ) -> Result<Option<RequestPool>, Problems> {
+    ) -> Result<(), Problems> {
         self.check_team(scenario, document)?;
-        let Some(load) = &self.source.load else { return Ok(None) };
+        self.check_scopes(scenario, document)?;
+        let load = self.source.load.as_ref();
+        let racing_design = self.source.design().filter(|design| design.has_races());
+        if load.is_none() && racing_design.is_none() {
+            return Ok(());
+        }
 
         // A request cannot keep more agents busy than it has concurrent steps, and all requests together need no more
         // agents than they have steps.
-        let busy_agents_per_request = scenario.team.len().min(self.widest);
-        let pool_size = (busy_agents_per_request * load.count).min(MAX_LOAD_STEPS as usize);
-        let agents = vec![scenario.team[0].clone(); pool_size];
-        Ok(Some(RequestPool { slots: scenario.team.len() as u32, agents: agents.into(), interarrival: load.mean }))
+        let busy_agents_per_request = match racing_design {
+            Some(design) => design.size(Counts::new(self.source.items, self.source.speakers)).running as usize,
+            None => scenario.team.len().min(self.widest),
+        };
+        let pool_size = (busy_agents_per_request * load.map_or(1, |load| load.count)).min(MAX_LOAD_STEPS as usize);
+        let pool = Some(RequestPool {
+            slots: scenario.team.len() as u32,
+            agents: vec![scenario.team[0].clone(); pool_size].into(),
+            interarrival: load.map_or(0.0, |load| load.mean),
+        });
+        if load.is_some() {
+            rules.requests = pool;
+        } else {
+            rules.racers = pool;
+        }
+        Ok(())
+    }
+
+    /// Refuses the settings under which a race or a fallback cannot start or cancel its steps at once.
+    fn check_scopes(&self, scenario: &Scenario, document: ScenarioDocument<'_>) -> Result<(), Problems> {
+        if !self.source.design().is_some_and(Design::has_scopes) {
+            return Ok(());
+        }
+        let root = document.root;
+        let takes_ready_steps =
+            scenario.architecture_name == "self_claim" && scenario.architecture.spec().claims == Claims::AtDecision;
+        let conflicts = [
+            ("architecture", !takes_ready_steps),
+            ("team.members", root.get("team.members").is_some()),
+            ("pacing", scenario.pacing != Pacing::Async),
+            ("dependency_check", scenario.dependency_check == DependencyCheck::None),
+            ("failure.hedge", root.get("failure.hedge").is_some()),
+        ];
+        let Some((path, _)) = conflicts.into_iter().find(|(_, is_conflict)| *is_conflict) else { return Ok(()) };
+        let message = "first_of, hedge and fallback need equal slots that take each step once, as soon as it is ready";
+        Err(Problems::one(document.problem("combination", path, message, "a scenario without this key")))
     }
 
     /// Refuses a team or a mechanism that cannot run this workflow.
@@ -395,6 +435,12 @@ impl ResolvedWorkflow {
 
         if let Some(key) = ["agreement", "verification"].into_iter().find(|key| document.root.key(key).is_some()) {
             return refuse(key, "this does not apply to a workflow, whose steps include tools and program code", "");
+        }
+
+        let has_role_cache = self.source.design().is_some_and(|design| design.cache_lifetime.is_some());
+        if has_role_cache && scenario.team.iter().any(|agent| agent.profile.tokens.cached_share > 0.0) {
+            let message = "the workflow's cache_lifetime decides what is cached";
+            return refuse("team.profile.tokens.cached_share", message, "cached_share: 0, or no cache_lifetime");
         }
 
         let has_equal_slots = scenario.architecture_name == "self_claim" && document.root.get("team.members").is_none();
@@ -481,6 +527,11 @@ impl Resolver<'_> {
         if let Some(given) = self.root.get("workload.history") {
             let message = "the calls of a recording have their recorded inputs".to_owned();
             self.report("combination", given.line, "workload.history", message, "");
+        }
+        if let Some(given) = self.root.get("workload.cache_lifetime") {
+            let message = "the calls of a recording have their recorded use of the cache".to_owned();
+            let expected = "a handwritten workflow, or team.profile.tokens.cached_share";
+            self.report("combination", given.line, "workload.cache_lifetime", message, expected);
         }
         Some(Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()))
     }
@@ -697,7 +748,7 @@ fn has_default_team(root: &Node) -> bool {
 
 /// Returns true if a request runs one step at a time at this point.
 fn is_serial(point: &Spec<'_>) -> bool {
-    point.rules.requests.as_ref().map_or(point.team.len(), |pool| pool.slots as usize) == 1
+    point.rules.pool().map_or(point.team.len(), |pool| pool.slots as usize) == 1
 }
 
 /// Returns true if the document has the value `text` at a path.

@@ -7,8 +7,9 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use crate::engine::{Keys, Purpose, Sampler, SortedMap, SortedSet, Time, key_of};
+use crate::scenario::sections::prices::{ALL_HOUR_WRITES, needs_hour_cache};
 use crate::scenario::workflow::changes::{StepChanges, role_key};
-use crate::scenario::workflow::design::{Counts, Design};
+use crate::scenario::workflow::design::{Counts, Course, Design};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::simulation::GraphSource;
 use crate::team::Prices;
@@ -16,8 +17,8 @@ use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
 use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep, role_stem};
 use crate::workload::{
-    ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptSlots, ScriptStep, TaskGraph,
-    TaskId,
+    ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptPolicy, ScriptSlots, ScriptStep,
+    TaskGraph, TaskId,
 };
 
 /// Prices are quoted for this many tokens.
@@ -109,11 +110,11 @@ impl WorkflowSource {
         self.changes.retime(run)
     }
 
-    /// Returns the steps of one request, and whether a loop in it is cut off by its cap.
-    fn request(&self, index: usize, seed: u64) -> (Cow<'_, Workflow>, bool) {
-        let Some(design) = self.design() else { return (self.run(index, seed), false) };
+    /// Returns the steps of one request, and its course.
+    fn request(&self, index: usize, seed: u64) -> (Cow<'_, Workflow>, Course) {
+        let Some(design) = self.design() else { return (self.run(index, seed), Course::default()) };
         let unrolled = design.unrolled(Counts::new(self.items, self.speakers), seed);
-        (self.changes.retime(Cow::Owned(unrolled.run)), unrolled.is_cut_off)
+        (self.changes.retime(Cow::Owned(unrolled.run)), unrolled.course)
     }
 
     /// Returns the index in `slots.tools` of the tool that a step uses. If the step ran several such tools side by
@@ -143,7 +144,12 @@ impl WorkflowSource {
             let model_prices = self.model_prices.get(&run.models[step.model?])?;
             // A call without a recorded input has no known cost.
             let has_input = step.usage.input.is_some();
-            if has_input { step.tokens().prices(model_prices) } else { None }
+            let mut prices = if has_input { step.tokens().prices(model_prices)? } else { return None };
+            // Only providers that charge extra for cache writes charge more for keeping them an hour.
+            if self.has_hour_cache() && prices.cache_write > prices.input {
+                prices.cache_write = model_prices.at(step.tokens().input(), ALL_HOUR_WRITES).cache_write;
+            }
+            Some(prices)
         };
         let base_prices = self.prices.or_else(list_prices);
         let Some([input, cache_write, cached_input, output]) = change.prices else { return base_prices };
@@ -154,6 +160,11 @@ impl WorkflowSource {
             cached_input: cached_input.unwrap_or(base_prices.cached_input),
             output: output.unwrap_or(base_prices.output),
         })
+    }
+
+    fn has_hour_cache(&self) -> bool {
+        let lifetime = self.design().and_then(|design| design.cache_lifetime);
+        lifetime.is_some_and(|lifetime| needs_hour_cache(lifetime.as_secs()))
     }
 
     /// Returns true if a recorded call has input tokens but no price.
@@ -192,8 +203,9 @@ impl WorkflowSource {
 
     /// Appends a run to the graph as one request. Each step of the run becomes a task of the graph, and a final task
     /// takes the time that the run spent after its last step.
-    fn add_request(&self, run: &Workflow, is_cut_off: bool, arrival: Time, graph: &mut ScriptBuilder) {
+    fn add_request(&self, run: &Workflow, course: &Course, arrival: Time, graph: &mut ScriptBuilder) {
         graph.begin_request(arrival);
+        graph.add_controls(&course.controls, &course.scopes);
         let changes: Vec<RoleChange> = run.roles.iter().map(|role| self.change_of(role)).collect();
         let mut unbilled_embeddings = self.embedding_cost(run);
         let mut ends: Vec<TaskEnd> = Vec::with_capacity(run.tasks.len());
@@ -208,6 +220,14 @@ impl WorkflowSource {
 
             let mut previous_step = None;
             for step in &task.steps {
+                // The first step of a task waits for other tasks, and every later step for the step before it.
+                let waits_for = if previous_step.is_some() { previous_step.as_slice() } else { &dependencies };
+                let is_mark = !course.controls.is_empty() && !step.is_call && step.tools == 0;
+                if is_mark {
+                    previous_step = Some(add_join(waits_for, graph));
+                    continue;
+                }
+
                 let cost = RecordedCost {
                     time: step.gap + step.time,
                     input_tokens: step.usage.input.unwrap_or(0),
@@ -216,9 +236,6 @@ impl WorkflowSource {
 
                 let surcharge = take_embedding_surcharge(step, &mut unbilled_embeddings);
                 let scripted = self.script_step(run, step, changes[step.role], surcharge, graph);
-
-                // The first step of a task waits for other tasks, and every later step for the step before it.
-                let waits_for = if previous_step.is_some() { previous_step.as_slice() } else { &dependencies };
                 previous_step =
                     Some(graph.push([&run.roles[step.role], scripted.name_suffix()], waits_for, cost, scripted));
             }
@@ -226,14 +243,19 @@ impl WorkflowSource {
             let last_step = match previous_step {
                 Some(step) => step,
                 // A task without steps still joins the tasks that it waits for.
-                None => graph.push(["join", ""], &dependencies, RecordedCost::default(), ScriptStep::of_program()),
+                None => add_join(&dependencies, graph),
             };
             ends.push(TaskEnd { last_step, is_awaited: false });
         }
 
         let final_steps: Vec<TaskId> = ends.iter().filter(|end| !end.is_awaited).map(|end| end.last_step).collect();
         let tail = RecordedCost { time: run.tail, ..RecordedCost::default() };
-        graph.push(["end", ""], &final_steps, tail, ScriptStep { is_cut_off, ..ScriptStep::of_program() });
+        graph.push(
+            ["end", ""],
+            &final_steps,
+            tail,
+            ScriptStep { is_cut_off: course.is_cut_off, ..ScriptStep::of_program() },
+        );
         graph.end_request();
     }
 
@@ -381,8 +403,8 @@ impl WorkflowSource {
                 // Forget the previous request, so that this request is built with its own draws.
                 requests_by_run.clear();
             }
-            let (run, is_cut_off) = requests_by_run.entry(index).or_insert_with(|| self.request(index, time_seed));
-            self.add_request(run, *is_cut_off, arrival, graph);
+            let (run, course) = requests_by_run.entry(index).or_insert_with(|| self.request(index, time_seed));
+            self.add_request(run, course, arrival, graph);
             arrival += gap;
         }
     }
@@ -405,6 +427,11 @@ struct TaskEnd {
     is_awaited: bool,
 }
 
+/// Adds a step that takes no time, and only waits for others.
+fn add_join(dependencies: &[TaskId], graph: &mut ScriptBuilder) -> TaskId {
+    graph.push(["join", ""], dependencies, RecordedCost::default(), ScriptStep::of_program())
+}
+
 /// Bills the `unbilled` cost of embeddings with a step, if that step is a call with input tokens. Returns the resulting
 /// surcharge per million input tokens. This detour is needed because only calls have tokens in a simulation.
 fn take_embedding_surcharge(step: &WorkflowStep, unbilled: &mut f64) -> f64 {
@@ -420,6 +447,7 @@ pub(super) struct WorkflowGraphs {
     source: Arc<WorkflowSource>,
     models: Arc<[String]>,
     origin: ScriptOrigin,
+    policy: Option<Arc<ScriptPolicy>>,
     seed: u64,
     first: Arc<TaskGraph>,
 }
@@ -431,11 +459,13 @@ impl WorkflowGraphs {
         let mut graph = ScriptBuilder::new(Arc::clone(&models), None);
         let origin = source.origin(&graph);
         graph.set_origin(origin.clone());
+        let policy = source.design().and_then(|design| design.policy(&source.changes)).map(Arc::new);
+        graph.set_policy(policy.clone());
         let mut first = source.build(seed, 0, graph);
         if let Some(similar) = similar {
             first.share_memory_with(similar);
         }
-        WorkflowGraphs { source, models, origin, seed, first: Arc::new(first) }
+        WorkflowGraphs { source, models, origin, policy, seed, first: Arc::new(first) }
     }
 
     fn get(&self, seed: u64, replication: u64, spare: Option<TaskGraph>) -> Arc<TaskGraph> {
@@ -444,6 +474,7 @@ impl WorkflowGraphs {
         }
         let mut graph = ScriptBuilder::new(Arc::clone(&self.models), spare);
         graph.set_origin(self.origin.clone());
+        graph.set_policy(self.policy.clone());
         Arc::new(self.source.build(seed, replication, graph))
     }
 }

@@ -24,10 +24,11 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
-use crate::record::{Incident, IncidentKind, WaitCause};
+use crate::record::{AddedIncident, Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
 
 use crate::team::{ApiErrors, BilledTokens, Jitter, WhenLimited};
+use crate::workload::Script;
 use limits::{LimitSet, Request};
 use outages::Outages;
 use quotas::QuotaWindows;
@@ -239,6 +240,8 @@ pub(crate) struct ProviderState {
     /// The lifetime of each agent's prompt cache. Empty unless agents run tool loops.
     cache_lifetimes: Vec<Time>,
     calls: IdVec<AttemptId, Call>,
+    /// For each step of a workflow with timeouts, the tries that its next attempt follows. Empty otherwise.
+    earlier_tries: Vec<u32>,
 }
 
 impl ProviderState {
@@ -248,7 +251,8 @@ impl ProviderState {
         let has_slots = limits::slots(model).next().is_some();
         let loops = model.rules().agent_model.tool_loops();
         let may_exhaust_budget = loops.is_some() && model.has_budget();
-        let needs_single_calls = rules.can_fail() || has_slots || may_exhaust_budget;
+        let has_timeouts = model.graph().script().is_some_and(Script::has_timeouts);
+        let needs_single_calls = rules.can_fail() || has_slots || may_exhaust_budget || has_timeouts;
         (needs_single_calls || !rules.quotas.is_empty()).then(|| ProviderState {
             quotas: QuotaWindows::new(model),
             may_send_ahead: !needs_single_calls,
@@ -267,7 +271,7 @@ impl ProviderState {
         })
     }
 
-    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
         for limits in self.awaited.iter_mut().chain(&mut self.enforced) {
             limits.reset();
         }
@@ -278,11 +282,47 @@ impl ProviderState {
             quotas.reset();
         }
         self.budget.clear();
+
+        self.earlier_tries.clear();
+        if cx.graph().script().is_some_and(Script::has_timeouts) {
+            self.earlier_tries.resize(cx.graph().len(), 0);
+        }
     }
 
     #[inline]
-    pub(crate) fn on_start(&mut self, id: AttemptId) {
-        *self.calls.entry(id) = Call::default();
+    pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
+        let call = self.calls.entry(id);
+        *call = Call::default();
+        if !self.earlier_tries.is_empty()
+            && let Some(task) = cx.world.attempts[id].work()
+            && self.earlier_tries[task.index()] > 0
+        {
+            call.tries = take(&mut self.earlier_tries[task.index()]);
+            call.phase = Phase::Retrying;
+        }
+    }
+
+    /// Counts a try that the timeout of a workflow's step cuts off. Returns when the step is tried again, if it is.
+    #[cold]
+    pub(crate) fn on_timeout(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
+        let Attempt { agent, task, .. } = cx.world.attempts[id];
+        let now = cx.now();
+        cx.observer.incident(&AddedIncident::StepTimedOut.incident(agent, Some(task), now));
+
+        // A tool is not sent to the provider, so its try has not been counted.
+        let call = &mut self.calls[id];
+        if call.phase == Phase::New {
+            self.budget.add_call();
+        }
+        call.tries += u32::from(call.phase != Phase::Answered);
+        let tries = call.tries;
+
+        if tries < cx.model.rules().provider.retry.attempts && self.budget.take_retry() {
+            self.earlier_tries[task.index()] = tries;
+            return Some(now + self.draw_backoff(cx, id));
+        }
+        report(cx, id, IncidentKind::RetriesExhausted, tries);
+        None
     }
 
     /// Holds a call until the model begins to answer it.
@@ -424,6 +464,12 @@ impl ProviderState {
             limits.release_slots(cx, &request);
         }
 
+        // The provider has read the input of a call that hangs, even if the call then loses a race.
+        if call.phase == Phase::Failing(Failure::TimedOut) && handles_failures(cx) {
+            call.wasted_input = call.wasted_input.saturating_add(request.input);
+            call.wasted_cached = call.wasted_cached.saturating_add(request.cached);
+        }
+
         let bill = &mut cx.world.attempts[id].bill;
         if let Some(quotas) = &mut self.quotas {
             // Refund the calls that were sent ahead and charged, but that the attempt never began.
@@ -480,6 +526,7 @@ impl ProviderState {
             let duration = if call.calls_with_repairs > 0 { usual_time.min(call.time_left) } else { usual_time };
             (None, begin + duration)
         };
+        let end = step_timeout(cx, id).map_or(end, |limit| end.min(begin + limit));
 
         // An outage fails the request if it has already begun, or begins before the request would end.
         if let Some(outages) = &mut self.outages {
@@ -555,7 +602,10 @@ impl ProviderState {
         let agent = attempt.agent;
         call.bill_unanswered(&mut attempt.bill);
         attempt.bill.latency = attempt.busy(now);
-        cx.pause(agent, pause);
+        // A fallback starts at once.
+        if !handles_failures(cx) {
+            cx.pause(agent, pause);
+        }
     }
 
     /// Returns the back-off after a failed request. It is never zero, so that time passes between two requests.
@@ -582,6 +632,17 @@ impl ProviderState {
         let call_salt = const { key_of("provider") }.wrapping_mul(2 * u64::from(call.answered) + 1);
         cx.world.keys.stream_nth(Purpose::Mishap, key ^ call_salt, (ordinal << 32) | u64::from(call.tries))
     }
+}
+
+fn handles_failures(cx: &Context<'_>) -> bool {
+    cx.graph().script().is_some_and(Script::handles_failures)
+}
+
+/// Returns the timeout of an attempt's step, if it is the step of a workflow and has one.
+#[inline]
+fn step_timeout(cx: &Context<'_>, id: AttemptId) -> Option<Time> {
+    let script = cx.graph().script()?;
+    Some(script.timeout_of(cx.world.attempts[id].work()?)?.limit)
 }
 
 /// Returns what a request takes from the quotas. `expired_tokens` have left the cache, and are written to it again.

@@ -4,25 +4,32 @@
 //! program takes before the step begins.
 //!
 //! A call that runs out of retries fails its request, as an uncaught exception would. If the run has many requests, the
-//! remaining steps of the failed one are skipped. A single request just stops, so that its run does not complete.
+//! remaining steps of the failed one are skipped. A single request just stops, so that its run does not complete,
+//! unless the workflow has timeouts, races or fallbacks.
 //!
 //! Three limits apply. A request may need one of a limited number of slots, and its tasks are hidden until a slot is
 //! free. A request may run only so many steps at a time. A tool may serve only so many steps at a time.
 
+mod role_cache;
+mod scopes;
+mod timeouts;
 mod tool_queues;
 
 use std::ops::ControlFlow::{Break, Continue};
 
+use self::role_cache::RoleCache;
+use self::scopes::Scopes;
+use self::timeouts::Timeouts;
 use self::tool_queues::ToolQueues;
 use crate::engine::{Samplers, Time};
-use crate::record::{StepKind, TimeSplit, WorkflowTotals};
-use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model, Outcome, Size, WorkedBy};
+use crate::record::{AddedIncident, StepKind, TimeSplit, WorkflowTotals};
+use crate::simulation::api::{Attempt, AttemptId, Context, Gate, Hold, Model, Outcome, Size, WorkedBy};
 use crate::team::{BilledTokens, Status};
 use crate::workload::{Script, ScriptRequest, ScriptStep, TaskId};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WorkflowSteps {
-    /// The most steps that one request may run at a time, or `None` if the run has a single request. This limit is
+    /// The most steps that one request may run at a time, or `None` if the team or `scopes` sets that limit. It is
     /// separate from the slots that whole requests wait for.
     slots: Option<u32>,
     requests: Vec<Request>,
@@ -34,6 +41,10 @@ pub(crate) struct WorkflowSteps {
     next_request: usize,
     /// How long each request that has ended held its slot.
     slot_times_us: Vec<u64>,
+    /// `None` unless the workflow has races or fallbacks.
+    scopes: Option<Scopes>,
+    timeouts: Timeouts,
+    cache: RoleCache,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -63,6 +74,27 @@ pub(crate) fn book_failed_call(cx: &Context<'_>, id: AttemptId, spent: TimeSplit
     }
 }
 
+/// Starts the timeout of an attempt's step, if it has one and has just got its slot.
+pub(crate) fn start_timeout(cx: &mut Context<'_>, id: AttemptId, until: Time) {
+    if let Some(script) = cx.graph().script().filter(|script| script.has_timeouts()) {
+        Timeouts::start_clock(cx, script, id, until);
+    }
+}
+
+/// Bills a call that ends without an answer for its input only. Returns false, and bills nothing, if the call was never
+/// under way.
+fn bill_unanswered(attempt: &mut Attempt) -> bool {
+    let bill = &mut attempt.bill;
+    bill.output_tokens = 0;
+    let was_under_way = bill.latency + bill.failed > Time::ZERO;
+    if !was_under_way {
+        for tokens in bill.tokens_mut() {
+            *tokens = 0;
+        }
+    }
+    was_under_way
+}
+
 /// Hides the tasks of a request from all agents, or shows them again.
 fn set_hidden(cx: &mut Context<'_>, request: &ScriptRequest, is_hidden: bool) {
     let start = request.tasks.start;
@@ -83,8 +115,9 @@ fn set_hidden(cx: &mut Context<'_>, request: &ScriptRequest, is_hidden: bool) {
     }
 }
 
-/// Counts the correct program steps. They cannot make errors, so they would dilute the error rate of the other steps.
-fn count_correct_program_steps(cx: &Context<'_>) -> u32 {
+/// Counts the correct program steps, and the steps that `scopes` has skipped. They cannot make errors, so they would
+/// dilute the error rate of the other steps.
+fn count_correct_program_steps(cx: &Context<'_>, scopes: Option<&Scopes>) -> u32 {
     let Some(script) = cx.graph().script() else { return 0 };
     // The sum of the rates is positive if any of these faults can occur.
     if !cx.model.has_fault(|rates| rates.error_rate + rates.conflict_probability + rates.premature_completion) {
@@ -93,13 +126,18 @@ fn count_correct_program_steps(cx: &Context<'_>) -> u32 {
 
     let is_right = |task: TaskId| cx.world.team.board.status(task) == Status::Done && cx.world.tasks[task].is_right;
     let tasks = TaskId::all(script.steps.len());
-    tasks.filter(|&task| script.steps[task.index()].is_program && is_right(task)).count() as u32
+    let was_skipped = |task: TaskId| scopes.is_some_and(|scopes| scopes.was_closed(task));
+    tasks.filter(|&task| (script.steps[task.index()].is_program || was_skipped(task)) && is_right(task)).count() as u32
 }
 
 impl WorkflowSteps {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        let slots = model.rules().requests.as_ref().map(|pool| pool.slots);
-        model.graph().script().map(|_| WorkflowSteps { slots, ..WorkflowSteps::default() })
+        let slots = model.rules().pool().map(|pool| pool.slots);
+        if model.graph().script()?.has_scopes() {
+            let scopes = Scopes::new(slots.unwrap_or(model.agents() as u32));
+            return Some(WorkflowSteps { scopes: Some(scopes), ..WorkflowSteps::default() });
+        }
+        Some(WorkflowSteps { slots, ..WorkflowSteps::default() })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -111,6 +149,12 @@ impl WorkflowSteps {
 
         let Some(script) = cx.graph().script() else { return };
         self.tools.reset(&script.slots.tools);
+        self.timeouts.reset(script);
+        self.cache.reset(script);
+        if let Some(scopes) = &mut self.scopes {
+            scopes.reset(script);
+        }
+
         self.next_request = script.slots.requests.map_or(script.requests.len(), |slots| slots as usize);
         for request in script.requests.iter().skip(self.next_request) {
             set_hidden(cx, request, true);
@@ -135,16 +179,28 @@ impl WorkflowSteps {
         }
     }
 
-    /// Takes the gap out of the time of a step, and bills its use of the cache.
+    /// Returns true if a task's request has failed, or if its scope is stopped.
+    fn is_stopped(&self, script: &Script, task: TaskId) -> bool {
+        self.requests[script.steps[task.index()].request as usize].has_failed
+            || self.scopes.as_ref().is_some_and(|scopes| scopes.is_stopped(script, task))
+    }
+
+    /// Takes the gap out of the time of a step, and bills its recorded use of the cache.
     pub(crate) fn resize(&self, cx: &mut Context<'_>, id: AttemptId, size: &mut Size) {
-        let Some((step, _)) = step_of(cx, id) else { return };
+        let (Some(script), Some((step, _))) = (cx.graph().script(), step_of(cx, id)) else { return };
+        let Attempt { task, worked_by, .. } = cx.world.attempts[id];
+        if worked_by == WorkedBy::Agent
+            && let Some(redrawn_us) = self.timeouts.redrawn_us(cx, script, task)
+        {
+            size.call_us = redrawn_us;
+        }
         if step.is_program {
             cx.world.attempts[id].worked_by = WorkedBy::Program;
         }
 
         let bill = &mut cx.world.attempts[id].bill;
         size.call_us = (size.call_us - step.gap.as_us() as f64).max(0.0);
-        let is_skipped = self.requests[step.request as usize].has_failed;
+        let is_skipped = self.is_stopped(script, task);
         if (step.is_call || step.is_billed_attempt) && !is_skipped {
             bill.cached_tokens = bill.cached_tokens.max(step.cache_read).min(bill.input_tokens);
             bill.parts.cache_write = step.cache_write.min(bill.input_tokens - bill.cached_tokens);
@@ -170,76 +226,122 @@ impl WorkflowSteps {
         if Some(state.running) == self.slots {
             set_hidden(cx, request, true);
         }
+
+        if let Some(script) = cx.graph().script().filter(|script| script.has_scopes()) {
+            let Attempt { task, agent, ordinal, .. } = cx.world.attempts[id];
+            Scopes::report_hedge(cx, script, task, agent, ordinal);
+        }
+    }
+
+    /// Starts the copy of a hedged step, whose delay is over.
+    pub(crate) fn on_hedge(&mut self, cx: &mut Context<'_>, task: TaskId) {
+        if let (Some(scopes), Some(script)) = (&mut self.scopes, cx.graph().script()) {
+            scopes.on_hedge(cx, script, task);
+        }
+    }
+
+    /// Notes that the attempt on a task is about to be cancelled by its timeout, and when the task is tried again.
+    pub(crate) fn on_timeout(&mut self, task: TaskId, retry_at: Option<Time>) {
+        self.timeouts.note(task, retry_at);
     }
 
     /// Holds a step during its gap, and until its tool has a free slot. Continues with true if it goes to the provider.
     pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<bool> {
-        let Some((step, _)) = step_of(cx, id) else { return Continue(true) };
-        let attempt = &cx.world.attempts[id];
+        let (Some(script), Some((step, _))) = (cx.graph().script(), step_of(cx, id)) else { return Continue(true) };
+        let Attempt { task, start, .. } = cx.world.attempts[id];
 
-        if self.requests[step.request as usize].has_failed {
+        if self.is_stopped(script, task) {
             // A step that was already waiting is cancelled. A step that starts now is skipped, and takes no time.
-            let was_waiting = attempt.start < cx.now();
+            let was_waiting = start < cx.now();
             return if was_waiting { Break(Hold::Finish(Outcome::Cancelled)) } else { Continue(false) };
         }
 
-        let begins = attempt.start + step.gap;
+        let begins = start + step.gap;
         if cx.now() < begins {
             return Break(Hold::Until(begins));
         }
 
+        self.timeouts.pause(cx, id, task)?;
         if let Some(tool) = step.limited_tool {
             self.tools.enter(cx, id, tool as usize)?;
         }
+        self.cache.look_up(cx, script, id);
         Continue(step.is_call)
     }
 
     /// Adds the cost of a step, frees its slots, and notes whether its request is now answered or has failed.
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
+        let Some(script) = cx.graph().script() else { return };
+        let mut was_under_way = true;
+        if script.handles_failures() && matches!(outcome, Outcome::Cancelled | Outcome::Unanswered) {
+            was_under_way = bill_unanswered(&mut cx.world.attempts[id]);
+        }
+
         let attempt = &cx.world.attempts[id];
         let mut bill = attempt.bill;
         let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|tokens| u64::from(*tokens));
         self.cost += cx.model.prices_in(attempt).cost(BilledTokens { input, cache_write, cached_input, output });
 
-        let task = attempt.task;
+        let Attempt { task, agent, .. } = *attempt;
         let Some((step, request)) = step_of(cx, id) else { return };
         if step.limited_tool.is_some() {
             self.tools.leave(cx, id);
         }
 
-        let state = &mut self.requests[step.request as usize];
-        let was_skipped = state.has_failed && input + output == 0;
-        if !step.is_call || was_skipped {
+        let is_stopped = self.is_stopped(script, task);
+        let was_skipped = is_stopped && input + output == 0;
+        if !step.is_call || was_skipped || !was_under_way {
             // This only changes the record, so that the step does not count as a call.
             cx.world.attempts[id].kind = StepKind::Tool;
         }
 
         // If the request was at its limit of running steps, its other tasks were hidden.
+        let index = step.request as usize;
+        let state = &mut self.requests[index];
         if Some(state.running) == self.slots {
             set_hidden(cx, request, false);
         }
         state.running -= 1;
 
+        let is_done = cx.world.team.board.status(task) == Status::Done;
+        if is_done && !was_skipped {
+            self.cache.on_answer(script, task, cx.now());
+        }
+
         // A request is answered when its last task is done.
-        let index = step.request as usize;
-        let is_last_task = task.get() + 1 == request.tasks.end;
-        if is_last_task && cx.world.team.board.status(task) == Status::Done {
-            if !state.has_failed {
+        let last_task = TaskId::new(request.tasks.end - 1);
+        if task == last_task && is_done {
+            if !self.requests[index].has_failed {
                 self.latencies.push(cx.now() - request.arrival);
             }
-            self.end_request(cx, index);
-        } else if outcome == Outcome::Unanswered && !state.has_failed {
-            self.fail_request(cx, index, request);
+            return self.end_request(cx, index);
+        }
+
+        let has_step_failed = outcome == Outcome::Unanswered || self.timeouts.has_given_up(task);
+        let mut has_request_failed = has_step_failed;
+        if let Some(scopes) = &mut self.scopes {
+            if is_stopped && outcome == Outcome::Cancelled {
+                cx.observer.incident(&AddedIncident::StepCancelled.incident(agent, Some(task), cx.world.team.now));
+            }
+            scopes.on_finish(cx, script, task, agent, has_step_failed);
+            has_request_failed = scopes.is_stopped(script, last_task);
+        }
+        if has_request_failed && !self.requests[index].has_failed {
+            if script.has_scopes() {
+                cx.observer.incident(&AddedIncident::RequestFailed.incident(agent, Some(task), cx.world.team.now));
+            }
+            self.fail_request(cx, script, index);
         }
     }
 
-    /// Marks the request at `index` as failed, because one of its calls has run out of retries.
-    fn fail_request(&mut self, cx: &mut Context<'_>, index: usize, request: &ScriptRequest) {
+    /// Marks the request at `index` as failed, because a step has run out of retries and nothing takes its place.
+    fn fail_request(&mut self, cx: &mut Context<'_>, script: &Script, index: usize) {
+        let request = &script.requests[index];
         self.requests[index].has_failed = true;
         self.latencies.push(cx.now() - request.arrival);
         // A single request stops here, because no agent sees its remaining tasks any more.
         let is_single_request = self.slots.is_none();
-        if is_single_request {
+        if is_single_request && !script.handles_failures() {
             set_hidden(cx, request, true);
         }
     }
@@ -249,13 +351,17 @@ impl WorkflowSteps {
     fn count_answers(&self, cx: &Context<'_>, script: &Script) -> (u32, u32) {
         let mut cut_off = 0;
         let mut successful = 0;
-        for (request, state) in script.requests.iter().zip(&self.requests) {
+        for (index, (request, state)) in script.requests.iter().zip(&self.requests).enumerate() {
             if state.has_failed || !state.has_ended {
                 continue;
             }
-            if script.steps[request.tasks.end as usize - 1].is_cut_off {
+
+            // The results of a stopped scope are discarded, so their errors do not count.
+            let is_right = |task: TaskId| cx.world.tasks[task].is_right || self.is_stopped(script, task);
+            let is_fallback_cut_off = self.scopes.as_ref().is_some_and(|scopes| scopes.is_cut_off(index));
+            if script.steps[request.tasks.end as usize - 1].is_cut_off || is_fallback_cut_off {
                 cut_off += 1;
-            } else if request.tasks.clone().all(|task| cx.world.tasks[TaskId::new(task)].is_right) {
+            } else if request.tasks.clone().map(TaskId::new).all(is_right) {
                 successful += 1;
             }
         }
@@ -272,7 +378,7 @@ impl WorkflowSteps {
         let cost_bits = self.cost.to_bits();
         let requests = self.requests.len() as u32;
         let (cut_off, successful) = cx.graph().script().map_or((0, 0), |script| self.count_answers(cx, script));
-        let correct_program_steps = count_correct_program_steps(cx);
+        let correct_program_steps = count_correct_program_steps(cx, self.scopes.as_ref());
         let mean_latency = mean_time(self.latencies.iter().map(|time| time.as_us()));
         let mean_time_in_slot = mean_time(self.slot_times_us.iter().copied());
 

@@ -197,6 +197,9 @@ fn closest_route(route: &StepKeys, known: &[StepKeys]) -> usize {
 /// Appends the decisions within an entry to `marks`, innermost first, and returns the entry's steps. `keys` holds the
 /// new key of each step, by its position.
 fn collect_decisions(entry: &Entry, keys: &[u64], marks: &mut Vec<DecisionMark>) -> StepKeys {
+    for fallback in &entry.fallback {
+        collect_decisions(fallback, keys, marks);
+    }
     let children: Vec<StepKeys> = entry.children().iter().map(|child| collect_decisions(child, keys, marks)).collect();
     let steps: StepKeys = match entry.body {
         Body::Step(step) => [keys[step]].into_iter().collect(),
@@ -229,11 +232,11 @@ struct Choice {
 
 /// Changes the decisions within an entry, in the order of [`collect_decisions`].
 fn apply_choices(entry: &mut Entry, choices: &mut dyn Iterator<Item = Choice>) {
-    if let Body::Sequence(children) | Body::Parallel(children) | Body::OneOf { routes: children, .. } = &mut entry.body
-    {
-        for child in children {
-            apply_choices(child, choices);
-        }
+    for fallback in &mut entry.fallback {
+        apply_choices(fallback, choices);
+    }
+    for child in entry.children_mut() {
+        apply_choices(child, choices);
     }
 
     if let Body::OneOf { routes, bounds, dice } = &mut entry.body

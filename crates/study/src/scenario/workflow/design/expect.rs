@@ -3,10 +3,13 @@
 //! The context is the tokens that a call reads besides its own prompt. On average, every entry turns a context of `x`
 //! tokens into one of `keeps * x + adds`, and its decisions do not depend on `x`. Each entry therefore needs only one
 //! visit, with the mean context of all its executions. The rules for the context are those of `unroll`.
+//!
+//! With timeouts, races or fallbacks the result is only an estimate: no step is cut off, retried or copied, every racer
+//! runs to its end, and a fallback runs as often as `failure` expects.
 
 use crate::engine::Time;
 use crate::scenario::workflow::design::size::Counts;
-use crate::scenario::workflow::design::tree::{Body, Design, Entry, History, Per};
+use crate::scenario::workflow::design::tree::{Body, Design, Entry, History, Per, routes_with_probabilities};
 use crate::trace::workflow::Workflow;
 
 /// The mean effect of an entry on the request.
@@ -144,17 +147,11 @@ impl Design {
     pub(in crate::scenario::workflow) fn mean_catalogue(&self) -> Workflow {
         let mut run = self.catalogue();
         for (listed, step) in run.tasks.iter_mut().flat_map(|task| &mut task.steps).zip(&self.steps) {
-            listed.time = Time::from_secs(step.mean_seconds);
+            listed.time = Time::from_secs(step.time.mean());
             listed.usage.input = listed.usage.input.map(|_| step.input);
         }
         run
     }
-}
-
-/// Returns each route of a `one_of` with its probability.
-fn routes_with_probabilities<'a>(routes: &'a [Entry], bounds: &'a [f64]) -> impl Iterator<Item = (&'a Entry, f64)> {
-    let lower_bounds = std::iter::once(&0.0).chain(bounds);
-    routes.iter().zip(bounds.iter().zip(lower_bounds).map(|(upper, lower)| upper - lower))
 }
 
 impl Walk<'_> {
@@ -193,6 +190,12 @@ impl Walk<'_> {
             visits = visits.with_probability(chance.probability);
         }
         visits = visits.side_by_side(entry.items.unwrap_or(1));
+        if !entry.fallback.is_empty() {
+            self.visit_sequence(&entry.fallback, visits.with_probability(self.design.failure_chance(entry)));
+        }
+        if entry.returns.is_some() {
+            visits.context = 0.0;
+        }
         if let Some(repeats) = entry.repeats {
             visits = visits.in_rounds(self.effect_of_body(&entry.body), repeats.again.probability, repeats.most);
         }
@@ -205,7 +208,7 @@ impl Walk<'_> {
             Body::Sequence(entries) => {
                 self.visit_sequence(entries, visits);
             }
-            Body::Parallel(entries) => {
+            Body::Parallel(entries) | Body::FirstOf(entries) => {
                 for branch in entries {
                     self.visit(branch, visits);
                 }
@@ -228,6 +231,9 @@ impl Walk<'_> {
                 effect = body.then(effect.with_probability(repeats.again.probability));
             }
         }
+        if let Some(tokens) = entry.returns {
+            effect = Effect { skips: 0.0, keeps: 1.0, adds: f64::from(tokens), success: effect.success };
+        }
 
         effect = effect.side_by_side(entry.items.unwrap_or(1));
         entry.chance.map_or(effect, |chance| effect.with_probability(chance.probability))
@@ -245,6 +251,7 @@ impl Walk<'_> {
             Body::Parallel(entries) => {
                 entries.iter().map(|entry| self.effect(entry)).reduce(Effect::beside).unwrap_or(Effect::NONE)
             }
+            Body::FirstOf(racers) => racers.first().map_or(Effect::NONE, |first| self.effect(first)),
             Body::OneOf { routes, bounds, .. } => routes_with_probabilities(routes, bounds)
                 .fold(Effect::ZERO, |sum, (route, probability)| sum.plus(probability, self.effect(route))),
         }

@@ -1,21 +1,105 @@
 //! Notes on the settings of a handwritten workflow that do less than they seem to.
 
+use crate::engine::Time;
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
+use crate::scenario::sections::prices::{CACHE_LIFETIME_PATHS, needs_hour_cache};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::changes::role_key;
-use crate::scenario::workflow::design::tree::{Design, History};
+use crate::scenario::workflow::design::tree::{Design, History, Step};
+use crate::spec::Spec;
+use crate::team::ApiErrors;
 
-pub(in crate::scenario::workflow) fn notes(design: &Design, root: &Node, axes: &[Axis]) -> Vec<Note> {
-    // An axis can make any of these settings matter.
+/// Calls outlast `api_errors.timeout` notably if at least this share of them takes longer.
+const NOTABLE_LATE_SHARE: f64 = 0.01;
+
+pub(in crate::scenario::workflow) fn notes(
+    design: &Design,
+    root: &Node,
+    axes: &[Axis],
+    points: &[Spec<'_>],
+) -> Vec<Note> {
+    let mut notes = Vec::new();
+    notes.extend(uncut_calls_note(design, root, axes, points));
+    notes.extend(hour_price_note(root, axes, points));
+
+    // An axis can make any of the other settings matter.
     if axes.iter().any(|axis| axis.path.starts_with("workload.workflow") || axis.path == "workload.history") {
-        return Vec::new();
+        return notes;
     }
 
-    let mut notes = ineffective_cap_notes(design, root, axes);
-    if design.history == History::Nothing && design.steps.iter().any(|step| step.returns.is_some() || step.compacts) {
+    notes.extend(ineffective_cap_notes(design, root, axes));
+    notes.extend(idle_recovery_notes(design, root, points));
+    let changes_context =
+        design.has_own_contexts() || design.steps.iter().any(|step| step.returns.is_some() || step.compacts);
+    if design.history == History::Nothing && changes_context {
         let text = "workload.history: with none, calls read only their input, so returns and compacts have no effect";
         notes.push(Note::new("no-effect", text).with_key("workload.history"));
+    }
+    notes
+}
+
+/// Warns if calls outlast `api_errors.timeout`, which a reader would expect to cut them off.
+fn uncut_calls_note(design: &Design, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "api_errors.timeout";
+
+    let is_stated = root.get(KEY).is_some() || axes.iter().any(|axis| axis.path == KEY);
+    let sweeps_step_timeout = axes.iter().any(|axis| axis.path != KEY && axis.path.ends_with("timeout"));
+    if !is_stated || sweeps_step_timeout {
+        return None;
+    }
+
+    let limits = points.iter().map(|spec| spec.rules.provider.errors.timeout);
+    let limit = limits.filter(|&limit| limit > Time::ZERO).min()?;
+    let uncut_calls = design.steps.iter().filter(|step| step.is_call() && step.timeout.is_none());
+    let shares = uncut_calls.map(|step| (step, step.share_longer_than(limit)));
+    let (Step { role, .. }, share) = shares.max_by(|(_, a), (_, b)| a.total_cmp(b))?;
+
+    let role = role_key(role);
+    let text = format!(
+        "{KEY}: {:.0} % of the calls of {role} take longer than {limit}, but are not cut off, because this key ends \
+         only calls that are never answered; to cut off slow calls, set the step's timeout, as in --set {role}.timeout={}s",
+        100.0 * share,
+        limit.as_secs(),
+    );
+    (share >= NOTABLE_LATE_SHARE).then(|| Note::warning("meaning", text).with_key(KEY))
+}
+
+/// Warns if the writes of a cache that outlasts five minutes have a price that may be meant for five minutes.
+fn hour_price_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "prices.cache_write";
+
+    let lifetimes = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime());
+    let has_long_cache = lifetimes.map(Time::as_secs).any(needs_hour_cache);
+    let sweeps_lifetime = axes.iter().any(|axis| CACHE_LIFETIME_PATHS.contains(&axis.path.as_str()));
+    let sweeps_prices = axes.iter().any(|axis| axis.path.starts_with("prices"));
+    let has_one_price = root.get("prices.input").is_some() && !sweeps_prices;
+
+    let text = format!(
+        "{KEY}: a write has the same price at every cache_lifetime, although providers charge more for an hour than \
+         for five minutes; prices.model bills each lifetime at its own price"
+    );
+    (has_long_cache && sweeps_lifetime && has_one_price).then(|| Note::warning("prices", text).with_key(KEY))
+}
+
+/// Names `retry` and fallbacks if nothing can fail.
+fn idle_recovery_notes(design: &Design, root: &Node, points: &[Spec<'_>]) -> Vec<Note> {
+    let provider_can_fail = points.iter().any(|spec| {
+        let provider = &spec.rules.provider;
+        !provider.limits.is_empty() || provider.errors != ApiErrors::default()
+    });
+    let mut notes = Vec::new();
+    if points.is_empty() || provider_can_fail || design.has_timeouts() {
+        return notes;
+    }
+
+    let remedy = "set a step's timeout, api_errors or rate_limits";
+    if root.key("retry").is_some() && root.key("api_errors").is_none() {
+        notes.push(Note::about("no-effect", "retry", format!("no effect, because no step fails; {remedy}")));
+    }
+    if design.has_fallbacks() && !design.has_open_loops() {
+        let remark = format!("no fallback runs, because no step fails; {remedy}");
+        notes.push(Note::about("no-effect", "workload.workflow", remark));
     }
     notes
 }

@@ -3,19 +3,21 @@
 //! Each entry of the list is a step or a group of entries. Keys and types have already been checked; this module checks
 //! their combinations.
 
-use crate::engine::{Sampler, SortedMap};
-use crate::problem::quantity::Unit;
+use crate::engine::{Sampler, SortedMap, Time};
+use crate::problem::quantity::{Unit, duration};
 use crate::scenario::keys::{GROUPS, MOST_NESTED_GROUPS};
 use crate::scenario::resolver::Resolver;
+use crate::scenario::sections::prices::{CACHE_LIFETIME_PATHS, workflow_cache_lifetime};
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
 use crate::scenario::workflow::changes::{names_role, role_key};
 use crate::scenario::workflow::design::tree::{
-    Body, Chance, Decision, Design, Dice, Entry, History, Per, Repeats, Step,
+    Body, Chance, Decision, Design, Dice, Entry, History, Per, Repeats, Step, Timeout, Tries,
 };
+use crate::team::RetryPolicy;
 
 const PATH: &str = "workload.workflow";
 /// Keys that a group cannot have.
-const STEP_KEYS: [&str; 5] = ["time", "input", "output", "returns", "compacts"];
+const STEP_KEYS: [&str; 6] = ["time", "input", "output", "compacts", "timeout", "hedge"];
 /// The default of `repeats.most`.
 const DEFAULT_ROUNDS: usize = 10;
 /// How far the probabilities of a `one_of` may be from a sum of 1, so that three times 0.333333 is accepted.
@@ -37,8 +39,25 @@ struct Position<'a> {
 struct Reader<'r, 'a> {
     resolver: &'r mut Resolver<'a>,
     steps: Vec<Step>,
+    /// The number of those steps that have a timeout.
+    timeouts: u32,
     /// The number of decisions of each kind that already draw from the stream of the latest step.
     decisions: [u64; DECISION_KINDS],
+}
+
+/// Reads the settings of `retry` and `api_errors` from which the use of fallbacks is estimated.
+fn tries(root: &Node) -> Tries {
+    let attempts = root.get("retry.attempts").and_then(Node::whole);
+    let [error_rate, timeout_rate] =
+        ["api_errors.rate", "api_errors.timeout_rate"].map(|path| root.get(path).and_then(Node::number).unwrap_or(0.0));
+    Tries {
+        attempts: attempts.map_or(RetryPolicy::default().attempts as usize, |attempts| attempts as usize),
+        answered: (1.0 - error_rate) * (1.0 - timeout_rate),
+    }
+}
+
+fn time_at(node: &Node, key: &str) -> Option<Time> {
+    duration(node.key(key)?.text()?).ok().map(Time::from_secs)
 }
 
 impl Resolver<'_> {
@@ -60,13 +79,31 @@ impl Resolver<'_> {
             Some("none") => History::Nothing,
             _ => History::Previous,
         };
-        let mut reader = Reader { resolver: self, steps: Vec::new(), decisions: [0; DECISION_KINDS] };
+        let cache_lifetime = self.cache_lifetime();
+        let mut reader = Reader { resolver: self, steps: Vec::new(), timeouts: 0, decisions: [0; DECISION_KINDS] };
         let entries = reader.list(list, Position { path: PATH, depth: 0, is_route: false })?;
-        let mut design = Design { steps: reader.steps, entries, history, uncapped_rounds: SortedMap::new() };
+        let mut design = Design {
+            steps: reader.steps,
+            entries,
+            history,
+            cache_lifetime,
+            tries: tries(root),
+            uncapped_rounds: SortedMap::new(),
+        };
 
         design.record_uncapped_rounds();
         self.cap_loops(&mut design);
         Some(design)
+    }
+
+    /// Reads `workload.cache_lifetime`, and reports a scenario that also states it in the profile.
+    fn cache_lifetime(&mut self) -> Option<Time> {
+        let root = self.root;
+        if let [Some(given), Some(_)] = CACHE_LIFETIME_PATHS.map(|path| root.get(path)) {
+            let [path, other_path] = CACHE_LIFETIME_PATHS;
+            self.report("combination", given.line, path, format!("{other_path} is the same setting"), "one of them");
+        }
+        workflow_cache_lifetime(root).map(Time::from_secs)
     }
 
     /// Applies each `roles.NAME.max_rounds`, and reports a role that is in no loop.
@@ -115,7 +152,15 @@ impl Reader<'_, '_> {
             Some(probability) if !position.is_route => Some(Chance { probability, dice: self.dice(Decision::Run) }),
             _ => None,
         };
-        Some(Entry { per, chance, items, repeats, body })
+        let is_group = !matches!(body, Body::Step(_));
+        let returns = if is_group { node.key("returns").and_then(Node::whole) } else { None };
+
+        // The fallback is read last, so that it leaves the random numbers of its entry as they are.
+        let fallback = match node.key("fallback") {
+            Some(list) => self.inner_list(list, "fallback", position)?,
+            None => Vec::new(),
+        };
+        Some(Entry { per, chance, items, fallback, returns: returns.map(|tokens| tokens as u32), repeats, body })
     }
 
     /// Reads the key `per`, which only an entry of the outer list may have.
@@ -162,13 +207,15 @@ impl Reader<'_, '_> {
             key: self.steps.len() as u64,
             seconds: Sampler::new(&seconds),
             written_time: time.to_string(),
-            mean_seconds: seconds.mean(),
-            is_random: !seconds.is_constant(),
+            time: seconds,
             input: tokens("input").unwrap_or(0),
             output: tokens("output").unwrap_or(0),
             returns: tokens("returns"),
             compacts: node.key("compacts").is_some_and(|value| value.kind == NodeKind::Bool(true)),
+            timeout: time_at(node, "timeout").map(|limit| Timeout { limit, index: self.timeouts }),
+            hedge: time_at(node, "hedge"),
         };
+        self.timeouts += u32::from(step.timeout.is_some());
 
         self.check_step(&step, node, path);
 
@@ -178,8 +225,12 @@ impl Reader<'_, '_> {
         Some(Body::Step(self.steps.len() - 1))
     }
 
-    /// Reports a call that has a key of a tool, and a tool that has a key of a call.
+    /// Reports a call that has a key of a tool, a tool that has a key of a call, and a timeout of zero.
     fn check_step(&mut self, step: &Step, node: &Node, path: &str) {
+        if step.timeout.is_some_and(|timeout| timeout.limit == Time::ZERO) {
+            let message = "every attempt would time out at once".to_owned();
+            self.resolver.report("out-of-range", node.line, &format!("{path}.timeout"), message, "a time above 0s");
+        }
         if step.is_call() && step.returns.is_some_and(|tokens| tokens > 0) {
             let message = "a step with input or output is a call, not a tool";
             let expected = "output, or a step of its own for the tool, without input and output";
@@ -201,6 +252,32 @@ impl Reader<'_, '_> {
             }
         }
 
+        let entries = self.inner_list(list, kind, position)?;
+        let path = format!("{}.{kind}", position.path);
+        Some(match kind {
+            "steps" => Body::Sequence(entries),
+            "parallel" => Body::Parallel(entries),
+            "first_of" => {
+                self.check_racers(list, &path);
+                Body::FirstOf(entries)
+            }
+            _ => Body::OneOf { routes: entries, bounds: self.bounds(list, &path)?, dice: self.dice(Decision::Route) },
+        })
+    }
+
+    /// Reports each racer that may be skipped, because it would then win at once.
+    fn check_racers(&mut self, list: &Node, path: &str) {
+        for (index, racer) in list.items().iter().enumerate() {
+            if let Some(given) = racer.key("probability") {
+                let path = format!("{path}[{index}].probability");
+                let expected = "one_of, to draw one of the entries, or probability on the whole race";
+                self.report_combination(given, &path, "every entry of first_of runs", expected);
+            }
+        }
+    }
+
+    /// Reads the list under the key `kind` of the entry at `position`.
+    fn inner_list(&mut self, list: &Node, kind: &str, position: Position<'_>) -> Option<Vec<Entry>> {
         let path = format!("{}.{kind}", position.path);
         if list.items().is_empty() {
             self.resolver.report("missing-key", list.line, &path, "the group is empty".to_owned(), "at least one step");
@@ -212,13 +289,7 @@ impl Reader<'_, '_> {
             return None;
         }
 
-        let entries =
-            self.list(list, Position { path: &path, depth: position.depth + 1, is_route: kind == "one_of" })?;
-        Some(match kind {
-            "steps" => Body::Sequence(entries),
-            "parallel" => Body::Parallel(entries),
-            _ => Body::OneOf { routes: entries, bounds: self.bounds(list, &path)?, dice: self.dice(Decision::Route) },
-        })
+        self.list(list, Position { path: &path, depth: position.depth + 1, is_route: kind == "one_of" })
     }
 
     /// Returns the running sums of the probabilities of some routes. Routes without a probability share the rest

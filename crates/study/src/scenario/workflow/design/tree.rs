@@ -1,10 +1,14 @@
 //! The tree of a handwritten workflow, which is called a design.
 //!
 //! A design is a list of entries. Each entry is a step (a model call or a tool) or a group of entries, and may be
-//! optional, copied for several items, or repeated in a loop.
+//! optional, copied for several items, repeated in a loop, or backed by a fallback.
 
-use crate::engine::{Sampler, SortedMap};
-use crate::scenario::workflow::changes::{names_role, role_key};
+use crate::engine::{Dist, Sampler, SortedMap, Time};
+use crate::scenario::workflow::changes::{StepChanges, names_role, role_key};
+use crate::workload::{ScriptPolicy, StepTimeout};
+
+/// The number of halvings with which the rank of a time is found. They give it to about one in a million.
+const RANK_HALVINGS: u32 = 20;
 
 /// How often an entry of the outer list runs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,9 +37,8 @@ pub(super) struct Step {
     pub(super) seconds: Sampler,
     /// The value of `time`, by which the step is recognised in another design.
     pub(super) written_time: String,
-    pub(super) mean_seconds: f64,
-    /// True unless `seconds` is constant.
-    pub(super) is_random: bool,
+    /// The distribution that `seconds` samples.
+    pub(super) time: Dist,
     /// The tokens of the step's own prompt, without the history.
     pub(super) input: u32,
     pub(super) output: u32,
@@ -43,11 +46,47 @@ pub(super) struct Step {
     pub(super) returns: Option<u32>,
     /// True if the output is a summary that replaces the history.
     pub(super) compacts: bool,
+    pub(super) timeout: Option<Timeout>,
+    /// The delay after which a copy of the step races it.
+    pub(super) hedge: Option<Time>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Timeout {
+    pub(super) limit: Time,
+    /// The number of earlier steps with a timeout.
+    pub(super) index: u32,
+}
+
+/// The provider's settings that decide how often a step fails.
+#[derive(Clone, Copy)]
+pub(super) struct Tries {
+    pub(super) attempts: usize,
+    /// The probability that the provider answers an attempt at a call.
+    pub(super) answered: f64,
 }
 
 impl Step {
     pub(super) fn is_call(&self) -> bool {
         self.input > 0 || self.output > 0
+    }
+
+    /// Returns the share of the step's times that exceed `limit`.
+    pub(super) fn share_longer_than(&self, limit: Time) -> f64 {
+        if self.time.is_constant() {
+            return f64::from(Time::from_secs(self.time.mean()) > limit);
+        }
+        let mut low = 0.0;
+        let mut high = 1.0;
+        for _ in 0..RANK_HALVINGS {
+            let middle = f64::midpoint(low, high);
+            if self.time.quantile(middle) > limit.as_secs() {
+                high = middle;
+            } else {
+                low = middle;
+            }
+        }
+        1.0 - high
     }
 }
 
@@ -101,6 +140,8 @@ pub(super) enum Body {
     Step(usize),
     Sequence(Vec<Entry>),
     Parallel(Vec<Entry>),
+    /// A race. Later steps read what the first entry of the list leaves, whichever wins.
+    FirstOf(Vec<Entry>),
     OneOf {
         routes: Vec<Entry>,
         /// For each route, the sum of its probability and of those before it.
@@ -109,28 +150,55 @@ pub(super) enum Body {
     },
 }
 
+/// Returns each route of a `one_of` with its probability.
+pub(super) fn routes_with_probabilities<'a>(
+    routes: &'a [Entry],
+    bounds: &'a [f64],
+) -> impl Iterator<Item = (&'a Entry, f64)> {
+    let lower_bounds = std::iter::once(&0.0).chain(bounds);
+    routes.iter().zip(bounds.iter().zip(lower_bounds).map(|(upper, lower)| upper - lower))
+}
+
 /// A step or a group. Its fields apply from the outside in: `chance` decides once for all `items`, and each item has
-/// its own `repeats`.
+/// its own fallback, context and `repeats`.
 #[derive(Clone)]
 pub(super) struct Entry {
     pub(super) per: Per,
     pub(super) chance: Option<Chance>,
     pub(super) items: Option<usize>,
+    /// The entries that run if this one fails or is capped.
+    pub(super) fallback: Vec<Entry>,
+    /// For a group with a context of its own, the tokens that it adds to the outer context.
+    pub(super) returns: Option<u32>,
     pub(super) repeats: Option<Repeats>,
     pub(super) body: Body,
 }
 
 impl Entry {
+    /// Returns the entries of a group, without its fallback.
     pub(super) fn children(&self) -> &[Entry] {
         match &self.body {
             Body::Step(_) => &[],
-            Body::Sequence(entries) | Body::Parallel(entries) | Body::OneOf { routes: entries, .. } => entries,
+            Body::Sequence(entries)
+            | Body::Parallel(entries)
+            | Body::FirstOf(entries)
+            | Body::OneOf { routes: entries, .. } => entries,
+        }
+    }
+
+    pub(super) fn children_mut(&mut self) -> &mut [Entry] {
+        match &mut self.body {
+            Body::Step(_) => &mut [],
+            Body::Sequence(entries)
+            | Body::Parallel(entries)
+            | Body::FirstOf(entries)
+            | Body::OneOf { routes: entries, .. } => entries,
         }
     }
 
     /// Returns true if this entry, or one inside it, passes the test.
     fn any(&self, test: fn(&Entry) -> bool) -> bool {
-        test(self) || self.children().iter().any(|child| child.any(test))
+        test(self) || self.children().iter().chain(&self.fallback).any(|child| child.any(test))
     }
 
     fn has_open_loop(&self) -> bool {
@@ -147,20 +215,20 @@ impl Entry {
     /// is such a loop. Returns true if a selected step is in no loop of this entry, so that the search must go on in
     /// the enclosing entry.
     fn cap_loops(&mut self, is_selected: &dyn Fn(usize) -> bool, cap: usize, has_found_loop: &mut bool) -> bool {
-        let mut needs_loop = false;
-        match &mut self.body {
-            Body::Step(step) => needs_loop = is_selected(*step),
-            Body::Sequence(entries) | Body::Parallel(entries) | Body::OneOf { routes: entries, .. } => {
-                for entry in entries {
-                    needs_loop |= entry.cap_loops(is_selected, cap, has_found_loop);
-                }
-            }
+        let mut needs_loop = matches!(self.body, Body::Step(step) if is_selected(step));
+        for entry in self.children_mut() {
+            needs_loop |= entry.cap_loops(is_selected, cap, has_found_loop);
         }
 
         if needs_loop && let Some(repeats) = &mut self.repeats {
             *has_found_loop = true;
             repeats.most = repeats.most.min(cap);
-            return false;
+            needs_loop = false;
+        }
+
+        // The fallback is outside the entry's own loop.
+        for entry in &mut self.fallback {
+            needs_loop |= entry.cap_loops(is_selected, cap, has_found_loop);
         }
         needs_loop
     }
@@ -174,19 +242,75 @@ pub(in crate::scenario::workflow) struct Design {
     /// The outer list.
     pub(super) entries: Vec<Entry>,
     pub(super) history: History,
+    /// How long a role's prompt stays in the cache, if there is one.
+    pub(in crate::scenario::workflow) cache_lifetime: Option<Time>,
+    pub(super) tries: Tries,
     /// For each role in a loop, the round limit of the innermost loop around it, before `roles.NAME.max_rounds` is
     /// applied. If several steps have the role, the largest limit counts.
     pub(super) uncapped_rounds: SortedMap<String, usize>,
 }
 
 impl Design {
-    /// Returns true if requests differ in the steps that they take.
+    /// Returns true if requests can differ in the steps that they take.
     pub(in crate::scenario::workflow) fn has_drawn_paths(&self) -> bool {
-        self.entries.iter().any(|entry| entry.any(Entry::is_drawn))
+        self.has_timeouts() || self.has_scopes() || self.entries.iter().any(|entry| entry.any(Entry::is_drawn))
+    }
+
+    pub(in crate::scenario::workflow) fn has_timeouts(&self) -> bool {
+        self.steps.iter().any(|step| step.timeout.is_some())
+    }
+
+    /// Returns true if the workflow has a `first_of` or a hedge.
+    pub(in crate::scenario::workflow) fn has_races(&self) -> bool {
+        self.steps.iter().any(|step| step.hedge.is_some())
+            || self.entries.iter().any(|entry| entry.any(|entry| matches!(entry.body, Body::FirstOf(_))))
+    }
+
+    pub(super) fn has_fallbacks(&self) -> bool {
+        self.entries.iter().any(|entry| entry.any(|entry| !entry.fallback.is_empty()))
+    }
+
+    /// Returns true if a cap can cut a loop off.
+    pub(super) fn has_open_loops(&self) -> bool {
+        self.entries.iter().any(|entry| entry.any(Entry::has_open_loop))
+    }
+
+    pub(super) fn has_own_contexts(&self) -> bool {
+        self.entries.iter().any(|entry| entry.any(|entry| entry.returns.is_some()))
+    }
+
+    /// Returns true if the workflow has a race or a fallback.
+    pub(in crate::scenario::workflow) fn has_scopes(&self) -> bool {
+        self.has_races() || self.has_fallbacks()
+    }
+
+    /// Returns true if the simulator decides anything about the steps while they run.
+    pub(super) fn has_policy(&self) -> bool {
+        self.cache_lifetime.is_some() || self.has_timeouts() || self.has_scopes()
+    }
+
+    /// Returns the settings that the simulator needs, with the scenario's `changes` to the times of steps.
+    pub(in crate::scenario::workflow) fn policy(&self, changes: &StepChanges) -> Option<ScriptPolicy> {
+        if !self.has_policy() {
+            return None;
+        }
+        let timeouts = self.steps.iter().filter_map(|step| {
+            Some(StepTimeout {
+                limit: step.timeout?.limit,
+                seconds: step.seconds.clone(),
+                written_time: step.written_time.clone(),
+                time_factor: changes.time_factor(&step.role, step.is_call()),
+            })
+        });
+        Some(ScriptPolicy {
+            timeouts: timeouts.collect(),
+            has_scopes: self.has_scopes(),
+            cache_lifetime: self.cache_lifetime,
+        })
     }
 
     pub(in crate::scenario::workflow) fn has_drawn_times(&self) -> bool {
-        self.steps.iter().any(|step| step.is_random)
+        self.steps.iter().any(|step| !step.time.is_constant())
     }
 
     /// Returns true if the output of a step replaces the context. `is_chat` is true among the speakers of a chat.
@@ -231,6 +355,7 @@ impl Design {
                 *most = rounds.max(*most);
             }
             pending.extend(entry.children().iter().map(|child| (child, rounds)));
+            pending.extend(entry.fallback.iter().map(|child| (child, outer_rounds)));
         }
     }
 }

@@ -2,16 +2,22 @@
 //!
 //! Loops, choices and fan-outs (branches that run side by side) are expanded with random draws. Consecutive steps of
 //! a branch form one task. Each branch also tracks the tokens that its later calls read as context.
+//!
+//! Every racer and every fallback is added, whether or not it will run, and marked with its scope.
 
 use crate::engine::rng::unit;
 use crate::engine::{Keys, OrderBy, Purpose, SortedMap, Time, key_of};
+use crate::scenario::workflow::design::context::BranchContext;
 use crate::scenario::workflow::design::size::Counts;
 use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Step};
 use crate::trace::Usage;
 use crate::trace::workflow::{Workflow, WorkflowStep, WorkflowTask};
+use crate::workload::{CacheUse, Scope, StepAction, StepControl};
 
 /// An odd number with well-mixed bits (2^64 over the golden ratio), which keeps the copies of nested levels apart.
 const LEVEL_FACTOR: u64 = 0x9e37_79b9_7f4a_7c15;
+/// Turns the key of a hedged step into the key of its copy.
+const COPY_KEY: u64 = key_of("hedge");
 
 /// Identifies one execution of an entry within nested items, turns and rounds, so that each execution gets its own
 /// random numbers. For the indices `i`, `j`, `k`, outermost first, the number is `i + j * F + k * F^2`, where `F` is
@@ -37,28 +43,31 @@ impl Instance {
 
 /// The end of a sequence of steps, to which the next step is added.
 #[derive(Default)]
-struct Branch {
+struct Branch<'a> {
     /// The tasks that the next step waits for.
     after: Vec<usize>,
     /// True if `after` is one task of this branch, which the next step may extend.
     is_open: bool,
-    /// The tokens from before the fan-out that this branch is part of, unless a call has replaced them.
-    inherited_tokens: u32,
-    /// The tokens that this branch has added for later calls to read.
-    added_tokens: u32,
+    context: BranchContext<'a>,
 }
 
-impl Branch {
-    fn context(&self) -> u32 {
-        self.inherited_tokens.saturating_add(self.added_tokens)
-    }
-}
+/// Fills the branch with this number, in a fan-out or a race.
+type Fill<'f, 'a> = &'f mut dyn FnMut(&mut Unroller<'a>, usize, &mut Branch<'a>);
 
 /// The tasks of one request.
 pub(in crate::scenario::workflow) struct Unrolled {
     pub(in crate::scenario::workflow) run: Workflow,
-    /// True if the last round of a loop of random length asked for another.
+    pub(in crate::scenario::workflow) course: Course,
+}
+
+/// What the simulator needs to know about a request besides its steps.
+#[derive(Default)]
+pub(in crate::scenario::workflow) struct Course {
+    /// True if the last round of a loop of random length asked for another, outside all races and fallbacks.
     pub(in crate::scenario::workflow) is_cut_off: bool,
+    /// One for each step, and one for the end of the request. Empty if the design has no policy.
+    pub(in crate::scenario::workflow) controls: Vec<StepControl>,
+    pub(in crate::scenario::workflow) scopes: Vec<Scope>,
 }
 
 struct Unroller<'a> {
@@ -69,7 +78,12 @@ struct Unroller<'a> {
     roles: SortedMap<usize, usize>,
     /// True among the speakers of a chat, who read all earlier turns.
     is_chat: bool,
-    is_cut_off: bool,
+    course: Course,
+    has_policy: bool,
+    /// The index of the scope to which steps are being added.
+    scope: u32,
+    /// What happens at the cap of a loop. `None` outside races and fallbacks, where it is known before the run.
+    at_cap: Option<StepAction>,
     /// If asked for, each step's task and the random bits of its time, in the order in which the steps were added.
     marks: Option<Vec<(usize, u64)>>,
 }
@@ -97,7 +111,7 @@ impl Design {
         let mut unroller = Unroller::new(self, 0);
         let mut branch = Branch::default();
         for step in 0..self.steps.len() {
-            unroller.step(step, Instance::OUTERMOST, &mut branch);
+            unroller.step(step, None, Instance::OUTERMOST, &mut branch);
         }
         unroller.finish().run
     }
@@ -111,7 +125,10 @@ impl<'a> Unroller<'a> {
             run: Workflow::default(),
             roles: SortedMap::new(),
             is_chat: false,
-            is_cut_off: false,
+            course: Course::default(),
+            has_policy: design.has_policy(),
+            scope: 0,
+            at_cap: None,
             marks: None,
         }
     }
@@ -119,6 +136,14 @@ impl<'a> Unroller<'a> {
     fn request(&mut self, counts: Counts) {
         let design = self.design;
         let mut branch = Branch::default();
+        if self.has_policy {
+            self.course.scopes.push(Scope::default());
+        }
+        // The simulator hands out the steps of scopes as their predecessors end, so the first ones need a predecessor.
+        if design.has_scopes() {
+            self.mark(StepAction::Run, &mut branch);
+        }
+
         // A stage is a run of consecutive entries with the same `per`.
         for stage in design.entries.chunk_by(|one, next| one.per == next.per) {
             match stage[0].per {
@@ -127,12 +152,18 @@ impl<'a> Unroller<'a> {
                 Per::Speaker => self.chat(stage, counts.speakers, &mut branch),
             }
         }
+
+        if self.has_policy {
+            // The end of the request follows the steps.
+            self.course.controls.push(StepControl::default());
+            self.course.scopes[0].tasks.end = self.next_index();
+        }
     }
 
     fn finish(mut self) -> Unrolled {
         // A tool step is named by its role, so both kinds of index refer to the same names.
         self.run.tools = self.run.roles.clone();
-        Unrolled { run: self.run, is_cut_off: self.is_cut_off }
+        Unrolled { run: self.run, course: self.course }
     }
 
     /// Returns the random bits of a decision or a step time. They depend only on the seed, the dice and the instance.
@@ -146,19 +177,19 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds a stage of `per: item`.
-    fn items(&mut self, stage: &[Entry], count: usize, branch: &mut Branch) {
-        let context_before = branch.context();
+    fn items(&mut self, stage: &[Entry], count: usize, branch: &mut Branch<'a>) {
+        let context_before = branch.context.tokens();
         self.fan_out(count, branch, &mut |unroller, item, child| {
             unroller.sequence(stage, Instance::OUTERMOST.nth(item), child);
         });
 
         if self.design.passes_on_input(stage) {
-            branch.added_tokens = context_before.saturating_mul(count as u32);
+            branch.context.set_added(context_before.saturating_mul(count as u32));
         }
     }
 
     /// Adds a stage of `per: speaker`, in which all speakers take a turn at each entry.
-    fn chat(&mut self, stage: &[Entry], speakers: usize, branch: &mut Branch) {
+    fn chat(&mut self, stage: &[Entry], speakers: usize, branch: &mut Branch<'a>) {
         self.is_chat = true;
         for entry in stage {
             for turn in 0..speakers {
@@ -168,28 +199,70 @@ impl<'a> Unroller<'a> {
         self.is_chat = false;
     }
 
-    fn sequence(&mut self, entries: &[Entry], instance: Instance, branch: &mut Branch) {
+    fn sequence(&mut self, entries: &[Entry], instance: Instance, branch: &mut Branch<'a>) {
         for entry in entries {
             self.entry(entry, instance, branch);
         }
     }
 
-    fn entry(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
+    fn entry(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
         if entry.chance.is_some_and(|chance| !self.happens(chance, instance)) {
             return;
         }
         match entry.items {
             Some(count) => {
                 self.fan_out(count, branch, &mut |unroller, item, child| {
-                    unroller.rounds(entry, instance.nth(item), child);
+                    unroller.item(entry, instance.nth(item), child);
                 });
             }
-            None => self.rounds(entry, instance, branch),
+            None => self.item(entry, instance, branch),
         }
     }
 
+    /// Adds one copy of an entry, and its fallback. The fallback reads what the entry was given, and later steps read
+    /// what the entry leaves.
+    fn item(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+        if entry.fallback.is_empty() {
+            return self.in_context(entry, instance, branch);
+        }
+        let given = branch.context.clone();
+
+        let outer_cap = self.at_cap.replace(StepAction::FailAtCap);
+        let entry_scope = self.open_scope(None);
+        self.in_context(entry, instance, branch);
+        self.close_scope(branch);
+
+        let left = std::mem::replace(&mut branch.context, given);
+        self.at_cap = outer_cap.or(Some(StepAction::CutOff));
+        self.open_scope(Some(entry_scope));
+        self.sequence(&entry.fallback, instance, branch);
+        self.close_scope(branch);
+
+        self.at_cap = outer_cap;
+        branch.context = left;
+    }
+
+    /// Adds the rounds of an entry, which have a context of their own if the entry is a group with `returns`.
+    fn in_context(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+        let Some(returned_tokens) = entry.returns else { return self.rounds(entry, instance, branch) };
+        let tasks_before = self.run.tasks.len();
+        let first_call = self.next_index();
+        let mut outer = branch.context.clone();
+
+        branch.context.clear();
+        self.rounds(entry, instance, branch);
+        // The result counts even if all steps were skipped, and a fan-out ignores a branch without a task.
+        if !branch.is_open && self.run.tasks.len() == tasks_before {
+            self.join(branch);
+        }
+
+        outer.adopt_prompts(&branch.context, first_call, 0);
+        outer.add(returned_tokens);
+        branch.context = outer;
+    }
+
     /// Adds the rounds of an entry's loop, or its body once if it has no loop.
-    fn rounds(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
+    fn rounds(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
         let Some(repeats) = entry.repeats else { return self.body(&entry.body, instance, branch) };
         for round in 0..repeats.most {
             self.body(&entry.body, instance.nth(round), branch);
@@ -197,16 +270,26 @@ impl<'a> Unroller<'a> {
                 return;
             }
         }
-        self.is_cut_off |= repeats.has_random_length();
+        if repeats.has_random_length() {
+            match self.at_cap {
+                Some(action) => self.mark(action, branch),
+                None => self.course.is_cut_off = true,
+            }
+        }
     }
 
-    fn body(&mut self, body: &Body, instance: Instance, branch: &mut Branch) {
+    fn body(&mut self, body: &Body, instance: Instance, branch: &mut Branch<'a>) {
         match body {
-            Body::Step(step) => self.step(*step, instance, branch),
+            Body::Step(step) => self.hedged_step(*step, instance, branch),
             Body::Sequence(entries) => self.sequence(entries, instance, branch),
             Body::Parallel(entries) => {
                 self.fan_out(entries.len(), branch, &mut |unroller, index, child| {
                     unroller.entry(&entries[index], instance, child);
+                });
+            }
+            Body::FirstOf(racers) => {
+                self.race(racers.len(), branch, &mut |unroller, index, child| {
+                    unroller.entry(&racers[index], instance, child);
                 });
             }
             Body::OneOf { routes, bounds, dice } => {
@@ -219,72 +302,166 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds `count` branches side by side, each filled by `fill`. What follows waits for all of them.
-    fn fan_out(&mut self, count: usize, parent: &mut Branch, fill: &mut dyn FnMut(&mut Self, usize, &mut Branch)) {
+    fn fan_out(&mut self, count: usize, parent: &mut Branch<'a>, fill: Fill<'_, 'a>) {
         // Two fan-outs in a row are joined by an empty task; otherwise every branch would depend on every earlier one.
         if count > 1 && parent.after.len() > 1 {
-            self.open_task(parent);
+            self.join(parent);
         }
 
+        let first_call = self.next_index();
         let mut ends = Vec::new();
-        let mut added_tokens = 0_u32;
-        let mut keeps_context = false;
+        let mut contexts = Vec::new();
         for index in 0..count {
             let tasks_before = self.run.tasks.len();
-            let mut branch =
-                Branch { after: parent.after.clone(), inherited_tokens: parent.context(), ..Branch::default() };
+            let mut branch = Branch { after: parent.after.clone(), is_open: false, context: parent.context.fork() };
             fill(self, index, &mut branch);
             // A branch whose steps were all skipped has no end to wait for.
             if self.run.tasks.len() > tasks_before {
                 ends.extend(branch.after);
-                added_tokens = added_tokens.saturating_add(branch.added_tokens);
-                keeps_context |= branch.inherited_tokens > 0;
+                contexts.push(branch.context);
             }
         }
         if ends.is_empty() {
             return;
         }
 
-        // The parent's context counts once, however many branches pass it on, and is dropped if none does.
-        if !keeps_context {
-            parent.inherited_tokens = 0;
-            parent.added_tokens = 0;
-        }
-        parent.added_tokens = parent.added_tokens.saturating_add(added_tokens);
+        parent.context.join(&contexts, first_call);
         parent.after = ends;
         parent.is_open = false;
     }
 
+    /// Adds `count` racers, each filled by `fill`. What follows reads what the first of them leaves.
+    fn race(&mut self, count: usize, parent: &mut Branch<'a>, fill: Fill<'_, 'a>) {
+        self.mark(StepAction::StartRace, parent);
+        let start = std::mem::take(&mut parent.after);
+        let given = parent.context.clone();
+        let outer_cap = self.at_cap.replace(StepAction::FailAtCap);
+
+        let mut previous = None;
+        for index in 0..count {
+            let mut branch = Branch { after: start.clone(), is_open: false, context: given.clone() };
+            let scope = self.open_scope(previous);
+            if index > 0 {
+                self.course.scopes[scope as usize].lanes = scope;
+            }
+            fill(self, index, &mut branch);
+            self.close_scope(&mut branch);
+
+            parent.after.extend(branch.after);
+            if index == 0 {
+                parent.context = branch.context;
+            }
+            previous = Some(scope);
+        }
+        parent.is_open = false;
+        self.at_cap = outer_cap;
+    }
+
+    /// Returns the index that the next step has among the steps of the request, if the design has a policy.
+    fn next_index(&self) -> u32 {
+        self.course.controls.len() as u32
+    }
+
+    /// Starts a scope inside the current one, as the alternative to the scope `previous`. Returns its index.
+    fn open_scope(&mut self, previous: Option<u32>) -> u32 {
+        let start = self.next_index();
+        let scopes = &mut self.course.scopes;
+        let index = scopes.len() as u32;
+        let mut first = index;
+        if let Some(previous) = previous {
+            scopes[previous as usize].next = Some(index);
+            first = scopes[previous as usize].first;
+        }
+
+        let lanes = scopes[self.scope as usize].lanes;
+        scopes.push(Scope { tasks: start..start, parent: Some(self.scope), first, next: None, lanes });
+        self.scope = index;
+        index
+    }
+
+    /// Ends the current scope, whose steps `branch` holds.
+    fn close_scope(&mut self, branch: &mut Branch<'a>) {
+        self.mark(StepAction::Finish, branch);
+        let end = self.next_index();
+        let scope = &mut self.course.scopes[self.scope as usize];
+        scope.tasks.end = end;
+        self.scope = scope.parent.unwrap_or_default();
+    }
+
     /// Starts a new, empty task that waits for the end of the branch, and makes it the new end.
-    fn open_task(&mut self, branch: &mut Branch) {
+    fn open_task(&mut self, branch: &mut Branch<'a>) {
         let after = std::mem::replace(&mut branch.after, vec![self.run.tasks.len()]);
         self.run.tasks.push(WorkflowTask { steps: Vec::new(), after });
         branch.is_open = true;
     }
 
-    /// Returns the tokens that a step reads and writes, and adds its output to the context of the branch.
-    fn update_context(&self, step: &Step, branch: &mut Branch) -> Usage {
-        let history = self.design.history;
-        let mut usage = Usage::default();
-        if step.is_call() {
-            let context = if history == History::Nothing { 0 } else { branch.context() };
-            usage.input = Some(step.input.saturating_add(context));
-            usage.output = Some(step.output);
-            if self.design.replaces_context(step, self.is_chat) {
-                branch.inherited_tokens = 0;
-                branch.added_tokens = 0;
-            }
+    /// Ends a branch in a single task. With a policy the task has a step, so that it has a control too.
+    fn join(&mut self, branch: &mut Branch<'a>) {
+        if self.has_policy {
+            self.mark(StepAction::Join, branch);
+        } else {
+            self.open_task(branch);
         }
-        branch.added_tokens = branch.added_tokens.saturating_add(step.output).saturating_add(step.returns.unwrap_or(0));
-        usage
     }
 
-    /// Appends the step at `index` of the design to a branch, and updates the context of that branch.
-    fn step(&mut self, index: usize, instance: Instance, branch: &mut Branch) {
+    /// Appends a step that takes no time, and only tells the simulator what to do at that point.
+    fn mark(&mut self, action: StepAction, branch: &mut Branch<'a>) {
+        self.append(WorkflowStep::default(), StepControl { action, ..StepControl::default() }, branch);
+    }
+
+    /// Appends a step to a branch, and returns its task.
+    fn append(&mut self, step: WorkflowStep, control: StepControl, branch: &mut Branch<'a>) -> usize {
+        if !branch.is_open {
+            self.open_task(branch);
+        }
+        // An open branch ends in exactly one task, which is the latest.
+        let task = branch.after[0];
+        self.run.tasks[task].steps.push(step);
+        if self.has_policy {
+            self.course.controls.push(StepControl { scope: self.scope, ..control });
+        }
+        task
+    }
+
+    /// Returns the tokens that a step reads and writes, and its use of the cache. Adds its output to the context.
+    fn update_context(&self, step: &'a Step, context: &mut BranchContext<'a>) -> (Usage, Option<CacheUse>) {
+        let mut usage = Usage::default();
+        let mut cache = None;
+        if step.is_call() {
+            let history = if self.design.history == History::Nothing { 0 } else { context.tokens() };
+            usage.input = Some(step.input.saturating_add(history));
+            usage.output = Some(step.output);
+            if self.design.cache_lifetime.is_some() {
+                cache = Some(context.cache_prompt(&step.role, self.next_index(), step.input, history));
+            }
+            if self.design.replaces_context(step, self.is_chat) {
+                context.clear();
+            }
+        }
+        context.add(step.output.saturating_add(step.returns.unwrap_or(0)));
+        (usage, cache)
+    }
+
+    /// Adds the step at `index` of the design, in a race with its copy if it is hedged.
+    fn hedged_step(&mut self, index: usize, instance: Instance, branch: &mut Branch<'a>) {
+        if self.design.steps[index].hedge.is_none() {
+            return self.step(index, None, instance, branch);
+        }
+        let mut original = None;
+        self.race(2, branch, &mut |unroller, _, racer| {
+            let position = unroller.next_index();
+            unroller.step(index, original, instance, racer);
+            original = Some(position);
+        });
+    }
+
+    /// Appends the step at `index` of the design to a branch, and updates the context of that branch. For the copy of a
+    /// hedged step, `original` is the position of the step that it races.
+    fn step(&mut self, index: usize, original: Option<u32>, instance: Instance, branch: &mut Branch<'a>) {
         let design = self.design;
         let step = &design.steps[index];
         let is_call = step.is_call();
-
-        let usage = self.update_context(step, branch);
+        let (usage, cache) = self.update_context(step, &mut branch.context);
 
         let next_role = self.run.roles.len();
         let role = *self.roles.entry(index).or_insert(next_role);
@@ -292,24 +469,28 @@ impl<'a> Unroller<'a> {
             self.run.roles.push(step.role.clone());
         }
 
-        if !branch.is_open {
-            self.open_task(branch);
-        }
-        let draw = self.roll(Dice { key: step.key, place: 0 }, instance);
-        let time = Time::from_secs(step.seconds.at(draw));
-        // An open branch ends in exactly one task.
-        let open_task = branch.after[0];
-        if let Some(marks) = &mut self.marks {
-            marks.push((open_task, draw));
-        }
-        self.run.tasks[open_task].steps.push(WorkflowStep {
+        let key = if original.is_some() { step.key ^ COPY_KEY } else { step.key };
+        let draw = self.roll(Dice { key, place: 0 }, instance);
+        let control = StepControl {
+            hedge_delay: original.and(step.hedge),
+            timeout: step.timeout.map(|timeout| timeout.index),
+            retry_key: draw,
+            cache: cache.map(|cache| CacheUse { entry: original.unwrap_or(cache.entry), ..cache }),
+            ..StepControl::default()
+        };
+        let unrolled = WorkflowStep {
             role,
             is_call,
             tools: usize::from(!is_call),
             tool: (!is_call).then_some(role),
-            time,
+            time: Time::from_secs(step.seconds.at(draw)),
             usage,
             ..WorkflowStep::default()
-        });
+        };
+
+        let task = self.append(unrolled, control, branch);
+        if let Some(marks) = &mut self.marks {
+            marks.push((task, draw));
+        }
     }
 }

@@ -1,0 +1,44 @@
+//! The prompt cache of a handwritten workflow. A role's prompt stays in it for a while after the answer.
+
+use crate::engine::Time;
+use crate::simulation::api::{Attempt, AttemptId, Context};
+use crate::workload::{Script, TaskId};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct RoleCache {
+    /// For each task, when its call was answered. Empty if the workflow has no cache.
+    answered: Vec<Option<Time>>,
+}
+
+impl RoleCache {
+    pub(super) fn reset(&mut self, script: &Script) {
+        self.answered.clear();
+        if script.cache_lifetime().is_some() {
+            self.answered.resize(script.steps.len(), None);
+        }
+    }
+
+    /// Splits the input of a call that is about to be sent into a read and a write of the cache.
+    pub(super) fn look_up(&self, cx: &mut Context<'_>, script: &Script, id: AttemptId) {
+        let now = cx.now();
+        let Attempt { agent, task, bill, .. } = &mut cx.world.attempts[id];
+        let Some(lifetime) = script.cache_lifetime() else { return };
+        let Some(cache) = script.controls[task.index()].cache else { return };
+
+        // A trial that removes the expiry of the cache edits the profile.
+        let settings = &cx.model.profile(*agent).tokens;
+        let lifetime = settings.cache_lifetime.unwrap_or(lifetime);
+        let written_at = cache.source.and_then(|source| self.answered[source as usize]);
+        let is_hit = written_at.is_some_and(|at| now <= at + lifetime);
+
+        let cached_tokens = if is_hit { cache.common_tokens.saturating_add(settings.system) } else { 0 };
+        bill.cached_tokens = cached_tokens.min(bill.input_tokens);
+        bill.parts.cache_write = bill.input_tokens - bill.cached_tokens;
+    }
+
+    pub(super) fn on_answer(&mut self, script: &Script, task: TaskId, now: Time) {
+        if let Some(cache) = script.controls.get(task.index()).and_then(|control| control.cache) {
+            self.answered[cache.entry as usize] = Some(now);
+        }
+    }
+}

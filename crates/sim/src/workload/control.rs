@@ -1,0 +1,145 @@
+//! The parts of a handwritten workflow that are decided while it runs: timeouts, races, fallbacks and the prompt cache.
+//!
+//! The graph of a request holds every racer and every fallback, so it does not depend on what happens. A *scope* is a
+//! range of those tasks that can be stopped as a whole. The racers of a race are *alternatives*, and so are an entry
+//! and its fallback. The first alternative that finishes stops the others. If all fail, the scope around them fails.
+
+use std::ops::Range;
+
+use crate::engine::{Sampler, Time};
+
+/// The settings that are the same in all replications.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct ScriptPolicy {
+    pub timeouts: Vec<StepTimeout>,
+    /// True if the workflow has a race, a hedge or a fallback.
+    pub has_scopes: bool,
+    /// How long a role's prompt stays in the cache after its answer.
+    pub cache_lifetime: Option<Time>,
+}
+
+impl ScriptPolicy {
+    /// Returns true if the workflow says what happens after a failure. A failed request then ends like any other,
+    /// whereas it would otherwise stall a run that has no other requests.
+    pub fn handles_failures(&self) -> bool {
+        self.has_scopes || !self.timeouts.is_empty()
+    }
+
+    /// Returns the text that identifies the settings in a baseline.
+    pub(super) fn identity(&self) -> String {
+        let timeouts: Vec<_> = self.timeouts.iter().map(StepTimeout::settings).collect();
+        format!("timeouts {timeouts:?}, cache {:?}", self.cache_lifetime)
+    }
+}
+
+/// The timeout of a step, and the distribution from which a retry draws a new time.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct StepTimeout {
+    pub limit: Time,
+    pub seconds: Sampler,
+    /// The scenario's text for `seconds`.
+    pub written_time: String,
+    /// The `time_factor` of the step's role or tool.
+    pub time_factor: f64,
+}
+
+impl StepTimeout {
+    fn settings(&self) -> (Time, &str, u64) {
+        (self.limit, &self.written_time, self.time_factor.to_bits())
+    }
+}
+
+impl PartialEq for StepTimeout {
+    fn eq(&self, other: &StepTimeout) -> bool {
+        self.settings() == other.settings()
+    }
+}
+
+/// What happens when a task becomes ready. Only `Run` needs an agent; the other actions take no time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum StepAction {
+    /// A call, a tool, or the start or end of a request.
+    #[default]
+    Run,
+    /// Joins branches.
+    Join,
+    /// Starts a race, as soon as the request may run another step.
+    StartRace,
+    /// Ends a scope, and stops its alternatives.
+    Finish,
+    /// A loop has reached its cap inside a racer or an entry with a fallback, so that scope fails.
+    FailAtCap,
+    /// A loop has reached its cap inside a fallback. The request goes on, but is not a success.
+    CutOff,
+}
+
+/// The use that a call makes of the prompt cache.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct CacheUse {
+    /// The task under which the call's prompt is cached: its own, or for the copy of a hedged call the original's.
+    pub entry: u32,
+    /// The role's previous call, whose prompt this call may find in the cache.
+    pub source: Option<u32>,
+    /// The tokens that the two prompts have in common.
+    pub common_tokens: u32,
+}
+
+/// How one task is controlled.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct StepControl {
+    pub action: StepAction,
+    /// The index of the innermost scope around the task.
+    pub scope: u32,
+    /// For the copy of a hedged step, the time between the start of the race and its own start.
+    pub hedge_delay: Option<Time>,
+    /// An index into [`ScriptPolicy::timeouts`].
+    pub timeout: Option<u32>,
+    /// The key of the random times of retries after a timeout.
+    pub retry_key: u64,
+    pub cache: Option<CacheUse>,
+}
+
+/// A request, a racer, an entry with a fallback, or a fallback.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Scope {
+    pub tasks: Range<u32>,
+    /// `None` for a request.
+    pub parent: Option<u32>,
+    /// The first of the alternatives that this scope belongs to.
+    pub first: u32,
+    /// The alternative after this one.
+    pub next: Option<u32>,
+    /// The scope whose concurrency the steps count towards. A request has its own, and so has each racer but the first.
+    pub lanes: u32,
+}
+
+impl StepControl {
+    /// Returns the control for a request that comes after so many `tasks` and `scopes` of other requests.
+    pub(super) fn shifted(self, tasks: u32, scopes: u32) -> StepControl {
+        let cache = self.cache.map(|cache| CacheUse {
+            entry: cache.entry + tasks,
+            source: cache.source.map(|source| source + tasks),
+            ..cache
+        });
+        StepControl { scope: self.scope + scopes, cache, ..self }
+    }
+}
+
+impl Scope {
+    /// Like [`StepControl::shifted`].
+    pub(super) fn shifted(&self, tasks: u32, scopes: u32) -> Scope {
+        Scope {
+            tasks: self.tasks.start + tasks..self.tasks.end + tasks,
+            parent: self.parent.map(|parent| parent + scopes),
+            first: self.first + scopes,
+            next: self.next.map(|next| next + scopes),
+            lanes: self.lanes + scopes,
+        }
+    }
+}
