@@ -6,10 +6,11 @@
 
 use crate::engine::OrderBy;
 use crate::problem::Note;
-use crate::report::laws::fit_words::{confidence_word, plain};
+use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::scaling::{NoRegime, Point, Study, Verdict};
+use crate::scaling::law_evidence::LawEvidence;
+use crate::scaling::{NoRegime, Study, Verdict};
 use crate::table::measurements::CurveContext;
 
 /// If a list of warnings has to be shortened, this many are kept.
@@ -18,16 +19,7 @@ const MAX_WARNINGS: usize = 2;
 const MAX_SIZES: usize = 6;
 /// A curve gets no verdict if more than this share of the requests failed at a fitted size.
 const MAX_FAILED_SHARE: f64 = 0.5;
-/// A curve without a law counts as peaked only if it gains more than this over its smallest size.
-const MIN_PEAK_GAIN: f64 = 1.5;
-/// Sizes with at least this share of the highest throughput can belong to a plateau.
-const PLATEAU_SHARE: f64 = 0.96;
 
-/// A range of team sizes whose throughputs are all close to the highest throughput.
-pub(super) struct Plateau {
-    pub(super) from: f64,
-    pub(super) to: f64,
-}
 /// A fitted curve with the context that its table gives.
 pub(super) struct CurveView<'a> {
     pub(super) label: &'a str,
@@ -81,43 +73,6 @@ impl CurveView<'_> {
         has_named_laws || self.study.laws.len() == 1 || self.law().is_some()
     }
 
-    /// Returns the point of the smallest size, or a neutral point if the curve has no points.
-    fn smallest_point(&self) -> Point {
-        self.study.sample.points.first().copied().unwrap_or(Point::new(1.0, 1.0))
-    }
-
-    /// Returns the first point with the highest throughput.
-    pub(super) fn fastest_point(&self) -> Point {
-        let points = self.study.sample.points.iter();
-        points.fold(self.smallest_point(), |fastest, point| if point.x > fastest.x { *point } else { fastest })
-    }
-
-    /// Returns the highest throughput as a multiple of the throughput at the smallest size.
-    pub(super) fn gain(&self) -> f64 {
-        self.fastest_point().x / self.smallest_point().x
-    }
-
-    /// Returns the fastest size of a curve that follows no law, but clearly rises and then falls.
-    pub(super) fn peak(&self) -> Option<f64> {
-        let lacks_law =
-            matches!(self.study.verdict, Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::Irregular { .. }));
-        let is_peaked = lacks_law && self.gain() > MIN_PEAK_GAIN && self.study.declines();
-        is_peaked.then(|| self.fastest_point().n)
-    }
-
-    /// Returns the plateau around the fastest size. A plateau has at least three sizes, spans a doubling of the size,
-    /// and is followed by a decline.
-    pub(super) fn plateau(&self) -> Option<Plateau> {
-        let points = &self.study.sample.points;
-        let fastest = self.fastest_point();
-        let mut stretches = points.split(|point| point.x < PLATEAU_SHARE * fastest.x);
-        let stretch = stretches.find(|stretch| stretch.iter().any(|point| point.x >= fastest.x))?;
-        let [first, _second, .., last] = stretch else { return None };
-        let spans_doubling = last.n >= 2.0 * first.n;
-        let is_followed_by_decline = last.n < points.last()?.n;
-        (spans_doubling && is_followed_by_decline).then_some(Plateau { from: first.n, to: last.n })
-    }
-
     /// Returns the curve's law or shape in a word or two.
     pub(super) fn class(&self) -> &'static str {
         if self.has_unequal_work() {
@@ -142,7 +97,7 @@ impl CurveView<'_> {
 
     /// Returns the shape of a curve that follows no law.
     fn shape(&self) -> &'static str {
-        if self.peak().is_some() {
+        if self.study.measured_peak().is_some() {
             return "peaked";
         }
         if self.study.breaks_off() {
@@ -239,9 +194,9 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         let mut row = vec![
             Cell::text(curve.name()),
             Cell::text(curve.class()),
-            Cell::optional(fitted, |fitted| Cell::text(confidence_word(study, fitted, is_doubted))),
-            size_cell(curve.fastest_point().n),
-            Cell::shown(Some(curve.gain()), number::significant),
+            Cell::optional(fitted, |fitted| Cell::text(LawEvidence::new(study, fitted, is_doubted).level().name())),
+            size_cell(curve.study.fastest_point().n),
+            Cell::shown(Some(curve.study.gain()), number::significant),
             Cell::optional(study.sample.points.first(), |first| size_cell(first.n)),
         ];
 

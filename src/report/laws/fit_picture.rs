@@ -2,8 +2,9 @@
 
 use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
-use crate::report::laws::fit::{FitAnswer, FitReport, axis, has_additional_laws, labelled};
+use crate::report::laws::fit::{FitAnswer, FitReport, axis};
 use crate::report::laws::fit_overview::CurveView;
+use crate::report::laws::fit_verdict::{has_additional_laws, labelled};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::style::Look;
 use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
@@ -92,7 +93,7 @@ fn size_range(curves: &[&CurveView<'_>]) -> Option<AxisRange> {
     // The axis is logarithmic if at least half of the sizes would crowd at its left end. That is only done for curves
     // that level off, because on a logarithmic axis linear scaling would look exponential.
     let crowded_count = sizes.iter().filter(|&&n| CROWDED_RATIO * n < largest).count();
-    let levels_off = curves.iter().all(|curve| LEVEL_OFF_RATIO * curve.gain() < largest / smallest);
+    let levels_off = curves.iter().all(|curve| LEVEL_OFF_RATIO * curve.study.gain() < largest / smallest);
     if levels_off && 2 * crowded_count >= sizes.len() {
         return Some(AxisRange { low: smallest / LOG_MARGIN, high: largest * LOG_MARGIN, is_log: true });
     }

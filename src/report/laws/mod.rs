@@ -1,9 +1,12 @@
 //! Scaling laws fitted to measurements.
 
 pub mod fit;
+mod fit_json;
 mod fit_overview;
+mod fit_parameters;
 pub mod fit_picture;
 pub(super) mod fit_predict;
+mod fit_verdict;
 pub(super) mod fit_words;
 pub(crate) mod growth;
 pub mod infer_p;

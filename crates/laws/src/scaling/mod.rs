@@ -21,6 +21,8 @@ pub mod bootstrap;
 pub mod bounds;
 pub mod confidence;
 pub mod correlation;
+#[doc(hidden)]
+pub mod curve_features;
 pub mod elementary_effects;
 pub mod error_propagation;
 pub mod false_discovery;
@@ -29,6 +31,8 @@ pub mod gustafson;
 pub mod karp_flatt;
 pub mod kim_nelson;
 pub mod law;
+#[doc(hidden)]
+pub mod law_evidence;
 pub mod linear;
 pub mod log_histogram;
 pub mod order_statistics;

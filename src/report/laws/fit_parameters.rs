@@ -1,0 +1,98 @@
+//! The fitted parameters of the laws, as a table and in sentences.
+
+use crate::report::laws::fit_predict::number_cell;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::scaling::Study;
+use crate::scaling::confidence::{Confidence, IntervalMethod};
+use crate::scaling::study::Fitted;
+
+/// Builds a table with one row per parameter. It has all laws if `shows_all_laws`, and otherwise only the laws that the
+/// verdict mentions.
+pub(super) fn parameter_table(study: &Study, shows_all_laws: bool) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("law", "law"),
+        Column::text("parameter", "parameter"),
+        Column::number("estimate", "estimate"),
+        Column::number("se", "SE"),
+        Column::text("ci95", "95 % interval"),
+        Column::number("rss", "RSS"),
+        Column::number("df", "df"),
+        Column::number("aicc", "AICc"),
+        Column::text("note", "note"),
+    ]);
+
+    let best_law = study.best().map(|best| best.fit.law.name);
+    let peaked_law = study.peaked().map(|fit| fit.law.name);
+    for fitted in &study.laws {
+        let is_mentioned = [best_law, peaked_law].contains(&Some(fitted.fit.law.name));
+        if shows_all_laws || is_mentioned {
+            push_parameter_rows(&mut table, fitted);
+        }
+    }
+    drop_empty_note_column(&mut table);
+    table
+}
+
+/// Adds a row for each parameter of a law. Only the first row has the name of the law and the statistics of its fit.
+fn push_parameter_rows(table: &mut Table, fitted: &Fitted) {
+    let fit = &fitted.fit;
+    for (index, estimate) in fit.estimates().iter().enumerate() {
+        let interval = fitted.intervals.get(index).copied().flatten();
+        let in_first_row = |cell: Cell| if index == 0 { cell } else { Cell::default() };
+        let note = if estimate.at_bound {
+            "at bound"
+        } else if interval.is_some_and(|interval| interval.method == IntervalMethod::Profile) {
+            "profile likelihood"
+        } else {
+            ""
+        };
+        table.push(vec![
+            in_first_row(Cell::text(fit.law.name)),
+            Cell::text(estimate.name),
+            Cell::number(estimate.value, format_parameter(estimate.value)),
+            Cell::optional(estimate.se, number_cell),
+            Cell::text(interval.map_or(number::NONE.to_owned(), |interval| format_interval(&interval))),
+            in_first_row(number_cell(fit.rss)),
+            in_first_row(Cell::count(fit.df as u64)),
+            in_first_row(Cell::ratio(fit.aicc)),
+            Cell::text(note),
+        ]);
+    }
+}
+
+pub(super) fn drop_empty_note_column(table: &mut Table) {
+    table.retain(|column, cells| column.key != "note" || cells.iter().any(|cell| !cell.raw.is_empty()));
+}
+
+/// Formats the estimate of a parameter with its confidence interval, such as `0.95 [0.93, 0.97]`.
+pub(super) fn estimate_with_interval(fitted: &Fitted, name: &str) -> String {
+    let estimates = fitted.fit.estimates();
+    let Some(index) = estimates.iter().position(|estimate| estimate.name == name) else { return String::new() };
+    let value = format_parameter(estimates[index].value);
+    match fitted.intervals.get(index) {
+        Some(Some(interval)) => format!("{value} {}", format_interval(interval)),
+        _ => value,
+    }
+}
+
+fn format_interval(interval: &Confidence) -> String {
+    let high = if interval.high.is_finite() { format_parameter(interval.high) } else { "no end".to_owned() };
+    format!("[{}, {high}]", format_parameter(interval.low))
+}
+
+/// Formats a parameter, with enough digits to distinguish a fraction such as 0.999975 from 1.
+fn format_parameter(value: f64) -> String {
+    /// A value that is at most this far from 1 is formatted as usual, and so rounds to 1.
+    const NEGLIGIBLE_GAP: f64 = 1e-7;
+    /// The decimals to print if the gap to 1 is below a bound. The smallest bound comes first.
+    const DECIMALS_BY_GAP: [(f64, usize); 4] = [(1e-6, 8), (1e-5, 7), (1e-4, 6), (1e-3, 5)];
+
+    let gap_to_one = 1.0 - value;
+    for (bound, decimals) in DECIMALS_BY_GAP {
+        if gap_to_one > NEGLIGIBLE_GAP && gap_to_one < bound {
+            return format!("{value:.decimals$}");
+        }
+    }
+    number::significant(value)
+}
