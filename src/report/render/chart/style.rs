@@ -7,7 +7,7 @@
 //! From `FIRST_ARCHITECTURE_STYLE` on, each block also stands for an architecture's colour, which replaces the default
 //! colours.
 
-use crate::architecture::ArchitectureLabel;
+use crate::report::wording::team_names::{base_name, position};
 
 /// The style sheet of a chart. It is dark on a dark screen, and otherwise light. Colours follow Okabe and Ito.
 pub(crate) const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}text.title{font-size:16px;font-weight:600}\
@@ -46,33 +46,12 @@ pub(crate) const STYLES: usize = 2 * SHAPE_COUNT;
 const FIRST_ARCHITECTURE_STYLE: usize = 100_000 * STYLES;
 /// Number of the classes `c0`, `c1`, .. in the style sheet.
 const COLOUR_COUNT: usize = 25;
-/// Architectures with a dedicated colour. Others share the remaining colours, by a checksum of the name.
-const ARCHITECTURES_WITH_OWN_COLOUR: [&str; 20] = [
-    "self_claim",
-    "preassigned",
-    "lead_dynamic",
-    "lead_assigned",
-    "work_stealing",
-    "dispatcher",
-    "debate",
-    "contract_net",
-    "hierarchical",
-    "hybrid",
-    "solo",
-    "pipeline",
-    "single_writer",
-    "preassigned_lead",
-    "consensus",
-    "subagents",
-    "merge_queue",
-    "worktrees",
-    "peers",
-    "teammates",
-];
+/// This many architectures have a colour of their own. Others share the remaining colours, by a checksum of the name.
+const OWN_COLOURS: usize = 20;
 
 /// Returns the style of an architecture, with or without parameters. It is the same in every picture.
 pub(crate) fn for_architecture(label: &str) -> usize {
-    let colour = architecture_colour(ArchitectureLabel::parse(label).name);
+    let colour = architecture_colour(base_name(label));
     let block_start = FIRST_ARCHITECTURE_STYLE + colour * STYLES;
     let shape = colour % SHAPE_COUNT;
     block_start + shape
@@ -80,12 +59,9 @@ pub(crate) fn for_architecture(label: &str) -> usize {
 
 /// Returns the number of an architecture's colour class.
 fn architecture_colour(name: &str) -> usize {
-    if let Some(colour) = ARCHITECTURES_WITH_OWN_COLOUR.iter().position(|known| *known == name) {
-        return colour;
-    }
-    let first_shared_colour = ARCHITECTURES_WITH_OWN_COLOUR.len();
     let checksum: usize = name.bytes().map(usize::from).sum();
-    first_shared_colour + checksum % (COLOUR_COUNT - first_shared_colour)
+    let shared_colour = OWN_COLOURS + checksum % (COLOUR_COUNT - OWN_COLOURS);
+    position(name).filter(|&row| row < OWN_COLOURS).unwrap_or(shared_colour)
 }
 
 /// Returns the style that comes `steps` places later in the same block. The block wraps around at its end.
