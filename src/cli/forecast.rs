@@ -21,6 +21,7 @@ use crate::prediction::forecast::Forecast;
 use crate::problem::{Note, Problems, quantity};
 use crate::report::document::Report;
 use crate::report::forecast::ForecastReport;
+use crate::report::wording::assumptions::assumed_notes;
 use crate::report::{self, forecast as render};
 use crate::scenario::{MAX_BYTES, MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
@@ -150,6 +151,9 @@ pub(super) fn forecast(console: &Console, args: &ForecastArgs) -> CommandResult 
     if console.has_notes_beside_csv() {
         for assumption in forecast.assumptions() {
             console.print_note(&Note::new("assumed", format!("Assumed: {assumption}")));
+        }
+        for note in assumed_notes(forecast.assumed_defaults().unwrap_or_default()) {
+            console.print_note(&note);
         }
     }
     console.verbose(report::footer(seed, &repeat(seed)).trim_end());

@@ -1,6 +1,5 @@
 //! The tables and charts of a forecast.
 //!
-//! A setup is the architecture of a team with several agents. The first team of a forecast is always the single agent.
 //! A team's "judged" time is the time by which teams are compared.
 
 use crate::prediction::forecast::{Forecast, Outlook, TeamForecast};
@@ -9,95 +8,48 @@ use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame, style};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::wording::terms::time_name;
+use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main};
+use crate::report::sweeps::point_grid::{FigureColumn, PointFigures, PointMark};
+use crate::report::wording::terms::{Terms, time_name};
 
-/// Returns the architectures of the teams with several agents.
-fn setups(forecast: &Forecast) -> Vec<&str> {
-    let mut setups = Vec::new();
-    for team in &forecast.teams()[1..] {
-        if !setups.contains(&team.architecture.as_str()) {
-            setups.push(&team.architecture);
-        }
+/// Returns the mean time and cost of all teams, for the table of a sweep. A deadline adds the p90 of the time, and
+/// `with_spread` adds that and the medians.
+pub(super) fn point_figures(forecast: &Forecast, with_spread: bool) -> PointFigures<'_> {
+    let teams = forecast.rows.teams.iter().map(|&team| &forecast.teams()[team]);
+    let column = |names, role, figure: fn(&TeamForecast) -> Option<f64>, show: fn(f64) -> String| {
+        FigureColumn::of(names, role, teams.clone().map(figure), show)
+    };
+
+    let mut columns =
+        vec![column(("time", time_name(forecast.time)), Main, |team| Some(team.judged().mean), rough_time)];
+    if with_spread {
+        columns.push(column(("time.p50", "median"), Kept, |team| Some(team.judged().p50), rough_time));
     }
-    setups
+    if with_spread || forecast.goal.deadline.is_some() {
+        columns.push(column(("time.p90", "p90"), Kept, |team| Some(team.judged().p90), rough_time));
+    }
+    columns.push(column(("cost", "cost"), Kept, |team| Some(team.cost?.mean), rough_money));
+    if with_spread {
+        columns.push(column(("cost.p50", "median cost"), Kept, |team| Some(team.cost?.p50), rough_money));
+    }
+
+    let mut marks: Vec<PointMark> =
+        teams.map(|team| if team.is_overloaded { PointMark::Overloaded } else { PointMark::None }).collect();
+    if let Some(row) = forecast.rows.row_of(forecast.choice.team) {
+        marks[row] = PointMark::Advised;
+    }
+    PointFigures {
+        sweep: &forecast.rows.sweep,
+        terms: Terms { time: forecast.time, ..Terms::default() },
+        columns,
+        marks,
+    }
 }
 
-/// Picks the teams worth comparing. These are the single agent, the advised team, the next smaller and the next larger
-/// team of its setup, and its setup with two workers. Each other setup adds the team whose size is closest to the
-/// advised size.
-fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
-    let teams = forecast.teams();
-    let advice = forecast.advice();
-    let same_setup: Vec<&TeamForecast> =
-        teams[1..].iter().filter(|team| team.architecture == advice.architecture).collect();
-    // The position is missing only if the single agent is advised, because that team is not in the list.
-    let advised_index = same_setup.iter().position(|team| *team == advice).unwrap_or(0);
-
-    let mut shown = vec![&teams[0]];
-    for (index, team) in same_setup.into_iter().enumerate() {
-        let is_neighbour = team.workers > 1 && index.abs_diff(advised_index) == 1;
-        if index == advised_index || team.workers == 2 || is_neighbour {
-            shown.push(team);
-        }
-    }
-
-    // If one agent is advised, the other setups are shown with two workers.
-    let wanted_workers = advice.workers.max(2);
-    for setup in setups(forecast).into_iter().filter(|setup| *setup != advice.architecture) {
-        let teams_with_setup = teams.iter().filter(|team| team.architecture == setup);
-        if let Some(closest) = teams_with_setup.min_by_key(|team| team.workers.abs_diff(wanted_workers)) {
-            shown.push(closest);
-        }
-    }
-    shown
-}
-
-/// Returns the median and p90 of time and cost for the teams worth comparing. If `all` is true, the table has every
-/// team, and also the means. A `*` marks the advised team.
+/// Returns the mean time and cost of all teams, laid out as in a sweep. If `all` is true, the table also has the
+/// medians and the p90 of the time. A `*` marks the advised team.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
-    let teams = if all { forecast.teams().iter().collect() } else { notable_teams(forecast) };
-    let with_means = all;
-    time_and_cost_table(forecast, teams, with_means)
-}
-
-/// Returns the short table reduced to the single agent and the teams of one setup. If a team is advised, that is the
-/// advised setup.
-pub(super) fn shortest_table(forecast: &Forecast) -> Table {
-    let mut teams = notable_teams(forecast);
-    // The teams of the advised setup come right after the single agent. A team is eligible if it may be advised.
-    let first_eligible_team = teams[1..].iter().copied().find(|team| team.is_eligible());
-    let setup = first_eligible_team.map(|team| &team.architecture);
-    teams.retain(|team| team.agents == 1 || Some(&team.architecture) == setup);
-    time_and_cost_table(forecast, teams, false)
-}
-
-fn time_and_cost_table(forecast: &Forecast, teams: Vec<&TeamForecast>, with_means: bool) -> Table {
-    let mut table = Table::new(vec![
-        Column::text("advised", ""),
-        Column::text("team", "team"),
-        Column::number("time_s.p50", &format!("median {}", time_name(forecast.time))),
-        Column::number("time_s.mean", "mean"),
-        Column::number("time_s.p90", "p90"),
-        Column::number("cost.p50", "median cost"),
-        Column::number("cost.mean", "mean"),
-        Column::number("cost.p90", "p90"),
-    ]);
-
-    for team in teams {
-        table.push(vec![
-            Cell::text(if team == forecast.advice() { "*" } else { "" }),
-            Cell::text(label(team) + if team.is_overloaded { " (overloaded)" } else { "" }),
-            Cell::shown(Some(team.judged().p50), rough_time),
-            Cell::shown(Some(team.judged().mean), rough_time),
-            Cell::shown(Some(team.judged().p90), rough_time),
-            Cell::shown(team.cost.map(|cost| cost.p50), rough_money),
-            Cell::shown(team.cost.map(|cost| cost.mean), rough_money),
-            Cell::shown(team.cost.map(|cost| cost.p90), rough_money),
-        ]);
-    }
-
-    table.retain(|column, _| with_means || column.title != "mean");
-    table
+    point_figures(forecast, all).whole().to_table()
 }
 
 /// Returns the statistics of time, cost, calls and tokens for every team, for CSV.
@@ -149,7 +101,7 @@ pub fn charts(forecast: &Forecast) -> Vec<String> {
     [time, cost].into_iter().flatten().collect()
 }
 
-/// Draws the median of `figure` over the team size as SVG, with one line per setup.
+/// Draws the median of `figure` over the team size as SVG, with one line per architecture.
 fn chart(
     forecast: &Forecast,
     title: &str,
@@ -157,7 +109,7 @@ fn chart(
     figure: fn(&TeamForecast) -> Option<Outlook>,
 ) -> Option<String> {
     let mut series = Vec::new();
-    for (index, setup) in setups(forecast).into_iter().enumerate() {
+    for (index, setup) in TeamForecast::architectures(forecast.teams()).into_iter().enumerate() {
         let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
         let mut marks = Vec::new();
         for team in teams {

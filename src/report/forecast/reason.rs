@@ -43,7 +43,7 @@ fn reason(forecast: &Forecast) -> Option<String> {
     Some(reason_in_words(goal, choice, &|index| compare_mean_times(forecast, index), words))
 }
 
-/// Describes the team at `index`, which was ruled out for its quality: `lead + 3 subagents (mean 20 min)`.
+/// Describes the team at `index`, which was ruled out for its quality: `4 agents, subagents (mean 20 min)`.
 fn describe_rejected_team(forecast: &Forecast, index: usize) -> String {
     let rival = &forecast.teams()[index];
     let name = label(rival);
@@ -51,7 +51,7 @@ fn describe_rejected_team(forecast: &Forecast, index: usize) -> String {
     format!("{name} (mean {time})")
 }
 
-/// Compares the advised team with the team at `index`: `mean 25 min; lead + 4 subagents: 24 min`.
+/// Compares the advised team with the team at `index`: `mean 25 min; 5 agents, subagents: 24 min`.
 fn compare_mean_times(forecast: &Forecast, index: usize) -> String {
     let mean = rough_time(forecast.advice().judged().mean);
     let rival = &forecast.teams()[index];

@@ -5,11 +5,12 @@
 
 use crate::engine::SortedMap;
 use crate::plan::{Reading, RepoHistory};
-use crate::prediction::forecast::{Forecast, SHORT_REVIEW_MINUTES, ScheduledTask, TeamForecast};
+use crate::prediction::forecast::{Forecast, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
 use crate::report::forecast::bottleneck;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
+use crate::report::wording::team_names;
 use crate::scenario::SharedFiles;
 use crate::spec::Spec;
 use crate::workload::contention::contested;
@@ -58,14 +59,9 @@ pub(super) fn rough_money(dollars: f64) -> String {
     }
 }
 
-/// Names a team in a table.
+/// Names a team as the table does.
 pub(super) fn label(team: &TeamForecast) -> String {
-    match team.architecture.as_str() {
-        "solo" => "1 agent".to_owned(),
-        "subagents" => format!("lead + {}", plural(team.workers, "subagent")),
-        "teammates" => format!("lead + {}", plural(team.workers, "teammate")),
-        other => format!("{}, {other}", plural(team.agents, "agent")),
-    }
+    team_names::in_short(team.agents, if team.agents == 1 { "" } else { &team.architecture })
 }
 
 /// Names a team in a sentence.
@@ -127,8 +123,8 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
     lines
 }
 
-/// Returns a sentence for each other assumption that was forecast: another reading of the plan, another overlap of the
-/// edits to shared files, and a short review of each task.
+/// Returns a sentence for each other assumption that was forecast: another reading of the plan, and another overlap of
+/// the edits to shared files.
 fn advice_under_other_assumptions(forecast: &Forecast) -> Vec<String> {
     let mut lines = Vec::from_iter(other_reading(forecast));
     for (shared_files, team) in &forecast.by_coupling {
@@ -139,10 +135,6 @@ fn advice_under_other_assumptions(forecast: &Forecast) -> Vec<String> {
             "If tasks {verb} the same lines (--shared-files {name}), use {}: {answer}.",
             team_phrase(team)
         ));
-    }
-    if let Some(team) = &forecast.with_review {
-        let review = format!("{SHORT_REVIEW_MINUTES} min of review per task (--review {SHORT_REVIEW_MINUTES}m)");
-        lines.push(format!("With {review}, use {}: {}.", team_phrase(team), time_and_cost(team)));
     }
     lines
 }

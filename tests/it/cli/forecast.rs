@@ -73,8 +73,9 @@ fn task_time_flag_overrides_estimates_in_beads_plan() {
 
 #[test]
 fn forecast_counts_subagents_without_the_lead() {
-    let text = brooks("forecast - -r 10 -v --max-agents 3").stdin(APART.as_bytes()).run().done();
-    assert!(text.contains("lead + 2 subagents") && !text.contains("lead + 3"), "{text}");
+    let text =
+        brooks("forecast - -r 10 --max-agents 3 --set architecture=subagents").stdin(APART.as_bytes()).run().done();
+    assert!(text.contains("Use a lead with 2 subagents") && text.contains("A lead counts as an agent."), "{text}");
 }
 
 #[test]
@@ -198,7 +199,7 @@ fn example_and_template_forecasts_fit_one_screen() {
     brooks("run -").stdin(template.replace("\n# r", "\nr").as_bytes()).run().done();
     for plan in ["shop.md", "2027.yaml"] {
         let ran = brooks(&format!("forecast {plan} -r 10")).within(&folder).run().exits(0);
-        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 25 && ran.stderr.is_empty(), "{ran:?}");
+        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 34 && ran.stderr.is_empty(), "{ran:?}");
     }
 }
 

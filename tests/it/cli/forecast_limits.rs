@@ -128,7 +128,7 @@ fn forecast_with_limits_fits_one_screen() {
     let limits = "--quota 5h=20usd --review 1m --ci 1m --error-rate 10% --rate-limit rpm=500 --budget 30usd";
     for options in ["", limits] {
         let text = brooks(&format!("forecast scenarios/plans/web-shop.md -r 10 {options}")).run().done();
-        assert!(text.lines().count() <= 24 && text.contains("Assumed: 12 open tasks"), "{text}");
+        assert!(text.lines().count() <= 40 && text.contains("Assumed: 12 open tasks"), "{text}");
     }
 }
 
@@ -173,10 +173,9 @@ fn forecast_saves_review_and_quota_limits_in_scenario() {
 }
 
 #[test]
-fn forecast_says_when_a_short_review_per_task_would_change_its_advice() {
-    let plan = ('a'..='h').fold("id,time,files\n".to_owned(), |plan, id| format!("{plan}{id},4m,{id}.rs\n"));
-    let found = forecast(&[("p.csv", &plan)], "p.csv -r 20");
-    assert_says(&found, "findings", "With 5 min of review per task");
+fn forecast_names_the_start_up_time_that_keeps_short_tasks_with_one_agent() {
+    let found = forecast(&[("p.csv", &APART.replace("20m", "1m"))], "p.csv -r 20 --set architecture=worktrees");
+    assert_says(&found, "assumed", "teamwork.dispatch");
 }
 
 #[test]
@@ -249,10 +248,16 @@ fn forecast_verdict_quotes_the_figures_behind_its_advice() {
 }
 
 #[test]
-fn forecast_for_a_chain_of_tasks_does_not_mention_teams() {
-    let files = [("p.csv", "id,time,depends_on\na,30m,\nb,30m,a\n")];
-    let text = brooks("forecast p.csv -r 10 --quota 7d=900usd").within(project(&files).path()).run().done();
-    assert!(["team", "peers", "agents"].iter().all(|word| !text.contains(word)), "{text}");
+fn forecast_for_a_chain_of_tasks_shows_the_means_of_all_teams() {
+    let files = [("p.csv", "id,time,depends_on\na,10m,\nb,10m,a\n")];
+    let arguments = "p.csv -r 10 --max-agents 3 --quota 7d=900usd";
+    let text = brooks(&format!("forecast {arguments}")).within(project(&files).path()).run().done();
     assert!(text.contains("Start with: a") && text.contains("resets only after a full window"), "{text}");
-    assert!(forecast(&files, "p.csv -r 10")["teams"].as_array().expect("teams").len() > 1);
+
+    for team in forecast(&files, arguments)["teams"].as_array().expect("teams") {
+        let minutes = (team["time_s"]["mean"].as_f64().expect("a time") / 60.0).round();
+        let size = format!("{} ", team["agents"]);
+        let row = text.lines().find(|line| line.trim_start().starts_with(&size)).expect("a row");
+        assert!(row.contains(&format!("{minutes} min")), "{team}\n{text}");
+    }
 }

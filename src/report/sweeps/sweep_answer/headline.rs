@@ -230,7 +230,13 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
 /// Formats the time and cost of a row, and the metric that the user asked for.
 fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
-    let text = stream::figures(view, row).unwrap_or_else(|| outcome::figures(team));
+    let mut text = stream::figures(view, row).unwrap_or_else(|| outcome::figures(team));
+    // A forecast of the same job quotes medians, which are much lower if the size of the whole job is uncertain.
+    let file = view.findings.focus.source.file();
+    if file.is_some_and(|file| file.root().get("workload.uncertainty.job").is_some()) {
+        text.push_str(" (mean)");
+    }
+
     let omits_quality = view.advice.metric == "quality" && !outcome::shows_quality(team);
     let omits_metric = view.has_extra_metric() || omits_quality;
     if omits_metric && let Some(value) = view.value(row) {

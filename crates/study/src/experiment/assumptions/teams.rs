@@ -72,8 +72,20 @@ impl StudiedTeams {
     /// Selects the `advised` row of a sweep, and the largest team of each studied architecture (see
     /// `MOST_ARCHITECTURES`).
     pub fn of_rows(file: &ScenarioFile, result: &SweepResult, advised: Option<usize>) -> StudiedTeams {
-        let rows = chosen_rows(result, advised);
-        let points = rows.iter().filter_map(|&row| settings_of(file, &result.axes, &result.rows[row].axes)).collect();
+        StudiedTeams::of_rows_with(file, result, advised, &|row| {
+            settings_of(file, &result.axes, &result.rows[row].axes)
+        })
+    }
+
+    /// Like [`Self::of_rows`], for rows that need not be points of the scenario's own sweep. `settings` returns the
+    /// settings of a row, or `None` to leave the row out.
+    pub(crate) fn of_rows_with(
+        file: &ScenarioFile,
+        result: &SweepResult,
+        advised: Option<usize>,
+        settings: &dyn Fn(usize) -> Option<PointSettings>,
+    ) -> StudiedTeams {
+        let points = chosen_rows(result, advised).into_iter().filter_map(settings).collect();
         StudiedTeams { file: file.clone(), points, runs: result.rows.iter().map(|row| row.runs as u64).sum() }
     }
 

@@ -18,6 +18,7 @@
 
 mod handover;
 mod result;
+mod rows;
 mod schedule;
 mod stalls;
 mod teams;
@@ -26,6 +27,6 @@ mod teams;
 pub use handover::ScheduledTask;
 pub use result::Forecast;
 #[doc(hidden)]
-pub use result::SHORT_REVIEW_MINUTES;
+pub use rows::TeamRows;
 pub use schedule::TaskSchedule;
 pub use teams::{Outlook, TeamForecast};

@@ -1,6 +1,6 @@
 //! The forecast of one job: simulates the candidate teams, and advises one of them.
 //!
-//! A forecast also answers side questions, such as whether the advice would change if every task needed a review. These
+//! A forecast also answers side questions, such as whether the advice would change under another reading. These
 //! get fewer runs than the main question. A reading is one interpretation of the dependencies in a plan, for example
 //! that its steps are sequential. The coupling of tasks that share a file is whether they edit the same lines of it.
 
@@ -8,10 +8,12 @@ use std::sync::OnceLock;
 
 use crate::architecture::Registry;
 use crate::experiment::advice::{AdviceGoal, Focus, TeamChoice, TimeMetric, choose};
+use crate::experiment::assumptions::{Assumption, StudiedTeams};
 use crate::experiment::causes::{Diagnosis, Subject};
 use crate::experiment::oversized_calls;
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::handover::Handover;
+use crate::prediction::forecast::rows::TeamRows;
 use crate::prediction::forecast::schedule::TaskSchedule;
 use crate::prediction::forecast::stalls::Stalls;
 use crate::prediction::forecast::teams::{self, TeamForecast};
@@ -21,9 +23,6 @@ use crate::scenario::{CI, Node, PlanScenario, PlanSettings, REVIEW, ScenarioFile
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
-/// The review time per task at which the advice is checked if the user gives none.
-#[doc(hidden)]
-pub const SHORT_REVIEW_MINUTES: u32 = 5;
 /// Replications per team that choose the team for a side question. All teams meet the same jobs, so few suffice.
 const SCREENING_RUNS: u64 = 24;
 /// The budget for simulating the team that a side question has chosen, as tasks times replications. Its figures need
@@ -31,8 +30,6 @@ const SCREENING_RUNS: u64 = 24;
 const SIDE_TASK_RUNS: u64 = 1_600;
 /// The advice under another assumption is reported if its time differs by more than this factor.
 const MATERIAL_TIME_RATIO: f64 = 1.25;
-/// Reviews are negligible if together they take less than this share of the job's 10th-percentile time.
-const NEGLIGIBLE_REVIEW_SHARE: f64 = 0.5;
 /// The largest team in the recordings from which the overheads were fitted.
 const LARGEST_RECORDED_TEAM: u32 = 5;
 
@@ -51,9 +48,6 @@ pub struct Forecast {
     /// How quotas hold up the advised team, if there are any.
     #[doc(hidden)]
     pub stalls: Option<Stalls>,
-    /// The advice with a short review of each task, if that is a smaller team.
-    #[doc(hidden)]
-    pub with_review: Option<TeamForecast>,
     /// The advice under each extreme assumption about edits to shared files, if it differs from the main advice.
     #[doc(hidden)]
     pub by_coupling: Vec<(SharedFiles, TeamForecast)>,
@@ -63,12 +57,15 @@ pub struct Forecast {
     pub with_other_tasks: Option<TeamForecast>,
     #[doc(hidden)]
     pub handover: Handover,
+    #[doc(hidden)]
+    pub rows: TeamRows,
     teams: Vec<TeamForecast>,
     schedule: TaskSchedule,
     assumptions: Vec<String>,
     alternative: Option<(Reading, TeamForecast)>,
     yaml: Option<String>,
     diagnosis: OnceLock<Option<Diagnosis>>,
+    defaults: OnceLock<Option<Vec<Assumption>>>,
 }
 
 impl Forecast {
@@ -139,7 +136,7 @@ impl Forecast {
         assumptions.extend(given_limits(settings));
         let candidates: Vec<(u32, Node)> = teams::candidates(&file, &scenario);
         let time = time_metric(&file, &goal);
-        let mut teams = teams::simulate(&file, &candidates, file.replications(), time)?;
+        let (mut teams, runs) = teams::simulate(&file, &candidates, file.replications(), time)?;
         let has_ineligible_peers = rule_out_peers(&file, &mut teams);
         if time == TimeMetric::Response {
             teams::rule_out_overloads(&file, &mut teams)
@@ -161,13 +158,13 @@ impl Forecast {
         let mut forecast = Forecast {
             schedule: TaskSchedule::new(&scenario, file.plan()),
             handover: Handover::new(&file, advice)?,
+            rows: TeamRows::new(&file, &scenario, &teams, &runs),
             file,
             goal,
             time,
             choice,
             history: None,
             stalls,
-            with_review: None,
             with_other_tasks: None,
             by_coupling: Vec::new(),
             teams,
@@ -175,12 +172,12 @@ impl Forecast {
             alternative: None,
             yaml: None,
             diagnosis: OnceLock::new(),
+            defaults: OnceLock::new(),
         };
 
-        if !forecast.is_plain_chain() && has_ineligible_peers {
+        if has_ineligible_peers {
             forecast.assume("peers are not advised: recorded ones were slower than one agent".to_owned());
         }
-        forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
         Ok(forecast)
     }
 
@@ -234,18 +231,13 @@ impl Forecast {
     /// Returns the advice for another plan or other settings.
     fn advice_for_plan(&self, plan: &Plan, settings: &PlanSettings) -> Result<Option<TeamForecast>, Problems> {
         let (file, _) = scenario_of(plan, settings)?;
-        self.side_advice(&file, u32::MAX)
-    }
-
-    /// Returns the advice for a variant of the scenario. Only teams of up to `max_agents` compete.
-    fn side_advice(&self, file: &ScenarioFile, max_agents: u32) -> Result<Option<TeamForecast>, Problems> {
         let scenario = file.scenario()?;
-        let mut candidates = teams::candidates(file, &scenario);
-        candidates.retain(|(agents, setup)| *agents <= max_agents && teams::may_be_advised(file, setup));
+        let mut candidates = teams::candidates(&file, &scenario);
+        candidates.retain(|(_, setup)| teams::may_be_advised(&file, setup));
 
         let affordable = SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64;
         let replications = affordable.max(SCREENING_RUNS).min(file.replications());
-        let mut teams = teams::simulate(file, &candidates, replications.min(SCREENING_RUNS), self.time)?;
+        let (mut teams, _) = teams::simulate(&file, &candidates, replications.min(SCREENING_RUNS), self.time)?;
         let Some(choice) = best_team(&teams, &self.goal) else { return Ok(None) };
         let team = teams.swap_remove(choice.team);
 
@@ -254,26 +246,9 @@ impl Forecast {
         }
 
         // The winner of the screening is simulated again with more runs, for more precise figures.
-        let precise = teams::simulate(file, &[(team.agents, team.setup)], replications, self.time)?.pop();
+        let (mut precise, _) = teams::simulate(&file, &[(team.agents, team.setup)], replications, self.time)?;
         // The name of an architecture depends on its competitors, so keep the name from the screening.
-        Ok(precise.map(|precise| TeamForecast { architecture: team.architecture, ..precise }))
-    }
-
-    /// Returns the advice if every task needed a short review, provided that it is a smaller team.
-    fn advice_with_review(&self) -> Option<TeamForecast> {
-        let advised = self.advice();
-        let seconds = f64::from(SHORT_REVIEW_MINUTES) * 60.0;
-        let total_review_seconds = seconds * self.schedule.graph.len() as f64;
-        let is_review_negligible = total_review_seconds < NEGLIGIBLE_REVIEW_SHARE * advised.time_s.p10;
-        if advised.agents == 1 || is_review_negligible || has_resource(&self.file, REVIEW) {
-            return None;
-        }
-
-        let settings = PlanSettings { review_seconds: Some(seconds), ..PlanSettings::default() };
-        // This is only a side question, so an invalid variant gives no answer instead of an error.
-        let file = self.file.with(&settings.scenario_keys()).ok()?;
-        let Ok(Some(team)) = self.side_advice(&file, advised.agents) else { return None };
-        (team.agents < advised.agents).then_some(team)
+        Ok(precise.pop().map(|precise| TeamForecast { architecture: team.architecture, ..precise }))
     }
 
     /// Returns the forecast for one agent, which every forecast has.
@@ -312,6 +287,30 @@ impl Forecast {
             Subject { file: &self.file, point: &point, compared: &[TEAM_SIZE, "architecture"], runs }.diagnose()
         });
         diagnosis.as_ref()
+    }
+
+    /// Returns the defaults that move the figures of the advised or the largest teams, as a sweep finds them. They are
+    /// simulated when first needed. Returns `None` if there is no choice of teams, or if the job is too large.
+    #[doc(hidden)]
+    pub fn assumed_defaults(&self) -> Option<&[Assumption]> {
+        let defaults = self.defaults.get_or_init(|| {
+            if self.teams.len() == 1 {
+                return None;
+            }
+
+            let advised = self.rows.row_of(self.choice.team);
+            let studied = StudiedTeams::of_rows_with(&self.file, &self.rows.sweep, advised, &|row| {
+                let team = &self.teams[self.rows.teams[row]];
+                let point = [(TEAM_SIZE, Node::from(team.agents)), ("architecture", team.setup.clone())];
+                let is_worth_studying = team.is_eligible() && (team.agents > 1 || advised == Some(row));
+                is_worth_studying.then(|| point.map(|(path, value)| (path.to_owned(), value)).to_vec())
+            });
+            let mut defaults = studied.assumptions()?;
+            // The assumptions of a plan already give the size of its tasks.
+            defaults.retain(|default| !self.is_of_plan() || default.key() != "workload.time");
+            Some(defaults)
+        });
+        defaults.as_deref()
     }
 
     /// Returns true if each task waits for the one before, and no team is notably faster than one agent.

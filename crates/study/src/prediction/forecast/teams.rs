@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::advice::{COMPLETING, Candidate, TimeMetric};
 use crate::experiment::causes::Subject;
@@ -93,6 +94,19 @@ impl TeamForecast {
     #[doc(hidden)]
     pub fn judged(&self) -> Outlook {
         self.response_s.unwrap_or(self.time_s)
+    }
+
+    /// Returns the architectures of those `teams` that have several agents, with peers last.
+    #[doc(hidden)]
+    pub fn architectures(teams: &[TeamForecast]) -> Vec<&str> {
+        let mut names = Vec::new();
+        for team in teams.iter().filter(|team| team.agents > 1) {
+            if !names.contains(&team.architecture.as_str()) {
+                names.push(team.architecture.as_str());
+            }
+        }
+        names.order_by_key(|&name| name == PEERS);
+        names
     }
 
     /// Returns `None` if too few runs finish, because the figures would then omit the longest runs.
@@ -230,13 +244,13 @@ fn describe_remedy(file: &ScenarioFile, team: &TeamForecast, load: f64) -> Strin
     }
 }
 
-/// Simulates these teams, and leaves out those that do not finish reliably.
+/// Simulates these teams, and leaves out those that do not finish reliably. Also returns the runs of each team.
 pub(super) fn simulate(
     file: &ScenarioFile,
     teams: &[(u32, Node)],
     replications: u64,
     time: TimeMetric,
-) -> Result<Vec<TeamForecast>, Problems> {
+) -> Result<(Vec<TeamForecast>, Vec<Replications>), Problems> {
     let mut scenarios = Vec::new();
     for (agents, architecture) in teams {
         scenarios.push(file.at(&[(TEAM_SIZE, &Node::from(*agents)), ("architecture", architecture)])?);
@@ -244,12 +258,14 @@ pub(super) fn simulate(
     let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), replications, &|_| ());
 
     let mut forecasts = Vec::new();
-    for (((_, setup), scenario), runs) in teams.iter().zip(&scenarios).zip(&runs) {
-        if let Some(forecast) = TeamForecast::new(display_name(setup, teams), setup, scenario, runs, time) {
+    let mut kept_runs = Vec::new();
+    for (((_, setup), scenario), runs) in teams.iter().zip(&scenarios).zip(runs) {
+        if let Some(forecast) = TeamForecast::new(display_name(setup, teams), setup, scenario, &runs, time) {
             forecasts.push(forecast);
+            kept_runs.push(runs);
         }
     }
-    Ok(forecasts)
+    Ok((forecasts, kept_runs))
 }
 
 /// Returns the name of a setup. It includes the parameters only if they distinguish two of the `teams`.
