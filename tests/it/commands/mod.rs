@@ -4,4 +4,5 @@ mod agreement;
 mod crossings;
 mod doubts;
 mod inputs_and_formats;
+mod matrix;
 mod notes;
