@@ -14,12 +14,6 @@ use crate::report::{footer_without_seed, with_header};
 use crate::scenario::servers_text;
 use crate::spec::ServerSpec;
 
-/// A fit holds up to this multiple of the measured concurrency.
-const REACH: f64 = 2.0;
-/// A fit that misses a run by more than this is poor.
-const POOR: f64 = 0.2;
-/// If the lowest measured concurrency is at least this, the time of a single request is a guess.
-const FAR_FROM_ALONE: f64 = 8.0;
 /// The maximum number of runs on a screen.
 const MOST_ROWS: usize = 16;
 /// The maximum number of curves in the chart.
@@ -56,8 +50,7 @@ impl LoadTestReport<'_> {
     fn warnings(&self, curve: &ServerCurve) -> Vec<String> {
         let mut warnings = Vec::new();
 
-        let (miss, at) = curve.worst_miss();
-        if miss > POOR {
+        if let Some((miss, at)) = curve.poor_fit() {
             let miss = number::percent(miss);
             let at = rounded(at);
             warnings.push(format!(
@@ -65,15 +58,14 @@ impl LoadTestReport<'_> {
             ));
         }
 
-        let lowest = curve.runs[0].concurrency;
-        if lowest >= FAR_FROM_ALONE {
+        if let Some(lowest) = curve.high_start() {
             warnings.push(format!(
                 "No concurrency below {} was measured, so the contention is uncertain. Add a run at 1.",
                 rounded(lowest)
             ));
         }
 
-        let beyond = self.predict.iter().copied().filter(|&concurrency| concurrency > REACH * curve.highest());
+        let beyond = self.predict.iter().copied().filter(|&concurrency| concurrency > curve.reach());
         if let Some(first) = beyond.reduce(f64::min) {
             let highest = rounded(curve.highest());
             warnings.push(format!(
@@ -108,7 +100,7 @@ impl LoadTestReport<'_> {
         let columns = [Column::text("curve", "setup"), Column::text("setting", "setting")];
         let mut table = Table::new(columns.into_iter().chain([Column::number("up_to", "holds up to")]).collect());
         for curve in curves {
-            let reach = Cell::count((REACH * curve.highest()).round() as u64);
+            let reach = Cell::count(curve.reach().round() as u64);
             table.push(vec![Cell::text(name(curve)), Cell::text(setting(curve)), reach]);
         }
         table
@@ -134,7 +126,7 @@ impl LoadTestReport<'_> {
                 let fitted = curve.seconds_per_token(concurrency);
                 let basis = match seconds {
                     Some(_) => "measured",
-                    None if concurrency > REACH * curve.highest() => "extrapolated",
+                    None if concurrency > curve.reach() => "extrapolated",
                     None => "predicted",
                 };
                 table.push(vec![
@@ -222,7 +214,7 @@ impl Report for LoadTestReport<'_> {
             document.paragraphs(self.warnings(curve).iter().map(|warning| format!("{prefix}{warning}")));
         }
         let scope = match self.curves {
-            [curve] => format!("{}, up to a concurrency of {:.0}", name(curve), REACH * curve.highest()),
+            [curve] => format!("{}, up to a concurrency of {:.0}", name(curve), curve.reach()),
             _ => "calls of about that length".to_owned(),
         };
         document.paragraphs([format!(
@@ -237,11 +229,11 @@ impl Report for LoadTestReport<'_> {
             json!({
                 "model": curve.runs[0].model, "setup": curve.runs[0].setup, "input_tokens": curve.runs[0].tokens[0],
                 "output_tokens": curve.runs[0].tokens[1], "slots": curve.server.slots,
-                "contention": curve.server.contention, "setting": setting(curve), "holds_up_to": REACH * curve.highest(),
+                "contention": curve.server.contention, "setting": setting(curve), "holds_up_to": curve.reach(),
                 "largest_error": curve.worst_miss().0, "warnings": self.warnings(curve),
                 "points": self.points(std::slice::from_ref(curve)).to_json(),
             })
-});
+        });
         with_header(None, self.command, json!({ "servers": servers.collect::<Vec<_>>() }))
     }
 

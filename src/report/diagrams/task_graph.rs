@@ -378,11 +378,16 @@ fn draw_task(svg: &mut Svg, schedule: &TaskSchedule, task: TaskId, (x, y): (f64,
     svg.push("</g>\n");
 }
 
+/// The seconds that [`number::seconds`] shows as minutes and seconds.
+const SHOWN_IN_MINUTES: std::ops::Range<f64> = 59.95..3599.5;
+
 fn format_weight(schedule: &TaskSchedule, value: f64) -> String {
-    if schedule.is_time {
-        // Whole minutes are shortened from `5m 00s` to `5m`.
-        number::seconds(value).replace(" 00s", "")
-    } else {
-        format!("{} tokens", number::tokens(value))
+    if !schedule.is_time {
+        return format!("{} tokens", number::tokens(value));
     }
+
+    // Whole minutes are shortened from `5m 00s` to `5m`.
+    let seconds = value.round() as u64;
+    let is_whole_minutes = SHOWN_IN_MINUTES.contains(&value) && seconds.is_multiple_of(60);
+    if is_whole_minutes { format!("{}m", seconds / 60) } else { number::seconds(value) }
 }

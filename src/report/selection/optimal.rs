@@ -23,13 +23,6 @@ const MOST_TIES: usize = 3;
 const SECONDS_PER_HOUR: f64 = 3600.0;
 /// A suggested number of replications is rounded up to a multiple of this.
 const REPLICATION_STEP: u64 = 1000;
-/// The estimated number of runs is multiplied by this factor, in case the true margin to a limit is only half the
-/// estimated margin. An interval of half the width takes four times as many runs.
-const SAFETY_FACTOR: f64 = 4.0;
-/// A suggested number of replications is at least this multiple of the runs so far.
-const MIN_RUN_GROWTH: f64 = 2.0;
-/// A suggested number of replications is at most this multiple of the runs so far, before rounding.
-const MAX_RUN_GROWTH: f64 = 10.0;
 
 /// Returns the lines above the table, the verdict first.
 pub fn verdict(answer: &OptimalResult) -> Vec<String> {
@@ -270,39 +263,8 @@ pub fn runs_to_be_sure(answer: &OptimalResult) -> Option<u64> {
         return None;
     }
     let candidates = teams_with(answer, misses_a_limit);
-    let fewest_runs = candidates.into_iter().filter_map(|team| runs_needed(answer, team)).reduce(f64::min)?;
+    let fewest_runs = candidates.into_iter().filter_map(|team| team.runs_needed(&answer.question)).reduce(f64::min)?;
     Some((fewest_runs / REPLICATION_STEP as f64).ceil() as u64 * REPLICATION_STEP)
-}
-
-/// Estimates the replications that one team needs; `None` if its estimates are outside the limits.
-fn runs_needed(answer: &OptimalResult, team: &CandidateTeam) -> Option<f64> {
-    let question = &answer.question;
-    let runs = team.runs.len() as f64;
-
-    let for_deadline = match team.on_time {
-        Some(share) => share.trials_above(question.on_time)?,
-        None => 0.0,
-    };
-    let for_budget = match question.budget {
-        Some(budget) => runs_needed_for_budget(team, budget)?,
-        None => 0.0,
-    };
-
-    let needed = SAFETY_FACTOR * for_deadline.max(for_budget);
-    Some(needed.clamp(MIN_RUN_GROWTH * runs, MAX_RUN_GROWTH * runs))
-}
-
-/// Estimates the replications after which the whole interval of a team's cost lies below `budget`. Returns `None`
-/// unless the mean cost is below the budget.
-fn runs_needed_for_budget(team: &CandidateTeam, budget: f64) -> Option<f64> {
-    let Interval { estimate, half_width } = team.runs.summary(Objective::Cost)?.interval();
-    if estimate < budget {
-        // The width of an interval shrinks with the square root of the number of runs.
-        let ratio = half_width / (budget - estimate);
-        Some(team.runs.len() as f64 * ratio * ratio)
-    } else {
-        None
-    }
 }
 
 /// Suggests larger teams if the best team is the largest tried, and the work could keep more agents busy.

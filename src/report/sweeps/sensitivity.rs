@@ -18,13 +18,6 @@ use crate::scaling::elementary_effects::Effect;
 use crate::scaling::resample::Ranged;
 use crate::scaling::sobol_indices::Indices;
 
-/// An axis matters little if the upper end of its effect is below this share. For Sobol indices, this is a share of the
-/// variance. For Morris effects, see `matters_little`.
-const LITTLE_EFFECT: f64 = 0.01;
-/// The report warns if at least this share of the variance is noise.
-const NOISY: f64 = 0.05;
-/// The report warns if an interval is wider than this share of the variance.
-const WIDE: f64 = 0.2;
 /// The fewest Sobol samples that give a ranking. With fewer, the bootstrap intervals are themselves unreliable.
 const MIN_SAMPLES: usize = 64;
 /// The fewest Morris trajectories that give a ranking.
@@ -65,7 +58,7 @@ pub fn verdict(answer: &Sensitivity) -> Vec<String> {
         lines.push(interactions_sentence(indices));
     }
 
-    let weak_axes = ranked_axes(result).into_iter().filter(|&axis| matters_little(answer, result, axis));
+    let weak_axes = ranked_axes(result).into_iter().filter(|&axis| answer.matters_little(axis));
     let weak_axes: Vec<&str> = weak_axes.filter_map(|axis| Some(answer.axes.get(axis)?.label.as_str())).collect();
     if !weak_axes.is_empty() && weak_axes.len() < answer.axes.len() {
         lines.push(format!("Little or no effect on {figure}, compared with the other axes: {}.", weak_axes.join(", ")));
@@ -100,7 +93,7 @@ fn top_condition_sentence(answer: &Sensitivity, result: &SensitivityResult) -> O
     let conditions: Vec<usize> =
         ranked_axes.iter().copied().filter(|&axis| is_condition(label(answer, axis))).collect();
     let [first, second, ..] = conditions[..] else { return None };
-    if first == ranked_axes[0] || matters_little(answer, result, first) {
+    if first == ranked_axes[0] || answer.matters_little(first) {
         return None;
     }
 
@@ -176,21 +169,6 @@ fn interactions_sentence(indices: &Indices) -> String {
     format!("Single axes explain about {alone} of the variance, and interactions between them {shared}.")
 }
 
-/// Returns true if even the upper end of the axis's effect is negligible. A Morris effect is compared with the largest
-/// effect or with the figure's mean, whichever is smaller.
-fn matters_little(answer: &Sensitivity, result: &SensitivityResult, axis: usize) -> bool {
-    match result {
-        SensitivityResult::Indices(indices) => indices.total[axis].high < LITTLE_EFFECT,
-        SensitivityResult::Effects(effects) => {
-            effects[axis].size.high < LITTLE_EFFECT * largest_effect_size(effects).min(answer.mean.abs())
-        }
-    }
-}
-
-fn largest_effect_size(effects: &[Effect]) -> f64 {
-    effects.iter().map(|effect| effect.size.estimate).fold(0.0, f64::max)
-}
-
 /// Returns the size of each axis's effect: the total Sobol index, or the mean absolute Morris effect.
 fn effect_sizes(result: &SensitivityResult) -> Vec<Ranged> {
     match result {
@@ -263,9 +241,7 @@ pub fn method(answer: &Sensitivity) -> Vec<String> {
                 .to_owned(),
         );
     }
-    if let Some(SensitivityResult::Indices(indices)) = &answer.found
-        && indices.total.iter().any(|range| range.high - range.low > WIDE)
-    {
+    if answer.has_wide_intervals() {
         lines.push("The intervals are wide; four times as many samples would halve them.".to_owned());
     }
     if answer.found.is_some() && answer.question.of.name == "makespan_s" {
@@ -285,7 +261,7 @@ fn variation_sentence(answer: &Sensitivity) -> String {
     let noise = match answer.noise {
         None if answer.question.is_of_speedup() => "the share of noise is not estimated for a speedup".to_owned(),
         None => "with one run per point, the share of noise is unknown".to_owned(),
-        Some(share) if share < NOISY => format!("{} of that variance is noise", number::percent_of(share)),
+        Some(share) if !answer.is_noisy() => format!("{} of that variance is noise", number::percent_of(share)),
         Some(share) => {
             format!("{} of that variance is noise, so raise --reps for narrower intervals", number::percent_of(share))
         }

@@ -16,6 +16,12 @@ const NOISE: f64 = 0.03;
 const MOST_SLOTS: f64 = 4096.0;
 /// A fitted contention below this value is rounded to 0.
 const LEAST_CONTENTION: f64 = 1e-5;
+/// A fit holds up to this multiple of the measured concurrency.
+const REACH: f64 = 2.0;
+/// A fit that misses a run by more than this is poor.
+const POOR: f64 = 0.2;
+/// If the lowest measured concurrency is at least this, the time of a single request is a guess.
+const FAR_FROM_ALONE: f64 = 8.0;
 
 /// The runs of one model with requests of one length, and the server that fits them.
 #[doc(hidden)]
@@ -94,6 +100,23 @@ impl ServerCurve {
 
     pub fn highest(&self) -> f64 {
         self.runs[self.runs.len() - 1].concurrency
+    }
+
+    /// Returns the concurrency up to which the fit holds.
+    pub fn reach(&self) -> f64 {
+        REACH * self.highest()
+    }
+
+    /// Returns the worst miss and its concurrency, if the fit is poor.
+    pub fn poor_fit(&self) -> Option<(f64, f64)> {
+        let (miss, at) = self.worst_miss();
+        (miss > POOR).then_some((miss, at))
+    }
+
+    /// Returns the lowest measured concurrency, if it is so high that the time of a single request is a guess.
+    pub fn high_start(&self) -> Option<f64> {
+        let lowest = self.runs[0].concurrency;
+        (lowest >= FAR_FROM_ALONE).then_some(lowest)
     }
 
     /// Returns the fitted seconds per output token at a concurrency.

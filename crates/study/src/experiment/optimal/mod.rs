@@ -13,6 +13,7 @@
 //! The advised team may differ from the best team, because the advice also weighs cost and size.
 
 mod front;
+mod further_runs;
 mod runs;
 mod steps;
 mod tasks_on_time;

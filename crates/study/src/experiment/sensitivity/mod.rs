@@ -30,6 +30,13 @@ const LEVELS: u32 = 4;
 const LEVELS_PER_STEP: usize = 2;
 /// A relative change of the figure up to this size is a rounding error.
 const ROUNDING_ERROR: f64 = 1e-12;
+/// An axis matters little if the upper end of its effect is below this share. For Sobol indices, this is a share of the
+/// variance. For Morris effects, see [`Sensitivity::matters_little`].
+const LITTLE_EFFECT: f64 = 0.01;
+/// More runs help if at least this share of the variance is noise.
+const NOISY: f64 = 0.05;
+/// An interval is wide if it exceeds this share of the variance.
+const WIDE: f64 = 0.2;
 
 /// The speedup as the figure of a question. It belongs to a point and its baseline, so a single run has none.
 #[doc(hidden)]
@@ -131,6 +138,33 @@ pub struct Sensitivity {
     pub noise: Option<f64>,
     /// Effects or indices; `None` if there are points without a completed run, or nothing varies.
     pub found: Option<SensitivityResult>,
+}
+
+impl Sensitivity {
+    /// Returns true if even the upper end of the axis's effect is negligible. A Morris effect is compared with the
+    /// largest effect or with the figure's mean, whichever is smaller.
+    #[doc(hidden)]
+    pub fn matters_little(&self, axis: usize) -> bool {
+        match &self.found {
+            Some(SensitivityResult::Indices(indices)) => indices.total[axis].high < LITTLE_EFFECT,
+            Some(SensitivityResult::Effects(effects)) => {
+                let largest = effects.iter().map(|effect| effect.size.estimate).fold(0.0, f64::max);
+                effects[axis].size.high < LITTLE_EFFECT * largest.min(self.mean.abs())
+            }
+            None => false,
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn has_wide_intervals(&self) -> bool {
+        let Some(SensitivityResult::Indices(indices)) = &self.found else { return false };
+        indices.total.iter().any(|range| range.high - range.low > WIDE)
+    }
+
+    #[doc(hidden)]
+    pub fn is_noisy(&self) -> bool {
+        self.noise.is_some_and(|share| share >= NOISY)
+    }
 }
 
 /// The plan of an analysis: which points to run, and in which order the method reads their figures.
