@@ -26,11 +26,12 @@ pub(crate) struct SessionAdvice<'a> {
 
 impl SessionAdvice<'_> {
     fn report(&self) -> SessionReport<'_> {
-        let RecordedSession { trace, what_if, .. } = self.session;
+        let RecordedSession { trace, what_if, ledger, .. } = self.session;
         SessionReport {
             teams: WhatIfReport { trace, what_if, answer: &self.ranges },
             reproduction: self.reproduction,
             anchor: self.anchor.as_deref(),
+            ledger: Some(ledger),
             findings: self.teams.findings.clone(),
             command: &self.teams.command,
         }

@@ -28,6 +28,8 @@ use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page;
 use crate::report::wording::findings::ToldFinding;
+use crate::report::wording::ledger;
+use crate::trace::ledger::Ledger;
 
 /// Up to this many curves get a table each.
 const MAX_CURVES: usize = 3;
@@ -43,6 +45,7 @@ pub(crate) struct SessionReport<'a> {
     pub(crate) reproduction: Option<Reproduction>,
     /// The real run that the rows are scaled to, if any.
     pub(crate) anchor: Option<&'a Anchor>,
+    pub(crate) ledger: Option<&'a Ledger>,
     pub(crate) findings: Arc<Findings>,
     pub(crate) command: &'a str,
 }
@@ -66,6 +69,11 @@ impl SessionReport<'_> {
             lines.push(CURVE_EVIDENCE.to_owned());
         }
         lines
+    }
+
+    /// Returns the line on the rows of the recording, if it needs one.
+    fn ledger_lines(&self) -> Vec<String> {
+        self.ledger.and_then(ledger::line).into_iter().collect()
     }
 
     fn assumptions(&self) -> Vec<String> {
@@ -103,7 +111,7 @@ impl SessionReport<'_> {
         let result = &self.teams.answer.result;
         AnswerPage {
             title: teams.title(),
-            verdict: [self.headline(), teams.method().to_vec(), self.scaling_lines()].concat(),
+            verdict: [self.headline(), teams.method().to_vec(), self.ledger_lines(), self.scaling_lines()].concat(),
             pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
             tables: self.tables(usize::MAX),
             method: self.assumptions(),
@@ -146,9 +154,10 @@ impl SessionReport<'_> {
         legend.push(teams.describe_runs());
         let is_verbose = false;
         let (laws, findings) = answer.laws_and_findings(is_verbose);
+        let recording = format!("{} {}", teams.describe_recording(), teams.describe_architectures());
         Screen {
             answer: self.headline(),
-            job: vec![format!("{} {}", teams.describe_recording(), teams.describe_architectures())],
+            job: [vec![recording], self.ledger_lines()].concat(),
             points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
             legend,
             warnings: self.scaling_lines(),
@@ -200,7 +209,8 @@ impl Report for SessionReport<'_> {
         }
 
         document.paragraphs(self.answer().told(usize::MAX).iter().map(ToldFinding::joined));
-        document.paragraphs(teams.method()).paragraphs(self.scaling_lines()).list("Assumed:", &self.assumptions());
+        document.paragraphs(teams.method()).paragraphs(self.ledger_lines());
+        document.paragraphs(self.scaling_lines()).list("Assumed:", &self.assumptions());
         document.footer(&footer(result.seed, self.command));
         document
     }
@@ -216,6 +226,7 @@ impl Report for SessionReport<'_> {
         document["recorded"]["active_s"] = recorded_seconds.into();
         document["recorded"]["simulated_s"] = simulated_seconds.into();
         document["assumptions"] = self.assumptions().into();
+        document["ledger"] = self.ledger.map_or(Value::Null, ledger::to_json);
         if let Some(anchor) = self.anchor {
             let factors = anchor.factors;
             document["recorded"]["predicts_other_sizes"] = (!anchor.run.is_repeated).into();
@@ -238,7 +249,14 @@ impl WhatIfReport<'_> {
         let mut focus = Sweep::new(&self.what_if.file, 1).focus();
         focus.subject = self.what_if.subject(None);
         let findings = Findings::of_teams(&self.answer.result, &focus);
-        SessionReport { teams: WhatIfReport { ..*self }, reproduction: None, anchor: None, findings, command }
+        SessionReport {
+            teams: WhatIfReport { ..*self },
+            reproduction: None,
+            anchor: None,
+            ledger: None,
+            findings,
+            command,
+        }
     }
 
     /// Returns text for a terminal.

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::report::json_seconds;
 use crate::report::render::number;
@@ -24,7 +25,11 @@ pub(crate) fn line(ledger: &Ledger) -> Option<String> {
     }
     parts.extend(describe_removed(&groups(ledger, Removal::is_merge), "merged"));
     parts.extend(describe_removed(&groups(ledger, is_left_out), "left out"));
-    Some(format!("{}: {}", plural(ledger.rows(), "row"), parts.join(", ")))
+    let rows = format!("{}: {}", plural(ledger.rows(), "row"), parts.join(", "));
+    match ledger.unanswered_calls {
+        0 => Some(rows),
+        calls => Some(format!("{rows}; other counts omit the {} without a reply", plural(calls, "call"))),
+    }
 }
 
 fn is_left_out(reason: Removal) -> bool {
@@ -83,6 +88,8 @@ fn label(reason: Removal) -> &'static str {
 pub(crate) fn to_json(ledger: &Ledger) -> Value {
     let list =
         |has_reason: fn(Removal) -> bool| groups(ledger, has_reason).into_iter().map(group_json).collect::<Value>();
+    // An exact log has no resolution, even if its stamps may be starts or ends.
+    let stamps = ledger.stamps.filter(|stamps| stamps.resolution() > Time::ZERO);
     json!({
         "rows": ledger.rows(),
         "billed": {
@@ -93,9 +100,9 @@ pub(crate) fn to_json(ledger: &Ledger) -> Value {
         "merged": list(Removal::is_merge),
         "left_out": list(is_left_out),
         "stamps": {
-            "resolution_s": ledger.stamps.map(Stamps::resolution).map(json_seconds),
-            "duration_resolution_s": ledger.stamps.map(Stamps::duration_resolution).map(json_seconds),
-            "moved_calls": ledger.stamps.map_or(0, |stamps| stamps.moved_calls),
+            "resolution_s": stamps.map(Stamps::resolution).map(json_seconds),
+            "duration_resolution_s": stamps.map(Stamps::duration_resolution).map(json_seconds),
+            "moved_calls": stamps.map_or(0, |stamps| stamps.moved_calls),
         },
     })
 }

@@ -86,7 +86,10 @@ impl CellValue {
     pub fn is_word_for_nothing(&self) -> bool {
         let words =
             ["none", "null", "nan", "nil", "na", "n/a", "#n/a", "<na>", "undefined", "-", "--", "\u{2013}", "\u{2014}"];
-        matches!(self, CellValue::Text(text) if words.iter().any(|word| text.eq_ignore_ascii_case(word)))
+        let CellValue::Text(text) = self else { return false };
+        // Every cell is asked many times, and most differ from all the words in their first byte. Dashes start with 0xe2.
+        let may_match = matches!(text.as_bytes(), [b'n' | b'N' | b'u' | b'U' | b'#' | b'<' | b'-' | 0xe2, ..]);
+        may_match && words.iter().any(|word| text.eq_ignore_ascii_case(word))
     }
 
     /// Returns the number of a numeric cell, or of text that is a number.

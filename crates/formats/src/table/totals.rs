@@ -22,8 +22,11 @@ pub struct TotalRow {
 pub(super) fn label<'a>(cells: impl Iterator<Item = &'a str>) -> Option<String> {
     let mut texts = cells.map(str::trim).take_while(|cell| !starts_like_number(cell));
     texts.find_map(|cell| {
-        let label = cell.trim_end_matches(':').to_lowercase();
-        LABELS.contains(&label.as_str()).then_some(label)
+        let text = cell.trim_end_matches(':');
+        LABELS
+            .iter()
+            .find(|label| label.len() == text.len() && label.eq_ignore_ascii_case(text))
+            .map(|&label| label.to_owned())
     })
 }
 

@@ -10,6 +10,7 @@ use crate::report::listed;
 use crate::report::recordings::reproduction::unreliable;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
+use crate::trace::ledger::Stamps;
 
 /// The maximum number of models that are named.
 const MAX_MODELS: usize = 3;
@@ -25,10 +26,9 @@ pub(super) fn format_range(row: &WorkflowRow) -> Option<String> {
     row.range().map(|(low, high)| format!("{} to {}", number::seconds(low), number::seconds(high)))
 }
 
-/// Returns the caveats about unknown speeds, the order of steps, and coarse time stamps.
+/// Returns the caveats about unknown speeds, the order of steps, and uncertain time stamps.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    let caveats =
-        [unknown_speeds(&answer.unknown_speeds), unknown_order_sentence(answer), coarse_stamps_sentence(answer)];
+    let caveats = [unknown_speeds(&answer.unknown_speeds), unknown_order_sentence(answer), stamps_sentence(answer)];
     caveats.into_iter().flatten().map(Remark::Caveat).collect()
 }
 
@@ -93,14 +93,31 @@ pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> 
     Some(format!("{unknown}: with a concurrency of {concurrency}, {time} could be anything from {range}. {remedy}"))
 }
 
-/// Says how coarse the time stamps are, and which range of times follows for one of the best rows.
-pub(super) fn coarse_stamps_sentence(answer: &WorkflowAnswer) -> Option<String> {
-    let stamps = answer.ledger.as_ref()?.stamps.filter(|stamps| stamps.is_coarse())?;
-    let precision = if stamps.resolution() == Time::from_secs(1.0) {
-        "whole seconds".to_owned()
+/// Returns the kind of the doubt that `stamps_sentence` words.
+pub(super) fn stamps_kind(answer: &WorkflowAnswer) -> &'static str {
+    let is_coarse = answer.ledger.as_ref().and_then(|ledger| ledger.stamps).is_some_and(Stamps::is_coarse);
+    if is_coarse { "coarse_stamps" } else { "uncertain_stamps" }
+}
+
+/// Returns the main flaw of uncertain stamps, and its remedy.
+fn describe_flaw(stamps: Stamps) -> (String, &'static str) {
+    const FINER: &str = "Log milliseconds for exact times.";
+    const BOTH: &str = "Take the start and the end of each call from one clock for exact times.";
+    if stamps.resolution() == Time::from_secs(1.0) {
+        ("are in whole seconds".to_owned(), FINER)
+    } else if stamps.is_coarse() {
+        (format!("are in steps of {}", number::seconds(stamps.resolution().as_secs())), FINER)
+    } else if stamps.delay > Time::ZERO {
+        (format!("seem to be off by up to {}", stamps.delay), BOTH)
     } else {
-        format!("steps of {}", number::seconds(stamps.resolution().as_secs()))
-    };
+        ("may be starts or ends".to_owned(), BOTH)
+    }
+}
+
+/// Says why the time stamps are uncertain, and which range of times follows for one of the best rows.
+pub(super) fn stamps_sentence(answer: &WorkflowAnswer) -> Option<String> {
+    let stamps = answer.ledger.as_ref()?.stamps.filter(|stamps| stamps.is_uncertain())?;
+    let (flaw, remedy) = describe_flaw(stamps);
 
     let mut shown_rows = answer.best_rows().filter(|&row| !answer.rows[row].is_overloaded());
     let range = shown_rows.find_map(|row| {
@@ -111,8 +128,7 @@ pub(super) fn coarse_stamps_sentence(answer: &WorkflowAnswer) -> Option<String> 
         Some(format!(": with a concurrency of {concurrency}, that puts {time} at {low} to {high}"))
     });
     Some(format!(
-        "The time stamps are in {precision}, so the gaps between calls are estimated{}. Log milliseconds for exact \
-         times.",
+        "The time stamps {flaw}, so the gaps between calls are estimated{}. {remedy}",
         range.unwrap_or_default()
     ))
 }

@@ -113,7 +113,7 @@ impl WorkflowReport {
             ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
-            ("coarse_stamps", doubt::coarse_stamps_sentence(answer)),
+            (doubt::stamps_kind(answer), doubt::stamps_sentence(answer)),
             ("unknown_speed", doubt::unknown_speeds(&answer.unknown_speeds)),
         ];
 

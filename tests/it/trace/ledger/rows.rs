@@ -101,6 +101,72 @@ fn frames_and_copies_are_one_call() {
     assert_eq!(ledger["merged"], json!([copy, frames]));
 }
 
+/// Returns a log in which the calls of the first two requests come again. `change` gets each of those copies.
+fn with_copies(change: fn(&mut Call)) -> String {
+    let mut rows = calls();
+    rows.extend(calls().into_iter().filter(|call| call.request <= 1).map(|mut copy| {
+        change(&mut copy);
+        copy
+    }));
+    csv(&rows)
+}
+
+#[test]
+fn a_repeated_request_id_of_single_calls_does_not_replace_the_run_id() {
+    let log = with_copies(|_| ()).replacen("request_id,id,", "run_id,request_id,", 1);
+    assert_eq!(checked_ledger(&log, "", &calls())["merged"][0]["reason"], "duplicate");
+    assert_eq!(answer("replay", &log)["summary"]["runs"], REQUESTS);
+}
+
+#[test]
+fn copies_that_differ_only_in_their_delivery_are_merged() {
+    let without_ids = with_copies(|copy| copy.id = "later".to_owned());
+    checked_ledger(&without_ids.replacen(",id,", ",logged_at,", 1), "", &calls());
+}
+
+#[test]
+fn copies_with_one_response_id_and_a_later_stamp_are_merged() {
+    let log = with_copies(|copy| copy.start += 0.02).replacen(",id,", ",response_id,", 1);
+    checked_ledger(&log, "", &calls());
+}
+
+#[test]
+fn rows_that_only_look_like_copies_are_billed_with_a_warning() {
+    let log = with_copies(|copy| copy.id = "proxy".to_owned()).replacen(",id,", ",source,", 1);
+    let replay = answer("replay", &log);
+    assert_eq!(alarms(&replay), ["repeated-rows"]);
+    assert_eq!(replay["ledger"]["billed"]["calls"], log.lines().count() - 1);
+    checked_ledger(&log, " --columns unique=request_id+input_tokens+output_tokens+duration_s", &calls());
+}
+
+#[test]
+fn a_slow_call_with_zero_tokens_makes_the_cost_a_lower_bound() {
+    let mut calls = calls();
+    calls[3].input = 0;
+    calls[3].output = 0;
+    assert!(run("replay", &csv(&calls)).done().contains("cost at least"));
+}
+
+#[test]
+fn the_line_explains_why_other_counts_have_fewer_calls() {
+    let mut calls = calls();
+    calls[3].error = "timeout";
+    calls[3].output = 0;
+    let screen = run("replay", &csv(&calls)).done();
+    assert!(screen.contains("108 calls billed") && screen.contains("omit the 1 call without"), "{screen}");
+}
+
+#[test]
+fn a_sweep_of_a_session_has_the_ledger_of_its_replay() {
+    let ledger_of = |command: &str| {
+        let line = format!("{command} traces/centralized.steps.jsonl --format json");
+        brooks(&line).run().json()["ledger"].clone()
+    };
+    let ledger = ledger_of("sweep -n 1");
+    assert!(number(&ledger["billed"]["calls"]) > 0.0);
+    assert_eq!(ledger, ledger_of("replay"));
+}
+
 #[test]
 fn skipped_rows_are_named_by_every_command() {
     let calls = calls();

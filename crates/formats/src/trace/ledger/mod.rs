@@ -26,6 +26,8 @@ pub struct Ledger {
     /// Model calls, including failed and untimed ones.
     pub calls: usize,
     pub failed_calls: usize,
+    /// The failed calls without a reply, which other counts of calls leave out.
+    pub unanswered_calls: usize,
     pub untimed_calls: usize,
     pub input_tokens: u64,
     pub output_tokens: u64,
@@ -34,7 +36,7 @@ pub struct Ledger {
     /// The costs that the log states for the calls without a price.
     pub stated: StatedRest,
     pub removed: RemovedRows,
-    /// Set if the stamps are coarse, or were repaired.
+    /// Set if the stamps are uncertain, or were repaired.
     pub stamps: Option<Stamps>,
     /// The calls of the runs that have no bill, or a bill without calls.
     calls_without_bill: usize,
@@ -76,6 +78,7 @@ impl Ledger {
             let has_failed = step.more().error.is_some();
             self.calls += 1;
             self.failed_calls += usize::from(has_failed);
+            self.unanswered_calls += usize::from(!step.is_call());
             self.untimed_calls += usize::from(lacks_durations || step.is_untimed());
             self.has_imperfect_calls |= is_request && (has_failed || step.is_untimed());
         }

@@ -17,6 +17,7 @@ const COARSE: Time = Time::from_us(100_000);
 
 /// The precision of the times of a request, and their repair. Requests with exact times have none.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 #[doc(hidden)]
 pub struct Stamps {
     pub(in crate::trace) resolution_us: u32,
@@ -25,6 +26,12 @@ pub struct Stamps {
     pub moved_calls: u32,
     /// True if no pool of slots explains the times of some parallel calls.
     pub is_irregular: bool,
+    /// The estimated range of the delays with which the stamps were written, or zero if `JITTER` covers them.
+    pub delay: Time,
+    /// True if the delays are in the durations too, because each is the difference of two stamps.
+    pub has_late_ends: bool,
+    /// The time by which a request may change, because its stamps may be either starts or ends.
+    pub side_doubt: Time,
 }
 
 impl Stamps {
@@ -40,9 +47,19 @@ impl Stamps {
         self.resolution() >= COARSE
     }
 
+    /// Returns true if the times of the request are known only within a range.
+    pub fn is_uncertain(self) -> bool {
+        self.is_coarse() || self.delay > Time::ZERO || self.side_doubt > Time::ZERO
+    }
+
+    /// Returns the width of the interval in which the true time of a stamp lies.
+    pub fn uncertainty(self) -> Time {
+        self.resolution() + self.delay
+    }
+
     /// Returns the longest overlap or pause that imprecise times can cause.
     pub fn margin(self) -> Time {
-        JITTER + self.resolution() + Time::from_us(u64::from(self.duration_resolution_us / 2))
+        JITTER + self.uncertainty() + Time::from_us(u64::from(self.duration_resolution_us / 2))
     }
 
     /// Combines two requests, with the coarser of their resolutions.
@@ -52,6 +69,9 @@ impl Stamps {
             duration_resolution_us: self.duration_resolution_us.max(other.duration_resolution_us),
             moved_calls: self.moved_calls.saturating_add(other.moved_calls),
             is_irregular: self.is_irregular || other.is_irregular,
+            delay: self.delay.max(other.delay),
+            has_late_ends: self.has_late_ends || other.has_late_ends,
+            side_doubt: self.side_doubt.max(other.side_doubt),
         }
     }
 }

@@ -47,6 +47,8 @@ pub struct RecordedSession {
     pub reproduction: Option<Reproduction>,
     /// Set for a real run of a team in rounds.
     pub real_run: Option<RealRun>,
+    /// The rows of the whole recording, in which the other runs are left out.
+    pub ledger: Ledger,
 }
 
 impl RecordedSession {
@@ -106,7 +108,12 @@ impl RecordedSession {
     }
 
     /// Prepares a real run in rounds, and adds the notes on what it lacks.
-    fn of_real_run(trace: Trace, prices: &PriceFile, notes: &mut Vec<String>) -> Result<RecordedSession, Problems> {
+    fn of_real_run(
+        trace: Trace,
+        ledger: Ledger,
+        prices: &PriceFile,
+        notes: &mut Vec<String>,
+    ) -> Result<RecordedSession, Problems> {
         let divided = real_run::with_divided_tokens(&trace);
         let with_tokens = divided.as_ref().unwrap_or(&trace);
         let (what_if, reproduction) = WhatIf::of_real_run(with_tokens, &prices.bill(with_tokens), LARGEST_TEAM)?;
@@ -119,7 +126,7 @@ impl RecordedSession {
             notes.push(format!("the task list is missing, so the tasks and their order are guessed{hint}"));
         }
         let real_run = Some(real_run::classify(&trace, &what_if.work));
-        Ok(RecordedSession { trace, what_if, reproduction, real_run })
+        Ok(RecordedSession { trace, what_if, reproduction, real_run, ledger })
     }
 }
 
@@ -143,7 +150,7 @@ pub struct RunPicker {
     real_runs: Vec<PickedSession>,
     /// True if real runs in rounds are treated like any other session.
     is_for_baseline: bool,
-    /// The rows that a workflow does not use.
+    /// The rows of the runs that can no longer be picked.
     other_rows: Ledger,
     counts: RunCounts,
     built_ins: BuiltIns,
@@ -163,7 +170,6 @@ impl RunPicker {
             self.workflows.push(trace);
             return;
         }
-        self.other_rows.leave_out(&trace);
 
         let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
         let most_work = self.session.as_ref().map_or(Time::ZERO, |session| session.work);
@@ -171,8 +177,11 @@ impl RunPicker {
         let session = PickedSession { work, number: self.counts.all, trace };
         if is_real_run && work > Time::ZERO {
             self.real_runs.push(session);
-        } else if work > most_work {
-            self.session = Some(session);
+            return;
+        }
+        let unused = if work > most_work { self.session.replace(session) } else { Some(session) };
+        if let Some(unused) = unused {
+            self.other_rows.leave_out(&unused.trace);
         }
     }
 
@@ -237,7 +246,7 @@ impl RunPicker {
                 let others = plural(count - runs.traces.len(), "run");
                 notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
             }
-            runs.other_rows = self.other_rows;
+            runs.other_rows = self.take_unused_rows();
             let file = workflow_scenario(name, &Arc::new(runs), prices)?;
             return Ok(Recording { file, session: None, notes });
         }
@@ -247,11 +256,13 @@ impl RunPicker {
                 notes.push(self.describe_median(median));
             }
             let trace = self.real_runs.swap_remove(median).trace;
-            let session = RecordedSession::of_real_run(trace, prices.unwrap_or(self.built_ins.prices()), &mut notes)?;
+            let ledger = self.ledger_of_session(&trace, prices);
+            let table = prices.unwrap_or(self.built_ins.prices());
+            let session = RecordedSession::of_real_run(trace, ledger, table, &mut notes)?;
             return Ok(Recording::of_session(session, notes));
         }
 
-        let Some(PickedSession { number, trace, .. }) = self.session else {
+        let Some(PickedSession { number, trace, .. }) = self.session.take() else {
             return Err(self.explain_missing_work(name, is_of_workflows && !has_replies));
         };
 
@@ -264,7 +275,24 @@ impl RunPicker {
 
         let bill = prices.unwrap_or(self.built_ins.prices()).bill(&trace);
         let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
-        Ok(Recording::of_session(RecordedSession { trace, what_if, reproduction, real_run: None }, notes))
+        let ledger = self.ledger_of_session(&trace, prices);
+        Ok(Recording::of_session(RecordedSession { trace, what_if, reproduction, real_run: None, ledger }, notes))
+    }
+
+    /// Returns the rows of all runs that have not been taken out of the picker.
+    fn take_unused_rows(&mut self) -> Ledger {
+        let sessions = self.session.iter().chain(&self.real_runs).map(|session| &session.trace);
+        for trace in sessions.chain(&self.workflows) {
+            self.other_rows.leave_out(trace);
+        }
+        std::mem::take(&mut self.other_rows)
+    }
+
+    /// Returns the ledger for a session that has been taken out of the picker.
+    fn ledger_of_session(&mut self, trace: &Trace, prices: Option<&PriceFile>) -> Ledger {
+        let mut ledger = self.take_unused_rows();
+        prices.unwrap_or(self.built_ins.prices()).add_to_ledger(trace, prices.is_some(), &mut ledger);
+        ledger
     }
 
     /// Returns the error for a recording in which no run can be simulated.

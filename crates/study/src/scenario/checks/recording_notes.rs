@@ -4,7 +4,16 @@ use crate::problem::Note;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::price_file::PriceFile;
 use crate::trace::ledger::Ledger;
-use crate::trace::{BillCheck, BilledCalls};
+use crate::trace::{BillCheck, BilledCalls, Trace};
+
+impl PriceFile {
+    /// Adds a run to a ledger with the cost that `brooks replay` gives it. `is_from_user` is false for the list prices.
+    pub(crate) fn add_to_ledger(&self, trace: &Trace, is_from_user: bool, ledger: &mut Ledger) {
+        let has_bill = BilledCalls::default().add(trace, is_from_user);
+        ledger.add(trace, has_bill.then(|| self.bill(trace)).as_ref());
+        ledger.stated.add(self.stated_costs(trace, &mut trace.steps.iter()));
+    }
+}
 
 impl ScenarioFile {
     /// Returns the notes from importing the recording. Adds notes on the prices of the recorded calls, unless the
@@ -28,11 +37,8 @@ impl ScenarioFile {
         let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
 
         let mut ledger = Ledger::default();
-        let mut calls = BilledCalls::default();
         for trace in runs.traces.iter() {
-            let has_bill = calls.add(trace, stated_prices.is_some());
-            ledger.add(trace, has_bill.then(|| table.bill(trace)).as_ref());
-            ledger.stated.add(table.stated_costs(trace, &mut trace.steps.iter()));
+            table.add_to_ledger(trace, stated_prices.is_some(), &mut ledger);
         }
         ledger.billed_rows += runs.other_rows.billed_rows;
         ledger.removed.add_all(&runs.other_rows.removed);

@@ -23,7 +23,7 @@ pub(super) fn leave_out(spans: &mut [Span], remarks: &mut Remarks) {
             has_slow_call = true;
         } else if is_marked_as_cached(span) {
             span.remove(Removal::CacheHit);
-        } else if is_faster_than_any_model(span) {
+        } else if is_faster_than_any_model(span.facts.tokens(SpanField::Output).unwrap_or(0).into(), span.duration()) {
             too_fast_calls += 1;
         }
     }
@@ -42,8 +42,6 @@ fn is_marked_as_cached(span: &Span) -> bool {
     *mark == true || matches!(mark.as_str(), Some("true" | "True"))
 }
 
-fn is_faster_than_any_model(span: &Span) -> bool {
-    let output_tokens = f64::from(span.facts.tokens(SpanField::Output).unwrap_or(0));
-    let seconds = span.duration().as_secs().max(MIN_SECONDS);
-    span.duration() > Time::ZERO && output_tokens > FASTEST_MODEL * seconds
+pub(in crate::trace::import) fn is_faster_than_any_model(output_tokens: u64, duration: Time) -> bool {
+    duration > Time::ZERO && output_tokens as f64 > FASTEST_MODEL * duration.as_secs().max(MIN_SECONDS)
 }

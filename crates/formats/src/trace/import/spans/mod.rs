@@ -68,6 +68,7 @@ use crate::trace::hints;
 use crate::trace::import::importer::{mark, values};
 use crate::trace::import::repeats;
 use crate::trace::import::session::folder;
+use crate::trace::import::times;
 use crate::trace::ledger::RemovedRows;
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::rules::ReadingRules;
@@ -141,6 +142,9 @@ fn traces_of_recording(
     let mut counts = SpanCounts { spans: spans.len(), ..SpanCounts::default() };
     let mut runs = group_into_runs(source, spans, &mut counts, context);
     let repairs = if source.rules.is_current() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
+    if let Some(warning) = times::delay_warning(file, &repairs) {
+        context.tell(warning);
+    }
 
     let run_count = runs.len();
     let mut traces = Vec::new();

@@ -20,6 +20,7 @@ use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample}
 use crate::trace::import::mapping::text::STAMP_KEY;
 use crate::trace::import::mapping::{path, records};
 use crate::trace::model::{Quality, Trace, TraceStep};
+use crate::trace::rules::ReadingRules;
 
 /// Number of rows from which the mapping is guessed.
 const MAX_ROWS: usize = 2000;
@@ -94,7 +95,8 @@ impl Draft {
 
         let lines = selection.to_lines(&file.path, &mapping);
         let names = table::names(&lines, ignored)?;
-        let mut layout = Layout::new(&FlatRows { file: &lines, names: &names, is_reshaped: true }, &mapping, ignored);
+        let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, rules: ReadingRules::Current };
+        let mut layout = Layout::new(&flat, &mapping, ignored);
         if !is_spans && is_stamped_at_end(&layout, traces, is_text) {
             move_start_to_end(&mut layout);
         }

@@ -180,6 +180,23 @@ impl Guesses {
         remap_end_to_duration(table, map);
     }
 
+    /// Chooses the column of request ids among the usable candidates with a listed name. Returns `None` unless the ids
+    /// of that column repeat.
+    pub(super) fn choose_run_among(
+        &self,
+        table: &DataTable,
+        names: &[String],
+        is_usable: impl Fn(&MappedColumn) -> bool,
+    ) -> Option<MappedColumn> {
+        let table = NamedTable { table, names };
+        let candidates = self.of(StepField::Run).iter();
+        let usable: Vec<MappedColumn> =
+            candidates.filter(|column| is_known_id(column) && is_usable(column)).cloned().collect();
+        let mut samples = table.sample(&usable, &self.rows_of_calls(table));
+        samples.retain(|sample| groups_calls(&sample.texts));
+        choose_request_column(&samples).cloned()
+    }
+
     /// Returns the rows to examine: those with input tokens, else with output tokens, else with a model, else any.
     fn rows_of_calls(&self, table: NamedTable<'_>) -> Vec<usize> {
         let all_rows = 0..table.table.rows();
@@ -217,7 +234,8 @@ impl<'a> NamedTable<'a> {
 
     /// Returns true if a column has a value in at least half of `rows`.
     fn is_mostly_filled(self, column: &MappedColumn, rows: &[usize]) -> bool {
-        2 * self.texts(column, rows).len() >= rows.len()
+        let cells = self.cells(column);
+        2 * rows.iter().filter(|&&row| cells.get(row).is_some_and(is_filled)).count() >= rows.len()
     }
 
     /// Returns the mostly filled columns, each with its texts in `rows`.

@@ -3,15 +3,17 @@
 //! A column that the user has mapped is *explicit*, and always wins. The others come from a preset for a known table,
 //! or are guessed from their names and values.
 
+use super::call_ids::{CallColumns, is_response_id};
 use super::cells::is_blank;
-use super::guesses::Guesses;
-use super::map::{self, Map, MappedColumn, StepField, TablePreset};
+use super::guesses::{Guesses, is_session};
+use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::{merging, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::ledger::{Removal, RemovedRows};
+use crate::trace::rules::ReadingRules;
 
 /// Column for the time of the last row of a call that has several.
 pub(super) const PAIR_END: &str = "(end of pair)";
@@ -22,6 +24,7 @@ pub(super) struct FlatRows<'a> {
     pub(super) names: &'a [String],
     /// True if the rows were produced by applying a mapping, and not read directly from the file.
     pub(super) is_reshaped: bool,
+    pub(super) rules: ReadingRules,
 }
 
 /// The columns that were read from a table, with the field that each one holds.
@@ -54,6 +57,10 @@ impl Layout {
             // `reshape` and `pairs` fill these extra columns, which are not in the user's file.
             wanted.extend([PAIR, FIRST, COUNTER, PAIR_END].map(str::to_owned));
         }
+        let should_find_call_ids = rows.rules.is_current() && !mapping.pairs_rows();
+        if should_find_call_ids {
+            wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
+        }
         wanted.sort_unstable();
         wanted.dedup();
 
@@ -62,7 +69,11 @@ impl Layout {
             Layout { map, wanted, table, preset, is_team: false, removed: RemovedRows::default(), guesses };
         layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
         if !layout.is_team {
-            layout.choose_columns(&rows.file.path, should_guess_phase, context);
+            layout.choose_columns(should_guess_phase);
+            if should_find_call_ids {
+                layout.find_call_ids(mapping);
+            }
+            layout.merge_columns(&rows.file.path, context);
             layout.unmap_needless_event_names(mapping);
         }
         layout
@@ -84,9 +95,8 @@ impl Layout {
         self.map.contains_key(&field) || !self.guesses.of(field).is_empty()
     }
 
-    /// Settles the columns of an application's log by looking at the cells, and merges columns that hold the same
-    /// field.
-    fn choose_columns(&mut self, file: &str, should_guess_phase: bool, context: &mut ImportContext) {
+    /// Settles the columns of an application's log by looking at the cells.
+    fn choose_columns(&mut self, should_guess_phase: bool) {
         let Layout { map, wanted, table, guesses, .. } = self;
         // Only teams work in rounds.
         map.remove(&StepField::Round);
@@ -94,6 +104,60 @@ impl Layout {
         if should_guess_phase {
             sendings::map_phase(table, wanted, map);
         }
+    }
+
+    /// Maps the column that identifies a call with several rows to the id, and keeps it from serving as the request id.
+    fn find_call_ids(&mut self, mapping: &Mapping) {
+        let mut call_id = None;
+        if let Some(run) = self.coarser_run_column() {
+            self.map.retain(|_, other| other.name != run.name || other.is_explicit);
+            call_id = self.map.insert(StepField::Run, run);
+        }
+
+        // In a log of events, only the end of a call has the id of the reply, so that id cannot pair the rows.
+        let has_events = self.map.contains_key(&StepField::Kind) || self.map.contains_key(&StepField::Phase);
+        let mut response_ids = self.wanted.iter().filter(|name| !has_events && is_response_id(name));
+        if let Some(name) = response_ids.find(|name| has_repeats(self.named_cells(name))) {
+            call_id = Some(MappedColumn { name: name.clone(), unit: TimeNotation::Unknown, is_explicit: false });
+        }
+
+        let is_id_settled = mapping.fields.iter().any(|part| part.name == StepField::Id.name())
+            || self.map.contains_key(&StepField::Parent);
+        if let Some(column) = call_id
+            && !is_id_settled
+        {
+            self.map.insert(StepField::Id, column);
+        }
+    }
+
+    /// Returns a better column of request ids, if the guessed one only groups the rows of single calls.
+    fn coarser_run_column(&self) -> Option<MappedColumn> {
+        if self.guesses.of(StepField::Run).len() < 2 {
+            return None;
+        }
+        let has_roles = self.index(StepField::Agent) != self.index(StepField::Kind);
+        let time = if self.map.contains_key(&StepField::Duration) { StepField::Duration } else { StepField::End };
+        let calls = CallColumns {
+            inputs: self.cells(StepField::InputTokens),
+            outputs: self.cells(StepField::OutputTokens),
+            times: self.cells(time),
+            roles: if has_roles { self.cells(StepField::Agent) } else { &[] },
+        };
+        if !calls.repeat_within_calls(self.cells(StepField::Run)) {
+            return None;
+        }
+
+        // A request with a single call has the same events as that call, but is still a request within its session.
+        let has_phases = self.map.contains_key(&StepField::Phase);
+        self.guesses.choose_run_among(&self.table, &self.wanted, |column| {
+            let is_too_coarse = has_phases && is_session(column);
+            !is_too_coarse && !calls.repeat_within_calls(self.named_cells(&column.name))
+        })
+    }
+
+    /// Merges the columns that hold the same field.
+    fn merge_columns(&mut self, file: &str, context: &mut ImportContext) {
+        let Layout { map, wanted, table, guesses, .. } = self;
         merging::qualify_requests(guesses, map, wanted, table);
         for note in merging::fill_gaps(guesses, map, wanted, table) {
             context.remark("columns-merged", format!("{file}: {note}"));
@@ -162,6 +226,10 @@ impl Layout {
         self.table.cell(row, self.index(field).unwrap_or(usize::MAX))
     }
 
+    fn named_cells(&self, name: &str) -> &[CellValue] {
+        self.wanted.binary_search_by(|wanted| wanted.as_str().cmp(name)).map_or(&[], |column| self.table.column(column))
+    }
+
     pub(super) fn named_cell(&self, row: usize, name: &str) -> &CellValue {
         let column = self.wanted.binary_search_by(|wanted| wanted.as_str().cmp(name));
         self.table.cell(row, column.unwrap_or(usize::MAX))
@@ -192,6 +260,13 @@ impl Layout {
         lines.sort_unstable();
         self.table.remove_lines(&lines);
     }
+}
+
+/// Returns true if a column has several values, of which some repeat.
+fn has_repeats(cells: &[CellValue]) -> bool {
+    let filled = cells.iter().filter(|cell| !is_blank(cell));
+    let distinct: SortedSet<String> = filled.clone().filter_map(CellValue::text).collect();
+    distinct.len() > 1 && distinct.len() < filled.count()
 }
 
 /// Returns the seconds of an instant, or else the number in a cell.

@@ -6,14 +6,17 @@
 //!
 //! Where to find what:
 //!
-//! - `layout` decides which column holds each field, with `map`, and for home-made logs with `guesses` and `merging`.
+//! - `layout` decides which column holds each field, with `map`, and for home-made logs with `guesses`, `call_ids`
+//!   and `merging`.
 //! - `reshape`, `pairs` and `running_totals` apply a mapping to the rows, and `draft` proposes a mapping.
 //! - `nested`, `log_lines` and `span_rows` turn lists of calls, text logs and tables of spans into flat rows.
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates` and `durations` read the values of cells.
-//! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call.
-//! - `events` picks the rows that are calls, `requests` and `untimed` settle their times, and `rows` makes the steps.
+//! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
+//! - `events` picks the rows that are calls, `lone_stamps`, `requests` and `untimed` settle their times, and `rows` makes
+//!   the steps.
 
+mod call_ids;
 mod cells;
 mod dates;
 mod draft;
@@ -23,6 +26,7 @@ mod guesses;
 mod kv_cache;
 mod layout;
 mod log_lines;
+mod lone_stamps;
 mod map;
 mod merging;
 mod nested;
@@ -35,6 +39,7 @@ mod running_totals;
 mod sendings;
 mod span_rows;
 mod subject;
+mod suspects;
 mod torn_line;
 mod untimed;
 mod wrappers;
@@ -325,7 +330,7 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
 
     report_pending(pending, context);
     reading.removed.add_all(&other_lines);
-    let flat = FlatRows { file: &file, names: &names, is_reshaped: false };
+    let flat = FlatRows { file: &file, names: &names, is_reshaped: false, rules: reading.rules };
     let layout = Layout::new(&flat, mapping, context);
     reading.removed.add_problems(context, reading.earlier_problems);
     Some(read_table(&flat, layout, reading, context))
@@ -356,7 +361,7 @@ fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
 
     let lines = selection.to_lines(&file.path, mapping);
     let Some(names) = table::names(&lines, context) else { return Vec::new() };
-    let flat = FlatRows { file: &lines, names: &names, is_reshaped: true };
+    let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, rules: reading.rules };
     let mut layout = Layout::new(&flat, mapping, context);
     reading.removed.add_problems(context, reading.earlier_problems);
     layout.table.separator = records.separator;

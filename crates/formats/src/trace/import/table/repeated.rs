@@ -3,6 +3,7 @@
 //!
 //! Two real calls can look alike, as in a vote. So each rule needs evidence, and rows stay separate calls without it.
 
+use super::call_ids::FIRST_FRAME_DIVISOR;
 use super::cells::MappedTable;
 use super::events::RowKind;
 use super::map::StepField;
@@ -11,26 +12,31 @@ use super::sendings::tokens;
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::problem::{Note, plural};
 use crate::table::{self, DataTable, ImportContext};
+use crate::trace::import::spans::key_words::{has_any, words};
 use crate::trace::import::times::resolution_us;
 use crate::trace::ledger::{JITTER, Removal};
 
 /// Two real calls do not agree in durations of this resolution, in microseconds.
 const DISTINCTIVE_RESOLUTION_US: u32 = 1000;
 const SECOND_US: u32 = 1_000_000;
+/// Words of columns that a pipeline fills each time that it delivers a row, such as `logged_at`.
+const DELIVERY_WORDS: &str = "logged ingested ingest ingestion received inserted observed exported delivered delivery";
 /// An id is that of a call if the output grows with time under at least this percentage of the repeated ids.
 const MIN_GROWING_PERCENT: usize = 90;
-/// Without ids, a first frame must have at most the output of the last frame divided by this number.
-const FIRST_FRAME_DIVISOR: u64 = 4;
+/// Without ids, a first frame with more than the last output divided by this number does not even earn a warning.
+const DOUBTFUL_FRAME_DIVISOR: u64 = 2;
 /// Without ids, frames are merged only if the log has at least this many streams.
 const MIN_STREAMS_WITHOUT_IDS: usize = 3;
 
-/// Leaves one row for each call in the `groups`, which hold the rows of each run.
-pub(super) fn merge(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
-    merge_copies(source, groups, context);
+/// Leaves one row for each call in the `groups`, which hold the rows of each run. Returns true if it has warned
+/// of identical rows that remain.
+pub(super) fn merge(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> bool {
+    let has_warned = merge_copies(source, groups, context);
     merge_frames(source, groups, context);
     for rows in groups {
         merge_echoes(source, rows);
     }
+    has_warned
 }
 
 /// Removes the rows whose index in the table is among `removed`.
@@ -70,16 +76,16 @@ fn repeated_keys(
     sets.into_iter()
 }
 
-/// Splits sets of equal rows by the columns that hold no field, such as a prompt or the number of an item.
-fn split_by_other_columns(source: &MappedTable<'_>, sets: Vec<Vec<usize>>) -> Vec<Vec<usize>> {
-    if sets.is_empty() {
-        return sets;
-    }
-    let whole: DataTable = table::read_comparable(source.source_file, source.names, &mut ImportContext::default());
+/// Splits sets of equal rows by the columns that hold no field, such as a prompt or the number of an item. Columns that
+/// describe the delivery of a row are compared only if `compares_delivery` is true.
+fn split_by_other_columns(source: &MappedTable<'_>, sets: Vec<Vec<usize>>, compares_delivery: bool) -> Vec<Vec<usize>> {
+    let mut names = source.names.to_vec();
+    names.retain(|name| compares_delivery || !has_any(&words(name), DELIVERY_WORDS));
+    let whole: DataTable = table::read_comparable(source.source_file, &names, &mut ImportContext::default());
     let cells_of = |row: usize| {
         let line = source.table.positions[row];
         match whole.positions.binary_search(&line) {
-            Ok(found) => (0..source.names.len()).map(|column| whole.cell(found, column).text()).collect(),
+            Ok(found) => (0..names.len()).map(|column| whole.cell(found, column).text()).collect(),
             // A row that cannot be compared equals no other row.
             Err(_) => vec![Some(line.to_string())],
         }
@@ -87,43 +93,48 @@ fn split_by_other_columns(source: &MappedTable<'_>, sets: Vec<Vec<usize>>) -> Ve
     sets.into_iter().flat_map(|rows| repeated_keys(rows.into_iter(), cells_of)).collect()
 }
 
-/// Returns true if rows without ids can be identical only because the logger has repeated them.
-fn are_times_distinctive(groups: &[Vec<TimedRow>], sets: &[Vec<usize>]) -> bool {
+/// Returns true if the durations are so precise that two real calls do not agree in them.
+fn are_durations_distinctive(groups: &[Vec<TimedRow>]) -> bool {
+    let durations = groups.iter().flatten().map(|row| row.end - row.start);
+    durations.clone().any(|duration| duration > Time::ZERO) && resolution_us(&durations) <= DISTINCTIVE_RESOLUTION_US
+}
+
+/// Returns true if identical rows come in pairs with stamps finer than a second. A fan-out can stamp many calls at once,
+/// whereas a second handler of a logger writes pairs.
+fn are_precise_pairs(groups: &[Vec<TimedRow>], sets: &[Vec<usize>]) -> bool {
     let rows = groups.iter().flatten();
-    let of_durations = resolution_us(&rows.clone().map(|row| row.end - row.start));
     let of_starts = resolution_us(&rows.clone().map(|row| row.start));
     let of_ends = resolution_us(&rows.clone().map(|row| row.end));
-
-    let has_durations = rows.clone().any(|row| row.end > row.start);
-    if has_durations && of_durations <= DISTINCTIVE_RESOLUTION_US {
-        return true;
-    }
-    // A fan-out can stamp many calls at once, whereas a second handler of a logger writes pairs.
     let has_fractions = rows.clone().any(|row| row.start > Time::ZERO) && of_starts.min(of_ends) < SECOND_US;
     has_fractions && sets.iter().all(|rows| rows.len() == 2)
 }
 
-/// Keeps the first of identical rows if they have an id or distinctive times, and warns of other identical rows.
-fn merge_copies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
+/// Keeps the first of identical rows if they have an id or distinctive times. Warns of other identical rows, and returns
+/// true if it did.
+fn merge_copies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> bool {
     let has_id = |rows: &Vec<usize>| !source.cell(rows[0], StepField::Id).is_nothing();
     let (mut copies, without_id): (Vec<_>, Vec<_>) = equal_rows(source, groups).into_iter().partition(has_id);
-    let has_stamps = source.has(StepField::Start) || source.has(StepField::End);
-    let without_id = if has_stamps { split_by_other_columns(source, without_id) } else { Vec::new() };
 
-    if !without_id.is_empty() && are_times_distinctive(groups, &without_id) {
-        copies.extend(without_id);
-    } else {
-        warn_of_identical_rows(source, &without_id, context);
+    let mut has_warned = false;
+    if !without_id.is_empty() && (source.has(StepField::Start) || source.has(StepField::End)) {
+        let are_distinctive = are_durations_distinctive(groups);
+        let identical = split_by_other_columns(source, without_id, !are_distinctive);
+        if are_distinctive || are_precise_pairs(groups, &identical) {
+            copies.extend(identical);
+        } else {
+            has_warned = warn_of_identical_rows(source, &identical, context);
+        }
     }
     let removed = copies.iter().flat_map(|rows| &rows[1..]).copied().collect();
     remove_all(source, groups, Removal::Duplicate, &removed);
+    has_warned
 }
 
-fn warn_of_identical_rows(source: &MappedTable<'_>, sets: &[Vec<usize>], context: &mut ImportContext) {
+fn warn_of_identical_rows(source: &MappedTable<'_>, sets: &[Vec<usize>], context: &mut ImportContext) -> bool {
     let with_tokens = sets.iter().filter(|rows| tokens(source, rows[0]) != [0, 0]);
     let repeats: usize = with_tokens.map(|rows| rows.len() - 1).sum();
     if repeats == 0 {
-        return;
+        return false;
     }
 
     let message = format!(
@@ -135,6 +146,7 @@ fn warn_of_identical_rows(source: &MappedTable<'_>, sets: &[Vec<usize>], context
         source.column(StepField::InputTokens)
     );
     context.tell(Note::warning("repeated-rows", message).with_key("--columns"));
+    true
 }
 
 /// A row of a call that may be a frame.
@@ -144,6 +156,7 @@ struct Frame {
     input: u64,
     output: u64,
     end: Time,
+    duration: Time,
 }
 
 /// Returns the sets of calls in one run that may be one stream, because they have the same id, role, model and input.
@@ -153,7 +166,8 @@ fn possible_streams(source: &MappedTable<'_>, rows: &[TimedRow]) -> Vec<Vec<Fram
     for call in rows.iter().filter(|row| row.event.kind == RowKind::Call && row.event.opening.is_none()) {
         let row = call.event.row;
         let [input, output] = tokens(source, row);
-        calls.push((source.text(row, StepField::Id), Frame { row, input, output, end: call.end }));
+        let frame = Frame { row, input, output, end: call.end, duration: call.end - call.start };
+        calls.push((source.text(row, StepField::Id), frame));
     }
     calls.order_by(|(id, frame), (other_id, other)| (id, frame.input).cmp(&(other_id, other.input)));
 
@@ -191,15 +205,33 @@ fn grows(frames: &[Frame]) -> bool {
     is_in_order && frames[0].output < frames[frames.len() - 1].output
 }
 
-/// Returns true if the first frame has far less output than the last. The replies of a vote are more alike.
-fn starts_nearly_empty(frames: &[Frame]) -> bool {
-    FIRST_FRAME_DIVISOR * frames[0].output <= frames[frames.len() - 1].output && frames[0].input > 0
+/// Returns true if the output grows with time, to at least `factor` times that of the first frame.
+fn grows_by(frames: &[Frame], factor: u64) -> bool {
+    grows(frames) && factor * frames[0].output <= frames[frames.len() - 1].output && frames[0].input > 0
+}
+
+/// Returns true if rows with one id and input also have the same output and duration, so that they differ only in when
+/// they were stamped. An id without a digit is rather the name of a step.
+fn are_restamped_copies(source: &MappedTable<'_>, frames: &[Frame]) -> bool {
+    let first = frames[0];
+    let are_equal = frames
+        .iter()
+        .all(|frame| (frame.input, frame.output, frame.duration) == (first.input, first.output, first.duration));
+    let is_generated =
+        source.text(first.row, StepField::Id).is_some_and(|id| id.contains(|c: char| c.is_ascii_digit()));
+    let is_answered = first.output > 0 && first.duration > Time::ZERO;
+    are_equal && is_answered && is_generated && agree(source, frames, StepField::Kind)
 }
 
 fn merge_frames(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
     let streams = groups.iter().filter(|rows| rows.len() > 1).flat_map(|rows| possible_streams(source, rows));
     let has_id = |frames: &Vec<Frame>| !source.cell(frames[0].row, StepField::Id).is_nothing();
     let (with_id, without_id): (Vec<_>, Vec<_>) = streams.partition(has_id);
+
+    let (copies, with_id): (Vec<_>, Vec<_>) =
+        with_id.into_iter().partition(|frames| are_restamped_copies(source, frames));
+    let later_copies = copies.iter().flat_map(|frames| &frames[1..]).map(|frame| frame.row).collect();
+    remove_all(source, groups, Removal::Duplicate, &later_copies);
 
     let mut streams = streams_with_ids(source, with_id, context);
     let call_count = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call).count();
@@ -260,6 +292,7 @@ fn streams_with_ids(source: &MappedTable<'_>, sets: Vec<Vec<Frame>>, context: &m
 }
 
 /// Returns sets of rows without an id if they all look like streams, and are most of the `call_count` rows of calls.
+/// Warns if they only may be streams.
 fn streams_without_ids(
     source: &MappedTable<'_>,
     sets: Vec<Vec<Frame>>,
@@ -267,17 +300,21 @@ fn streams_without_ids(
     context: &mut ImportContext,
 ) -> Vec<Vec<Frame>> {
     let covers_most_calls = 2 * sets.iter().map(Vec::len).sum::<usize>() > call_count;
-    if !covers_most_calls || !sets.iter().all(|frames| grows(frames) && starts_nearly_empty(frames)) {
-        return Vec::new();
-    }
+    let are_many = sets.len() >= MIN_STREAMS_WITHOUT_IDS;
+    let are_streams = covers_most_calls && are_many && sets.iter().all(|frames| grows_by(frames, FIRST_FRAME_DIVISOR));
 
     let file = source.file;
-    if sets.len() < MIN_STREAMS_WITHOUT_IDS {
-        let message = format!(
-            "{file}: rows with the same input and a growing output are billed separately; if they are frames of one \
-             stream, costs are too high, and --columns pair=KEY merges them"
-        );
-        context.tell(Note::warning("possible-frames", message).with_key("--columns"));
+    if !are_streams {
+        // The replies of a few votes often differ by half, so a few sets need the stronger growth of a sure stream.
+        let factor = if are_many { DOUBTFUL_FRAME_DIVISOR } else { FIRST_FRAME_DIVISOR };
+        let growing = sets.iter().filter(|frames| grows_by(frames, factor)).count();
+        if (covers_most_calls || are_many) && 100 * growing >= MIN_GROWING_PERCENT * sets.len() {
+            let message = format!(
+                "{file}: rows with the same input and a growing output are billed separately; if they are frames of \
+                 one stream, costs are too high, and --columns pair=KEY merges them"
+            );
+            context.tell(Note::warning("possible-frames", message).with_key("--columns"));
+        }
         return Vec::new();
     }
     let message = format!("{file}: rows of a run with the same input and a growing output are taken for one call");

@@ -1,20 +1,21 @@
 //! Works out what the time stamps in an application's log mean, and where one request ends and the next begins.
 //!
 //! Many logs have one time stamp and a duration per call, without saying whether the stamp is the start or the end.
-//! Both readings are tried, and the one with fewer overlaps and shorter pauses wins. A *group* holds the steps that
-//! share a run id. Subtraction of times stops at zero.
+//! `lone_stamps` decides that. If its evidence is weak, the reading with fewer overlaps and shorter pauses wins. A
+//! *group* holds the steps that share a run id. Subtraction of times stops at zero.
 
 use std::ops::Range;
 
 use super::cells::MappedTable;
 use super::events::{Event, RowKind};
+use super::map::StepField;
+use super::sendings;
 use crate::engine::{OrderBy, Time, math};
 use crate::table::timestamp::LATEST;
+use crate::trace::import::times::{LONGEST_PAUSE, WrittenStep, role_key};
 use crate::trace::ledger::Removal;
 use crate::trace::rules::ReadingRules;
 
-/// In a log without request ids, a pause longer than this ends a request.
-const LONGEST_PAUSE: Time = Time::from_us(600_000_000);
 /// Times that differ by less than this count as equal.
 pub(super) const SLACK: Time = Time::from_us(20_000);
 const SECOND: Time = Time::from_us(1_000_000);
@@ -57,6 +58,30 @@ impl MappedTable<'_> {
         }
         count
     }
+
+    /// Returns a field of a step from its main row, or else from the row that opened it.
+    pub(super) fn event_text(&self, event: Event, field: StepField) -> Option<String> {
+        self.text(event.row, field).or_else(|| self.text(event.opening?, field))
+    }
+
+    pub(super) fn written_step(&self, row: &TimedRow) -> WrittenStep {
+        let event = row.event;
+        let is_call = event.kind == RowKind::Call;
+        let role_fields =
+            if is_call { [StepField::Agent, StepField::Model] } else { [StepField::Tool, StepField::Kind] };
+        let role = role_fields.into_iter().find_map(|field| self.event_text(event, field));
+        WrittenStep {
+            role: role_key(&role.unwrap_or_default(), is_call),
+            start: row.start,
+            end: row.end,
+            is_stamped_at_end: row.is_stamped_at_end,
+            position: event.row,
+            tokens: sendings::tokens(self, event.row),
+            is_call,
+            has_failed: is_call && self.error(event.row).is_some(),
+            is_untimed: row.is_untimed,
+        }
+    }
 }
 
 impl TimedRow {
@@ -90,12 +115,6 @@ pub(super) fn have_rounded_ends(groups: &[Vec<TimedRow>]) -> bool {
 /// Returns true if the time stamps, which have been read as starts so far, are really ends. Most programs write a row
 /// after the call. Under the right reading, a call starts when another call ends or starts.
 pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, rules: ReadingRules) -> bool {
-    let calls = || groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
-    let ends_by_name = calls().filter(|row| row.event.is_end).count();
-    if 2 * ends_by_name > calls().count() {
-        return true;
-    }
-
     let slack = if are_rounded { SECOND } else { SLACK };
     let as_starts = Misfit::measure(groups, slack, |row| row);
     let as_ends = Misfit::measure(groups, slack, TimedRow::ending_at_stamp);

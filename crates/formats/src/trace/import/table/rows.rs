@@ -10,17 +10,17 @@ use compact_str::CompactString;
 use super::cells::{Clock, MappedTable, is_filled, whole_count};
 use super::events::{self, Event, RowKind};
 use super::guesses::{is_reusable, is_session};
-use super::map::{self, MappedColumn, StepField};
+use super::lone_stamps::{self, StampReading};
+use super::map::{MappedColumn, StepField};
 use super::requests::{self, CutGroup, TimedRow};
-use super::sendings::tokens;
-use super::{repeated, untimed, wrappers};
+use super::{repeated, suspects, untimed, wrappers};
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
 use crate::team::AgentId;
 use crate::trace::Builder;
 use crate::trace::import::spans::cached::SLOWEST_CACHE;
-use crate::trace::import::times::{self, WrittenRequest, WrittenStep, role_key};
+use crate::trace::import::times::{self, WrittenRequest};
 use crate::trace::import::{naming, repeats, session};
 use crate::trace::ledger::{Removal, Stamps};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
@@ -42,8 +42,7 @@ struct StepsByRun {
     /// The run id of each group, or `None` for the group of rows without an id.
     ids: Vec<Option<String>>,
     groups: Vec<Vec<TimedRow>>,
-    /// True if the column of starts turned out to hold the ends of the steps.
-    is_stamped_at_end: bool,
+    stamps: StampReading,
 }
 
 /// The steps that become one trace.
@@ -66,12 +65,17 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         source.group_by_run(events, &clock, context)
     };
-    let is_stamped_at_end = steps.is_stamped_at_end;
+    let StampReading { has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
     if source.is_repaired() && source.has_timed_stamps(&requests) {
-        source.repair_times(&mut requests);
+        source.repair_times(&mut requests, context);
     }
-    let traces = source.build_traces(requests, is_stamped_at_end, &clock, context);
+    if doubt > Time::ZERO {
+        for request in &mut requests {
+            request.stamps.get_or_insert_default().side_doubt = doubt;
+        }
+    }
+    let traces = source.build_traces(requests, has_only_ends, &clock, context);
 
     if traces.is_empty() && context.problems.is_empty() {
         context.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
@@ -92,13 +96,18 @@ impl MappedTable<'_> {
         let unfinished_calls = self.removed.borrow().count(Removal::Unfinished);
         self.drop_announcements(&mut events, context);
         let mut steps = self.group_by_run(events, clock, context);
-        if self.is_repaired() {
-            repeated::merge(self, &mut steps.groups, context);
-        }
+        let has_warned_of_repeats = self.is_repaired() && repeated::merge(self, &mut steps.groups, context);
         self.drop_cached(&mut steps.groups, context);
 
         self.check_totals(&steps.groups, context);
-        steps.is_stamped_at_end = self.settle_times(&mut steps.groups, context);
+        steps.stamps = self.settle_times(&mut steps.groups, context);
+        if self.is_repaired() {
+            let calls = suspects::answered_calls(self, &steps.groups);
+            suspects::warn_of_fast_replies(self, &calls, context);
+            if !has_warned_of_repeats {
+                suspects::warn_of_look_alikes(self, &calls, context);
+            }
+        }
         self.note_embeddings(&steps.groups, context);
         self.report_omissions(&steps.groups, unfinished_calls, context);
         steps
@@ -127,7 +136,7 @@ impl MappedTable<'_> {
         !self.lacks_stamps() && requests.iter().flat_map(|request| &request.rows).any(|row| row.end > row.start)
     }
 
-    fn repair_times(&self, requests: &mut [TableRequest]) {
+    fn repair_times(&self, requests: &mut [TableRequest], context: &mut ImportContext) {
         let mut written = Vec::with_capacity(requests.len());
         for request in requests.iter() {
             let steps = request.rows.iter().map(|row| self.written_step(row)).collect();
@@ -136,6 +145,9 @@ impl MappedTable<'_> {
         let has_opening_rows = requests.iter().flat_map(|request| &request.rows).any(|row| row.event.opening.is_some());
         let has_both_columns = self.has(StepField::Start) && self.has(StepField::End);
         let results = times::repair(&mut written, has_both_columns || (has_opening_rows && !self.has_ends()));
+        if let Some(warning) = times::delay_warning(self.file, &results) {
+            context.tell(warning);
+        }
 
         for ((request, written), stamps) in requests.iter_mut().zip(written).zip(results) {
             request.stamps = stamps;
@@ -143,25 +155,6 @@ impl MappedTable<'_> {
                 row.start = step.start;
                 row.end = step.end;
             }
-        }
-    }
-
-    fn written_step(&self, row: &TimedRow) -> WrittenStep {
-        let event = row.event;
-        let is_call = event.kind == RowKind::Call;
-        let role_fields =
-            if is_call { [StepField::Agent, StepField::Model] } else { [StepField::Tool, StepField::Kind] };
-        let role = role_fields.into_iter().find_map(|field| self.event_text(event, field));
-        WrittenStep {
-            role: role_key(&role.unwrap_or_default(), is_call),
-            start: row.start,
-            end: row.end,
-            is_stamped_at_end: row.is_stamped_at_end,
-            position: event.row,
-            tokens: tokens(self, event.row),
-            is_call,
-            has_failed: is_call && self.error(event.row).is_some(),
-            is_untimed: row.is_untimed,
         }
     }
 
@@ -212,7 +205,7 @@ impl MappedTable<'_> {
             });
             groups[index].push(row);
         }
-        StepsByRun { ids, groups, is_stamped_at_end: false }
+        StepsByRun { ids, groups, stamps: StampReading::default() }
     }
 
     /// Reports the rows of an application's log that did not become steps, and missing durations.
@@ -307,11 +300,6 @@ impl MappedTable<'_> {
             context.warn("long-pause", text);
         }
         requests
-    }
-
-    /// Returns a field of a step from its main row, or else from the row that opened it.
-    fn event_text(&self, event: Event, field: StepField) -> Option<String> {
-        self.text(event.row, field).or_else(|| self.text(event.opening?, field))
     }
 
     /// Returns a step with its times, or `None` after a reported error.
@@ -458,9 +446,8 @@ impl MappedTable<'_> {
         }
     }
 
-    /// Gives the steps their final times and order, and removes the rows that only enclose other steps. Returns true if
-    /// the column of starts turns out to hold only ends.
-    fn settle_times(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> bool {
+    /// Gives the steps their final times and order, and removes the rows that only enclose other steps.
+    fn settle_times(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> StampReading {
         if self.lacks_stamps() {
             untimed::estimate(self, groups, context);
             if groups.iter().any(|rows| rows.len() > 1) {
@@ -469,13 +456,7 @@ impl MappedTable<'_> {
         }
 
         let are_rounded = self.are_stamps_rounded(groups);
-        let mut is_stamped_at_end = false;
-        if let Some(stamp) = self.lone_stamp_column()
-            && !names_start(&stamp.name)
-            && requests::are_stamped_at_end(groups, are_rounded, self.rules)
-        {
-            is_stamped_at_end = self.read_stamps_as_ends(stamp, groups, context);
-        }
+        let reading = lone_stamps::settle(self, groups, are_rounded, context);
 
         if !self.lacks_stamps() {
             untimed::estimate(self, groups, context);
@@ -487,7 +468,7 @@ impl MappedTable<'_> {
                 requests::undo_rounding(rows);
             }
         }
-        is_stamped_at_end
+        reading
     }
 
     /// Puts the steps of each run one after another, and warns of that assumption.
@@ -503,49 +484,14 @@ impl MappedTable<'_> {
         context.tell(Note::warning("order-assumed", text).with_key("--columns"));
     }
 
-    /// Returns the column of starts if the table has durations but no ends. Such a column may really hold ends.
-    fn lone_stamp_column(&self) -> Option<&MappedColumn> {
-        let has_only_durations = !self.has(StepField::End) && self.has(StepField::Duration);
-        if has_only_durations { self.map.get(&StepField::Start) } else { None }
-    }
-
     /// Returns true if each step has a single time stamp, which was rounded to whole seconds.
     fn are_stamps_rounded(&self, groups: &[Vec<TimedRow>]) -> bool {
-        if self.lone_stamp_column().is_some() {
+        if lone_stamps::column(self).is_some() {
             return requests::have_rounded_starts(groups);
         }
         let is_mapped_end =
             !self.has(StepField::Start) && self.map.get(&StepField::End).is_some_and(|column| column.is_explicit);
         is_mapped_end && requests::have_rounded_ends(groups)
-    }
-
-    /// Makes the time stamps the ends of their steps, or only suggests so if the user has mapped them to the start.
-    /// Returns true if, as a result, no step has a recorded start.
-    fn read_stamps_as_ends(
-        &self,
-        stamp: &MappedColumn,
-        groups: &mut [Vec<TimedRow>],
-        context: &mut ImportContext,
-    ) -> bool {
-        let file = self.file;
-        let name = &stamp.name;
-        if stamp.is_explicit {
-            let message = format!(
-                "{file}: {name} is mapped to the start of each call, but would fit their order better as end={name}"
-            );
-            context.remark("start-fits-as-end", message);
-            return false;
-        }
-
-        for row in groups.iter_mut().flatten() {
-            *row = row.ending_at_stamp();
-        }
-        let message = format!(
-            "{file}: {name} is read as the end of each call, which fits the order of the calls better; for their \
-             start use --columns start={name}"
-        );
-        context.tell(Note::new("times-read-as-ends", message).with_key("--columns"));
-        groups.iter().flatten().all(|row| row.event.opening.is_none())
     }
 
     /// Cuts the steps of a session, or of a log without ids, into requests.
@@ -611,6 +557,12 @@ impl MappedTable<'_> {
         let mut usage = self.usage(row, context);
         if let Some(frame) = first_frame {
             usage = largest_counts(usage, self.usage(frame, context));
+        }
+        // Streaming clients write zeros if the provider sends no usage. A reply from a cache is quicker.
+        let took_time = !is_untimed && end - start >= SLOWEST_CACHE;
+        let has_zeros = usage.input == Some(0) && usage.output == Some(0) && self.total_tokens(row) == 0;
+        if has_zeros && took_time && event.kind == RowKind::Call && self.is_repaired() && self.error(row).is_none() {
+            usage = Usage::default();
         }
         let mut step = TraceStep { id, agent, start, end, usage, ..TraceStep::default() };
         if is_untimed {
@@ -857,11 +809,6 @@ fn make_tool_step(step: &mut TraceStep, tool: &str, builder: &mut Builder) {
 
 fn recorded_if(is_recorded: bool) -> Quality {
     if is_recorded { Quality::Recorded } else { Quality::Absent }
-}
-
-/// Returns true if the name of a column shows that it holds starts.
-fn names_start(column: &str) -> bool {
-    ["start", "begin", "arriv", "request"].iter().any(|word| map::plain(column).contains(word))
 }
 
 /// Returns one step of each cycle of parents.

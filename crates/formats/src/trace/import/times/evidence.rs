@@ -1,5 +1,6 @@
 //! Finds the precision of a log's times, and decides which requests need a repair.
 
+use super::delays::TOLERATED_OVERLAP;
 use super::stages::{ParallelRoles, most_at_once};
 use super::step::{Step, WrittenRequest, WrittenStep};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
@@ -8,8 +9,6 @@ use crate::trace::ledger::Stamps;
 /// Resolutions in microseconds, each with the number of different values that must be its multiples. Finer values are
 /// such multiples by chance in fewer than 1 of 1,000 logs.
 const RESOLUTIONS: [(u32, usize); 5] = [(60_000_000, 2), (1_000_000, 1), (100_000, 3), (10_000, 3), (1000, 1)];
-/// The inference of graphs ignores overlaps up to this many seconds.
-const TOLERATED_OVERLAP: f64 = 0.01;
 /// A duration that is no multiple of this many microseconds comes from a clock.
 const ROUND_DURATION_US: u64 = 100_000;
 /// Whole seconds come from a clock if a role has `MIN_DISTINCT_DURATIONS` different ones in a log of `MIN_CALLS` calls.
@@ -83,6 +82,8 @@ pub(super) fn examine(
         let has_contradiction = !has_both_stamps && needs_repair.contains(&true);
         is_coarse = are_measured(requests, stamps) || has_contradiction;
         needs_repair.fill(is_coarse && !keeps_order);
+    } else if stamps.delay > Time::ZERO {
+        needs_repair = requests.iter().map(|request| !request.is_nested).collect();
     } else {
         for (needs_repair, request) in needs_repair.iter_mut().zip(requests) {
             *needs_repair &= !request.is_nested;
@@ -100,7 +101,7 @@ pub(super) fn examine(
 }
 
 /// Returns true if the durations vary as those of real calls do.
-fn are_measured(requests: &[WrittenRequest], stamps: Stamps) -> bool {
+pub(super) fn are_measured(requests: &[WrittenRequest], stamps: Stamps) -> bool {
     let calls = timed_steps(requests).filter(|step| step.is_call && step.end > step.start);
     let has_fine_duration = calls.clone().any(|call| !is_multiple(call.end - call.start, ROUND_DURATION_US));
     if has_fine_duration {

@@ -116,7 +116,7 @@ impl UsualGap {
 
 /// Returns the standard deviation of a written gap. It has the uniform errors of two stamps and of one duration.
 fn deviation_of_gap(stamps: Stamps) -> f64 {
-    let stamp = stamps.resolution().as_secs();
+    let stamp = stamps.uncertainty().as_secs();
     let duration = stamps.duration_resolution().as_secs();
     (stamp * stamp / 6.0 + duration * duration / 12.0).sqrt() + JITTER.as_secs() / 4.0
 }

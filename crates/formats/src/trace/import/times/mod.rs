@@ -6,6 +6,8 @@
 //!
 //! | step | file |
 //! |---|---|
+//! | tell starts from ends, if a step has one stamp | `side` |
+//! | estimate how late the stamps are | `delays` |
 //! | find the precision, and whether the log needs a repair | `evidence` |
 //! | cut each request into stages, and find the number of slots | `stages` |
 //! | estimate the program's own time between steps | `gaps` |
@@ -13,25 +15,34 @@
 //!
 //! Durations never change, except by the microseconds that keep the order of equal starts.
 
+mod delays;
 mod evidence;
 mod gaps;
 mod placement;
+mod side;
 mod stages;
 mod step;
 
 pub(super) use self::evidence::resolution_us;
 use self::gaps::Gaps;
+pub(super) use self::side::{LONGEST_PAUSE, SideFinding, judge_side};
 use self::stages::{ParallelRoles, Stage};
 use self::step::Step;
 pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
 use crate::engine::{OrderBy, Time};
+use crate::problem::Note;
 use crate::trace::ledger::Stamps;
 
 /// Repairs the times of all requests of a log, and returns for each request what its trace should store about them.
 ///
 /// `has_both_stamps` is true if the log writes the start and the end of each step, and not one stamp and a duration.
 pub(super) fn repair(requests: &mut [WrittenRequest], has_both_stamps: bool) -> Vec<Option<Stamps>> {
-    let stamps = evidence::precision(requests);
+    let mut stamps = evidence::precision(requests);
+    // Round times may be exact, and two stamps that are rounded alike keep their order.
+    if !stamps.is_coarse() || (!has_both_stamps && evidence::are_measured(requests, stamps)) {
+        stamps.delay = delays::estimate(requests, stamps, has_both_stamps);
+        stamps.has_late_ends = has_both_stamps && stamps.delay > Time::ZERO;
+    }
     let margin = stamps.margin().as_secs();
     let ordered: Vec<Vec<Step>> = requests.iter().map(|request| stages::in_order(&request.steps, margin)).collect();
     let roles = ParallelRoles::new(&ordered, stamps);
@@ -59,6 +70,16 @@ pub(super) fn repair(requests: &mut [WrittenRequest], has_both_stamps: bool) -> 
         }
     }
     results
+}
+
+/// Returns the warning for a file whose stamps were found to be late. `results` are those of `repair`.
+pub(super) fn delay_warning(file: &str, results: &[Option<Stamps>]) -> Option<Note> {
+    let delay = results.iter().flatten().map(|stamps| stamps.delay).find(|&delay| delay > Time::ZERO)?;
+    let message = format!(
+        "{file}: calls often start just before others end, as if the time stamps were off by up to {delay}; such calls \
+         are read as running one after another"
+    );
+    Some(Note::warning("late-stamps", message))
 }
 
 /// Gives the steps new starts, which are listed by index and count from the start of the request. Returns the number of

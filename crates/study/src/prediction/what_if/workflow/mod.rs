@@ -305,9 +305,9 @@ fn interpret_rows(
     rows.into_iter().collect()
 }
 
-/// Gives each row the ranges that follow from coarse time stamps, if the recording has such.
+/// Gives each row the ranges that follow from uncertain time stamps, if the recording has such.
 fn add_stamp_ranges(runs: &RecordedRuns, ledger: &Ledger, result: &SweepResult, rows: &mut [WorkflowRow]) {
-    let Some(stamps) = ledger.stamps.filter(|stamps| stamps.is_coarse()) else { return };
+    let Some(stamps) = ledger.stamps.filter(|stamps| stamps.is_uncertain()) else { return };
     let errors = StampErrors::new(runs, stamps);
     for (row, point) in rows.iter_mut().zip(&result.rows) {
         errors.apply_to(row, point.agents);

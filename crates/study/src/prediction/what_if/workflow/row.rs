@@ -104,12 +104,12 @@ impl WorkflowRow {
         self.bounds = union(self.bounds, ranges);
     }
 
-    /// Returns the range of each time for programs: `bounds`, and also the narrow ranges of coarse time stamps.
+    /// Returns the range of each time for programs: `bounds`, and also the narrow ranges of uncertain time stamps.
     pub fn all_bounds(&self) -> TimeRanges {
         union(self.bounds, self.stamp_ranges)
     }
 
-    /// Returns the range that coarse time stamps give to the time that the row is judged by.
+    /// Returns the range that uncertain time stamps give to the time that the row is judged by.
     pub fn stamp_range(&self) -> Option<(f64, f64)> {
         self.stamp_ranges[main_time(self.has_percentiles)]
     }

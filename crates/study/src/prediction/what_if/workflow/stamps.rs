@@ -1,7 +1,8 @@
-//! Computes how uncertain the times of a row are if the recording has coarse time stamps.
+//! Computes how uncertain the times of a row are if the recording has coarse, late or unclear time stamps.
 //!
 //! A value that is rounded to a step `s` has an error with the variance `s² / 12`, and the gap between two stamps has
 //! twice that. A request has such a gap before each new role. Rounded durations add the error of each call in a slot.
+//! A random delay acts like rounding, but the offset between two clocks is the same in every request.
 
 use crate::prediction::what_if::workflow::ranges::TimeRanges;
 use crate::prediction::what_if::workflow::row::WorkflowRow;
@@ -26,11 +27,17 @@ pub(super) struct StampErrors {
     branch_bias: f64,
     /// The share of the time that is spent in gaps which the stamps alone may have caused.
     doubtful_share: f64,
+    /// The seconds of error that do not average out over the requests.
+    systematic: f64,
+    /// The mean seconds by which late stamps lengthen a call.
+    call_bias: f64,
+    /// The number of times that the role changes in a request.
+    gaps: f64,
 }
 
 impl StampErrors {
     pub(super) fn new(runs: &RecordedRuns, stamps: Stamps) -> StampErrors {
-        let step = stamps.resolution().as_secs();
+        let step = stamps.uncertainty().as_secs();
         let duration_step = stamps.duration_resolution().as_secs();
         let gaps = (runs.mean(|run| run.roles.len() as f64) - 1.0).max(1.0);
         StampErrors {
@@ -41,6 +48,9 @@ impl StampErrors {
             duration_variance: duration_step * duration_step / 6.0,
             branch_bias: runs.mean(|run| run.branch_roles().len() as f64) * duration_step / 2.0,
             doubtful_share: if stamps.is_irregular { share_of_short_gaps(runs, stamps) } else { 0.0 },
+            systematic: (stamps.delay + stamps.side_doubt).as_secs(),
+            call_bias: if stamps.has_late_ends { stamps.delay.as_secs() / 2.0 } else { 0.0 },
+            gaps,
         }
     }
 
@@ -48,9 +58,11 @@ impl StampErrors {
     pub(super) fn apply_to(&self, row: &mut WorkflowRow, concurrency: u32) {
         let slots = f64::from(concurrency).min(self.widest);
         let variance = self.gap_variance + self.duration_variance * self.calls / slots;
-        let of_mean = STANDARD_ERRORS * (variance / self.requests).sqrt();
-        let of_percentile = of_mean.max(variance.sqrt());
-        let bias = if slots > 1.0 { self.branch_bias } else { 0.0 };
+        let of_mean = STANDARD_ERRORS * (variance / self.requests).sqrt() + self.systematic;
+        let of_percentile = of_mean.max(variance.sqrt() + self.systematic);
+        let branch_bias = if slots > 1.0 { self.branch_bias } else { 0.0 };
+        let calls_in_sequence = self.calls.min(self.gaps + self.calls / slots);
+        let bias = branch_bias + self.call_bias * calls_in_sequence;
 
         let around = |seconds: Option<f64>, error: f64| {
             seconds.map(|seconds| ((seconds * (1.0 - self.doubtful_share) - error - bias).max(0.0), seconds + error))
