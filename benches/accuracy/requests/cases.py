@@ -34,6 +34,20 @@ HARMFUL = (
     "cap",
     "insert and slower",
 )
+STEPS = (
+    "timeout",
+    "retried timeout",
+    "hedge",
+    "race",
+    "fallback on a timeout",
+    "fallback on errors",
+    "fallback on a cap",
+    "own context",
+    "cache",
+    "cache and compaction",
+    "nested",
+    "hedge under load",
+)
 
 
 def width(entry: Entry) -> int:
@@ -210,3 +224,57 @@ def edit_case(kind: str, rng: Random, has_load: bool) -> Edit:
     # The edited step is in the outer list, so all its work adds to the time, which was at most the work.
     figure, key = ("cost", "cost") if kind == "new rare call" else ("time", "work")
     return Edit(before, after, figure, expect(after)[key] / mean[key] - 1)
+
+
+def step_case(kind: str, rng: Random) -> Entry:
+    make = Maker(rng)
+
+    def slow(**keys: float) -> Entry:
+        """Returns a call with a long tail. Its `keys` are durations, given as multiples of its mean."""
+        mean = rng.randint(2, 9)
+        time = rng.choice([f"exponential(mean={mean}s)", f"lognormal(mean={mean}s, cv=1.2)"])
+        return make.call(time, **{key: f"{mean * factor * rng.uniform(0.8, 1.2):.2f}s" for key, factor in keys.items()})
+
+    def guarded(entry: Entry) -> Entry:
+        return {**entry, "fallback": [make.call(input=rng.randint(40, 90) * 100), make.tool()]}
+
+    keys: Entry = {
+        "retry": {"attempts": 1 if kind == "timeout" else 2, "backoff": f"{rng.randint(1, 4)}s", "jitter": "none"}
+    }
+    critic = {
+        "repeats": {"probability": 0.6, "most": rng.randint(2, 3)},
+        "steps": [make.call(), make.tool(returns=500)],
+    }
+    turn = [
+        make.call(input=rng.randint(5, 30) * 1000),
+        make.tool("exponential(mean=200s)", returns=rng.randint(1, 4) * 1000),
+    ]
+    middles: dict[str, list[Entry]] = {
+        "timeout": [{**slow(timeout=2), "repeats": 2}],
+        "retried timeout": [slow(timeout=1), make.tool("exponential(mean=4s)", timeout="6s")],
+        "hedge": [{**slow(hedge=1.2), "repeats": 3}],
+        "race": [{"first_of": [slow(), {"steps": [make.tool("2s"), slow()]}, slow(timeout=1)]}],
+        "fallback on a timeout": [guarded({"steps": [slow(timeout=0.7), make.call()]})],
+        "fallback on errors": [guarded(make.call()), guarded(make.call())],
+        "fallback on a cap": [guarded(critic)],
+        "own context": [{"returns": rng.randint(2, 9) * 100, "items": 2, "repeats": rng.randint(2, 4), "steps": turn}],
+        "cache": [{"repeats": rng.randint(3, 6), "steps": turn}],
+        "cache and compaction": [{"repeats": 2, "steps": [{"repeats": 2, "steps": turn}, make.call(compacts=True)]}],
+        "nested": [guarded({"parallel": [slow(timeout=1, hedge=0.5), {"first_of": [critic, slow(timeout=0.5)]}]})],
+        "hedge under load": [slow(hedge=1)],
+    }
+    needs_history = kind in ("own context", "cache", "cache and compaction")
+    scenario = make.scenario(
+        [make.call(), *middles[kind], make.call()],
+        "all" if needs_history else None,
+        2 if kind == "nested" else 1,
+        **keys,
+    )
+    if kind == "fallback on errors":
+        scenario["api_errors"] = {"rate": rng.choice([0.3, 0.4])}
+    elif kind.startswith("cache"):
+        scenario["workload"]["cache_lifetime"] = f"{rng.choice([120, 300])}s"
+        scenario["prices"] |= {"cached_input": 0.3, "cache_write": 3.75}
+    elif kind == "hedge under load":
+        make.load(scenario, SERVER, 0.6, rng.randint(3, 6))
+    return scenario

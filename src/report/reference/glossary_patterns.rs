@@ -40,6 +40,38 @@ pub(in crate::report) static PATTERNS: &[(&str, &str, &[&str])] = &[
         &["handoff"],
     ),
     (
+        "hedging",
+        "Sending a copy of a slow call, and taking the first answer. In a workflow, `hedge: 10s` on a step starts the copy \
+         after that delay, and `first_of` races different entries. A team of agents has `failure.hedge`.",
+        &["straggler", "fallback"],
+    ),
+    (
+        "fallback",
+        "What runs instead of a step that fails, such as another model. In a workflow, list its steps under `fallback`. They \
+         run once the entry has no retry left after timeouts, errors or refusals, or when its loop reaches the cap.",
+        &["hedging", "retry"],
+    ),
+    (
+        "guardrail",
+        "A check of a request or an answer. In a workflow, it is a step before the call, or beside it under `parallel`. If it \
+         blocks some requests, give the group after it the `probability` of passing; if it asks for a new answer, put both \
+         in a group with `repeats`. A check that runs beside a call cannot cancel that call.",
+        &["loop", "fallback"],
+    ),
+    (
+        "caching",
+        "Billing the repeated beginning of a prompt at a lower price. A handwritten workflow has `workload.cache_lifetime`, \
+         tasks have `team.profile.tokens.cache_lifetime`, and coding agents always cache. For a cache of whole answers, \
+         give the call the `probability` of a miss.",
+        &["cache", "compaction"],
+    ),
+    (
+        "subagent",
+        "An agent that starts with an empty context and returns only a summary. In a workflow, it is a group with `returns`. \
+         For coding agents, see the architecture `subagents`.",
+        &["compaction", "handoff"],
+    ),
+    (
         "human approval",
         "A step that waits for a person. In a workflow, it is a step without tokens, and `tools.NAME.slots` is the number \
          of people, whom all requests share.",

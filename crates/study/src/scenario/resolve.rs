@@ -352,7 +352,7 @@ impl Parts {
         consistency::check(self.consistency, graph, team, source)?;
 
         let rules = &self.rules;
-        mechanism_checks::check(rules, (self.pacing, self.consistency), team, named_architecture, source)?;
+        mechanism_checks::check(rules, (self.pacing, self.consistency), (team, graph), named_architecture, source)?;
         mechanism_checks::announcements(rules, (graph.len(), team.len()), named_architecture, source)?;
         architecture::check_team_size(named_architecture, team.len(), source)?;
         failure::check_crashes(&rules.failure.crashes, team.len(), source)?;

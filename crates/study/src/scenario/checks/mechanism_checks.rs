@@ -12,6 +12,7 @@ use crate::team::quality::{VerifiedAt, Verifier};
 use crate::team::{
     Agent, Consistency, Fallibility, Knowledge, LockHeld, Locking, Profile, Reports, RunBy, SpreadOf, Topology,
 };
+use crate::workload::TaskGraph;
 
 /// The largest team on a network that is not perfect. Such a network keeps state for each pair of agents.
 const MAX_NETWORK_AGENTS: usize = 1_000;
@@ -80,7 +81,7 @@ pub(in crate::scenario) fn network_members(
 pub(in crate::scenario) fn check(
     rules: &Rules,
     pacing_and_consistency: (Pacing, Consistency),
-    team: &[Agent],
+    (team, graph): (&[Agent], &TaskGraph),
     (architecture, name): (&dyn Architecture, &str),
     source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
@@ -91,7 +92,7 @@ pub(in crate::scenario) fn check(
 
     check_network(&rules.network, team.len(), &mut report);
     check_knowledge(rules, team, (architecture, name), &mut report);
-    check_hedging(rules, team, &mut report);
+    check_hedging(rules, team, graph, &mut report);
     check_calls(rules, pacing_and_consistency, &mut report);
     agreement::check(rules, team, (architecture, name), &mut report);
     quality::check(rules, team, (architecture, name), &mut report);
@@ -148,12 +149,18 @@ fn check_knowledge(
 }
 
 /// Checks that hedging, which starts a second attempt on a slow task, can ever finish that task sooner.
-fn check_hedging(rules: &Rules, team: &[Agent], report: &mut Report<'_>) {
+fn check_hedging(rules: &Rules, team: &[Agent], graph: &TaskGraph, report: &mut Report<'_>) {
     let attempts_differ = !rules.failure.crashes.is_empty() || team.iter().any(|agent| can_be_late(&agent.profile));
     if rules.failure.hedge.is_some() && !attempts_differ {
         let message =
             "a second attempt on a task takes as long as the first: the calls of this team have no noise".to_owned();
-        report("failure.hedge", message, "variation.call, per: attempt, stall_rate or crash_rate in the profile");
+        let expected = match graph.script() {
+            Some(script) if script.expected().is_some() => "hedge on the slow step instead, such as hedge: 10s",
+            Some(_) => "variation.call, stall_rate or crash_rate in the profile",
+            None if rules.agent_model.tool_loops().is_some() => "stall_rate or crash_rate in the profile",
+            None => "variation.call, per: attempt, stall_rate or crash_rate in the profile",
+        };
+        report("failure.hedge", message, expected);
     }
 }
 
