@@ -20,6 +20,7 @@ use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
 use crate::prediction::what_if::RunPicker;
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
+use crate::trace::ledger::Ledger;
 use crate::trace::read::ApplicationRuns;
 use crate::trace::workflow::RequestRecord;
 use crate::trace::{ReadingMark, ReadingRules, Trace, native};
@@ -220,6 +221,12 @@ impl Prepared {
     /// Returns true if the input is a recording, whose scenario is derived by brooks rather than written by the user.
     pub(super) fn is_recording(&self) -> bool {
         self.recording.is_some()
+    }
+
+    /// Returns the ledger of the recorded session or requests, if there are any.
+    pub(super) fn ledger(&self) -> Option<Ledger> {
+        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+        session.map(|session| session.ledger.clone()).or_else(|| self.file.ledger())
     }
 
     /// Prints the notes on the plan or the recording.

@@ -205,7 +205,7 @@ fn check_all(
         }
         advise_recording(job, &mut result);
         scenario_notes::add(console, &job.now.file, &mut result);
-        scenario_notes::add_ledger(&job.now.file, &mut result);
+        scenario_notes::add_ledger(job.now.ledger(), &mut result);
         result.repository_path = path_from_root(result.file());
         result.dropped_points.clone_from(&job.edits.dropped);
         results.push(result);

@@ -5,6 +5,7 @@ use crate::experiment::scenario_notes::Question;
 use crate::report::checks::result::CheckResult;
 use crate::report::wording::ledger;
 use crate::scenario::ScenarioFile;
+use crate::trace::ledger::Ledger;
 
 /// Adds the notes that `brooks sweep` would give for this scenario to the result, so that every report shows them.
 /// Also records the notes in the console, for the JSON output.
@@ -18,8 +19,8 @@ pub(super) fn add(console: &Console, file: &ScenarioFile, result: &mut CheckResu
 }
 
 /// Adds the ledger of the scenario's recording to the result, with its line if there is one.
-pub(super) fn add_ledger(file: &ScenarioFile, result: &mut CheckResult) {
-    result.ledger = file.ledger();
+pub(super) fn add_ledger(rows: Option<Ledger>, result: &mut CheckResult) {
+    result.ledger = rows;
     if let Some(line) = result.ledger.as_ref().and_then(ledger::line) {
         let note = format!("{}: {line}", result.scenario);
         result.notes.push(note);

@@ -140,6 +140,18 @@ fn rows_that_only_look_like_copies_are_billed_with_a_warning() {
 }
 
 #[test]
+fn a_request_that_continues_in_another_file_gets_a_warning() {
+    let calls = calls();
+    let replay = |rows_in_first_file: usize| {
+        let (earlier, later) = calls.split_at(rows_in_first_file);
+        let folder = project(&[("a.csv", &csv(earlier)), ("b.csv", &csv(later))]);
+        brooks("replay a.csv b.csv --format json").within(&folder).run().json()
+    };
+    assert_eq!(alarms(&replay(50)), ["split-requests"]);
+    assert!(alarms(&replay(54)).is_empty());
+}
+
+#[test]
 fn a_slow_call_with_zero_tokens_makes_the_cost_a_lower_bound() {
     let mut calls = calls();
     calls[3].input = 0;

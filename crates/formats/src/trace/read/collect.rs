@@ -1,7 +1,7 @@
 //! Collects the runs of all files, together with their notes and problems.
 //!
-//! Two checks need more than one run, and so happen here: calls that a run has copied from an earlier run are
-//! removed, and a run that occurs twice is noted.
+//! Three checks need more than one run, and so happen here: calls that a run has copied from an earlier run are
+//! removed, a run that occurs twice is noted, and so is a request that continues in another file.
 
 use crate::engine::{SortedSet, Time};
 use crate::problem::{Note, Problems, plural};
@@ -11,6 +11,7 @@ use crate::trace::model::Trace;
 use crate::trace::read::discover::TraceInputs;
 use crate::trace::read::error::{ReadError, Refusal};
 use crate::trace::read::import::Imported;
+use crate::trace::read::split_requests::SplitRequests;
 use crate::trace::rules::ReadingRules;
 use crate::trace::workflow::is_of_application;
 
@@ -61,6 +62,7 @@ pub struct Collector {
     intake: Intake,
     /// The runs so far, to find duplicates.
     seen: SortedSet<RunIdentity>,
+    split_requests: SplitRequests,
     rules: ReadingRules,
     /// The number of rows that were skipped as invalid.
     damaged_rows: usize,
@@ -75,6 +77,7 @@ impl Collector {
             history: SeenCalls::default(),
             intake,
             seen: SortedSet::new(),
+            split_requests: SplitRequests::default(),
             rules: inputs.rules,
             damaged_rows: 0,
         }
@@ -104,6 +107,9 @@ impl Collector {
                 Ok(trace) => admitted.extend(self.without_copies(trace).map(|trace| self.register(trace))),
                 Err(problems) => self.skip(problems),
             }
+        }
+        for trace in &admitted {
+            self.split_requests.add(trace);
         }
         self.intake.removed.move_to(&mut admitted);
         admitted
@@ -167,6 +173,7 @@ impl Collector {
     /// skipped.
     pub fn finish(self) -> Result<Intake, ReadError> {
         let mut intake = self.intake;
+        intake.notes.extend(self.split_requests.warning());
         let mut known = SortedSet::new();
         intake.notes.retain(|note| known.insert(note.line()));
 

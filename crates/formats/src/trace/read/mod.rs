@@ -27,6 +27,7 @@ mod import;
 mod kind;
 mod mapping_trial;
 mod source;
+mod split_requests;
 
 use std::path::PathBuf;
 
