@@ -16,7 +16,9 @@ use brooks::experiment::sweep::fingerprint::fingerprint;
 use brooks::experiment::sweep::table_reader;
 use brooks::experiment::{Sweep, SweepResult};
 use brooks::report::parquet::{self, GROUP};
-use brooks::report::rows::{CURVE_COLUMNS, Series, Values, csv_head, csv_rows, curve_series, series};
+use brooks::report::rows::{
+    CURVE_COLUMNS, Series, Values, clear_unknown_costs, csv_head, csv_rows, curve_series, series,
+};
 use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
@@ -114,6 +116,8 @@ impl Table {
         source: Option<Py<sweep::Sweep>>,
     ) -> Table {
         let mut table = Table { columns: series(result), numbers, plan, source };
+        let focus = table.focus();
+        clear_unknown_costs(&mut table.columns, result, &focus);
         if table.numbers.len() == table.plan.points {
             table.add_curve_columns(result);
         }

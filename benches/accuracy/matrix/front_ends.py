@@ -74,7 +74,9 @@ def python(t: Trial) -> None:
         t.same(*AGREE, simulated["metrics"], run["metrics"], "simulate")
 
     swept = t.json("sweep", *source(t), "-n", agents, "-r", REPS, "-t", 1)
-    advised = in_python(t, "advise", path, agents=agents, reps=REPS, threads=1, set=given)
+    # In Python, `reps` is the key `replications`, which makes a pilot's sweep a simulation. `--reps` does not.
+    reps = None if t.case.kind == "pilot" else REPS
+    advised = in_python(t, "advise", path, agents=agents, reps=reps, threads=1, set=given)
     names = ("quality",) if t.case.kind == "pilot" else FIGURES
     t.same(*AGREE, means(advised["rows"][-1], names), means(swept["rows"][-1], names), "advise")
     if t.case.kind != "pilot":

@@ -172,8 +172,7 @@ impl<'a> Assembly<'a> {
         let first_row = self.total.points;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
-        let lacks_cost: Vec<bool> = chunk.rows.iter().map(|row| self.focus.lacks_cost(&chunk.axes, row)).collect();
-        rows::clear_costs(&mut series, &lacks_cost);
+        rows::clear_unknown_costs(&mut series, &chunk, &self.focus);
         let row_columns = series.len();
         series.extend(rows::curve_series(&self.survey.verdicts, first_row..first_row + chunk.rows.len()));
         if self.console.format == Format::Csv {

@@ -61,6 +61,7 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
         let focus = job.question.focus(job.sweep);
         let verdicts = on_threads(job.args.threads, || Verdicts::of_sweep(&result, &focus))?;
         let mut series = rows::series(&result);
+        rows::clear_unknown_costs(&mut series, &result, &focus);
         series.extend(rows::curve_series(&verdicts, 0..result.rows.len()));
         job.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
         if row_use.is_csv_the_main_output() {
@@ -91,6 +92,7 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
     let is_held = holds_csv(&job);
     let is_streamed = job.streams_csv() && !is_held;
     let csv_queues = if is_streamed { Some(on_threads(args.threads, || QueueNames::from_sweep(sweep))?) } else { None };
+    let csv_layout = csv_queues.map(|queues| (queues, job.question.focus(sweep)));
     let mut kept_rows = Vec::new();
     let mut totals = SweepTotals::default();
 
@@ -105,8 +107,8 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
         let chunk = SweepResult { rows: finished.into_iter().map(|point| point.row).collect(), ..sweep.head() };
         let is_first_chunk = totals.total.points == 0;
         add_to_totals(&mut totals, &chunk, summary_focus.as_ref(), args);
-        if let Some(queues) = &csv_queues {
-            print_csv(console, &chunk, queues, is_first_chunk);
+        if let Some((queues, focus)) = &csv_layout {
+            print_csv(console, &chunk, queues, focus, is_first_chunk);
         }
         if row_use.is_csv_the_main_output() {
             // There is no point in going on once stdout has failed.
@@ -145,8 +147,9 @@ fn add_to_totals(totals: &mut SweepTotals, chunk: &SweepResult, focus: Option<&F
 }
 
 /// Prints the rows of `chunk` as CSV. The first chunk of a sweep is preceded by the header.
-fn print_csv(console: &Console, chunk: &SweepResult, queues: &QueueNames, is_first: bool) {
-    let series = rows::series_with_queues(chunk, queues);
+fn print_csv(console: &Console, chunk: &SweepResult, queues: &QueueNames, focus: &Focus, is_first: bool) {
+    let mut series = rows::series_with_queues(chunk, queues);
+    rows::clear_unknown_costs(&mut series, chunk, focus);
     let header = if is_first { rows::csv_head(&series) } else { String::new() };
     console.print(&(header + &rows::csv_rows(&series)));
 }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
+use crate::experiment::advice::Focus;
 use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::verdict::{RowVerdict, Verdicts};
@@ -151,6 +152,13 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
 /// Returns true for the columns in money.
 pub(crate) fn is_cost(column: &str) -> bool {
     column.split('.').next().is_some_and(|metric| metric == "cost" || metric.ends_with("_cost"))
+}
+
+/// Empties the costs in the `columns` of a sweep wherever a model has no price.
+#[doc(hidden)]
+pub fn clear_unknown_costs(columns: &mut [Series], sweep: &SweepResult, focus: &Focus) {
+    let is_unknown: Vec<bool> = sweep.rows.iter().map(|row| focus.lacks_cost(&sweep.axes, row)).collect();
+    clear_costs(columns, &is_unknown);
 }
 
 /// Empties the costs of the rows that are marked in `is_unknown`. A zero or a partial sum would pass for the real cost.
