@@ -61,12 +61,13 @@ fn add_unknown_files(job: &CheckJob, stored: &StoredBaseline, result: &mut Check
     let Some(terms) = &job.now.details.contract else { return };
     let names = terms.files.names();
     if stored.older_model.is_some() && !names.is_empty() {
-        result.notes.push(format!(
+        let note = format!(
             "{}: this baseline of brooks {} has no fingerprint of {}, so an edit there may go unnoticed",
             result.scenario,
             stored.recorded.brooks,
             first_few(&names)
-        ));
+        );
+        result.notes.push(note);
     }
 }
 
