@@ -180,7 +180,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
 
     let mut shown: Vec<&CurveView<'_>> = curves.iter().collect();
     if shown.len() > max_curves {
-        shown.order_by(|one, other| other.gain().total_cmp(&one.gain()));
+        shown.order_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
         let kept_at_each_end = max_curves / 2;
         shown.drain(kept_at_each_end..curves.len() - kept_at_each_end);
     }

@@ -79,7 +79,7 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
         return curves.iter().collect();
     }
 
-    curves.order_by(|one, other| other.gain().total_cmp(&one.gain()));
+    curves.order_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
     let last = curves.len() - 1;
     (0..SAMPLED_CURVES).map(|step| &curves[step * last / (SAMPLED_CURVES - 1)]).collect()
 }
