@@ -8,6 +8,7 @@ mod capacity;
 mod contrast;
 mod decline;
 mod diagnosis;
+mod edits;
 mod failures;
 mod ideal;
 mod remedies;

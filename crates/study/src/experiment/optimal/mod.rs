@@ -14,6 +14,7 @@
 
 mod front;
 mod further_runs;
+mod result;
 mod runs;
 mod steps;
 mod tasks_on_time;
@@ -21,11 +22,8 @@ mod tasks_on_time;
 use std::ops::Range;
 
 use crate::architecture::ArchitectureLabel;
-use crate::engine::{OrderBy, Time};
-use crate::experiment::advice::{
-    AdviceGoal, Contender, Focus, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TeamRace, TimeMetric, TriedTeam,
-    advise,
-};
+use crate::engine::Time;
+use crate::experiment::advice::{AdviceGoal, Focus, TeamRace, TimeMetric};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
@@ -39,7 +37,6 @@ use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
 pub use runs::{OBJECTIVES, Objective, Runs};
-use steps::SizedRuns;
 pub use steps::{Pays, SizeStep, stops};
 
 #[doc(hidden)]
@@ -49,14 +46,10 @@ pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications in the first round of Kim and Nelson's procedure (their n0), which estimates variances.
 pub const FIRST: u64 = 50;
-
 /// Least number of pilot replications.
 pub const LEAST_PILOT: u64 = 100;
-
 /// Pilot replications under a deadline. Estimating the share of runs on time takes more runs than estimating a mean.
 const PILOT_WITH_DEADLINE: u64 = 1000;
-
-const SECONDS_PER_HOUR: f64 = 3600.0;
 
 /// Returns the number of pilot replications if the user states none. A workflow starts with few even under a deadline,
 /// because [`optimal`] later adds runs for the teams that are close to the deadline.
@@ -604,250 +597,4 @@ impl TeamRunner<'_> {
 /// Returns `None` unless all chosen teams completed the replication.
 fn losses_in_run(teams: &[CandidateTeam], chosen: &[usize], objective: Objective, run: u64) -> Option<Vec<f64>> {
     chosen.iter().map(|&index| Some(objective.loss(teams[index].runs.value(objective, run as usize)?))).collect()
-}
-
-/// A team, given by its index, with the figures that decide among equally cheap teams.
-struct TimedTeam {
-    index: usize,
-    agents: u32,
-    mean_time: f64,
-}
-
-/// Returns the indices of the eligible teams that cost at most `zone` more than the cheapest. The `value` of each team
-/// must be its extra cost over the best team.
-fn cheapest_teams(teams: &[TriedTeam<'_>], zone: f64) -> Vec<usize> {
-    let extra_cost = |index: usize| if teams[index].is_eligible { teams[index].value } else { None };
-    let Some(least) = (0..teams.len()).filter_map(extra_cost).reduce(f64::min) else { return Vec::new() };
-    (0..teams.len()).filter(|&index| extra_cost(index).is_some_and(|extra| extra <= least + zone)).collect()
-}
-
-/// Returns the advice for a team that is already chosen, which also describes the larger teams.
-///
-/// `advise` picks the smallest eligible team within a zone of the best. It therefore picks the chosen team if the zone
-/// is infinite and all other eligible teams are larger.
-fn advise_chosen_team(teams: &mut [TriedTeam<'_>], chosen: usize) -> Option<TeamAdvice> {
-    let chosen_size = teams[chosen].agents;
-    for (index, team) in teams.iter_mut().enumerate() {
-        if index != chosen && team.agents <= chosen_size {
-            team.is_eligible = false;
-        }
-    }
-    advise(teams, f64::INFINITY)
-}
-
-impl OptimalResult {
-    /// Sets how much worse each team is than the best, and marks the eligible teams that are about as good as `Alike`.
-    fn compare_with_best(&mut self) {
-        let Some(best) = self.best else { return };
-        let objective = self.question.objective;
-        let indifference_zone = self.indifference_zone;
-        let best_runs = self.teams[best].runs.clone();
-
-        for (index, team) in self.teams.iter_mut().enumerate() {
-            if index == best {
-                team.standing = TeamStanding::Best;
-                continue;
-            }
-            if matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete) {
-                continue;
-            }
-
-            let difference = team.runs.beyond(&best_runs, objective);
-            team.worse_by =
-                difference.map(|interval| Interval { estimate: objective.loss(interval.estimate), ..interval });
-            self.noise = self.noise + team.runs.noise(&best_runs, objective);
-
-            let may_be_as_good = team.worse_by.is_none_or(|interval| interval.low() <= indifference_zone);
-            if team.standing == ELIGIBLE && may_be_as_good {
-                team.standing = TeamStanding::Alike;
-            }
-        }
-    }
-
-    /// Marks the teams on the Pareto front of time, cost and quality.
-    fn set_front(&mut self) {
-        let comparable = indices_where(&self.teams, |team| {
-            !matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete)
-        });
-
-        // Use only the pilot, which all teams have, so that no team is measured more precisely than another.
-        let pilot = self.question.pilot as usize;
-        let runs: Vec<Runs> = comparable.iter().map(|&index| self.teams[index].runs.first(pilot)).collect();
-        for (index, on_front) in comparable.into_iter().zip(front::front(&runs.iter().collect::<Vec<_>>())) {
-            self.teams[index].on_front = on_front;
-        }
-    }
-
-    /// Computes what each step to the next team size gains and costs, under the best team's architecture.
-    fn set_steps(&mut self) {
-        // Mixes of one size differ in more than their number of agents.
-        let best = self.best.and_then(|best| self.teams.get(best)).filter(|best| best.mix.is_none());
-        let Some(best) = best else { return };
-
-        let same_architecture = self.teams.iter().filter(|team| team.architecture == best.architecture);
-        let completing = same_architecture.filter(|team| team.runs.completing() >= COMPLETING);
-        let mut by_size: Vec<SizedRuns<'_>> =
-            completing.map(|team| SizedRuns { agents: team.agents, runs: &team.runs }).collect();
-        by_size.order_by_key(|team| team.agents);
-
-        let rule = self.question.pays;
-        let size_steps = steps::steps_between(&by_size, rule);
-        self.later = stops(&size_steps).and_then(|stop| steps::best_step_beyond(&by_size, stop, rule));
-        self.steps = size_steps;
-    }
-
-    /// Returns the advised team. If the objective involves time, `rule_choice` decides. If the objective is quality,
-    /// the advised team is the smallest that is indistinguishable from the best; if it is cost, the fastest such team.
-    pub fn advised(&self) -> Option<(TeamAdvice, &CandidateTeam)> {
-        let best = self.team(self.best?)?;
-        let mut teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.as_tried_team(team)).collect();
-        let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
-        let zone = self.question.indifference_zone * mean;
-
-        let chosen = match self.rule_choice() {
-            Some(choice) => Some(choice.team),
-            None => self.fastest_of_cheapest(&teams, zone),
-        };
-        let advice = match chosen {
-            Some(chosen) => advise_chosen_team(&mut teams, chosen)?,
-            None => advise(&teams, zone)?,
-        };
-        Some((advice, self.team(advice.team)?))
-    }
-
-    /// If the objective is cost, considers the teams within `zone` of the cheapest, and returns the fastest of them. If
-    /// several are about equally fast, returns the smallest.
-    fn fastest_of_cheapest(&self, teams: &[TriedTeam<'_>], zone: f64) -> Option<usize> {
-        if self.question.objective != Objective::Cost {
-            return None;
-        }
-
-        let timed_teams: Vec<TimedTeam> =
-            cheapest_teams(teams, zone).into_iter().filter_map(|index| self.timed_team(index)).collect();
-        let shortest_time = timed_teams.iter().map(|team| team.mean_time).reduce(f64::min)?;
-        let time_limit = shortest_time * (1.0 + self.question.indifference_zone);
-
-        let fast_teams = timed_teams.into_iter().filter(|team| team.mean_time <= time_limit);
-        let smallest = fast_teams.min_by(|a, b| a.agents.cmp(&b.agents).then(a.mean_time.total_cmp(&b.mean_time)))?;
-        Some(smallest.index)
-    }
-
-    /// Returns a team with its mean time over the runs behind the advice, or `None` if none of these runs completed.
-    fn timed_team(&self, index: usize) -> Option<TimedTeam> {
-        let team = &self.teams[index];
-        let mean_time = team.runs.first(self.advice_run_count(team)).summary(Objective::Time)?.mean;
-        Some(TimedTeam { index, agents: team.agents, mean_time })
-    }
-
-    /// Applies the advice rule that all commands share to the teams within the limits. Returns `None` if the objective
-    /// is cost or quality alone.
-    #[doc(hidden)]
-    pub fn rule_choice(&self) -> Option<TeamChoice> {
-        self.decision().map(|decision| decision.choice)
-    }
-
-    /// Returns the [choice](Self::rule_choice) together with the teams that tie with the chosen team.
-    #[doc(hidden)]
-    pub fn decision(&self) -> Option<TeamDecision> {
-        let value_of_hour = match self.question.objective {
-            Objective::Time => None,
-            Objective::CostWithTime => Some(SECONDS_PER_HOUR * self.question.pays.second()),
-            Objective::Cost | Objective::Quality => return None,
-        };
-
-        // The standings already reflect the limits, at the confidence that was asked for. An infinite deadline excludes
-        // no further team, but makes the rule choose the cheapest one.
-        let goal = AdviceGoal {
-            deadline: self.question.deadline.map(|_| f64::INFINITY),
-            value_of_hour,
-            ..AdviceGoal::default()
-        };
-        let (indices, teams) = self.contenders();
-        Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
-    }
-
-    /// Returns the indices of the eligible teams, and the same teams in the form that the advice rule takes.
-    fn contenders(&self) -> (Vec<usize>, Vec<Contender>) {
-        self.teams.iter().enumerate().filter_map(|(index, team)| Some((index, self.contender(team)?))).unzip()
-    }
-
-    /// Returns a team in the form that the advice rule takes, or `None` if the team is not eligible.
-    fn contender(&self, team: &CandidateTeam) -> Option<Contender> {
-        let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
-        let sums = team.runs.batch_sums(self.advice_run_count(team));
-        // The standing may rest on fewer runs than the advice, so the share of completed runs is checked again.
-        candidate.is_eligible = sums.completing() >= COMPLETING;
-        let batch_means = sums.batch_means().dropped(team.runs.is_dropped);
-        Some(Contender::new(candidate, Some(batch_means)))
-    }
-
-    /// Returns the number of a team's replications on which the advice is based.
-    fn advice_run_count(&self, team: &CandidateTeam) -> usize {
-        team.runs.advice_run_count.unwrap_or(self.question.pilot as usize)
-    }
-
-    /// Returns a team's figures over the runs behind the advice: the pilot, and more if the decision was close.
-    #[doc(hidden)]
-    pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
-        let runs = team.runs.first(self.advice_run_count(team));
-        let cost = runs.summary(Objective::Cost)?;
-        let latency = match runs.time {
-            TimeMetric::Makespan => None,
-            metric => runs.summary(Objective::Time).map(|summary| (metric, summary)),
-        };
-        let outcome = TeamOutcome {
-            agents: team.agents,
-            time: runs.makespan()?,
-            latency,
-            response_p95: runs.response_p95().map(|p95| p95.mean),
-            cost: self.has_prices.then_some(cost),
-            tokens: if self.has_prices { 0.0 } else { cost.mean },
-            quality: runs.summary(Objective::Quality)?,
-            correction: None,
-            is_eligible: self.as_tried_team(team).is_eligible,
-        };
-        Some(outcome.corrected(runs.correction))
-    }
-
-    /// Returns a team in the form that `advise` takes. Its value is how much worse it is than the best team.
-    fn as_tried_team<'t>(&'t self, team: &'t CandidateTeam) -> TriedTeam<'t> {
-        // A twin is as good as the team that it equals.
-        let original = match team.standing {
-            TeamStanding::Twin(twin) => self.team(twin).unwrap_or(team),
-            _ => team,
-        };
-        let mut worse = original.worse_by;
-        if worse.is_none() && original.standing == TeamStanding::Best {
-            worse = Some(Interval { estimate: 0.0, half_width: 0.0 });
-        }
-        TriedTeam {
-            agents: team.agents,
-            architecture: &team.architecture,
-            value: worse.map(|worse| worse.estimate),
-            half_width: worse.map_or(0.0, |worse| worse.half_width),
-            is_eligible: matches!(original.standing, TeamStanding::Best | TeamStanding::Alike | TeamStanding::Worse),
-        }
-    }
-
-    /// Returns the time by which the teams are judged.
-    #[doc(hidden)]
-    pub fn time(&self) -> TimeMetric {
-        self.teams.first().map(|team| team.runs.time).unwrap_or_default()
-    }
-
-    /// Returns the deadline if it limits the response time of each task, and not the time of a run.
-    #[doc(hidden)]
-    pub fn response_limit(&self) -> Option<f64> {
-        if self.time() == TimeMetric::Response { self.question.deadline } else { None }
-    }
-
-    /// Returns the team of an index.
-    pub fn team(&self, index: usize) -> Option<&CandidateTeam> {
-        self.teams.get(index)
-    }
-
-    /// Total number of runs.
-    pub fn runs(&self) -> usize {
-        self.teams.iter().map(|team| team.runs.len()).sum()
-    }
 }
