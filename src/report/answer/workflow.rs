@@ -14,7 +14,6 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::workflow::{CapacityReport, WorkflowReport};
 use crate::report::render::chart::Frame;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page::{self, Provenance};
 
 pub(crate) struct WorkflowAdvice {
     pub(crate) report: WorkflowReport,
@@ -111,11 +110,6 @@ impl Advice for WorkflowAdvice {
         let is_file = true;
         let laws = self.answer().law_figure().and_then(|figure| figure.to_slide(is_file));
         laws.or_else(|| self.report.chart(Frame::FILE))
-    }
-
-    fn html(&self, origin: &Provenance, is_verbose: bool) -> String {
-        let mut page = self.document(Detail::PAGE.verbose(is_verbose));
-        page.warn_first(&sweep_page::missing(&self.report.answer.result, origin)).to_html()
     }
 }
 

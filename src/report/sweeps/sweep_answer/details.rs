@@ -32,19 +32,19 @@ pub(super) fn to_html(view: &SweepView<'_>) -> String {
         return "<p>No run completed, so there is nothing to draw.</p>\n".to_owned();
     }
 
-    let mut page = format!("<p>Where the time goes:</p>\n{}", time_key(&view.sweep.rows));
+    let key = time_key(&view.sweep.rows);
     if view.curves.iter().all(|curve| curve.len() <= 1) {
-        page.push_str(&time_picture(view, "Where the team's time goes", &view.curves.concat(), |row| {
-            point_name(view, row)
-        }));
-        return page;
+        return key
+            + &time_picture(view, "Where the team's time goes", &view.curves.concat(), |row| point_name(view, row));
     }
 
+    let mut page = String::new();
     for (name, facet) in facets(view) {
         if !name.is_empty() {
             let _ = writeln!(page, "<h3>{}</h3>", escaped(&name));
         }
-        let _ = writeln!(page, "<div class=\"grid\">\n{}</div>", facet_pictures(&facet));
+        let _ = writeln!(page, "<div class=\"grid\">\n{}</div>", charts(&facet));
+        let _ = writeln!(page, "{key}<div class=\"grid\">\n{}</div>", time_pictures(&facet));
     }
     page + &sweep_summary::cost_charts(&view.findings.summary)
 }
@@ -68,20 +68,24 @@ fn facets<'a>(view: &SweepView<'a>) -> Vec<(String, SweepView<'a>)> {
     facets
 }
 
-fn facet_pictures(facet: &SweepView<'_>) -> String {
+fn charts(facet: &SweepView<'_>) -> String {
     let times = chart::curves(&facet.with_metric(facet.findings.focus.time().name()));
     let mut page: String = [times, chart::speedups(facet)].into_iter().flatten().map(chart_html).collect();
-
-    for curve in facet.curves.iter().take(STYLES) {
-        let name = facet.label(curve[0], &facet.across);
-        let title = format!("Where the time of {} goes", if name.is_empty() { "the team" } else { &name });
-        page.push_str(&time_picture(facet, &title, curve, |row| facet.label(row, facet.along.as_slice())));
-    }
 
     for chart in CONSUMPTION.iter().filter_map(|metric| chart::curves(&facet.with_metric(metric))) {
         if chart.series.iter().flat_map(|series| &series.marks).any(|mark| mark.y > 0.0) {
             page.push_str(&chart_html(chart));
         }
+    }
+    page
+}
+
+fn time_pictures(facet: &SweepView<'_>) -> String {
+    let mut page = String::new();
+    for curve in facet.curves.iter().take(STYLES) {
+        let name = facet.label(curve[0], &facet.across);
+        let title = format!("Where the time of {} goes", if name.is_empty() { "the team" } else { &name });
+        page.push_str(&time_picture(facet, &title, curve, |row| facet.label(row, facet.along.as_slice())));
     }
     page
 }

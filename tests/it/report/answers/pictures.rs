@@ -28,6 +28,20 @@ fn main_chart_shows_the_relevant_metric() {
 }
 
 #[test]
+fn details_have_a_chart_for_each_metric_and_bars_for_each_team() {
+    let page = page("sweep hello -n 1,2 -r 2 -a self_claim,preassigned --set diagnosis.runs=0", "");
+
+    let (_, details) = page.split_once("<h2>Details</h2>").expect("a section");
+    for metric in ["mean time", "speedup", "token use", "cost", "call count"] {
+        assert_eq!(details.matches(&format!("<title>{metric} by agents</title>")).count(), 1, "{metric}");
+    }
+    assert!(details.contains("Amdahl's law 1.60x"));
+    // Both architectures have a bar for each of the two sizes.
+    assert_eq!(details.matches("<g><title>2 agents: work ").count(), 2);
+    assert_eq!(details.matches("<g><title>1 agent: work ").count(), 2);
+}
+
+#[test]
 fn architecture_colour_is_consistent_across_pages() {
     for line in
         ["sweep hello -n 2,3 -a debate", "compare hello -a solo,debate", "optimal hello -n 2 -a hybrid,solo,debate"]
