@@ -67,7 +67,7 @@ pub(crate) trait Advice: Report + Send + Sync {
 
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
     fn outline(&self, _is_narrow: bool) -> AnswerPage {
-        AnswerPage { verdict: self.headline(), ..AnswerPage::default() }
+        self.document(Detail::PAGE).into_outline()
     }
 
     /// Returns notes with the information that this audience's format leaves out.

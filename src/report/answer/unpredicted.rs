@@ -5,7 +5,6 @@ use serde_json::Value;
 use crate::experiment::advice::RealRun;
 use crate::problem::Note;
 use crate::report::answer::{Advice, TeamsAdvice};
-use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::real_run::UnpredictedReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -46,9 +45,5 @@ impl Advice for UnpredictedAdvice {
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.teams.answer().with_headline(self.headline()))
-    }
-
-    fn outline(&self, _: bool) -> AnswerPage {
-        self.report().page()
     }
 }

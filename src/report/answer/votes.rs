@@ -50,7 +50,7 @@ impl Advice for VotesAdvice<'_> {
     }
 
     fn outline(&self, _: bool) -> AnswerPage {
-        self.report().page()
+        AnswerPage { title: "How many votes?".to_owned(), ..self.document(Detail::PAGE).into_outline() }
     }
 
     fn chart(&self) -> Option<String> {

@@ -1,4 +1,4 @@
-//! A document as an [`AnswerPage`], for the released functions that return one.
+//! A document as an [`AnswerPage`], for the playground and for released functions.
 
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::blocks::{Block, Document, Markup};
@@ -15,7 +15,7 @@ impl Document {
             match block {
                 Block::Heading(heading) => section = heading,
                 Block::Text { text, .. } if index < opening_length => page.verdict.push(text),
-                Block::Text { text, .. } | Block::Verbatim(text) => page.method.push(text),
+                Block::Text { text, .. } | Block::Verbatim(text) => page.method.push(text.trim().to_owned()),
                 Block::List { items, .. } => page.method.extend(items),
                 Block::Table { table, caption, .. } => {
                     page.tables.push((if caption.is_empty() { section.clone() } else { caption }, table));

@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use crate::experiment::pilot::{PilotSweep, VoteAdvice};
 use crate::problem::Note;
-use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::pilot::{chart, tables, words};
 use crate::report::render::chart::Frame;
@@ -53,22 +52,6 @@ impl PilotReport<'_> {
             words::assumptions(self.sweep).into_iter().map(|text| Note::doubt("assumed_parameter", "quality", text));
         let extrapolated = words::extrapolation(self.sweep).map(|text| Note::doubt("extrapolated", "quality", text));
         assumed.chain(extrapolated).collect()
-    }
-
-    /// Returns the advice, the chart, the curve of each advised team, and the method.
-    pub(crate) fn page(&self) -> AnswerPage {
-        let sweep = self.sweep;
-        let curves = sweep.advice.iter().map(|advice| {
-            (words::curve_caption(sweep, &advice.team, advice.rule), tables::curve(sweep, advice, usize::MAX))
-        });
-        AnswerPage {
-            title: "How many votes?".to_owned(),
-            verdict: [self.headline(), words::assumptions(sweep), words::warnings(sweep)].concat(),
-            pictures: vec![("Accuracy against cost".to_owned(), self.to_svg())],
-            tables: curves.collect(),
-            method: words::method(sweep, true).into_iter().chain(words::hint(sweep)).collect(),
-            footer: footer(self.seed, self.command),
-        }
     }
 
     /// Draws accuracy against cost, as a file.

@@ -3,7 +3,6 @@
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::range_of_real_run;
-use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Document, TableFit};
 use crate::report::footer;
 use crate::report::render::number;
@@ -44,17 +43,6 @@ impl UnpredictedReport<'_> {
         lines.extend(reason(self.run.evidence).map(str::to_owned));
         lines.push(WHAT_WOULD_TELL.to_owned());
         lines
-    }
-
-    pub(crate) fn page(&self) -> AnswerPage {
-        AnswerPage {
-            title: self.answer.sweep().scenario.clone(),
-            verdict: self.headline(),
-            pictures: Vec::new(),
-            tables: vec![("The recorded team".to_owned(), self.table())],
-            method: [self.table_note().to_owned()].into_iter().chain(self.simulation_hint()).collect(),
-            footer: footer(self.answer.sweep().seed, self.command),
-        }
     }
 
     pub(crate) fn document(&self) -> Document {

@@ -104,7 +104,7 @@ impl SessionReport<'_> {
 
     pub(crate) fn page(&self) -> AnswerPage {
         if let Some(report) = self.unpredicted() {
-            return report.page();
+            return report.document().into_outline();
         }
 
         let teams = &self.teams;
