@@ -30,3 +30,4 @@ mod random_world_regressions;
 mod servers;
 mod swarm;
 mod waking;
+mod workflow_steps;
