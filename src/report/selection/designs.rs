@@ -105,8 +105,8 @@ fn failed_requests_note(row: &DesignRow) -> Option<String> {
         ));
     }
 
-    (row.failed_under_load > 0.0).then(|| {
-        let share = number::percent_of(row.failed_under_load);
+    (row.included_failures > 0.0).then(|| {
+        let share = number::percent_of(row.included_failures);
         format!("The {figures} of {label} include the {share} of its requests that failed, up to their failure.")
     })
 }

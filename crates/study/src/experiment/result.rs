@@ -14,10 +14,11 @@ use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::work_bounds::{SerialShare, WorkBounds};
 use crate::problem::quantity;
-use crate::record::{INCIDENTS, METRICS};
+use crate::record::{INCIDENTS, IncidentKind, METRICS};
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
 use crate::simulation::Scenario;
+use crate::workload::Script;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_result::*;
@@ -258,6 +259,13 @@ impl PointResult {
         self.incidents.resize(INCIDENTS.len(), 0.0);
         self.incidents.extend(batches.into_iter().flat_map(BatchMeans::to_numbers));
         self.incidents.extend(load.into_iter().flat_map(Load::to_numbers));
+    }
+
+    /// Returns true if requests fail only by the workflow's own timeouts, retries and fallbacks. Unlike refusals by a
+    /// rate limit, such failures are not a sign of overload.
+    pub(crate) fn fails_by_design(&self, script: &Script) -> bool {
+        let has_refusals = self.incident(IncidentKind::CallRefused as usize).is_some_and(|calls| calls > 0.0);
+        script.handles_failures() && !has_refusals
     }
 
     /// Returns the share of the requests in which a call ran out of retries, or whose run did not complete.

@@ -94,8 +94,8 @@ pub struct DesignRow {
     pub success: Option<f64>,
     /// The share of the runs or requests that failed, and that the time and the cost leave out.
     pub left_out: f64,
-    /// The share of the requests of a load that failed. The time and the cost include them up to their failure.
-    pub failed_under_load: f64,
+    /// The share of the requests that failed, and that the time and the cost include up to their failure.
+    pub included_failures: f64,
     pub overload: Option<Overload>,
     /// A step that matters, and that the runs drew too rarely.
     pub rare_step: Option<RareStep>,
@@ -381,7 +381,7 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         timed,
         success: None,
         left_out: 0.0,
-        failed_under_load: 0.0,
+        included_failures: 0.0,
         overload: Overload::of(scenario),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
         rare_step: None,
@@ -407,9 +407,9 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
     row.runs = figures_by_run(&sample, timed);
     row.requests = RequestFigure::ALL.map(|figure| sample.request_figure(figure));
     row.left_out = 1.0 - row.completed().count() as f64 / replications.max(1) as f64;
-    if timed == Timed::RequestUnderLoad {
+    if row.is_workflow {
         let failed_requests: f64 = sample.completed("failed_requests").iter().sum();
-        row.failed_under_load = failed_requests / sample.requests().count().max(1) as f64;
+        row.included_failures = failed_requests / sample.requests().count().max(1) as f64;
     }
     if row.overload.is_none() {
         row.rare_step = undersampled_step(scenario, replications);

@@ -215,9 +215,10 @@ impl WorkflowWording<'_> {
     }
 
     fn shown_time_and_cost(&self, row: usize) -> String {
+        let time = format!("{}{}", self.shown_time(row), load::failure_clause(&self.answer.rows[row]));
         match self.cost(row) {
-            Some(_) => format!("{} and {}", self.shown_time(row), self.shown_cost(row)),
-            None => self.shown_time(row),
+            Some(_) => format!("{time} and {}", self.shown_cost(row)),
+            None => time,
         }
     }
 

@@ -6,7 +6,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestFigure};
 use crate::experiment::result::is_agents;
-use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
+use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowAnswer, WorkflowRow};
 use crate::problem::{one_line, plural};
 use crate::record::IncidentKind;
 use crate::report::recordings::workflow::remark::Remark;
@@ -212,6 +212,13 @@ pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
     [overload, failure_remark(answer), max_tokens_caveat].into_iter().flatten().collect()
 }
 
+/// Returns ` (64 % fail)` for a row whose timeouts or fallbacks fail so often that its times alone would mislead.
+pub(super) fn failure_clause(row: &WorkflowRow) -> String {
+    let share = row.figures.failed_share;
+    let is_notable = row.fails_by_design && share > MAX_ADVISED_FAILURES;
+    if is_notable { format!(" ({} fail)", number::percent(share)) } else { String::new() }
+}
+
 /// Reports the highest share of failed requests among the best rows. For example:
 /// "4 % of the requests fail, and the time leaves them out. A call has 3 attempts."
 fn failure_remark(answer: &WorkflowAnswer) -> Option<Remark> {
@@ -228,7 +235,9 @@ fn failure_remark(answer: &WorkflowAnswer) -> Option<Remark> {
         if answer.curves.len() > 1 { format!("With {}, ", describe_settings(answer, row)) } else { String::new() };
     let effect_on_times = if worst.is_overloaded() {
         ""
-    } else if is_under_load {
+    } else if worst.fails_by_design {
+        ", and their times end at the failure"
+    } else if worst.times_include_failures {
         "; they end early, which lowers the times and the cost"
     } else {
         ", and the time leaves them out"

@@ -15,6 +15,7 @@ mod load;
 mod notes;
 mod paths;
 mod reading;
+mod recovery;
 mod remark;
 mod remarks;
 mod sameness;

@@ -81,9 +81,10 @@ fn describe_extreme_rows(answer: &WorkflowAnswer, means: &[f64]) -> Option<Strin
     Some(format!("{low} on average. {high}."))
 }
 
-/// Returns a text such as "12 s and costs $0.10", or only the time if the row has no cost.
+/// Returns a text such as "12 s and costs $0.10", or only the time if the row has no cost. A time that failures may
+/// have shortened comes with their share.
 fn time_and_cost(answer: &WorkflowAnswer, row: usize, mean_seconds: f64) -> String {
-    let time = number::seconds(mean_seconds);
+    let time = format!("{}{}", number::seconds(mean_seconds), load::failure_clause(&answer.rows[row]));
     match answer.rows[row].figures.cost {
         Some(cost) => format!("{time} and costs {}", number::money(cost)),
         None => time,

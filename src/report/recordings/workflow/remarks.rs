@@ -2,7 +2,7 @@
 
 use crate::prediction::what_if::WorkflowAnswer;
 use crate::report::recordings::workflow::remark::Remark;
-use crate::report::recordings::workflow::{doubt, load, paths, reading, servers, slots, steps};
+use crate::report::recordings::workflow::{doubt, load, paths, reading, recovery, servers, slots, steps};
 
 const REMARKS: &[fn(&WorkflowAnswer) -> Vec<Remark>] = &[
     servers::remarks,
@@ -10,6 +10,7 @@ const REMARKS: &[fn(&WorkflowAnswer) -> Vec<Remark>] = &[
     doubt::remarks,
     reading::remarks,
     slots::remarks,
+    recovery::remarks,
     paths::remarks,
     higher_concurrency,
     load::remarks,

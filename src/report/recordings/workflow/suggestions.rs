@@ -126,7 +126,7 @@ fn cells(Suggestion { change, figures, has_unknown_speed }: &Suggestion, base: &
     let before = &base.figures;
 
     // Failed requests end early, so times and costs mislead if too many fail.
-    let has_few_failures = !(base.has_percentiles && figures.fails_too_often());
+    let has_few_failures = !base.would_fail_too_often(figures);
     let compares_cost = has_few_failures && !base.fails_too_often();
     let compares_time = compares_cost && !has_unknown_speed;
     let time_cell = if *has_unknown_speed {
@@ -172,7 +172,7 @@ fn suggestion_json(Suggestion { change, figures, has_unknown_speed }: &Suggestio
         "kind": kind, "change": change_name(change), "arguments": arguments(change),
         "time_s": mean, "request_p50_s": figures.p50(),
         "request_p95_s": figures.p95(), "request_cost": figures.cost, "failed_share": figures.failed_share,
-        "overloaded": base.has_percentiles && figures.fails_too_often(), "affects_quality": change.affects_quality(),
+        "overloaded": base.would_fail_too_often(figures), "affects_quality": change.affects_quality(),
         "unknown_speed": has_unknown_speed,
     })
 }

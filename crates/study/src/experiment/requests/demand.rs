@@ -15,9 +15,9 @@ use crate::experiment::requests::step_use::{StepUse, simulated_uses, written_use
 use crate::record::{Observer, WorkflowTotals};
 use crate::scaling::stats::Welford;
 use crate::simulation::{Scenario, Simulator};
-use crate::spec::{ServerSpec, Spec};
+use crate::spec::{Rules, ServerSpec, Spec};
 use crate::team::provider::CountedTokens;
-use crate::team::{CountedUse, LimitScope, Renewal};
+use crate::team::{CountedUse, LimitScope, RateLimit, Renewal, WhenLimited};
 use crate::workload::{Script, ScriptOrigin, ScriptSlots, TaskGraph};
 
 const POOL_KEY: &str = "workload.requests.slots";
@@ -130,7 +130,7 @@ impl Demand {
     pub fn all(scenario: &Scenario, pool_time: PoolTime) -> Vec<Demand> {
         let spec = Spec::of(scenario);
         let Some(script) = spec.graph.script() else { return Vec::new() };
-        let meter = Meter { spec: &spec, script, simulated: OnceCell::new() };
+        let meter = Meter { spec: &spec, script, unlimited: OnceCell::new(), limited: OnceCell::new() };
 
         let mut demands = meter.tools();
         demands.extend(meter.servers());
@@ -170,8 +170,10 @@ struct Amount {
 struct Meter<'a> {
     spec: &'a Spec<'a>,
     script: &'a Script,
-    /// The steps of each sampled replication, if what they use is decided while they run.
-    simulated: OnceCell<Vec<Vec<StepUse>>>,
+    /// The steps of each sampled replication without rate limits, if what they use is decided while they run.
+    unlimited: OnceCell<Vec<Vec<StepUse>>>,
+    /// The same with the rate limits.
+    limited: OnceCell<Vec<Vec<StepUse>>>,
 }
 
 impl Meter<'_> {
@@ -249,7 +251,9 @@ impl Meter<'_> {
             per_request: amount.mean,
             with_max_tokens,
         };
-        self.demand(Bottleneck::Limit(limit_use), None, per_minute, amount)
+        let demand = self.demand(Bottleneck::Limit(limit_use), None, per_minute, amount);
+        // Diverted calls form no queue. The share of failed requests then shows whether the load is too high.
+        Demand { is_overloaded: demand.is_overloaded && !self.diverts_calls(limit), ..demand }
     }
 
     fn pool(&self, pool_time: PoolTime) -> Option<Demand> {
@@ -324,10 +328,34 @@ impl Meter<'_> {
         Amount { mean: amounts.mean(), relative_error: relative_error(&amounts), by_request }
     }
 
+    /// Simulates what a request uses. Rate limits are lifted, because the calls that they refuse would be missing.
+    /// Refusals also start fallbacks, however, so such a workflow is simulated both ways and the larger amount counts.
     fn simulated_amount(&self, weight: Weight<'_>) -> Amount {
-        let runs = self.simulated.get_or_init(|| {
-            self.graphs().zip(0..).map(|(graph, replication)| simulated_uses(self.spec, &graph, replication)).collect()
+        let unlimited_runs = self.unlimited.get_or_init(|| {
+            let mut rules = Rules::clone(&self.spec.rules);
+            rules.provider.limits.clear();
+            rules.provider.quotas.clear();
+            self.simulate(&Spec { rules: Arc::new(rules), ..self.spec.clone() })
         });
+        let unlimited = self.mean_amount(unlimited_runs, weight);
+        if !self.spec.rules.provider.limits.iter().any(|limit| self.diverts_calls(limit)) {
+            return unlimited;
+        }
+
+        let limited = self.mean_amount(self.limited.get_or_init(|| self.simulate(self.spec)), weight);
+        if limited.mean > unlimited.mean { limited } else { unlimited }
+    }
+
+    /// Returns true if a fallback or a racer may answer the calls that a limit refuses.
+    fn diverts_calls(&self, limit: &RateLimit) -> bool {
+        self.script.has_scopes() && limit.when_limited != WhenLimited::Wait
+    }
+
+    fn simulate(&self, spec: &Spec<'_>) -> Vec<Vec<StepUse>> {
+        self.graphs().zip(0..).map(|(graph, replication)| simulated_uses(spec, &graph, replication)).collect()
+    }
+
+    fn mean_amount(&self, runs: &[Vec<StepUse>], weight: Weight<'_>) -> Amount {
         let mut by_run = runs.iter().map(|uses| self.amounts_by_request(uses.iter().copied(), weight));
         let by_request = by_run.next().unwrap_or_default();
         let amounts: Welford = by_request.iter().copied().chain(by_run.flatten()).collect();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::engine::Samplers;
 use crate::record::{Observer, Start, Step};
 use crate::simulation::Simulator;
-use crate::spec::{Rules, Spec};
+use crate::spec::Spec;
 use crate::team::provider::CountedTokens;
 use crate::workload::{ExpectedStep, ScriptStep, TaskGraph, TaskId};
 
@@ -45,16 +45,11 @@ pub(super) fn written_uses(graph: &TaskGraph) -> impl Iterator<Item = StepUse> {
     })
 }
 
-/// Simulates one replication, and returns each attempt at a step. Rate limits and quotas are lifted, because the calls
-/// that they turn away would be missing from the demand.
+/// Simulates one replication, and returns each attempt at a step.
 pub(super) fn simulated_uses(spec: &Spec<'_>, graph: &Arc<TaskGraph>, replication: u64) -> Vec<StepUse> {
-    let mut rules = Rules::clone(&spec.rules);
-    rules.provider.limits.clear();
-    rules.provider.quotas.clear();
-    let unlimited = Spec { graph, rules: Arc::new(rules), ..spec.clone() };
-
     let mut observer = Attempts { graph, running: vec![None; spec.team.len()], uses: Vec::new() };
-    Simulator::compile(unlimited, &Samplers::default()).run(spec.architecture, replication, &mut observer);
+    let drawn = Spec { graph, ..spec.clone() };
+    Simulator::compile(drawn, &Samplers::default()).run(spec.architecture, replication, &mut observer);
     observer.uses
 }
 

@@ -319,7 +319,8 @@ impl Sweep<'_> {
 
         // Requests that a limit turns away form no queue, but their times mislead as much.
         let load = Load::of(scenario)?;
-        let sheds_load = load.utilisation.is_some() && row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
+        let fails_often = row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
+        let sheds_load = load.utilisation.is_some() && fails_often && !row.fails_by_design(script);
         Some(Load { is_overloaded: load.is_overloaded || sheds_load, ..load })
     }
 

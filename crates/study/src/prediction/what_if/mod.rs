@@ -32,9 +32,9 @@ pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAM
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 #[doc(hidden)]
 pub use workflow::{
-    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, NARROW, Overload, RANGED, RecordedWorkflow, RequestFigures,
-    SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion, Suggestions, TOLERATED_FAILURES, TimeRanges,
-    WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
+    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED, RecordedWorkflow,
+    RecoveryChoice, RequestFigures, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion, Suggestions,
+    TOLERATED_FAILURES, TimeRanges, WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

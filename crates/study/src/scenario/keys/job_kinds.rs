@@ -71,6 +71,7 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
     ("retry api_errors rate_limits", ["after the last attempt of a call, its task starts again",
         "after the last attempt of a call, its request fails, unless it has a fallback",
         "after the last attempt of a call, the agent goes on"]),
+    ("rate_limits[].counts_max_tokens", [REFUSED, "for a recording only", REFUSED]),
     ("api_errors.timeout", [NEVER_ANSWERED, "ends only calls that are never answered; a step's timeout cuts off slow ones",
         NEVER_ANSWERED]),
     ("failure.hedge", ["needs variation.call, latency.per: attempt, stall_rate or crash_rate in the profile",

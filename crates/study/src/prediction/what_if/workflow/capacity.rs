@@ -14,7 +14,7 @@ use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
 use crate::prediction::what_if::workflow::sampling::{CapacityInterval, FEWEST_FOR_INTERVAL};
 use crate::prediction::what_if::workflow::servers;
 use crate::problem::{Problem, Problems};
-use crate::record::{Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
+use crate::record::{AddedIncident, Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
 use crate::scaling::tails::betainc;
 use crate::scenario::{ModelSharing, Node, ScenarioFile, TEAM_SIZE};
 use crate::simulation::{Scenario, Simulator};
@@ -418,6 +418,7 @@ impl LoadTrial {
         let mut observer = LimitObserver {
             script: spec.graph.script(),
             has_failed: vec![false; requests],
+            was_turned_away: vec![false; requests],
             is_late: vec![false; requests],
             deadline: deadline.map(Time::from_secs),
             ..LimitObserver::default()
@@ -445,6 +446,8 @@ impl LoadTrial {
 struct LimitObserver<'a> {
     script: Option<&'a Script>,
     /// By request: true if a rate limit refused the last attempt of a call.
+    was_turned_away: Vec<bool>,
+    /// By request: true if it was turned away, and no fallback or racer answered instead.
     has_failed: Vec<bool>,
     /// By request: true if a step ended after the deadline.
     is_late: Vec<bool>,
@@ -465,16 +468,18 @@ impl Observer for LimitObserver<'_> {
     }
 
     fn incident(&mut self, incident: &Incident) {
-        match incident.kind {
-            IncidentKind::CallRefused => self.was_refused = true,
-            IncidentKind::CallFailed => self.was_refused = false,
-            IncidentKind::RetriesExhausted if self.was_refused => {
-                if let (Some(task), Some(script)) = (incident.task, self.script) {
-                    let request = script.steps[task.index()].request as usize;
-                    self.has_failed[request] = true;
-                }
-            }
-            _ => {}
+        let added = AddedIncident::of(incident);
+        if incident.kind == IncidentKind::CallRefused {
+            self.was_refused = true;
+        } else if incident.kind == IncidentKind::CallFailed || added == Some(AddedIncident::StepTimedOut) {
+            self.was_refused = false;
+        }
+
+        let (Some(task), Some(script)) = (incident.task, self.script) else { return };
+        let request = script.steps[task.index()].request as usize;
+        self.was_turned_away[request] |= incident.kind == IncidentKind::RetriesExhausted && self.was_refused;
+        if !script.has_scopes() || added == Some(AddedIncident::RequestFailed) {
+            self.has_failed[request] |= self.was_turned_away[request];
         }
     }
 

@@ -14,6 +14,7 @@ mod question;
 mod ranges;
 mod reading;
 mod recorded;
+mod recovery;
 mod row;
 mod sampling;
 mod servers;
@@ -32,6 +33,8 @@ pub use question::{RANGED, RequestFigures};
 pub use ranges::{Doubt, TimeRanges};
 #[doc(hidden)]
 pub use recorded::RecordedWorkflow;
+#[doc(hidden)]
+pub use recovery::{MAX_ADVISED_FAILURES, RecoveryChoice};
 #[doc(hidden)]
 pub use row::WorkflowRow;
 #[doc(hidden)]

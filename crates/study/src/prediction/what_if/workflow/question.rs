@@ -95,7 +95,7 @@ impl<'a> Question<'a> {
     pub(super) fn has_drawn_paths(self) -> bool {
         let mut paths = self.sweep.axes().iter().map(|axis| &axis.path);
         self.file.workflow().is_some_and(ResolvedWorkflow::has_drawn_paths)
-            || paths.any(|path| path.starts_with("workload.workflow") && path.ends_with(".probability"))
+            || paths.any(|path| is_step_axis(path, ".probability") || is_recovery_axis(path))
     }
 
     /// Returns the largest number of items that the axes of a point set, or 1 if they set none. That many steps of a
@@ -212,6 +212,15 @@ impl RequestFigures {
 /// Returns `base`, changed in the proportion of `after` to `before`.
 fn apply_ratio(after: Option<f64>, before: Option<f64>, base: Option<f64>) -> Option<f64> {
     Some(after? * (base? / before?))
+}
+
+fn is_step_axis(path: &str, key: &str) -> bool {
+    path.starts_with("workload.workflow") && path.ends_with(key)
+}
+
+/// Returns true for an axis that decides what happens when a step is slow or fails.
+pub(super) fn is_recovery_axis(path: &str) -> bool {
+    [".timeout", ".hedge", ".fallback"].iter().any(|key| is_step_axis(path, key))
 }
 
 /// Returns the number of requests in one run.

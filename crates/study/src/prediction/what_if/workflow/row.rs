@@ -13,6 +13,7 @@ use crate::scenario::{RareStep, RecordedRuns};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::Fallibility;
+use crate::workload::Script;
 
 /// The time, cost and limits of the requests at one point of a sweep.
 #[doc(hidden)]
@@ -47,6 +48,10 @@ pub struct WorkflowRow {
     /// The share of the requests in which a loop is cut off by its cap. `None` if errors are simulated too, or if no
     /// path is drawn.
     pub cut_off_share: Option<f64>,
+    /// True if the times include the failed requests, up to their failure.
+    pub times_include_failures: bool,
+    /// True if any failures are those of the workflow's own timeouts and fallbacks, and thus no sign of overload.
+    pub fails_by_design: bool,
 }
 
 impl WorkflowRow {
@@ -77,6 +82,7 @@ impl WorkflowRow {
             None => ReadingRanges::default(),
         };
 
+        let script = scenario.graph.script();
         let mut workflow_row = WorkflowRow {
             figures,
             has_percentiles,
@@ -92,6 +98,8 @@ impl WorkflowRow {
             attempts: Spec::of(&scenario).rules.provider.retry.attempts,
             widest: Question::widest(&point),
             cut_off_share,
+            times_include_failures: rate.is_some() || script.is_some_and(Script::handles_failures),
+            fails_by_design: script.is_some_and(|script| row.fails_by_design(script)),
         };
         if doubt.is_some() {
             workflow_row.widen(ranges);
@@ -141,7 +149,12 @@ impl WorkflowRow {
 
     /// Returns true if so many requests fail that the percentiles and the cost would mislead.
     pub fn fails_too_often(&self) -> bool {
-        self.has_percentiles && self.figures.fails_too_often()
+        self.would_fail_too_often(&self.figures)
+    }
+
+    /// Like [`WorkflowRow::fails_too_often`], for the `figures` of a variant of this row.
+    pub fn would_fail_too_often(&self, figures: &RequestFigures) -> bool {
+        self.has_percentiles && !self.fails_by_design && figures.fails_too_often()
     }
 
     /// Returns true if the requests beyond the capacity wait, so that the times depend on the length of the run.

@@ -101,7 +101,12 @@ impl Adviser<'_> {
         let keys: Vec<String> = self.findings.axes.iter().map(|(_, owner)| owner.key()).collect();
         let lifted: Vec<(&str, Node)> = keys.iter().map(|key| (key.as_str(), Node::from("none"))).collect();
         let figures = self.question.simulate(&self.question.sweep.point(row), &lifted)?;
-        if figures.fails_too_often() { None } else { figures.times[main_time(self.rows[row].has_percentiles)] }
+        let row = &self.rows[row];
+        if figures.fails_too_often() && !row.fails_by_design {
+            None
+        } else {
+            figures.times[main_time(row.has_percentiles)]
+        }
     }
 
     /// Advises the row of `group` with the fewest slots that is nearly as fast as having no limits.

@@ -1,0 +1,59 @@
+//! Chooses among the timeouts, hedges or fallbacks that a sweep has tried.
+//!
+//! A short timeout always has the lowest times, because its requests fail. Only rows with few failures compete.
+
+use crate::experiment::SweepResult;
+use crate::experiment::result::is_agents;
+use crate::prediction::what_if::workflow::question::is_recovery_axis;
+use crate::prediction::what_if::workflow::row::WorkflowRow;
+
+/// A row competes if at most this share of its requests fails. Failures then hardly move its p95.
+#[doc(hidden)]
+pub const MAX_ADVISED_FAILURES: f64 = 0.01;
+/// A p95 that is at most this share above the lowest is as good. The p95 of 4,000 requests is about this uncertain.
+const SAME_P95: f64 = 0.03;
+/// A row is mentioned for its cost if it saves at least this share.
+const NOTABLE_SAVING: f64 = 0.02;
+
+/// The best row of a sweep that varies only how steps recover.
+#[doc(hidden)]
+pub struct RecoveryChoice {
+    /// The number of rows with at most [`MAX_ADVISED_FAILURES`].
+    pub reliable_rows: usize,
+    /// The reliable row with the lowest p95, or else the row with the fewest failures.
+    pub best: usize,
+    /// The cheapest reliable row, if it is notably cheaper than the best.
+    pub cheaper: Option<usize>,
+}
+
+impl RecoveryChoice {
+    /// Returns `None` if the sweep varies anything else, or if a row has no p95 to compare.
+    pub fn new(result: &SweepResult, rows: &[WorkflowRow]) -> Option<RecoveryChoice> {
+        let has_one_concurrency = result.rows.iter().all(|row| row.agents == result.rows[0].agents);
+        if rows.len() < 2 || !has_one_concurrency || !varies_only_recovery(&result.axes) {
+            return None;
+        }
+        let p95_of = |row: &WorkflowRow| if row.is_overloaded() { None } else { row.figures.p95() };
+        let p95: Vec<f64> = rows.iter().map(p95_of).collect::<Option<_>>()?;
+
+        let failures = |row: usize| rows[row].figures.failed_share;
+        let cost = |row: usize| rows[row].figures.cost.unwrap_or(0.0);
+        let reliable: Vec<usize> = (0..rows.len()).filter(|&row| failures(row) <= MAX_ADVISED_FAILURES).collect();
+        let Some(lowest_p95) = reliable.iter().map(|&row| p95[row]).reduce(f64::min) else {
+            let best = (0..rows.len()).min_by(|&a, &b| failures(a).total_cmp(&failures(b)))?;
+            return Some(RecoveryChoice { reliable_rows: 0, best, cheaper: None });
+        };
+
+        let fastest = reliable.iter().copied().filter(|&row| p95[row] <= lowest_p95 * (1.0 + SAME_P95));
+        let best = fastest.min_by(|&a, &b| failures(a).total_cmp(&failures(b)).then(cost(a).total_cmp(&cost(b))))?;
+        let cheapest = reliable.iter().copied().min_by(|&a, &b| cost(a).total_cmp(&cost(b)))?;
+        let saves = cost(cheapest) < cost(best) * (1.0 - NOTABLE_SAVING);
+        Some(RecoveryChoice { reliable_rows: reliable.len(), best, cheaper: saves.then_some(cheapest) })
+    }
+}
+
+/// Returns true if some axis is a recovery key of a step, and the others are too or belong to `retry`.
+fn varies_only_recovery(axes: &[String]) -> bool {
+    axes.iter().any(|path| is_recovery_axis(path))
+        && axes.iter().all(|path| is_recovery_axis(path) || path.starts_with("retry") || is_agents(path))
+}

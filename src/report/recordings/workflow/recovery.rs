@@ -1,0 +1,39 @@
+//! The answer to a sweep over the timeouts, hedges or fallbacks of a workflow.
+
+use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowAnswer};
+use crate::report::recordings::workflow::load;
+use crate::report::recordings::workflow::remark::Remark;
+use crate::report::render::number;
+
+/// Returns the sentences that take the place of the advice on the concurrency.
+pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
+    Vec::from_iter(describe_choice(answer).map(Remark::Advice))
+}
+
+fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
+    let choice = RecoveryChoice::new(&answer.result, &answer.rows)?;
+    let bound = number::whole_percent(MAX_ADVISED_FAILURES);
+    let settings = load::describe_settings(answer, choice.best);
+    let figures = describe_figures(answer, choice.best)?;
+
+    let mut text = if choice.reliable_rows == 0 {
+        format!("Over {bound} of the requests fail in every case, and the fewest with {settings}: {figures}.")
+    } else if choice.reliable_rows < answer.rows.len() {
+        format!("Of the cases in which at most {bound} of the requests fail, {settings} is fastest: {figures}.")
+    } else {
+        format!("Requests are fastest with {settings}: {figures}.")
+    };
+    if let Some(row) = choice.cheaper {
+        let settings = load::describe_settings(answer, row);
+        text = format!("{text} They are cheapest with {settings}: {}.", describe_figures(answer, row)?);
+    }
+    Some(text)
+}
+
+/// Returns a text such as "a p95 of 20.1 s and a mean of 8.2 s, for $0.006 a request".
+fn describe_figures(answer: &WorkflowAnswer, row: usize) -> Option<String> {
+    let figures = &answer.rows[row].figures;
+    let [p95, mean] = [figures.p95()?, figures.mean()?].map(number::seconds);
+    let cost = figures.cost.map_or(String::new(), |cost| format!(", for {} a request", number::money(cost)));
+    Some(format!("a p95 of {p95} and a mean of {mean}{cost}"))
+}
