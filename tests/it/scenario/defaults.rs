@@ -83,5 +83,6 @@ fn explain_command_lists_the_kinds_of_job_that_reject_a_key() {
 fn explain_command_shows_the_meanings_of_a_key_and_its_assumed_default() {
     let text = done("explain retry.attempts");
     assert!(text.contains("its request fails") && text.contains("a call gets three attempts"), "{text}");
-    assert!(done("explain failure.hedge").contains("the same for"));
+    assert!(done("explain failure.hedge").contains("for a workflow: refused, unless"));
+    assert!(done("explain failure.checkpoint").contains("the same for"));
 }

@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use crate::support::binary::{Ran, brooks};
-use crate::support::json::number;
+use crate::support::json::{assert_near, number};
 use crate::support::text::flat;
 
 const Q: f64 = 1.0 / std::f64::consts::E;
@@ -176,7 +176,7 @@ fn cached_prompt_expires_after_its_lifetime() {
     let chat = scenario(turns, "history: none", PRICES);
     let cost = 0.0375 * (1.0 + Q) + 0.003 * (1.0 - Q);
     for key in ["workload.cache_lifetime", "team.profile.tokens.cache_lifetime"] {
-        assert_figures(&rows(&chat, &format!("-r 500 --axis {key}=5m,1s"))[0], &[("cost", cost)]);
+        assert_figures(&rows(&chat, &format!("-r 500 --axis {key}=5m"))[0], &[("cost", cost)]);
     }
 }
 
@@ -192,9 +192,9 @@ fn cache_holds_the_history_until_it_is_replaced() {
 #[test]
 fn hour_of_cache_has_the_price_of_an_hour() {
     let call = scenario("{ role: a, time: 1s, input: 10000 }", "", "prices: { model: claude-sonnet-4-5 }");
-    let rows = rows(&call, "-r 1 --axis workload.cache_lifetime=5m,1h");
-    assert_figures(&rows[0], &[("cost", 0.0375)]);
-    assert_figures(&rows[1], &[("cost", 0.06)]);
+    let rows = rows(&call, "-r 1 --axis cache_lifetime=5m,1h");
+    assert_near(&rows[0]["request_cost.mean"], 0.0375, 1e-9);
+    assert_near(&rows[1]["request_cost.mean"], 0.06, 1e-9);
 }
 
 #[test]
@@ -254,4 +254,20 @@ fn refuses_keys_in_places_where_they_cannot_work() {
     for (entry, rest, named) in cases {
         ask(&scenario(entry, "", rest), "run -").fails(2, named);
     }
+}
+
+#[test]
+fn sweep_of_timeouts_passes_over_those_that_fail_often() {
+    let call = scenario(&format!("{{ role: a, {SLOW} }}"), "", "retry: { attempts: 1 }\ndiagnosis: { runs: 0 }");
+    let screen = flat(&ask(&call, "sweep - -t 1 -r 300 --axis a.timeout=5s,none").done());
+    assert!(screen.contains("a.timeout = none is fastest") && !screen.contains("overloaded"), "{screen}");
+}
+
+#[test]
+fn refusals_that_a_fallback_answers_are_no_overload() {
+    let entry = "{ role: a, time: 1s, input: 9, fallback: [{ role: b, time: 2s }] }";
+    let rest = "rate_limits: [{ requests_per_minute: 30, burst: 1 }]\nretry: { attempts: 1 }";
+    let diverted = scenario(entry, "requests: { count: 100, interarrival: 1.01s }", rest);
+    assert_eq!(row(&diverted, 1)["overloaded"], false);
+    assert_exactly(&diverted, &[("mean_s", 1.5), ("success", 1.0)]);
 }

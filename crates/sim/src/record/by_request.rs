@@ -41,7 +41,11 @@ pub fn by_request(graph: &TaskGraph, facts: &Facts, log: &Log) -> Option<(Facts,
     let agents = layout.lane_names();
     let entries = in_order_of_time(Mover::new(&layout, log.agents()).moved_entries(log));
     let log = log.on_lanes(agents.len(), entries, layout.meanings());
-    Some((Facts { agents, ..facts.clone() }, log))
+    let mut facts = Facts { agents, ..facts.clone() };
+    if script.has_scopes() {
+        layout.bridge_skipped_tasks(&mut facts);
+    }
+    Some((facts, log))
 }
 
 /// Moves each wait to the time at which it ends. The simulator logs a wait within a step only when the step ends.
@@ -265,6 +269,29 @@ impl<'a> Layout<'a> {
             lanes.extend(unused.take(free_since.len() - 1).map(|name| AgentFacts::new(&name, false)));
         }
         lanes
+    }
+
+    /// Replaces each dependency that had no attempt by the step that it waited for last, so that the critical path
+    /// leads through races and fallbacks. Of steps that ended together, the one that was answered counts.
+    fn bridge_skipped_tasks(&self, facts: &mut Facts) {
+        // For each task, the step that stands for it: whether that step was answered, and which it is.
+        let mut stand_ins: Vec<Option<(bool, TaskId)>> = vec![None; self.graph.len()];
+        for attempt in &self.attempts {
+            stand_ins[attempt.task.index()] = Some((!attempt.is_abandoned, attempt.task));
+        }
+
+        let end_of = |step: TaskId| self.ended[step.index()].map(|(_, end)| end);
+        for (index, task) in facts.tasks.iter_mut().enumerate() {
+            let mut awaited: Vec<_> = task.depends_on.iter().filter_map(|other| stand_ins[other.index()]).collect();
+            awaited.order_by_key(|&(is_answered, step)| (end_of(step), is_answered, step));
+            awaited.dedup();
+            let latest = awaited.last().copied();
+            stand_ins[index] = stand_ins[index].or(latest);
+
+            // The losers of a race hold nothing up.
+            awaited.retain(|&(is_answered, step)| is_answered || latest == Some((is_answered, step)));
+            task.depends_on = awaited.into_iter().map(|(_, step)| step).collect();
+        }
     }
 
     fn meanings(&self) -> WorkflowLanes {

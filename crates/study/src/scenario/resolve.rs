@@ -130,7 +130,7 @@ impl Resolver<'_> {
         let consistency = self.consistency();
         resources.extend(self.merge_queue());
         let rules = self.rules();
-        // An axis can give a step a timeout, so an idle `retry` in a handwritten workflow only gets a note.
+        // Timeouts and attempts are common axes of a handwritten workflow, so an idle `retry` only gets a note there.
         let workflow = workload.as_ref().and_then(|workload| workload.workflow.as_ref());
         if workload.is_some() && workflow.is_none_or(|workflow| workflow.recording().is_some()) {
             self.refuse_idle_retry();

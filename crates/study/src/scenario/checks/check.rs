@@ -29,7 +29,8 @@ pub(in crate::scenario) fn check_with(
     section: &'static Section,
     registry: &Registry,
 ) -> Problems {
-    let mut checker = Checker { file, registry, path: Vec::new(), problems: Problems::default() };
+    let has_steps = node.get("workload.workflow").is_some_and(|steps| !steps.items().is_empty());
+    let mut checker = Checker { file, registry, has_steps, path: Vec::new(), problems: Problems::default() };
     checker.check_section(node, section);
     checker.problems.sorted()
 }
@@ -37,6 +38,8 @@ pub(in crate::scenario) fn check_with(
 struct Checker<'a> {
     file: &'a str,
     registry: &'a Registry,
+    /// True if the document has a handwritten workflow.
+    has_steps: bool,
     path: Vec<PathStep<'a>>,
     problems: Problems,
 }
@@ -193,7 +196,8 @@ impl<'a> Checker<'a> {
 
         let names: Vec<&str> = names.collect();
         let path = shown(&self.path[..self.path.len() - 1]);
-        let (hint, expected) = match hints::for_unknown_key(&key.name, &names, Parent { path: &path, node, keys }) {
+        let parent = Parent { path: &path, node, keys, has_steps: self.has_steps };
+        let (hint, expected) = match hints::for_unknown_key(&key.name, &names, parent) {
             hints::KeyHint::Suggestion(hint) => (hint, String::new()),
             hints::KeyHint::Remark(hint) => (hint, format!("one of {}", names.join(", "))),
         };

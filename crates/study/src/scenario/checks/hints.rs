@@ -7,7 +7,7 @@ use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::step_paths::role_key;
 
 /// Each row holds names that people guess, and the keys that they may mean, the likeliest first.
-const SYNONYMS: [(&[&str], &[&str]); 21] = [
+const SYNONYMS: [(&[&str], &[&str]); 25] = [
     (&["size", "team_size", "n", "n_agents", "num_agents", "workers", "agents"], &["agents", "count"]),
     (&["runs", "reps", "repeats", "repetitions", "replicates", "trials", "iterations", "samples"], &["replications"]),
     (&["duration", "task_time", "service_time", "response_time", "time", "delay", "speed"], &["time", "latency"]),
@@ -26,6 +26,10 @@ const SYNONYMS: [(&[&str], &[&str]); 21] = [
     (&["tpm"], &["tokens_per_minute"]),
     (&["topology", "protocol", "coordination"], &["architecture"]),
     (&["axes", "grid", "vary", "parameters"], &["sweep"]),
+    (&["race", "any_of", "first", "fastest"], &["first_of"]),
+    (&["fallbacks", "on_error", "on_failure", "backup"], &["fallback"]),
+    (&["time_limit", "request_timeout", "max_time"], &["timeout"]),
+    (&["cache", "ttl", "cache_ttl", "prompt_cache"], &["cache_lifetime"]),
     (&["description"], &["about"]),
     (&["cost", "pricing"], &["prices"]),
     (&["tokens", "output_tokens", "tokens_per_task"], &["size"]),
@@ -46,6 +50,8 @@ pub(in crate::scenario) struct Parent<'a> {
     pub(in crate::scenario) path: &'a str,
     pub(in crate::scenario) node: &'a Node,
     pub(in crate::scenario) keys: &'static [Key],
+    /// True if the scenario has handwritten steps.
+    pub(in crate::scenario) has_steps: bool,
 }
 
 impl Parent<'_> {
@@ -95,7 +101,7 @@ fn find_below(name: &str, synonyms: &[&str], parent: Parent<'_>) -> Option<Strin
 }
 
 /// What is expected at the keys whose form is most often guessed wrong.
-const FORMS: [(&str, &str); 5] = [
+const FORMS: [(&str, &str); 6] = [
     (
         "workload.tasks",
         "a list such as [{ id: a }, { id: b, depends_on: [a] }]; the number of generated tasks is workload.amdahl.tasks",
@@ -103,6 +109,10 @@ const FORMS: [(&str, &str); 5] = [
     ("rate_limits", "a list such as [{ requests_per_minute: 60 }]; the axis is requests_per_minute=6,60"),
     ("prices", "a map such as { model: gpt-4.1 }, or { input: 3, output: 15 } in dollars per million tokens"),
     ("team.profile.tokens", "a map such as { system: 2000 }; the output of a task is workload.size"),
+    (
+        "failure.hedge",
+        "a multiple of the expected time, such as 2; a workflow's step takes a delay, as in ROLE.hedge=10s",
+    ),
     ("workload.time", "a duration such as \"4s\"; team.profile.latency.cv gives task times a spread"),
 ];
 
@@ -141,17 +151,17 @@ pub(in crate::scenario) fn for_unknown_key(name: &str, siblings: &[&'static str]
         return did_you_mean(&path);
     }
 
-    hint_outside_parent(name, &synonyms, is_top_level)
+    hint_outside_parent(name, &synonyms, parent)
 }
 
 /// Returns a hint for an unknown key that belongs neither in the map where it was written nor below that map.
-fn hint_outside_parent(name: &str, synonyms: &[&str], is_top_level: bool) -> KeyHint {
+fn hint_outside_parent(name: &str, synonyms: &[&str], parent: Parent<'_>) -> KeyHint {
     if let Some(limit) = rate_limit_key(name, synonyms) {
         return KeyHint::Suggestion(format!("; did you mean rate_limits: [{{ {limit}: .. }}]?"));
     }
 
-    let mut elsewhere = find_in_usual_sections(name, synonyms);
-    if elsewhere.is_none() && is_top_level {
+    let mut elsewhere = find_in_usual_sections(name, synonyms, parent.has_steps);
+    if elsewhere.is_none() && parent.path.is_empty() {
         elsewhere = find_similar_anywhere(name, synonyms);
     }
     match elsewhere {
@@ -177,8 +187,10 @@ fn rate_limit_key<'a>(name: &'a str, synonyms: &[&'a str]) -> Option<&'a str> {
 }
 
 /// Returns the path of `name` or of one of its synonyms in the usual [`SECTIONS`].
-fn find_in_usual_sections(name: &str, synonyms: &[&str]) -> Option<String> {
-    let all_keys = keys::all();
+fn find_in_usual_sections(name: &str, synonyms: &[&str], has_steps: bool) -> Option<String> {
+    let mut all_keys = keys::all();
+    // Any other job refuses this key, and has a cache lifetime elsewhere.
+    all_keys.retain(|(path, _)| has_steps || path != "workload.cache_lifetime");
     for wanted in std::iter::once(name).chain(synonyms.iter().copied()) {
         let mut paths = SECTIONS.iter().map(|section| format!("{section}{wanted}"));
         if let Some(path) = paths.find(|path| all_keys.iter().any(|(known, _)| known == path)) {

@@ -84,6 +84,11 @@ const UNUSED: &[Unused] = &[
         because: "no input is read from a cache; set tokens.cached_share in the profile",
     },
     Unused {
+        paths: &["retry.backoff", "retry.jitter", "retry.budget"],
+        when: |spec| spec.rules.provider.retry.attempts == 1,
+        because: "retry.attempts is 1, so nothing is tried again",
+    },
+    Unused {
         paths: &["limits.rounds"],
         when: |spec| spec.pacing == Pacing::Async,
         because: "there are no rounds; set pacing: rounds",

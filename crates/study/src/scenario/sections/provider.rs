@@ -133,20 +133,27 @@ impl Resolver<'_> {
             limits: items.map(|(index, node)| self.rate_limit(index, node)).collect(),
             counting: token_counting(root),
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
-            retry: retry.map_or_else(RetryPolicy::default, |node| self.retry(node)),
+            retry: retry.map_or_else(RetryPolicy::default, Self::retry),
             quotas: self.quotas(),
         }
     }
 
-    /// Reports `retry` in a scenario in which no call can fail.
+    /// Reports `retry` in a scenario in which no call can fail, and settings of retries if there is only one attempt.
     pub(in crate::scenario) fn refuse_idle_retry(&mut self) {
         let root = self.root;
-        if let Some(retry) = root.key("retry")
-            && root.key("rate_limits").is_none()
-            && root.key("api_errors").is_none()
-        {
+        let Some(retry) = root.key("retry") else { return };
+        if root.key("rate_limits").is_none() && root.key("api_errors").is_none() {
             let message = "no call fails: neither \"api_errors\" nor \"rate_limits\" is given".to_owned();
             self.report("combination", retry.line, "retry", message, "one of them, or no retry");
+        }
+
+        let unused = ["backoff", "jitter", "budget"].into_iter().find_map(|key| Some((key, retry.key(key)?)));
+        if let Some((key, unused)) = unused
+            && retry.key("attempts").and_then(Node::whole) == Some(1)
+        {
+            let message = format!("\"{key}\" is that of retries, but \"attempts\" is 1: there are none");
+            let expected = format!("attempts: 2 or more, or no {key}");
+            self.report("combination", unused.line, &format!("retry.{key}"), message, &expected);
         }
     }
 
@@ -264,10 +271,10 @@ impl Resolver<'_> {
         outage.key(key).map_or(Dist::Constant(1.0), |node| self.dist(node, Unit::Seconds, &path))
     }
 
-    fn retry(&mut self, node: &Node) -> RetryPolicy {
+    fn retry(node: &Node) -> RetryPolicy {
         let default = RetryPolicy::default();
         let attempts = node.key("attempts").and_then(Node::whole);
-        let retry = RetryPolicy {
+        RetryPolicy {
             attempts: attempts.and_then(|value| u32::try_from(value).ok()).unwrap_or(default.attempts),
             backoff: node
                 .key("backoff")
@@ -280,17 +287,7 @@ impl Resolver<'_> {
                 _ => Jitter::Full,
             },
             budget: node.key("budget").and_then(Node::number).unwrap_or(default.budget),
-        };
-
-        let unused = ["backoff", "jitter", "budget"].into_iter().find_map(|key| Some((key, node.key(key)?)));
-        if let Some((key, unused)) = unused
-            && retry.attempts == 1
-        {
-            let message = format!("\"{key}\" is that of retries, but \"attempts\" is 1: there are none");
-            let expected = format!("attempts: 2 or more, or no {key}");
-            self.report("combination", unused.line, &format!("retry.{key}"), message, &expected);
         }
-        retry
     }
 }
 

@@ -23,6 +23,9 @@ const COMPANIONS: [(&str, &[&str]); 4] = [
     ("timeout_rate", &["timeout"]),
 ];
 
+/// The keys of a workflow's entry that `none` removes.
+const OPTIONAL_ENTRY_KEYS: [&str; 4] = ["timeout", "hedge", "fallback", "returns"];
+
 /// Returns the full path of a shorthand: `agents` is `team.agents`, `profile.latency` is `team.profile.latency`.
 pub(in crate::scenario) fn canonical(path: &str) -> String {
     if path == MODEL_AXIS {
@@ -64,6 +67,15 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
 
 /// Handles the value `none` at `path`. Returns false if `none` must be set like any other value.
 fn switch_off(root: &mut Node, path: &str) -> bool {
+    if let Some((entry_path, name)) = path.rsplit_once('.')
+        && entry_path.starts_with("workload.workflow[")
+        && OPTIONAL_ENTRY_KEYS.contains(&name)
+        && let Some(mut entry) = root.get(entry_path).cloned()
+    {
+        entry.remove("", &|key| key == name);
+        return root.set(entry_path, entry).is_ok();
+    }
+
     let is_in_profile = path.contains("profile.");
     if !is_in_profile && key_at(path).is_some_and(is_off_by_default) {
         remove_with_companions(root, path);

@@ -207,7 +207,13 @@ fn may_be_meant_by_last_part(root: &Node, path: &str) -> bool {
         // `slots` means the slots of a server, unless the scenario has no servers and sets other slots.
         Some("slots") if !path.starts_with("servers") => is_set && root.key("servers").is_none(),
         // `items` means `workload.items`, unless an entry of the workflow sets its own.
-        Some("items") if path.starts_with("workload.workflow[") => is_set,
+        // The same goes for `timeout` and `hedge`, which other sections have too.
+        Some("items" | "timeout" | "hedge") if path.starts_with("workload.workflow[") => is_set,
+        // `cache_lifetime` means the workflow's if there are handwritten steps, and otherwise any other.
+        Some("cache_lifetime") => {
+            let has_steps = root.get("workload.workflow").is_some_and(|steps| !steps.items().is_empty());
+            has_steps == path.starts_with("workload")
+        }
         _ => true,
     }
 }

@@ -1,0 +1,7 @@
+name: slow-call
+question: which timeout or hedge suits a call with a long tail?
+workload:
+  workflow:
+    - { role: answer, time: exponential(mean=10s), input: 1000, output: 100 }
+retry: { attempts: 2, backoff: 1s, jitter: none }
+prices: { input: 3, output: 15 }
