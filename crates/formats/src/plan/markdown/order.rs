@@ -101,9 +101,17 @@ pub(in crate::plan) fn add(
     let leaves = entries::leaves(draft).into_iter().map(DraftIndex).collect();
     let lanes = parallel::lanes(outline, tasks, reading);
     let mut sequencer = Sequencer { outline, tasks, lanes, leaves, stated, examined_pairs: stated.list.len() };
-    sequencer.report_unread_dependencies(draft, file);
 
-    let waves = if reading == Reading::Sections { None } else { sequencer.read_waves(draft, file) };
+    let waves = if reading == Reading::Sections { None } else { sequencer.read_waves(draft, file, names) };
+    sequencer.report_unknown_dependencies(draft, file);
+    if waves.is_none()
+        && draft.format != PlanFormat::SpecKit
+        && let Some(&line) = stated.unread.first()
+    {
+        let message = "these dependencies could not be read; write \"Depends on: ..\" at each task or phase";
+        draft.warn(file, line, message.to_owned());
+    }
+
     // A task has a name if it is written like `api: Add routes`.
     let most_tasks_have_names = 2 * names.with_name.len() > sequencer.leaves.len();
     let is_graph = waves.is_none() && reading != Reading::Sections && sequencer.is_graph(draft, most_tasks_have_names);
@@ -176,7 +184,7 @@ impl<'a> Sequencer<'_, 'a> {
 }
 
 impl Sequencer<'_, '_> {
-    fn report_unread_dependencies(&self, draft: &mut Draft, file: &str) {
+    fn report_unknown_dependencies(&self, draft: &mut Draft, file: &str) {
         for (node, line, text) in &self.stated.unknown {
             let node = OutlineIndex(*node);
             let name = match self.entry_of(node) {
@@ -188,19 +196,16 @@ impl Sequencer<'_, '_> {
             };
             draft.warn(file, *line, format!("unknown dependency \"{text}\" of \"{name}\" is ignored"));
         }
-
-        if draft.format != PlanFormat::SpecKit
-            && let Some(&line) = self.stated.unread.first()
-        {
-            let message = "these dependencies could not be read; write \"Depends on: ..\" at each task or phase";
-            draft.warn(file, line, message.to_owned());
-        }
     }
 
-    /// Returns the waves of Kiro's block, or else those that the tasks state in place of their dependencies.
-    fn read_waves(&self, draft: &mut Draft, file: &str) -> Option<WaveNumbers> {
+    /// Returns the waves of Kiro's block, or else those that the text states in place of dependencies.
+    fn read_waves(&self, draft: &mut Draft, file: &str, names: &NodeNames) -> Option<WaveNumbers> {
         let block = waves::from_block(draft, file, self.outline);
-        if block.is_some() || self.is_half_declared() { block } else { waves::from_tasks(self.outline, self.tasks) }
+        if block.is_some() || self.is_half_declared() {
+            block
+        } else {
+            waves::from_text(self.outline, self.tasks, names)
+        }
     }
 
     fn is_declared(&self, node: OutlineIndex) -> bool {
@@ -300,6 +305,12 @@ impl Sequencer<'_, '_> {
             }
             // A phase that waits for "the previous one" waits for all earlier tasks.
             Referent::Previous | Referent::AllEarlier => {
+                // The tasks of a group do not wait for each other.
+                if let Some(group) = self.entry_of(later).and_then(|entry| self.group_of(entry)) {
+                    let start = self.position_of(group);
+                    return self.leaves_in(start.min(*barrier)..start).to_vec();
+                }
+
                 let awaited = self.leaves_in(start.min(*barrier)..start).to_vec();
                 if own_leaves.iter().any(|leaf| leaf.counts(draft)) {
                     *barrier = start;
@@ -531,8 +542,9 @@ impl Sequencer<'_, '_> {
             return;
         }
 
-        // Where the plan marks its parallel work, its remarks on parallel work have been followed.
-        let is_file_order = !departs_from_file_order && !self.has_marks() && !self.has_parallel_lanes();
+        // Where the plan marks its parallel work or orders its phases, its remarks on parallel work have been followed.
+        let is_settled = departs_from_file_order && !draft.has_tracks;
+        let is_file_order = !is_settled && !self.has_marks() && !self.has_parallel_lanes();
         if is_file_order && draft.format != PlanFormat::SpecKit && draft.options.reading == Reading::Default {
             draft.parallel_hint = parallel::hint(self.outline, self.tasks);
         }

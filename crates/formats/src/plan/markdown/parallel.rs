@@ -22,7 +22,7 @@ const NOT_A_GROUP: &str = "not|non|cannot|never|no parallel|sequential|sequentia
 const ABOUT_WORK: &str = "tasks|phases|stories|groups|agents|subagents|sessions|tracks|streams|workstreams|worktrees|\
     waves|wave|yes|parallel with phase|parallel with task|任务|阶段|タスク|작업|задач";
 /// Titles that announce parallel work without saying which.
-const PARALLEL_PLAN: &str = "parallel execution|parallel plan|parallel development|parallelization";
+const PARALLEL_PLAN: &str = "parallel execution|parallel plan|parallel task plan|parallel development|parallelization";
 /// Words before a number that name a track.
 const TRACKS: &str = "track|stream|workstream|lane|worktree|agent|subagent|worker|teammate";
 /// Words before a number that name a track only if the plan also speaks of parallel work.
@@ -95,7 +95,7 @@ pub(super) fn is_wave(node: &OutlineNode<'_>) -> bool {
 }
 
 /// Returns true for a heading or lead-in that says that its tasks run in parallel.
-fn starts_group(node: &OutlineNode<'_>) -> bool {
+pub(super) fn starts_group(node: &OutlineNode<'_>) -> bool {
     let is_title = node.is_heading() || node.kind == OutlineKind::LeadIn;
     if !is_title || !(is_wave(node) || words::mentions(PARALLEL, node.text)) {
         return false;

@@ -8,7 +8,7 @@ use crate::engine::SortedSet;
 use crate::plan::markdown::markers::{MarkedClause, clauses, column_direction};
 use crate::plan::markdown::names::{Mentions, NodeNames, Referent};
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{Outline, OutlineKind, TextLine, graphs, words};
+use crate::plan::markdown::{Outline, OutlineKind, TextLine, graphs, parallel, words};
 
 /// Whether a clause lists all the dependencies of its subject.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -306,7 +306,10 @@ fn find_apparent_order(outline: &Outline<'_>, names: &NodeNames, scopes: &[Scope
         return Some(outline.nodes[section].line);
     }
 
-    let overlap_line = outline.lines.iter().find(|line| states_overlap(names, text_of(outline, line)));
+    // What the title of a parallel section says is followed.
+    let overlap_line = outline.lines.iter().find(|line| {
+        states_overlap(names, text_of(outline, line)) && !parallel::starts_group(&outline.nodes[line.node])
+    });
     overlap_line.map(|line| line.number)
 }
 

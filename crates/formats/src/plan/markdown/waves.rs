@@ -1,9 +1,10 @@
-//! Reads the waves that a plan assigns its tasks to: in Kiro's `waves` block, in a column, or in a line of each task.
+//! Reads the waves that a plan assigns its tasks to: in Kiro's `waves` block, at each task, or in a schedule.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::Draft;
-use crate::plan::markdown::{Outline, words};
+use crate::plan::markdown::names::{NodeNames, Referent};
+use crate::plan::markdown::{Outline, markers, words};
 use crate::plan::tree::{self, Tree};
 
 /// The names of a column or a label that gives the wave of a task.
@@ -69,11 +70,86 @@ pub(super) fn from_block(draft: &mut Draft, file: &str, outline: &Outline<'_>) -
     Some(waves)
 }
 
-/// Reads the wave that each of the `tasks` states. Returns `None` unless most of them state one.
-pub(super) fn from_tasks(outline: &Outline<'_>, tasks: &[usize]) -> Option<WaveNumbers> {
+/// Reads the wave that each of the `tasks` states, or else the plan's schedule. Returns `None` unless most tasks have a
+/// wave.
+pub(super) fn from_text(outline: &Outline<'_>, tasks: &[usize], names: &NodeNames) -> Option<WaveNumbers> {
     let stated = tasks.iter().enumerate().filter_map(|(entry, &task)| Some((entry, stated_wave(outline, task)?)));
-    let waves: WaveNumbers = stated.collect();
+    let mut waves: WaveNumbers = stated.collect();
+    if 2 * waves.len() <= tasks.len() {
+        waves = from_schedule(outline, tasks, names);
+    }
     (2 * waves.len() > tasks.len()).then_some(waves)
+}
+
+/// Reads a schedule that stands apart from the tasks, in text, a table or a code block.
+fn from_schedule(outline: &Outline<'_>, tasks: &[usize], names: &NodeNames) -> WaveNumbers {
+    let mut schedule = WaveSchedule { tasks, names, wave: 0, is_open: false, waves: WaveNumbers::new() };
+    for line in outline.lines.iter().filter(|line| !outline.is_covered(tasks, line.node)) {
+        let node = &outline.nodes[line.node];
+        let starts_node = node.line == line.number;
+        if starts_node && node.is_heading() {
+            schedule.is_open = false;
+        }
+        match outline.cells(line.node) {
+            Some(([first, ..], [_, listed, ..])) if is_wave_label(first) => schedule.start_wave(listed),
+            _ => schedule.read_line(if starts_node { node.text } else { line.text }),
+        }
+    }
+
+    for (_, code) in &outline.code {
+        schedule.is_open = false;
+        for line in code.lines() {
+            schedule.read_line(line);
+        }
+    }
+    schedule.waves
+}
+
+/// The state of `from_schedule`. A wave names its tasks in its own line, or at the start of the lines below it.
+struct WaveSchedule<'s> {
+    tasks: &'s [usize],
+    names: &'s NodeNames,
+    /// The number of waves so far.
+    wave: usize,
+    /// True while lines belong to the latest wave.
+    is_open: bool,
+    waves: WaveNumbers,
+}
+
+impl WaveSchedule<'_> {
+    fn read_line(&mut self, line: &str) {
+        if words::split(line).next().as_deref() == Some("wave") {
+            self.start_wave(line.split_once(':').map_or("", |(_, listed)| listed));
+        } else if self.is_open {
+            let is_list = false;
+            self.assign(line, is_list);
+        }
+    }
+
+    fn start_wave(&mut self, listed: &str) {
+        self.wave += 1;
+        self.is_open = true;
+
+        // The tasks in "after Task 1" belong to an earlier wave.
+        let end = markers::clauses(listed).first().map_or(listed.len(), |clause| clause.start);
+        let is_list = true;
+        self.assign(&listed[..end], is_list);
+    }
+
+    /// Puts the tasks that `text` names into the latest wave, unless they have one.
+    fn assign(&mut self, text: &str, is_list: bool) {
+        let root = 0;
+        for referent in self.names.mentions(text, root, is_list).found {
+            if let Referent::Span(first, last) = referent
+                && let Ok(first) = self.tasks.binary_search(&first)
+                && let Ok(last) = self.tasks.binary_search(&last)
+            {
+                for entry in first..=last {
+                    self.waves.entry(entry).or_insert(self.wave);
+                }
+            }
+        }
+    }
 }
 
 /// Reads a cell in the column "Wave", or a line such as `Parallel group: Wave 2`.
