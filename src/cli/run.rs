@@ -51,6 +51,8 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
     }
 
     let mut run = RunAnswer::new(&file, args.replication, repeat(file.seed()))?;
+    let job = input.job(file.clone());
+    run.use_task_list_of(&job);
     if console.is_prose() {
         run.report.anomalies = anomaly_summary(&run.scenario, args, &run.logged.log);
     }
@@ -61,7 +63,6 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
         print_narrative(console, &narrate::narrate(facts, log));
     }
 
-    let job = input.job(file.clone());
     let page = args.page.html.as_deref();
     let audiences = audiences(console, args);
     let needs_chart = page.is_some() || args.timeline.is_some();

@@ -69,6 +69,14 @@ impl<'a> RunAnswer<'a> {
         Ok(RunAnswer { file, scenario, logged, replication, drawn: OnceLock::new(), report })
     }
 
+    /// Takes Amdahl's p from the task list, as a sweep does, if `job` is that of a real run in rounds.
+    #[doc(hidden)]
+    pub fn use_task_list_of(&mut self, job: &Job) {
+        if let Some(fraction) = job.session().and_then(|session| session.listed_parallel_fraction(self.file)) {
+            self.report.work.parallel_fraction = fraction;
+        }
+    }
+
     /// Returns the scenario of this replication, and everything that happened in it.
     pub fn logged(&self) -> (&Scenario, &LoggedRun) {
         (&self.scenario, &self.logged)

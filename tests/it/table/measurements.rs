@@ -35,6 +35,19 @@ fn assert_readings(cases: &[(&str, &str, &str)]) {
 }
 
 #[test]
+fn fit_reads_margins_exit_codes_and_the_time_of_agents() {
+    for table in [
+        "agents,time / 1,1.2 ± 0.1 s / 2,600 ± 20 ms / 4,400 ± 9 ms",
+        "agents,time,exit_code / 1,12,0 / 2,6,0 / 4,4,0 / 4,60,124",
+        "agents,time,tokens_per_s / 1,12,10 / 2,6,40 / 4,4,90",
+    ] {
+        assert_eq!(reading(table, ""), "agents; time; time; 3.0", "{table}");
+    }
+    let range = fit("workers,rate / 1,26–29 img/s / 2,33 img/s / 4,37 img/s", "").exits(2);
+    assert!(range.stderr.contains("26–29") && !range.stderr.contains("33 img"), "{range:?}");
+}
+
+#[test]
 fn fit_groups_rows_into_curves_with_pooled_repetitions() {
     let crossing = "db,users,tps / a,1,10 / a,2,19 / a,4,30 / b,1,20 / b,2,22 / b,4,24";
     let steps = "clock,step,ranks,time / 0.1,1,1,8 / 0.2,2,1,8 / 0.1,1,2,4 / 0.2,2,2,4 / 0.1,1,4,2.5 / 0.2,2,4,2.5";

@@ -11,7 +11,7 @@ const SUCCESS_FLAGS: [&str; 7] = ["completed", "finished", "ok", "passed", "succ
 /// Names of a column that is true if a run failed.
 const FAILURE_FLAGS: [&str; 5] = ["aborted", "crashed", "failed", "killed", "timed out"];
 /// Names of a column that is 0 if a run succeeded.
-const EXIT_CODES: [&str; 5] = ["exit code", "exit status", "exitcode", "return code", "returncode"];
+pub const EXIT_CODES: [&str; 5] = ["exit code", "exit status", "exitcode", "return code", "returncode"];
 
 const SUCCESS_WORDS: [&str; 11] = [
     "complete",

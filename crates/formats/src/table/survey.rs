@@ -287,6 +287,14 @@ struct NumberInText<'a> {
     suffix: &'a str,
 }
 
+impl NumberInText<'_> {
+    /// Returns true for a text such as `269–290 img/s`.
+    fn is_range(&self) -> bool {
+        let upper_end = self.suffix.strip_prefix(['-', '–', '—']).map(str::trim_start);
+        self.prefix.is_empty() && upper_end.is_some_and(|text| text.starts_with(|c: char| c.is_ascii_digit()))
+    }
+}
+
 /// Splits a cell around its first number: `threads=4` has the prefix `threads=`, and `12 req/s` the suffix `req/s`.
 ///
 /// A leading `~` or `$` is dropped, and so is a remark such as `± 0.2` or `(baseline)`. Returns `None` if there is no
@@ -339,6 +347,10 @@ fn common_affixes(cells: &[CellValue]) -> Option<Affixes> {
         } else {
             split_at_number(text)?
         };
+        // A range stays text, so that it is reported instead of all other cells.
+        if parts.is_range() {
+            continue;
+        }
         let (prefix, suffix) = common.unwrap_or((parts.prefix, parts.suffix));
         // `1 thread` and `2 threads` have the same unit.
         if prefix != parts.prefix || suffix.trim_end_matches('s') != parts.suffix.trim_end_matches('s') {
@@ -366,6 +378,7 @@ fn without_affixes(cell: &CellValue) -> CellValue {
     if let CellValue::Text(text) = cell
         && text.parse::<f64>().is_err()
         && let Some(parts) = split_at_number(text)
+        && !parts.is_range()
     {
         match unit_after_margin(text) {
             Some(unit) if parts.suffix.is_empty() && !parts.number.ends_with(char::is_alphabetic) => {

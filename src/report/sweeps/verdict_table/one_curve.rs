@@ -43,7 +43,10 @@ pub(super) fn table(summary: &SweepSummary, verdict: &LawVerdict, terms: Terms, 
     if let Some(share) = verdict.serial_share.filter(|share| verdict.is_scaled && *share > 0.0) {
         notes.push(format!("With one agent, {} of the work is serial.", number::percent(share)));
     }
-    notes.extend(summary.reason_above_law(verdict).as_ref().and_then(remedy_for_gain).map(str::to_owned));
+    // The remedy is a key of generated workloads, which a recording lacks.
+    if basis != VerdictBasis::Guessed {
+        notes.extend(summary.reason_above_law(verdict).as_ref().and_then(remedy_for_gain).map(str::to_owned));
+    }
     VerdictTable::of_parts(LawLayout::OneCurve, vec![table], notes)
 }
 

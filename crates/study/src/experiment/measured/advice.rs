@@ -15,8 +15,7 @@ use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::result::{SweepResult, curve_of, is_agents};
 use crate::scaling::Proportion;
 
-/// Where the noise of the measurements is unknown, a team that gains a little must miss its simulated time by this
-/// share before the simulated gain is ruled out.
+/// Where the noise of the measurements is unknown, a time that is off by more than this share is clearly off.
 const CLEAR_MISS: f64 = 0.25;
 /// Shares of finished runs that differ by at most this much are alike.
 const ALIKE_COMPLETION: f64 = 0.1;
@@ -518,14 +517,18 @@ impl Judge<'_> {
         })
     }
 
-    /// Returns the half-width of the difference between two times, if it is known.
-    fn noise(&self, pair: &MeasuredRivals) -> Option<f64> {
+    /// Returns the half-width of the difference between two times, if the runs were repeated. If only some were, it is
+    /// assumed to be a share of the `expected_time`.
+    fn noise(&self, pair: &MeasuredRivals, expected_time: f64) -> Option<f64> {
         if self.time_figure != TIME {
             return None;
         }
+        let runs = self.measured.runs.get(&pair.row)?;
         let rival_runs = self.measured.runs.get(&pair.rival)?;
-        let excess = self.measured.runs.get(&pair.row)?.excess_over(rival_runs, pair.basis.work_ratio())?;
-        Some(excess.half_width)
+        match runs.excess_over(rival_runs, pair.basis.work_ratio()) {
+            Some(excess) => Some(excess.half_width),
+            None => (runs.has_repetitions() || rival_runs.has_repetitions()).then_some(CLEAR_MISS * expected_time),
+        }
     }
 
     /// Returns true if the row was measured to be slower than the advice accepts, by more than the noise.
@@ -554,11 +557,12 @@ impl Judge<'_> {
             && !self.lacks_gain(pair, pair.row)
     }
 
-    /// Returns true if the row clearly takes more than `ratio` times as long as its rival. Where the noise is unknown,
+    /// Returns true if the row clearly takes more than `ratio` times as long as its rival. Without repeated runs,
     /// the measurements are taken as they are.
     fn exceeds(&self, pair: &MeasuredRivals, ratio: f64) -> bool {
         let accepted_time = pair.rival_pace() * ratio;
-        pair.time > tolerated_slowdown() * accepted_time && pair.time - accepted_time > self.noise(pair).unwrap_or(0.0)
+        let noise = self.noise(pair, accepted_time).unwrap_or(0.0);
+        pair.time > tolerated_slowdown() * accepted_time && pair.time - accepted_time > noise
     }
 
     /// Returns true if a smaller team was about as fast, and the measurements rule out the gain that the simulation
@@ -570,7 +574,7 @@ impl Judge<'_> {
         }
 
         let expected_time = ratio * pair.rival_pace();
-        match self.noise(pair) {
+        match self.noise(pair, expected_time) {
             Some(noise) => pair.time - expected_time > noise,
             None => pair.slowdown() >= 1.0 || pair.time > (1.0 + CLEAR_MISS) * expected_time,
         }

@@ -8,7 +8,7 @@ use crate::experiment::measured::figures::{self, COMPLETION};
 use crate::problem::{one_line, plural};
 use crate::table::result_table::{ColumnHint, ResultColumn};
 pub(super) use crate::table::run_endings::truth;
-use crate::table::run_endings::{are_endings, success_in_words};
+use crate::table::run_endings::{EXIT_CODES, are_endings, success_in_words};
 
 /// Larger numbers of runs in one row are capped at this value.
 const MAX_RUNS: f64 = 1e15;
@@ -37,7 +37,6 @@ const FAILURE_NAMES: [&str; 14] = [
 /// run.
 const COUNTS_OF_FAILED: [&str; 3] = ["crashes", "failures", "timeouts"];
 const ERROR_NAMES: [&str; 4] = ["error", "error_message", "error_type", "exception"];
-const EXIT_CODES: [&str; 5] = ["exit_code", "exit_status", "exitcode", "return_code", "returncode"];
 const STATUS_NAMES: [&str; 9] =
     ["conclusion", "end_reason", "ending", "exit_reason", "exit_status", "outcome", "result", "state", "status"];
 
@@ -266,7 +265,7 @@ fn holds_errors(column: &ResultColumn) -> bool {
     let name = column.name.as_str();
     let is_named_as_error = ERROR_NAMES.contains(&name) || ["is_error", "has_error"].contains(&name);
     let holds_flags_or_messages = is_named_as_error && (is_flag(column) || !column.is_numeric);
-    let holds_exit_codes = EXIT_CODES.contains(&core_name(column).as_str()) && column.is_numeric;
+    let holds_exit_codes = EXIT_CODES.contains(&core_name(column).replace('_', " ").as_str()) && column.is_numeric;
     holds_flags_or_messages || holds_exit_codes
 }
 

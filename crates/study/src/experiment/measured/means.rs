@@ -121,6 +121,11 @@ impl PointRuns {
         })
     }
 
+    /// Returns true if some piece of work has several finished runs.
+    pub(super) fn has_repetitions(&self) -> bool {
+        self.times.iter().any(|(_, times)| times.noise.is_some())
+    }
+
     /// Returns the mean of the speedups within each piece of work.
     pub(super) fn speedup_over(&self, alone: &PointRuns) -> Option<f64> {
         average(self.shared_with(alone).filter(|(team, _)| team.mean > 0.0).map(|(team, alone)| alone.mean / team.mean))

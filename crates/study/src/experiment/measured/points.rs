@@ -166,7 +166,7 @@ impl MeasuredPoints {
         if let Some(times) = roles.unknown.iter().find(|column| matches!(column.hint, ColumnHint::Time(_))) {
             let times = one_line(&times.title);
             self.notes
-                .push(format!("{times} is not compared, because {title} times {times}, the work, is not constant"));
+                .push(format!("{times} is not compared, because {title} shows that the work differs between sizes"));
         }
         if let Some(doubt) = table.curves.iter().flat_map(|curve| &curve.doubts).next() {
             self.warn(format!("brooks fit doubts these rates: {}", one_line(doubt)));

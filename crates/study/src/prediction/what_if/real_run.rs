@@ -69,10 +69,13 @@ pub fn measure_task_list(trace: &Trace, work: &RecordedWork) -> Option<Measure> 
     has_task_list(trace, work).then(|| Measure::by_size(&graph))
 }
 
-/// Returns true if `file` neither changes nor sweeps the recorded tasks.
-fn has_recorded_tasks(file: &ScenarioFile, what_if: &WhatIf) -> bool {
-    let workload = |file: &ScenarioFile| file.root().key("workload").map(Node::to_string);
-    workload(file) == workload(&what_if.file) && !file.axes().iter().any(|axis| axis.path.starts_with("workload"))
+/// Returns the share of the listed tasks that are outside the longest chain, unless `file` changes or sweeps the tasks.
+pub(super) fn listed_parallel_fraction(trace: &Trace, what_if: &WhatIf, file: &ScenarioFile) -> Option<f64> {
+    let workloads = [file, &what_if.file].map(|file| file.root().key("workload").map(Node::to_string));
+    if workloads[0] != workloads[1] || file.axes().iter().any(|axis| axis.path.starts_with("workload")) {
+        return None;
+    }
+    Some(measure_task_list(trace, &what_if.work)?.parallel_fraction_by_count())
 }
 
 /// Decides what a real run says about other team sizes.
@@ -192,6 +195,5 @@ pub(super) fn anchor(
         input_tokens: summary.input_tokens as f64,
         output_tokens: summary.output_tokens as f64,
     };
-    let listed = if has_recorded_tasks(swept, what_if) { measure_task_list(trace, &what_if.work) } else { None };
-    Anchor::new(run, recorded, simulated, listed.as_ref().map(Measure::parallel_fraction_by_count))
+    Anchor::new(run, recorded, simulated, listed_parallel_fraction(trace, what_if, swept))
 }

@@ -107,6 +107,11 @@ impl RecordedSession {
         real_run::anchor(&self.trace, &self.what_if, self.real_run_in(file)?, file, replications)
     }
 
+    /// Returns Amdahl's p according to the task list, if this is a real run in rounds and `file` keeps its tasks.
+    pub fn listed_parallel_fraction(&self, file: &ScenarioFile) -> Option<f64> {
+        self.real_run.and_then(|_| real_run::listed_parallel_fraction(&self.trace, &self.what_if, file))
+    }
+
     /// Prepares a real run in rounds, and adds the notes on what it lacks.
     fn of_real_run(
         trace: Trace,
