@@ -30,6 +30,6 @@ fn schedule_names_a_quota_pause_outside_its_table_of_tasks() {
     let folder = project(&[("s.md", &text)]);
     let read_again = brooks("plan s.md --format json").within(&folder).run().json();
     assert_eq!(read_again["work"]["tasks"], 2, "{text}");
-    let takes = |row: &str| row.split(" | ").nth(5).is_some_and(|cell| cell.ends_with(" min"));
+    let takes = |row: &str| row.split(" | ").nth(4).is_some_and(|cell| cell.ends_with(" min"));
     assert!(tasks.len() == 4 && tasks[2..].iter().all(|row| takes(row)), "{text}");
 }
