@@ -103,6 +103,8 @@ struct Inputs<'a> {
     /// The recording of the workflow, if it has been read already.
     recording: Option<&'a Arc<RecordedRuns>>,
     pilot: Option<Arc<Pilot>>,
+    /// The parts of the scenario that this one is derived from.
+    original: Option<&'a Parts>,
 }
 
 impl<'a> Inputs<'a> {
@@ -116,6 +118,7 @@ impl<'a> Inputs<'a> {
             plan_options: ReadOptions::default(),
             recording: None,
             pilot: None,
+            original: None,
         }
     }
 }
@@ -543,6 +546,7 @@ impl ScenarioFile {
             plan_options: self.plan_options,
             recording: self.recording(),
             pilot: self.pilot.clone(),
+            original: Some(&self.parts),
         };
         let mut scenario = ScenarioFile::from_tree(root, inputs)?;
         scenario.measured_decimal = self.measured_decimal;
@@ -557,7 +561,7 @@ impl ScenarioFile {
 
     /// Completes a parsed document with its defaults, checks it, and resolves its parts and its axes.
     fn from_tree(root: Node, inputs: Inputs<'_>) -> Result<ScenarioFile, Problems> {
-        let Inputs { file, files, built_ins, registry, plan_options, recording, pilot } = inputs;
+        let Inputs { file, files, built_ins, registry, plan_options, recording, pilot, original } = inputs;
 
         // Complete the document that is kept.
         let mut root = normalise(file, root, &registry)?;
@@ -576,7 +580,8 @@ impl ScenarioFile {
         let expanded = complete_workload(named_plan.as_ref(), document, &registry)?;
         let document = ScenarioDocument { root: &expanded, ..document };
 
-        let parts = resolve::parts(document, &root, None, (&registry, recording.as_ref()));
+        let reusable = original.map(|file| ReusableParts { graph: None, team: None, file });
+        let parts = resolve::parts(document, &root, reusable, (&registry, recording.as_ref()));
         let (parts, axes) = both_or_all_problems(parts, axes::axes(file, &root, &registry))?;
         // The file itself is a point. Building it finds errors of combinations of values.
         default_scenario(&parts, document)?;

@@ -223,7 +223,12 @@ impl ReplayedRun {
         document.line(where_time_went(self.overhead_shares().into_iter())).gap();
 
         let mut details = vec![budget_lines(&self.replay.metrics, &self.queues), self.describe_counts()];
-        if let Some(bill) = &self.bill {
+        if self.stated.calls > 0 {
+            details.push(format!(
+                "  {}",
+                cost::describe_stated_cost(self.bill.as_ref(), self.stated, &BillCheck::default())
+            ));
+        } else if let Some(bill) = &self.bill {
             details.push(format!("  {}", describe_bill(bill)));
         }
         document.details(details);

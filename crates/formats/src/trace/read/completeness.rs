@@ -7,6 +7,7 @@ use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::rules::ReadingRules;
+use crate::trace::stated::stated_cost;
 
 /// The formats of agents that record the input tokens of every call.
 const FORMATS_WITH_INPUT_TOKENS: [&str; 6] = ["claude-code", "codex", "gemini-cli", "opencode", "cline", "pi"];
@@ -81,7 +82,8 @@ pub(super) fn needs_mapping(format: &str, traces: &[Trace]) -> bool {
     let has_durations = calls(traces).any(|call| call.end > call.start);
     let has_input = calls_with_input(traces) > 0;
     let has_output = calls(traces).any(|call| call.usage.output.is_some());
-    !(has_model && has_durations && has_input && has_output)
+    let has_cost = has_model || calls(traces).all(|call| stated_cost(&call.more().extra).is_some());
+    !(has_cost && has_durations && has_input && has_output)
 }
 
 /// Returns true if a format always records input tokens, but no call has any, although some call succeeded.

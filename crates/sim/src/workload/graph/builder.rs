@@ -33,6 +33,14 @@ impl ScriptBuilder {
         ScriptBuilder { tasks, artifacts, script, request_arrival: Time::ZERO, request_first_task: 0 }
     }
 
+    /// Makes room for `factor` times the steps so far.
+    pub fn reserve_times(&mut self, factor: usize) {
+        let steps = factor * self.script.steps.len();
+        self.tasks.reserve_exact(steps.saturating_sub(self.tasks.len()));
+        self.artifacts.reserve_exact(steps.saturating_sub(self.artifacts.len()));
+        self.script.steps.reserve_exact(steps.saturating_sub(self.script.steps.len()));
+    }
+
     /// Sets the capacity that the requests share.
     pub fn set_slots(&mut self, slots: ScriptSlots) {
         self.script.slots = slots;

@@ -333,6 +333,16 @@ impl<F: Fn(&TaskGraph) -> TaskGraph + Send + Sync> GraphSource for EditedWork<F>
     fn graph(&self, seed: u64, replication: u64) -> Arc<TaskGraph> {
         Arc::new((self.edit)(&self.source.graph(seed, replication)))
     }
+
+    fn redraw(&self, seed: u64, replication: u64, graph: &mut Arc<TaskGraph>) {
+        // A workflow takes only the memory of the old graph. Other sources would keep its edited parts.
+        if graph.script().is_some() {
+            self.source.redraw(seed, replication, graph);
+            *graph = Arc::new((self.edit)(graph));
+        } else {
+            *graph = self.graph(seed, replication);
+        }
+    }
 }
 
 /// What a change is meant to improve.

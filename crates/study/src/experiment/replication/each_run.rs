@@ -27,23 +27,17 @@ pub(crate) fn for_each_run(
         return;
     };
 
-    if spec.graph.script().is_some() && spec.graph.len() > MAX_STEPS_FOR_REUSE {
-        for replication in replications {
-            let graph = graphs.graph(spec.seed, replication);
-            on_draw(&graph);
-            run(&mut Simulator::compile(Spec { graph: &graph, ..spec.clone() }, samplers), replication);
-        }
-        return;
-    }
-
-    let mut simulator = Simulator::compile(spec.clone(), samplers);
+    let is_large = spec.graph.script().is_some() && spec.graph.len() > MAX_STEPS_FOR_REUSE;
+    let mut reused = (!is_large).then(|| Simulator::compile(spec.clone(), samplers));
     let mut graph = Arc::clone(spec.graph);
     for replication in replications {
         graphs.redraw(spec.seed, replication, &mut graph);
         on_draw(&graph);
         // A graph of another shape needs a simulator of its own.
-        if simulator.redraw(&mut graph) {
-            run(&mut simulator, replication);
+        if let Some(simulator) = &mut reused
+            && simulator.redraw(&mut graph)
+        {
+            run(simulator, replication);
         } else {
             run(&mut Simulator::compile(Spec { graph: &graph, ..spec.clone() }, samplers), replication);
         }

@@ -23,6 +23,8 @@ use crate::workload::{
 
 /// Prices are quoted for this many tokens.
 const PRICED_TOKENS: f64 = 1e6;
+/// The size of a graph is estimated from this many requests, with a margin of a tenth.
+const SIZING_REQUESTS: usize = 500;
 
 /// Where the runs come from.
 #[derive(Clone)]
@@ -397,6 +399,10 @@ impl WorkflowSource {
         graph.set_slots(self.slots.clone());
 
         for request in 0..self.request_count() {
+            // Large lists that grow by doubling leave holes in the heap, so the first requests predict their size.
+            if request == SIZING_REQUESTS {
+                graph.reserve_times((self.request_count() + self.request_count() / 10).div_ceil(SIZING_REQUESTS));
+            }
             let DrawnRequest { run: drawn_index, time_seed, gap } = self.draw_request(keys, request, run_count);
             let index = if self.load.is_some() { drawn_index } else { (replication % run_count as u64) as usize };
             if !can_reuse_requests {

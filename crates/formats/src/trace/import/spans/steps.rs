@@ -576,7 +576,7 @@ impl Converter<'_> {
         let agent = builder.agent(&self.attribution.agents[index]);
         let mut step = to_step(span, self.ends[index], builder);
         step.agent = agent;
-        if step.is_call() && !span.is_own() {
+        if step.is_call() {
             self.add_stated_usage(span, &mut step, context);
         }
         step
