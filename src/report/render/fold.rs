@@ -88,7 +88,8 @@ fn command_length(words: &[&str], room: usize) -> Option<usize> {
     let length = words.iter().position(|word| word.ends_with(';')).map_or(words.len(), |last| last + 1);
     let command = &words[..length];
     let is_command = command.iter().copied().any(is_option) || command.join(" ").width() <= room;
-    (is_command && name.starts_with(char::is_lowercase)).then_some(length)
+    let is_version = name.starts_with(char::is_numeric);
+    (is_command && !is_version).then_some(length)
 }
 
 /// Returns how many words at the start stay together: an option with its value, which may be quoted, or a number with
@@ -105,7 +106,7 @@ fn group_length(words: &[&str]) -> usize {
 }
 
 /// Returns true for `-n` and `--set`, but not for `-3`, `->` or an option that ends a sentence.
-fn is_option(word: &str) -> bool {
+pub(super) fn is_option(word: &str) -> bool {
     let name = word.trim_start_matches('-');
     name.len() < word.len() && name.starts_with(char::is_alphabetic) && name.ends_with(char::is_alphanumeric)
 }

@@ -1,6 +1,7 @@
 //! Splits a table that is wider than the terminal into narrower ones, without losing a row or a column.
 
 use crate::engine::SortedSet;
+use crate::report::render::fold::is_option;
 use crate::report::render::table::{Cell, Table};
 
 /// The spaces before each column.
@@ -9,7 +10,7 @@ const COLUMN_GAP: usize = 2;
 /// Returns tables of at most `limit` columns of text, unless a single word is too long for that.
 ///
 /// Long cells are wrapped if that is enough. Otherwise the columns continue in further tables, each of which repeats
-/// the labels of the rows. The labels themselves are wrapped only if they would leave little room for figures.
+/// the labels of the rows. Labels that would leave little room for figures are always wrapped.
 pub(crate) fn parts(table: &Table, limit: usize) -> Vec<Table> {
     let wrapped = table.wrapped(limit);
     let label_width = table.widths().first().copied().unwrap_or(0);
@@ -17,8 +18,11 @@ pub(crate) fn parts(table: &Table, limit: usize) -> Vec<Table> {
         return split(&wrapped, limit);
     }
 
-    let keeps_labels = wrapped.widths().first() == Some(&label_width);
-    if keeps_labels && wrapped.width() <= limit {
+    // Wrapping would lose the indent of a nested label, and separate an option from its value.
+    let is_nested = table.rows().iter().filter_map(|row| row.first()).any(|label| label.shown.starts_with(' '));
+    let harms_labels = is_nested && wrapped.widths().first() != Some(&label_width);
+    let has_options = table.rows().iter().flatten().any(|cell| cell.shown.split(' ').next().is_some_and(is_option));
+    if wrapped.width() <= limit && !harms_labels && !has_options {
         return vec![wrapped];
     }
     split(table, limit).iter().map(|part| part.wrapped(limit)).collect()
@@ -64,6 +68,7 @@ fn are_distinct(rows: &[Vec<Cell>], count: usize) -> bool {
 mod tests {
     use super::*;
     use crate::engine::SortedSet;
+    use crate::report::render::fold::is_option;
     use crate::report::render::table::Column;
 
     #[test]
