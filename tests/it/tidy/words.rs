@@ -23,8 +23,9 @@ const RETIRED: [(&str, &str); 8] = [
 /// The abbreviation may follow the law's name, because readers search for it.
 const INTRODUCTION: &str = "law (USL)";
 
-/// These files explain the old words, or recognise them in a user's table.
-const EXEMPT: [&str; 4] = ["src/report/reference/glossary", "src/table/", "docs/upgrading.md", "docs/glossary.md"];
+/// These files explain the old words, cite their sources, or recognise them in a user's table.
+const EXEMPT: [&str; 5] =
+    ["src/report/reference/glossary", "src/scaling/law.rs", "src/table/", "docs/upgrading.md", "docs/glossary.md"];
 
 /// Returns a remark on each retired word in a text. A word that is part of a key, a path or a placeholder is allowed.
 fn retired_words(text: &str) -> Vec<String> {

@@ -40,7 +40,7 @@ export function headline(run: Run, { lesson, version, state }: Session): Headlin
     (isRepeated ? `${plural(run.repeated!, 'call')} spent on a task that another agent also did` : undefined);
   if (fault) return { question: 'Invariant broken in this run', advice: [fault, ending], notes, verdict: 'broken' };
   if (invariant && run.completed) return { question: 'Invariant holds in this run', advice: [invariant, ending], notes, verdict: 'holds' };
-  const speedup = lesson && !invariant && /speedup [\d.]+ of at most [\d.]+/.exec(verdict)?.[0];
+  const speedup = lesson && !invariant && /speedup [\d.]+x of at most [\d.]+x/.exec(verdict)?.[0];
   if (speedup) return { question: ending.split(': in this run')[0]!, advice: [`${speedup} with ${plural(run.agents, 'agent')}`, notes[0] ?? ''], notes: notes.slice(1) };
   return { question: `Run ${run.replication + 1} of ${state.preset || 'your scenario'}`, advice: [ending], notes };
 }

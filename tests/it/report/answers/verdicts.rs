@@ -149,7 +149,7 @@ fn slow_the_scaling_verdicts_on_random_scenarios_hold_up_to_128_agents() {
 fn sweep_distinguishes_plateau_from_peak() {
     for (line, expected) in [
         ("hello -a self_claim -n 1,2,4,8,16,32,64 -r 10", "speedup saturates at "),
-        ("amdahl -n 1..6 -a self_claim --set workload.amdahl.free=beside", "saturates at 2.00 from"),
+        ("amdahl -n 1..6 -a self_claim --set workload.amdahl.free=beside", "saturates at 2.00x from"),
         ("published/messages", "peak at 16 agents; 32 take 17 % longer; the curve has Gunther's shape"),
     ] {
         let text = brooks(&format!("sweep {line} -v")).run().done();
