@@ -129,7 +129,10 @@ impl AnalyzeReport {
         let speedups = self.groups.iter().filter_map(|group| completed_speedup(group).map(|speedup| (group, speedup)));
         match speedups.max_by(|(_, a), (_, b)| a.total_cmp(b)) {
             Some((group, speedup)) => {
-                format!("largest speedup: {} ({})", number::precise_speedup(speedup), self.group_name(group, terms))
+                format!(
+                    "largest speedup: {speedup:.2} times as fast as the baseline ({})",
+                    self.group_name(group, terms)
+                )
             }
             None if terms.is_workflow => {
                 "no speedups: no groups that differ in concurrency; brooks sweep predicts them".to_owned()
