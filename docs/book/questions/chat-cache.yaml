@@ -8,3 +8,5 @@ workload:
         - { role: answer, time: 2s, input: 10000 }
         - { role: user, time: exponential(mean=5m) }
 prices: { model: claude-sonnet-4-5 }
+diagnosis: { runs: 0 }
+replications: 2000

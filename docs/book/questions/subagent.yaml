@@ -10,3 +10,4 @@ workload:
         - { role: search, time: 1s, returns: 3000 }
     - { role: write, repeats: 4, time: 2s, input: 1000, output: 100 }
 prices: { input: 3, output: 15 }
+diagnosis: { runs: 0 }
