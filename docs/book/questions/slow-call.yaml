@@ -3,7 +3,6 @@ question: which timeout or hedge suits a call with a long tail?
 workload:
   workflow:
     - { role: answer, time: exponential(mean=10s), input: 1000, output: 100 }
-retry: { attempts: 2, backoff: 1s, jitter: none }
 prices: { input: 3, output: 15 }
 diagnosis: { runs: 0 }
 replications: 2000

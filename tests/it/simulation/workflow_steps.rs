@@ -271,3 +271,22 @@ fn refusals_that_a_fallback_answers_are_no_overload() {
     assert_eq!(row(&diverted, 1)["overloaded"], false);
     assert_exactly(&diverted, &[("mean_s", 1.5), ("success", 1.0)]);
 }
+
+#[test]
+fn highest_load_includes_what_a_fallback_serves() {
+    let entry = "{ role: a, time: 1s, input: 9, fallback: [{ role: b, time: 1s, input: 9 }] }";
+    let rest = "roles: { a: { model: gpt-4.1 }, b: { model: gpt-4.1-mini } }\nretry: { attempts: 1 }\n\
+        rate_limits: [{ model: gpt-4.1, requests_per_minute: 20 }, { model: gpt-4.1-mini, requests_per_minute: 20 }]";
+    let both = scenario(entry, "requests: { count: 400 }", rest);
+    let screen = ask(&both, "optimal - --objective load").done();
+    let rate: f64 = screen.split_whitespace().nth(2).and_then(|rate| rate.parse().ok()).expect("a rate");
+    assert!((32.0..48.0).contains(&rate), "{screen}");
+}
+
+#[test]
+fn race_can_be_narrated_by_its_slots() {
+    // A merge goes on without its agent, so the lanes are slots instead of roles.
+    let race = "{ first_of: [{ role: a, time: 2s, items: 2 }, { role: b, time: 2s, items: 2 }] }";
+    let story = ask(&scenario(race, "", "consistency: { worktree: { merge: 1s } }"), "run - -r 1 --narrate").done();
+    assert!(story.contains("slot 2"), "{story}");
+}

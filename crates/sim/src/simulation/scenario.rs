@@ -59,8 +59,8 @@ impl Scenario {
     #[doc(hidden)]
     pub fn facts(&self, graph: &TaskGraph) -> Facts {
         let mut facts = Facts::new(&self.team, graph, &self.resources);
-        // Under load, a pool of equal agents takes the place of the team.
-        if let Some(pool) = self.architecture.attached().and_then(|(extensions, _)| extensions.rest.requests.as_ref()) {
+        // Under load and in a race, a pool of equal agents takes the place of the team.
+        if let Some(pool) = self.architecture.attached().and_then(|(extensions, _)| extensions.rest.pool()) {
             let names = (1..=pool.agents.len()).map(|number| format!("agent {number}"));
             facts.agents = names.map(|name| AgentFacts::new(&name, false)).collect();
         }

@@ -1,13 +1,26 @@
-//! The answer to a sweep over the timeouts, hedges or fallbacks of a workflow.
+//! The answer to a sweep over the timeouts, hedges or fallbacks of a workflow, and the calls that they divert.
 
 use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowAnswer};
 use crate::report::recordings::workflow::load;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
 
-/// Returns the sentences that take the place of the advice on the concurrency.
+/// Returns the choice, which takes the place of the advice on the concurrency, and a caveat on diverted calls.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    Vec::from_iter(describe_choice(answer).map(Remark::Advice))
+    let mut remarks = Vec::from_iter(describe_choice(answer).map(Remark::Advice));
+    remarks.extend(describe_diversion(answer).map(Remark::Caveat));
+    remarks
+}
+
+/// Explains a rate limit that is used beyond its capacity without being overloaded.
+fn describe_diversion(answer: &WorkflowAnswer) -> Option<String> {
+    let mut demands = answer.rows.iter().filter(|row| !row.is_overloaded()).flat_map(|row| &row.demands);
+    let exceeded = demands.find(|demand| demand.is_diverted && demand.utilisation.is_some_and(|used| used > 1.0))?;
+    Some(format!(
+        "The calls beyond the {} are refused, and a fallback or another racer answers. The limit's burst hides some \
+         refusals at the start of a run, so use many requests.",
+        load::bottleneck_name(&exceeded.bottleneck)
+    ))
 }
 
 fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {

@@ -17,9 +17,22 @@ use crate::report::sweeps::point_grid::{
 use crate::report::sweeps::request_table;
 use crate::report::wording::terms::Terms;
 
+/// Shares that add up to more than this cover all requests, apart from rounding.
+const ALL_REQUESTS: f64 = 1.0 - 1e-9;
+
 /// Builds the columns of the table, which has a row for each simulated point of the sweep.
 pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> PointFigures<'a> {
-    let requests = load::request_rows(answer);
+    let mut requests = load::request_rows(answer);
+    // Where timeouts decide, small shares of failures matter. The success is left out if it is only their complement.
+    let shows_exact_failures = answer.rows.iter().any(|row| row.fails_by_design);
+    let mut shares = requests.iter().zip(&answer.rows).map(|(shown, row)| (shown.success, row.figures.failed_share));
+    if shows_exact_failures && shares.all(|(success, failed)| success.is_none_or(|share| share + failed > ALL_REQUESTS))
+    {
+        for shown in &mut requests {
+            shown.success = None;
+        }
+    }
+
     let mut columns = request_table::time_columns(&requests);
     columns.push(range_column(answer));
     columns.extend(measured::columns::of(&answer.result, findings));
@@ -36,7 +49,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> Poi
         }
     }
     columns.push(request_table::spending_column(&requests));
-    columns.extend(failure_column(answer));
+    columns.extend(failure_column(answer, if shows_exact_failures { number::percent_of } else { number::percent }));
     columns.extend(request_table::load_columns(&requests));
 
     let terms = Terms { is_workflow: true, time: TimeMetric::Makespan };
@@ -60,10 +73,10 @@ fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
 }
 
 /// Returns the share of the requests that fail, if any do.
-fn failure_column(answer: &WorkflowAnswer) -> Option<FigureColumn> {
+fn failure_column(answer: &WorkflowAnswer, show: fn(f64) -> String) -> Option<FigureColumn> {
     let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
     let has_failures = answer.rows.iter().any(|row| row.figures.failed_share > 0.0);
-    has_failures.then(|| FigureColumn::of(("failed", "failed"), Kept, shares, number::percent))
+    has_failures.then(|| FigureColumn::of(("failed", "failed"), Kept, shares, show))
 }
 
 /// Marks the advised and the overloaded rows.

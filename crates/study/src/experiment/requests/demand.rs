@@ -121,6 +121,8 @@ pub struct Demand {
     pub utilisation: Option<f64>,
     /// True if the queue grows for as long as requests arrive, or if a sample cannot rule that out.
     pub is_overloaded: bool,
+    /// True for a rate limit whose refused calls a fallback or a racer may answer. It then does not bound the load.
+    pub is_diverted: bool,
     /// What each request of the first replication uses of it.
     pub(crate) by_request: Vec<f64>,
 }
@@ -253,7 +255,8 @@ impl Meter<'_> {
         };
         let demand = self.demand(Bottleneck::Limit(limit_use), None, per_minute, amount);
         // Diverted calls form no queue. The share of failed requests then shows whether the load is too high.
-        Demand { is_overloaded: demand.is_overloaded && !self.diverts_calls(limit), ..demand }
+        let is_diverted = self.diverts_calls(limit);
+        Demand { is_overloaded: demand.is_overloaded && !is_diverted, is_diverted, ..demand }
     }
 
     fn pool(&self, pool_time: PoolTime) -> Option<Demand> {
@@ -308,7 +311,15 @@ impl Meter<'_> {
         let is_clockwork = are_equal && has_even_arrivals(self.script);
         let highest = if is_clockwork { 1.0 + ROUNDING } else { 1.0 - amount.relative_error.max(ROUNDING) };
         let is_overloaded = utilisation.is_some_and(|utilisation| utilisation > highest);
-        Demand { bottleneck, slots, sustained, utilisation, is_overloaded, by_request: amount.by_request }
+        Demand {
+            bottleneck,
+            slots,
+            sustained,
+            utilisation,
+            is_overloaded,
+            is_diverted: false,
+            by_request: amount.by_request,
+        }
     }
 
     /// Returns what a request uses of a resource.

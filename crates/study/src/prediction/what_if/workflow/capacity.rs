@@ -181,7 +181,8 @@ impl Capacity {
 
         let has_every_trial_passed = capacity.is_found() && capacity.failed.is_none();
         if bounds.max_rate.is_none() && has_every_trial_passed {
-            return Err(deadline_always_met(file, requests));
+            let is_diverted = bounds.demands.iter().any(|demand| demand.is_diverted);
+            return Err(if is_diverted { always_answered(file) } else { deadline_always_met(file, requests) });
         }
         capacity.interval = capacity.capacity_interval(&bounds.demands, &run)?;
         Ok(capacity)
@@ -313,7 +314,8 @@ impl LoadBounds {
             return Err(unbounded_load(file));
         }
 
-        let tightest = demands.iter().min_by(|a, b| a.sustained.total_cmp(&b.sustained));
+        let tightest =
+            demands.iter().filter(|demand| !demand.is_diverted).min_by(|a, b| a.sustained.total_cmp(&b.sustained));
         let max_rate = tightest.map(|demand| demand.sustained);
         let is_server_tightest = max_rate.is_some_and(|rate| rate_of_limits.is_none_or(|allowed| rate < allowed));
         let tightest_slots = tightest.filter(|demand| has_slots(demand)).map(|demand| demand.bottleneck.clone());
@@ -338,6 +340,12 @@ fn choose_trial_size(file: &ScenarioFile) -> Result<(usize, Scenario), Problems>
         Some(count) => Ok((count as usize, scenario_under_load(file, count as usize, 1.0)?)),
         None => largest_trial(&|requests| scenario_under_load(file, requests, 1.0)),
     }
+}
+
+/// Returns the error for a workflow whose fallbacks or racers answer at any load.
+fn always_answered(file: &ScenarioFile) -> Problems {
+    let message = "every load passes, because a fallback or a racer answers the calls that the rate limits refuse";
+    refusal(file, "--objective load", message, "a rate limit on that step too, or a --deadline that it misses")
 }
 
 /// Returns the error for a deadline that even the highest load meets.
