@@ -131,6 +131,15 @@ fn saved_scenario_reproduces_forecast() {
 }
 
 #[test]
+fn sweep_and_forecast_of_a_plan_label_their_figures() {
+    let folder = project(&[("p.csv", "id,time\na,5m\n")]);
+    for (line, label) in [("sweep p.csv -n 1,2 -r 2", "(mean)"), ("forecast p.csv --max-agents 1 -r 10", "(median)")] {
+        let text = brooks(line).within(&folder).run().done();
+        assert!(text.lines().next().is_some_and(|advice| advice.contains(label)), "{text}");
+    }
+}
+
+#[test]
 fn forecast_mentions_another_reading_of_the_plan_that_would_change_its_advice() {
     let found = forecast("- [ ] Fix x.rs\n- [ ] Fix y.rs\n- [ ] Fix z.rs\n", "--task-time 30m");
     assert_eq!(found["advice"]["agents"], 1);

@@ -62,13 +62,16 @@ fn column_of_waves_orders_a_table() {
 fn schedule_of_waves_orders_tasks_that_are_listed_elsewhere() {
     let tasks = "## Tasks\n### Task 1: a\n### Task 2: b\n### Task 3: c\n### Task 4: d\n## Execution order\n";
     for schedule in [
-        "- **Wave 1** (parallel): Tasks 1, 3\n- **Wave 2**: Task 2 and Task 4 (after Task 1)",
+        "- **Wave 1** (parallel): Tasks 1, 3\n- **Wave 2**: Task 2 and Task 4",
         "| Wave | Tasks |\n|-|-|\n| 1 | 1, 3 |\n| 2 | 2, 4 |",
         "```\nWave 1:\n├── Task 1: a\n└── Task 3: c\nWave 2 (after Wave 1):\n├── Task 2: b\n└── Task 4: d\n```",
     ] {
         let text = format!("{tasks}{schedule}\n");
         assert_eq!((shape(&read(&text)).as_str(), warnings(&text).as_str()), ("1 2<1,3 3 4<1,3", ""), "{schedule}");
     }
+
+    let with_dependencies = format!("{tasks}- Wave 1: Tasks 1, 3\n- Wave 2: Task 2 and Task 4 (after Task 1)\n");
+    assert_eq!(shape(&read(&with_dependencies)), "1 2<1 3 4<1");
 }
 
 #[test]

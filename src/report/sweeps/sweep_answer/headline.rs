@@ -11,6 +11,8 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_answer::{effect, stream};
 use crate::report::wording::advice::nothing_completed;
 use crate::report::{listed, wording::conditions, wording::outcome, wording::streams};
+use crate::scenario::ScenarioFile;
+use crate::spec::Spec;
 
 /// If the speedup of the best team is below this, the headline says that one agent is faster.
 const CLEARLY_SLOWER: f64 = 0.95;
@@ -231,9 +233,8 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
 fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
     let mut text = stream::figures(view, row).unwrap_or_else(|| outcome::figures(team));
-    // A forecast of the same job quotes medians, which are much lower if the size of the whole job is uncertain.
-    let file = view.findings.focus.source.file();
-    if file.is_some_and(|file| file.root().get("workload.uncertainty.job").is_some()) {
+    // A forecast of the same job quotes medians.
+    if view.findings.focus.source.file().is_some_and(is_coding_job) {
         text.push_str(" (mean)");
     }
 
@@ -243,6 +244,11 @@ fn figures(view: &SweepView<'_>, row: usize) -> String {
         return format!("{text}, {} {}", view.title, (view.show)(value.estimate));
     }
     text
+}
+
+/// Returns true if coding agents work on listed tasks, as in the scenario of a plan.
+fn is_coding_job(file: &ScenarioFile) -> bool {
+    file.root().get("workload.tasks").is_some() && file.scenario().is_ok_and(|job| Spec::of(&job).has_tool_loops())
 }
 
 /// Explains why none of these rows is advised: the teams are overloaded, or too few of their runs complete.

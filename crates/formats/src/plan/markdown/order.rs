@@ -57,6 +57,8 @@ struct Sequencer<'o, 'a> {
     lanes: Vec<Option<GroupLane>>,
     /// The entries that contain no others.
     leaves: Vec<DraftIndex>,
+    /// The entries that the plan assigns to its first wave.
+    first_wave: BTreeSet<DraftIndex>,
     stated: &'o StatedOrder,
     /// The number of pairs of tasks examined so far.
     examined_pairs: usize,
@@ -100,7 +102,15 @@ pub(in crate::plan) fn add(
     let reading = draft.options.reading;
     let leaves = entries::leaves(draft).into_iter().map(DraftIndex).collect();
     let lanes = parallel::lanes(outline, tasks, reading);
-    let mut sequencer = Sequencer { outline, tasks, lanes, leaves, stated, examined_pairs: stated.list.len() };
+    let mut sequencer = Sequencer {
+        outline,
+        tasks,
+        lanes,
+        leaves,
+        first_wave: BTreeSet::new(),
+        stated,
+        examined_pairs: stated.list.len(),
+    };
 
     let waves = if reading == Reading::Sections { None } else { sequencer.read_waves(draft, file, names) };
     sequencer.report_unknown_dependencies(draft, file);
@@ -199,13 +209,20 @@ impl Sequencer<'_, '_> {
     }
 
     /// Returns the waves of Kiro's block, or else those that the text states in place of dependencies.
-    fn read_waves(&self, draft: &mut Draft, file: &str, names: &NodeNames) -> Option<WaveNumbers> {
-        let block = waves::from_block(draft, file, self.outline);
-        if block.is_some() || self.is_half_declared() {
-            block
-        } else {
-            waves::from_text(self.outline, self.tasks, names)
+    fn read_waves(&mut self, draft: &mut Draft, file: &str, names: &NodeNames) -> Option<WaveNumbers> {
+        if let Some(block) = waves::from_block(draft, file, self.outline) {
+            return Some(block);
         }
+        let waves = waves::from_text(self.outline, self.tasks, names)?;
+        if !self.is_half_declared() {
+            return Some(waves);
+        }
+
+        // Dependencies are more precise than waves, but tasks of the first wave often do not state that they have none.
+        let first = waves.values().min();
+        let entries = waves.iter().filter(|&(_, wave)| Some(wave) == first);
+        self.first_wave = entries.map(|(&entry, _)| DraftIndex(entry)).collect();
+        None
     }
 
     fn is_declared(&self, node: OutlineIndex) -> bool {
@@ -330,9 +347,9 @@ impl Sequencer<'_, '_> {
 
     /// Orders the tasks that state no dependencies in a plan that is read as a graph.
     ///
-    /// Such a task can start at once if it is in the first section and other tasks wait for it. Otherwise it follows
-    /// the tasks before it, as a final check does, except for the other lanes of its group. In a table or a list of
-    /// named tasks without groups, it has no dependencies.
+    /// Such a task can start at once if it is in the first wave, or if it is in the first section and other tasks wait
+    /// for it. Otherwise it follows the tasks before it, as a final check does, except for the other lanes of its
+    /// group. In a table or a list of named tasks without groups, it has no dependencies.
     fn place_undeclared_tasks(&self, draft: &mut Draft, most_tasks_have_names: bool) {
         if (most_tasks_have_names || draft.format == PlanFormat::Table) && !self.has_parallel_lanes() {
             let is_sparse = draft.states_dependencies()
@@ -382,7 +399,7 @@ impl Sequencer<'_, '_> {
             let can_start_at_once = awaited.contains(&Referent::Span(node.0, node.0))
                 && self.section_of(leaf) == self.section_of(self.leaves[0]);
 
-            if !is_declared && !can_start_at_once {
+            if !is_declared && !can_start_at_once && !self.first_wave.contains(&leaf) {
                 ends.extend_from_slice(before);
                 chain_stages(draft, &ends, &[&[leaf]]);
                 ends.clear();
