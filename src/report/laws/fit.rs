@@ -380,10 +380,11 @@ impl FitAnswer<'_> {
             thin_out(&mut points, curve, room);
         }
 
-        document.table(parameters, TableFit::Whole).gap();
-        document.table(points, TableFit::Whole).gap();
-        if let Some(predictions) = predictions {
-            document.table(predictions, TableFit::Whole).gap();
+        let tables = [("Parameters", Some(parameters)), ("Measurements", Some(points)), ("Predictions", predictions)];
+        for (caption, table) in tables {
+            let Some(table) = table else { continue };
+            // A page has no empty lines to set the tables apart.
+            document.captioned_table(if detail.is_page() { caption } else { "" }, table, TableFit::Whole).gap();
         }
         let verbose_hint = if shows_all_laws && !is_thinned { "" } else { "; -v shows all laws and sizes" };
         document.line(methods(study) + verbose_hint).gap();
