@@ -24,9 +24,10 @@ pub(in crate::report) fn assert_in_frame(svg: &str) {
         let x = attribute(text, "x").expect("x");
         let y = attribute(text, "y").expect("y");
         let tag = text.split('>').next().unwrap_or_default();
-        let left = if tag.contains("\"e") {
+        let has_class = |class: &str| tag.split(['"', ' ']).any(|word| word == class);
+        let left = if has_class("end") {
             x - wide
-        } else if tag.contains("\"m") {
+        } else if has_class("mid") {
             x - wide / 2.0
         } else {
             x
