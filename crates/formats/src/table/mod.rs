@@ -21,6 +21,7 @@ pub mod encoding;
 mod format;
 mod hyperfine;
 pub mod json;
+mod json_tables;
 pub(crate) mod json_tokens;
 #[doc(hidden)]
 pub mod load_test;
@@ -52,6 +53,7 @@ pub mod timestamp;
 pub mod totals;
 mod unit_column;
 pub(crate) mod units;
+mod wanted_titles;
 mod wide;
 #[cfg(feature = "recordings")]
 mod workbook;

@@ -9,7 +9,6 @@ use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
 use crate::table::column_name::Measure;
 use crate::table::commas::{Commas, DecimalMark, is_grouped};
-use crate::table::containers::SECTION;
 use crate::table::measurement_columns::{Columns, size_candidates};
 use crate::table::measurement_plan::{ColumnPlan, Suggestion};
 use crate::table::measurements::arrangement::{ArrangedTable, ColumnScope};
@@ -17,6 +16,7 @@ use crate::table::measurements::{CurveContext, MeasuredTable, MeasuredWork, Vali
 use crate::table::name_words::words;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{Survey, plain};
+use crate::table::wanted_titles::SECTION;
 use crate::table::{unit_column, units};
 
 /// The hint of the column that `brooks fit` takes for the team size. All other sizes rank behind it.

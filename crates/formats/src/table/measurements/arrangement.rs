@@ -6,11 +6,12 @@ use std::borrow::Cow;
 use crate::problem::plural;
 use crate::scaling::MeasurementKind;
 use crate::table::benchmarks::{google, jmh};
-use crate::table::containers::{self, WantedTitles};
+use crate::table::containers;
 use crate::table::measurement_columns::Columns;
 use crate::table::measurement_plan::{ColumnPlan, Planner, Suggestion};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{Survey, plain};
+use crate::table::wanted_titles::WantedTitles;
 use crate::table::wide::{self, Preamble};
 use crate::table::{format, hyperfine, long};
 
