@@ -324,3 +324,9 @@ fn tasks_at_takes_checkboxes_at_the_named_depth_in_all_phases() {
     let kiro = "- [ ] 1. a\n  - [ ] x\n  - [ ] y\n  - _Requirements: 1_\n- [ ] 2. b\n";
     assert_eq!((read(kiro).tasks().len(), read_at(kiro, 2).tasks().len()), (2, 3));
 }
+
+#[test]
+fn phase_that_names_its_own_task_as_a_dependency_makes_no_cycle() {
+    let text = "## Phase 1\nDepends on: Task 1\n### Task 1: a\nDepends on: none\n### Task 2: b\nDepends on: Task 1\n";
+    assert_eq!(shape(&read(text)), "1 2<1");
+}

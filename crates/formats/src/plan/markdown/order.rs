@@ -312,7 +312,8 @@ impl Sequencer<'_, '_> {
                 if first == last
                     && let Some(entry) = self.entry_of(OutlineIndex(first))
                 {
-                    return vec![entry];
+                    // A phase does not wait for one of its own tasks.
+                    return if own_leaves.binary_search(&entry).is_ok() { Vec::new() } else { vec![entry] };
                 }
                 let leaves = self.leaves_in(self.span(OutlineIndex(first), OutlineIndex(last)));
                 leaves.iter().copied().filter(|leaf| own_leaves.binary_search(leaf).is_err()).collect()
