@@ -39,16 +39,22 @@ pub(super) fn listen() {
     install_handler();
 }
 
-/// Installs the handler, unless the process runs under `nohup`: the handler would also catch SIGHUP. Other signals then
-/// end the process at once, and a sweep's folder keeps the points that were saved until then.
+/// Under `nohup`, blocks SIGHUP, which the handler would otherwise catch. Call this before any thread starts, so that all
+/// threads inherit the mask.
+#[cfg(target_os = "linux")]
+pub(super) fn respect_nohup() {
+    use nix::sys::signal::{SigSet, Signal};
+
+    if ignores_hangup() {
+        // This fails only for an invalid signal.
+        let _ = SigSet::from(Signal::SIGHUP).thread_block();
+    }
+}
+
 fn install_handler() {
     static INSTALL: Once = Once::new();
-    INSTALL.call_once(|| {
-        if !ignores_hangup() {
-            // This fails if the program that embeds brooks has installed a handler.
-            drop(ctrlc::set_handler(handle_signal));
-        }
-    });
+    // This fails if the program that embeds brooks has installed a handler.
+    INSTALL.call_once(|| drop(ctrlc::set_handler(handle_signal)));
 }
 
 /// Returns true after a request to stop.
@@ -68,6 +74,7 @@ pub(super) fn unfinished_files() -> MutexGuard<'static, SortedSet<PathBuf>> {
 }
 
 /// Returns true if Linux reports that the process ignores SIGHUP, the lowest bit of the mask.
+#[cfg(target_os = "linux")]
 fn ignores_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let mask = status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());

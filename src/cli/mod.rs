@@ -91,6 +91,9 @@ pub fn main_with(arguments: Vec<std::ffi::OsString>) -> u8 {
 }
 
 fn execute() -> u8 {
+    #[cfg(target_os = "linux")]
+    interrupt::respect_nohup();
+
     let (cli, matches) = match parse() {
         Ok(parsed) => parsed,
         Err(error) => {
