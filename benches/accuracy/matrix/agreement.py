@@ -30,6 +30,11 @@ from probes import (
 )
 
 
+def stated_time(row: Json) -> Json:
+    """The time that an answer states. For a request it is exact where possible, while `makespan_s` is sampled."""
+    return row["request_mean_s.mean"] or row["makespan_s.mean"]
+
+
 @probe(WRITTEN | RECORDED | {"plan"}, 0.7)
 def sweep_folder(t: Trial) -> None:
     answer = sweep(t, "-o", "out", "--per-run", "csv")
@@ -174,7 +179,7 @@ def one_point_everywhere(t: Trial) -> None:
                 "agrees",
                 "commands agree on a point",
                 {"makespan_s": first["time_s.mean"], "cost": first["cost.mean"] or 0},
-                right,
+                {"makespan_s": stated_time(row), "cost": row["request_cost.mean"] or right["cost"]},
                 "compare of files and sweep",
                 1e-3,
             )
@@ -233,9 +238,9 @@ def screen_repeats(t: Trial) -> None:
             t.check(
                 "agrees",
                 "the screen has the figure of JSON",
-                shows(screen, row["makespan_s.mean"]),
+                shows(screen, stated_time(row)),
                 "sweep",
-                f"{row['makespan_s.mean']} s is missing",
+                f"{stated_time(row)} s is missing",
             )
         costs = [c for c in (row["cost.mean"], row["request_cost.mean"]) if c]
         if costs and "$" in screen:

@@ -423,7 +423,9 @@ def votes(t: Trial) -> None:
 def outputs_as_inputs(t: Trial) -> None:
     """Whatever brooks has written, another command reads it or says what it is."""
     t.write("answer.json", sweep(t, "-o", "out", "--per-run", t.rng.choice(["csv", "jsonl", "parquet"]), reps=2))
-    outputs = ["out", "answer.json", *(f"out/{path.name}" for path in sorted((t.folder / "out").glob("*.*")))]
+    # A workflow's folder also holds its scenario and its recording, which are ordinary inputs.
+    files = sorted(path.name for path in (t.folder / "out").glob("[!.]*.*"))
+    outputs = ["out", "answer.json", *(f"out/{name}" for name in files if not name.endswith((".yaml", ".steps.jsonl")))]
     for name in t.rng.sample(outputs, 3):
         command = t.rng.choice(["replay", "analyze", "plan", "run", "forecast"])
         t.run(command, name, accept=EXIT_CODES)
