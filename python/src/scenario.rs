@@ -268,7 +268,8 @@ impl Scenario {
     /// Simulates one run; returns the JSON document of `brooks run --format json`.
     fn run(&self, py: Python<'_>, replication: u64, command: String) -> PyResult<String> {
         let document = || -> Result<String, Problems> {
-            let run = RunAnswer::new(self.file(), replication, command)?;
+            let mut run = RunAnswer::new(self.file(), replication, command)?;
+            run.use_task_list_of(&self.job);
             let mut notes = self.job.note_values();
             notes.extend(self.job.simulated_waste_note(&run));
             Ok(run.to_json_with(notes)?.to_string())

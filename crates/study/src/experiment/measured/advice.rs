@@ -517,8 +517,8 @@ impl Judge<'_> {
         })
     }
 
-    /// Returns the half-width of the difference between two times, if the runs were repeated. If only some were, it is
-    /// assumed to be a share of the `expected_time`.
+    /// Returns the half-width of the difference between two times, if runs were repeated. If their scatter is unknown,
+    /// it is assumed to be a share of the `expected_time`.
     fn noise(&self, pair: &MeasuredRivals, expected_time: f64) -> Option<f64> {
         if self.time_figure != TIME {
             return None;

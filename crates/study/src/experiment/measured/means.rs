@@ -121,9 +121,9 @@ impl PointRuns {
         })
     }
 
-    /// Returns true if some piece of work has several finished runs.
+    /// Returns true if some piece of work has several runs, even if the table gives only their mean.
     pub(super) fn has_repetitions(&self) -> bool {
-        self.times.iter().any(|(_, times)| times.noise.is_some())
+        self.runs > self.times.len() as f64
     }
 
     /// Returns the mean of the speedups within each piece of work.
