@@ -155,7 +155,7 @@ fn other_reading(forecast: &Forecast) -> Option<String> {
     let grounds = match &plan.parallel_hint {
         Some(hint) => format!(" Line {} suggests it: \"{}\".", hint.line, hint.words),
         None if reading == Reading::Lanes => side_by_side(forecast).unwrap_or_default(),
-        None if reading == Reading::Sections => " No words were found that suggest it.".to_owned(),
+        None if reading == Reading::Sections => " Check that they need nothing from each other.".to_owned(),
         None => String::new(),
     };
     Some(format!("{condition}, {advice}.{grounds}"))
@@ -266,14 +266,16 @@ fn team_cost(forecast: &Forecast) -> Option<String> {
     }
 
     let (low, high) = COST_RATIOS;
-    let percent = (100.0 * (cost.p50 / solo_cost.p50 - 1.0)).round();
+    let percent = (100.0 * (cost.mean / solo_cost.mean - 1.0)).round();
     let extra = match percent {
         1.0.. => format!("{percent} % more than"),
         ..=-1.0 => format!("{} % less than", -percent),
         _ => "the same as".to_owned(),
     };
     let range = format!("{} to {}", rough_money(low * cost.p50), rough_money(high * cost.p50));
-    Some(format!("Team cost: {extra} one agent, but real teams cost {low} to {high} times their forecast ({range})."))
+    Some(format!(
+        "Team cost: on average {extra} one agent. Real teams cost {low} to {high} times the median ({range})."
+    ))
 }
 
 /// Lists the tasks to start with. If most ids are numbered, a few tasks also get their titles.

@@ -330,3 +330,33 @@ fn phase_that_names_its_own_task_as_a_dependency_makes_no_cycle() {
     let text = "## Phase 1\nDepends on: Task 1\n### Task 1: a\nDepends on: none\n### Task 2: b\nDepends on: Task 1\n";
     assert_eq!(shape(&read(text)), "1 2<1");
 }
+
+#[test]
+fn overview_table_holds_the_tasks_if_nothing_else_does() {
+    let text = "# P\n## Phase overview\n| # | Phase | Depends on | Status |\n|-|-|-|-|\n| 1 | a | - | Done |\n\
+        | 2 | b | 1 | Open |\n| 3 | c | 1 | Open |\n## Completion gate\n- [ ] x\n- [ ] y\n";
+    assert_eq!(shape(&read(text)), "2 3");
+    assert_eq!(shape(&read_at(text, 3)), "2 3");
+}
+
+#[test]
+fn open_tasks_in_a_document_that_calls_itself_finished_get_a_warning() {
+    assert!(warnings("# P\n**Status:** Done\n## Work\n- [ ] a\n").contains("status says that it is finished"));
+}
+
+#[test]
+fn first_column_names_the_rows_of_a_table_with_dependencies_and_statuses() {
+    let text = "# P\n## Work items\n| Slug | Depends on | Status |\n|-|-|-|\n| fix-v4-login | - | draft |\n\
+        | add-page | fix-v4-login | draft |\n## History\n## Learnings\n";
+    for plan in [read(text), read_at(text, 5)] {
+        assert_eq!(shape(&plan), "fix-v4-login add-page<fix-v4-login");
+    }
+}
+
+#[test]
+fn list_of_tasks_in_one_subsection_does_not_replace_its_phase() {
+    let first = "## Phase 1: x\n### Search\n### Export\n### Access\n**Tasks:**\n1. a\n2. b\n";
+    let text = format!("{first}## Phase 2: y\n### Charts\n### Reports\n### Speed\n**Tasks:**\n1. c\n2. d\n");
+    assert_eq!(titles(&text), "x y");
+    assert_eq!(read_at(&text, 6).tasks().len(), 8);
+}

@@ -26,6 +26,7 @@ fn heading_about_the_product_or_about_other_phases_keeps_file_order() {
         assert_eq!(shape(&read(&around(heading))), "1 2<1 3<2 4<3", "{heading}");
     }
     assert_eq!(warnings(&around("Phase 2: Parallel downloads")), "");
+    assert_eq!(warnings("- [ ] a\n  - Manage concurrent research tasks\n- [ ] b\n"), "");
 }
 
 #[test]

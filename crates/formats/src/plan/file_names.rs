@@ -8,7 +8,8 @@ use crate::plan::markdown::words;
 const EXTENSIONS: &str = "c|cc|cpp|cs|css|dart|ex|exs|go|gradle|h|hpp|html|java|js|json|jsx|kt|kts|lua|md|mjs|php|prisma|\
     proto|py|rb|rs|scala|scss|sh|sql|svelte|swift|tf|toml|ts|tsx|txt|vue|xml|yaml|yml|zig";
 /// Documents that tasks cite but do not change.
-const SPECS: &str = "spec.md|plan.md|tasks.md|design.md|requirements.md|research.md|quickstart.md|data-model.md";
+const SPECS: &str = "spec.md|plan.md|tasks.md|design.md|requirements.md|research.md|quickstart.md|data-model.md|\
+    workflow.md";
 /// Words that show that the file after them is only cited, and not changed.
 const CITING_WORDS: &str = "see|read|per|like|follow|following|mirror|mirroring|mirrors|cf|consult|reference";
 

@@ -214,13 +214,14 @@ fn listed_tasks(outline: &Outline<'_>, phases: &TaskSet) -> Option<Vec<usize>> {
     lists.iter().find(|list| is_task_list(outline, phases, list)).map(lists::PhaseList::tasks)
 }
 
-/// Returns true if a list is work, at least half of the phases have it, and it is labelled as tasks, assigns the work
-/// of waves to agents, or is numbered consecutively across the phases.
+/// Returns true if a list is work, at least half of the phases have it, few of their subsections lack it, and it is
+/// labelled as tasks, assigns the work of waves to agents, or is numbered consecutively across the phases.
 fn is_task_list(outline: &Outline<'_>, phases: &TaskSet, list: &lists::PhaseList) -> bool {
     let phases_without_items = list.bare.len();
     let phases_with_items = phases.nodes.len() - phases_without_items;
     let is_work = !matches!(list.role, ListRole::Detail(_)) && !outline.nodes[list.items[0]].is_heading();
-    if !is_work || phases_with_items < phases_without_items {
+    let leaves_out_much = list.bare_subsections.len() > phases_with_items;
+    if !is_work || phases_with_items < phases_without_items || leaves_out_much {
         return false;
     }
 

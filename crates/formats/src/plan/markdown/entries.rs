@@ -5,7 +5,7 @@ use crate::plan::draft::{Draft, EntryState, PlanEntry};
 use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, TextLine, files, label, markers, words};
+use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, TextLine, evidence, files, label, markers, words};
 use crate::plan::size_notes::{self, SizeNote};
 use crate::plan::tree::key_of;
 use crate::plan::{fields, file_names, task_table};
@@ -80,13 +80,17 @@ fn split_id<'o>(outline: &'o Outline<'_>, task: usize) -> SplitText<'o> {
 /// Returns the cell in the id column, if the task is a row of a table that has such a column.
 fn id_cell<'o>(outline: &'o Outline<'_>, task: usize) -> Option<&'o str> {
     let (header, cells) = outline.cells(task)?;
-    let column = fields::ID.iter().find_map(|key| header.iter().position(|name| key_of(name) == *key))?;
+    let id_column = fields::ID.iter().find_map(|key| header.iter().position(|name| key_of(name) == *key));
+    // The dependencies in a table refer to its first column, whatever that is called.
+    let column = id_column.or(evidence::tracks_work(outline, task).then_some(0))?;
     let cell = cells.get(column)?.trim();
 
-    // If the cell that names the row starts with a label, as in `T1 Add routes`, the id is only the label.
+    // If the cell that names the row starts with a label, as in `T1 Add routes`, the id is only the label. A single
+    // word such as `fix-v4-login` stays whole.
     let node = &outline.nodes[task];
     let names_row = column == 0 || words::normalized(cell) == words::normalized(node.text);
-    if names_row && node.label.is_some() { None } else { Some(cell) }
+    let has_own_label = node.label.is_some_and(|label| label.rest.is_empty() || cell.contains(' '));
+    if names_row && has_own_label { None } else { Some(cell) }
 }
 
 /// Adds an entry for each task, so that entry `i` is `tasks[i]`.
@@ -129,6 +133,15 @@ pub(in crate::plan) fn add(
     }
     file_names::complete_paths(&mut draft.entries);
     report_open_containers(draft, file);
+
+    let first_open = draft.entries.iter().find(|entry| entry.state == EntryState::Open).map(|entry| entry.line);
+    if let Some(line) = first_open
+        && !draft.options.all
+        && status.is_document_finished()
+    {
+        let message = "the plan's status says that it is finished, but this and any other open task is counted";
+        draft.warn(file, line, message.to_owned());
+    }
 }
 
 /// Returns the position in `tasks` of the nearest task that contains `task`. In Spec Kit, every numbered item is a

@@ -11,6 +11,8 @@ use crate::plan::markdown::{BOLD_LEVEL, Outline, OutlineKind, OutlineNode, marke
 
 /// The minimum score of a set of tasks.
 pub(super) const MIN_SCORE: f64 = 3.0;
+/// The score of a table that tracks work under a title such as "Overview". It wins only if no other list is convincing.
+const OVERVIEW_TABLE_SCORE: f64 = 4.0;
 /// A set is judged by at most this many of its members.
 const MAX_SAMPLED_MEMBERS: usize = 100;
 /// A member is judged by at most this many of its lines.
@@ -100,8 +102,11 @@ fn has_line(outline: &Outline<'_>, node: usize, test: impl Fn(&str) -> bool) -> 
 /// what the members look like. `is_work[n]` is true if node `n` of the outline is a title that names work.
 pub(super) fn score(outline: &Outline<'_>, is_work: &[bool], nodes: &[usize]) -> f64 {
     let first = &outline.nodes[nodes[0]];
-    if first.aside.is_some() && !is_work_checkbox(first) {
-        return 0.0;
+    if let Some(aside) = first.aside
+        && !is_work_checkbox(first)
+    {
+        let is_overview_table = tracks_work(outline, nodes[0]) && words::is_preamble(outline.nodes[aside].text);
+        return when(is_overview_table, OVERVIEW_TABLE_SCORE);
     }
 
     let sample = nodes.iter().copied().step_by(nodes.len().div_ceil(MAX_SAMPLED_MEMBERS)).collect();
@@ -243,6 +248,13 @@ impl ScoredSet<'_, '_> {
             self.first.label.is_some_and(|label| !label.is_separated && !label.prefix.is_empty());
         label_runs_into_title && distinct_titles.len() == 1 && !distinct_titles.contains("")
     }
+}
+
+/// Returns true for a row of a table that has columns of dependencies and of statuses.
+pub(super) fn tracks_work(outline: &Outline<'_>, row: usize) -> bool {
+    let header = outline.cells(row).map_or(&[][..], |(header, _)| header);
+    header.iter().any(|name| markers::column_direction(name).is_some())
+        && header.iter().any(|name| words::mentions("status|state|done", name))
 }
 
 /// Returns the score of the header of the table that contains `row`. It is negative for a table of risks, for example.

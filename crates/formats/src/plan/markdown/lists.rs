@@ -26,15 +26,17 @@ pub(super) struct PhaseList {
     pub(super) items: Vec<usize>,
     /// The phases that have none of the items.
     pub(super) bare: Vec<usize>,
+    /// The subsections without items, in the phases that keep their items in other subsections.
+    pub(super) bare_subsections: Vec<usize>,
 }
 
 impl PhaseList {
-    /// Returns the tasks of the plan if these items are its tasks. A phase without items remains a task, unless the
-    /// items are details such as files or risks.
+    /// Returns the tasks of the plan if these items are its tasks. A phase or subsection without items remains a task,
+    /// unless the items are details such as files or risks.
     pub(super) fn tasks(&self) -> Vec<usize> {
         let mut tasks: SortedSet<usize> = self.items.iter().copied().collect();
         if !matches!(self.role, ListRole::Detail(_)) {
-            tasks.extend(self.bare.iter().copied());
+            tasks.extend(self.bare.iter().chain(&self.bare_subsections).copied());
         }
         tasks.into_iter().collect()
     }
@@ -73,7 +75,22 @@ pub(super) fn in_phases(outline: &Outline<'_>, phases: &[usize]) -> Vec<PhaseLis
     let lists = groups.into_iter().map(|((role, ..), items)| {
         let items: Vec<usize> = items.into_iter().collect();
         let bare = phases.iter().copied().filter(|&phase| outline.below(phase, &items).is_empty()).collect();
-        PhaseList { role, items, bare }
+
+        let mut bare_subsections = Vec::new();
+        for &phase in phases {
+            // A subsection such as "Tasks" or "Goal" is a field of its phase, and not a part of its work.
+            let subsections = descendants(outline, phase).filter(|&index| {
+                let node = &outline.nodes[index];
+                let is_subsection = node.is_heading() && node.parent == phase && node.aside.is_none();
+                is_subsection && !is_field(index) && !words::names_tasks(node.text) && !words::names_details(node.text)
+            });
+            let (without, with): (Vec<usize>, Vec<usize>) =
+                subsections.partition(|&subsection| outline.below(subsection, &items).is_empty());
+            if !with.is_empty() {
+                bare_subsections.extend(without);
+            }
+        }
+        PhaseList { role, items, bare, bare_subsections }
     });
     lists.collect()
 }

@@ -21,6 +21,8 @@ const NOT_A_GROUP: &str = "not|non|cannot|never|no parallel|sequential|sequentia
 /// A sentence with "parallel" is about the work if it has one of these. "Yes" answers "Parallelizable:".
 const ABOUT_WORK: &str = "tasks|phases|stories|groups|agents|subagents|sessions|tracks|streams|workstreams|worktrees|\
     waves|wave|yes|parallel with phase|parallel with task|任务|阶段|タスク|작업|задач";
+/// Within a task, a sentence on parallel work also needs one of these.
+const PERMISSIONS: &str = "can|may|parallelizable|parallel with|parallel group|可|가능|можно";
 /// Titles that announce parallel work without saying which.
 const PARALLEL_PLAN: &str = "parallel execution|parallel plan|parallel task plan|parallel development|parallelization";
 /// Words before a number that name a track.
@@ -124,10 +126,12 @@ pub(super) fn hint(outline: &Outline<'_>, tasks: &[usize]) -> Option<ParallelHin
     for line in &outline.lines {
         let node = &outline.nodes[line.node];
         let is_heading = node.is_heading() && node.line == line.number;
-        // The title of a task is about the product: "Run the agents in parallel".
+        let Some(sentence) = line.text.split(". ").find(|text| suggests_overlap(text, is_heading)) else { continue };
+
+        // The text of a task is usually about the product: "Run the agents in parallel".
         let is_title_of_task = node.line == line.number && tasks.binary_search(&line.node).is_ok();
-        let mut sentences = line.text.split(". ");
-        if !is_title_of_task && let Some(sentence) = sentences.find(|text| suggests_overlap(text, is_heading)) {
+        let is_about_order = !outline.is_covered(tasks, line.node) || words::mentions(PERMISSIONS, sentence);
+        if !is_title_of_task && is_about_order {
             return Some(quoted(line.number, sentence));
         }
     }

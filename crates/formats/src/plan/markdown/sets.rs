@@ -5,7 +5,7 @@
 
 use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::plan::markdown::box_label::BoxLabel;
-use crate::plan::markdown::evidence::{is_work_checkbox, score};
+use crate::plan::markdown::evidence::{is_work_checkbox, score, tracks_work};
 use crate::plan::markdown::label::Label;
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, lists, words};
 use crate::plan::task_table;
@@ -73,6 +73,7 @@ fn is_title_of_work(node: &OutlineNode<'_>) -> bool {
 /// Returns the tasks that `--tasks-at` selects: the list that has an item on this line, together with the
 /// corresponding lists in the other phases.
 pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Option<Vec<usize>> {
+    let line = first_row_below(outline, line).unwrap_or(line);
     let node = outline.nodes.iter().position(|node| node.line == line && node.kind != OutlineKind::LeadIn)?;
     if outline.nodes[node].kind == OutlineKind::Checkbox {
         return Some(checkboxes_like(outline, node));
@@ -82,7 +83,11 @@ pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Opt
     if let Some(phases) = enclosing_phases(outline, sets, node) {
         let phase_lists = lists::in_phases(outline, &phases.nodes);
         let own_list = phase_lists.iter().find(|list| list.items.binary_search(&node).is_ok());
+        // Unnumbered sections are phases only if several of them have the list.
+        let are_phases = phases.first(outline).label.is_some()
+            || own_list.is_some_and(|list| phases.nodes.len() > list.bare.len() + 1);
         if let Some(list) = own_list
+            && are_phases
             && own_set.is_none_or(|set| list_replaces_set(list, phases, set))
         {
             return Some(list.tasks());
@@ -98,6 +103,14 @@ pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Opt
     }
     let siblings = lists::siblings(outline, node);
     (siblings.len() > 1).then_some(siblings)
+}
+
+/// Returns the line of the first row of a table, if `line` is in the table's header.
+fn first_row_below(outline: &Outline<'_>, line: u32) -> Option<u32> {
+    outline.tables.iter().find_map(|table| match table[..] {
+        [(header_line, _), (row_line, _), ..] if (header_line..row_line).contains(&line) => Some(row_line),
+        _ => None,
+    })
 }
 
 /// Returns the checkboxes that are of the same kind as `example` and nested as deeply, and those around them. If the
@@ -324,8 +337,8 @@ fn unnumbered_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     sets.into_values().filter(|nodes| nodes.len() > 1).collect()
 }
 
-/// Groups the rows of the tables that have the same header, and an id column or numbered rows. The tables of phases
-/// need only start alike, because the first phase often has no column of dependencies.
+/// Groups the rows of the tables that have the same header, and an id column, numbered rows, or dependencies and
+/// statuses. The tables of phases need only start alike, because the first phase often has no column of dependencies.
 fn table_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     let mut sets: SortedMap<(&[String], bool), Vec<usize>> = SortedMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
@@ -338,7 +351,9 @@ fn table_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     }
 
     let sets = sets.into_iter().filter(|((header, _), rows)| {
-        task_table::has_id(header) || rows.iter().all(|&row| outline.nodes[row].label.is_some())
+        task_table::has_id(header)
+            || tracks_work(outline, rows[0])
+            || rows.iter().all(|&row| outline.nodes[row].label.is_some())
     });
     sets.map(|(_, rows)| rows).collect()
 }

@@ -82,6 +82,11 @@ impl<'o, 'a> StatusReader<'o, 'a> {
             .unwrap_or_else(|| self.inherited_status(node.parent))
     }
 
+    /// Returns true if a line such as `Status: done` stands at the top of the document.
+    pub(super) fn is_document_finished(&self) -> bool {
+        self.status_line(self.outline.title) == Some(true)
+    }
+
     /// Returns whether all checkboxes below a node are ticked, or `None` if there are none. Checkboxes that are not
     /// work, such as criteria, count only if there are no others.
     fn status_of_steps(&self, index: usize) -> Option<bool> {

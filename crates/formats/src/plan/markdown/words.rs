@@ -10,7 +10,7 @@ const NOT_WORK: &str = "criteria|acceptance|definition of done|done when|success
     readiness|self review|rollback|decision log|testing strategy|test strategy|test plan|testing plan|\
     testing checklist|test checklist|verification checklist|validation checklist|review checklist|qa checklist|\
     manual testing|manual verification|manual tests|manual qa|test scenarios|test cases|constitution check|rationale|\
-    dev agent record|developer review|\
+    dev agent record|developer review|completion gate|exit gate|release gate|how to track|\
     akzeptanzkriterien|abnahmekriterien|risiken|anhang|criterios|critérios|critères|riesgos|risques|критерии|риски|\
     验收|驗收|风险|風險|成功标准|完成标准|成功指标|附录|受け入れ|完了条件|完了基準|成功基準|成功指標|リスク|완료 기준|성공 기준|성공 지표|위험|부록|목차";
 /// Sections that are not work if the title has nothing but these words and `FILLERS`.
@@ -138,12 +138,17 @@ pub(super) fn is_aside_heading(text: &str, label: Option<Label<'_>>) -> bool {
 
 /// Returns true for a title that is typical of a design document.
 pub(super) fn is_background(title: &str) -> bool {
-    consists_of(NOT_WORK_ALONE, title) || consists_of(PREAMBLE, title)
+    consists_of(NOT_WORK_ALONE, title) || is_preamble(title)
+}
+
+/// Returns true for a title such as "Overview".
+pub(super) fn is_preamble(title: &str) -> bool {
+    consists_of(PREAMBLE, title)
 }
 
 /// Returns true if a heading is work although it is nested in the introductory section `above`.
 pub(super) fn resumes_work(above: &str, text: &str, prefix: &str) -> bool {
-    consists_of(PREAMBLE, above) && (is_task_prefix(prefix) || is_stage_prefix(prefix) || is_work(text))
+    is_preamble(above) && (is_task_prefix(prefix) || is_stage_prefix(prefix) || is_work(text))
 }
 
 /// Returns true if a title has any word that suggests work, such as "Implementation" or "Changes".
