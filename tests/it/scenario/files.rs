@@ -180,7 +180,7 @@ impl Maker {
         // The keys of workflows exclude many others; see tests/it/prediction/workflow_sweeps.rs.
         remove(&mut document, "roles");
         remove(&mut document, "tools");
-        for key in ["items", "speakers", "history", "requests", "reading", "columns", "prices"] {
+        for key in ["items", "speakers", "history", "cache_lifetime", "requests", "reading", "columns", "prices"] {
             remove(&mut document["workload"], key);
         }
         if document["workload"].get("workflow").is_some() {

@@ -186,7 +186,8 @@ fn cache_holds_the_history_until_it_is_replaced() {
     let entries = format!("{turn}, {{ role: sum, time: 1s, output: 50, compacts: true }}, {turn}");
     let row = row(&scenario(&entries, "history: all, cache_lifetime: 5m", PRICES), 1);
     // Before the summary, a finds 0, 1,000 and 1,100 tokens; after it, 1,000, 1,050 and 1,150.
-    assert_eq!(row["cached_tokens.mean"], 5300.0);
+    assert_eq!(row["input_tokens.mean"], 7050.0);
+    assert_eq!(row["cache_write_tokens.mean"], 7050.0 - 5300.0);
 }
 
 #[test]
