@@ -152,6 +152,15 @@ fn a_request_that_continues_in_another_file_gets_a_warning() {
 }
 
 #[test]
+fn frames_of_a_single_call_without_an_id_get_a_warning() {
+    let mut rows = calls();
+    let frames =
+        [(0.2, 4), (0.9, 40)].map(|(seconds, output)| Call { seconds: Some(seconds), output, ..rows[0].clone() });
+    rows.extend(frames);
+    assert_eq!(alarms(&answer("replay", &csv(&rows).replacen(",id,", ",note,", 1))), ["possible-frames"]);
+}
+
+#[test]
 fn a_slow_call_with_zero_tokens_makes_the_cost_a_lower_bound() {
     let mut calls = calls();
     calls[3].input = 0;

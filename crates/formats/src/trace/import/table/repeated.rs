@@ -25,6 +25,8 @@ const DELIVERY_WORDS: &str = "logged ingested ingest ingestion received inserted
 const MIN_GROWING_PERCENT: usize = 90;
 /// Without ids, a first frame with more than the last output divided by this number does not even earn a warning.
 const DOUBTFUL_FRAME_DIVISOR: u64 = 2;
+/// That warning needs such growth in this percentage of the sets of rows with one input.
+const MIN_DOUBTFUL_PERCENT: usize = 75;
 /// Without ids, frames are merged only if the log has at least this many streams.
 const MIN_STREAMS_WITHOUT_IDS: usize = 3;
 
@@ -308,7 +310,9 @@ fn streams_without_ids(
         // The replies of a few votes often differ by half, so a few sets need the stronger growth of a sure stream.
         let factor = if are_many { DOUBTFUL_FRAME_DIVISOR } else { FIRST_FRAME_DIVISOR };
         let growing = sets.iter().filter(|frames| grows_by(frames, factor)).count();
-        if (covers_most_calls || are_many) && 100 * growing >= MIN_GROWING_PERCENT * sets.len() {
+        // Two calls have the same input by chance, but hardly three.
+        let is_beyond_chance = covers_most_calls || are_many || sets.iter().any(|frames| frames.len() > 2);
+        if is_beyond_chance && 100 * growing >= MIN_DOUBTFUL_PERCENT * sets.len() {
             let message = format!(
                 "{file}: rows with the same input and a growing output are billed separately; if they are frames of \
                  one stream, costs are too high, and --columns pair=KEY merges them"
