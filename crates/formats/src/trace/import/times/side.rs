@@ -19,6 +19,8 @@ const SPREAD_PER_START: f64 = 1.2;
 const COARSE_SPREAD_PER_START: f64 = 0.6;
 /// A difference of this share of the decisive one is still the best guide that coarse stamps give.
 const LEANING_SHARE: f64 = 1.0 / 3.0;
+/// Fewer starts than this are no guide at all.
+const MIN_LEANING_STARTS: f64 = 3.0;
 /// The reading matters if it changes the time of a request by more than this share.
 const NOTICEABLE_SHARE: f64 = 0.05;
 
@@ -53,7 +55,8 @@ pub(in crate::trace::import) fn judge_side(as_starts: &[WrittenRequest], as_ends
     let difference = (starts.seconds - ends.seconds).abs().max((starts.waits - ends.waits).abs());
     let is_noticeable = difference > NOTICEABLE_SHARE * starts.seconds.min(ends.seconds);
     let doubt = if is_noticeable || is_coarse { difference / starts.requests.max(1.0) } else { 0.0 };
-    let is_leaning = is_coarse && gain.abs() > LEANING_SHARE * decisive_gain;
+    let is_leaning =
+        is_coarse && starts.charged_starts >= MIN_LEANING_STARTS && gain.abs() > LEANING_SHARE * decisive_gain;
     SideFinding { are_ends: is_leaning.then_some(gain > 0.0), doubt: Time::from_secs(doubt), is_noticeable }
 }
 
