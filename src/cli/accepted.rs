@@ -214,6 +214,6 @@ fn written_input(path: &Path, is_unknown_format: bool) -> Option<Kind> {
     match by_name {
         InputKind::Scenario => Some(Kind::Scenario),
         InputKind::Plan => Some(Kind::Plan),
-        _ => input.file.pilot().map(|_| Kind::Pilot),
+        _ => Kind::if_pilot(&input.file),
     }
 }

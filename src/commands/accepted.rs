@@ -14,6 +14,14 @@ pub(crate) enum Kind {
     Baseline,
 }
 
+#[cfg(feature = "cli")]
+impl Kind {
+    /// Returns [`Kind::Pilot`] if the scenario was made from a pilot table.
+    pub(crate) fn if_pilot(file: &crate::scenario::ScenarioFile) -> Option<Kind> {
+        file.pilot().map(|_| Pilot)
+    }
+}
+
 const JOBS: &[Kind] = &[Scenario, Plan, Recording];
 const JOBS_AND_PILOTS: &[Kind] = &[Scenario, Plan, Recording, Pilot];
 

@@ -71,6 +71,11 @@ def trace_of_run(t: Trial) -> None:
             "response_s",
             "quality",
         )[one_step_a_task:]
+        budget = run["time_budget"]
+        if t.input.is_workflow:
+            # The trace has lanes for roles or requests. It leaves out idle slots, and the steps that a run skips.
+            shared = tuple(name for name in shared if name not in ("attempts", "response_s"))
+            budget = {part: seconds for part, seconds in budget.items() if part != "waiting_s"}
         t.same(
             "round trip",
             "read again, the figures are the same",
@@ -82,7 +87,7 @@ def trace_of_run(t: Trial) -> None:
             "round trip",
             "read again, the figures are the same",
             replayed["runs"][0]["time_budget"],
-            run["time_budget"],
+            budget,
             "time budget of replay",
             least=2e-3,
         )

@@ -127,3 +127,20 @@ fn slow_a_command_names_the_kind_of_an_input_that_it_does_not_take() {
         assert!(error.contains(advice) && !error.contains("--columns"), "{line}: {error}");
     }
 }
+
+#[test]
+fn the_trace_of_a_workflow_has_no_starving_agents_and_no_unfinished_work() {
+    let job = "
+workload:
+  requests: { count: 6, interarrival: 1s }
+  workflow:
+    - { role: draft, time: 10s, input: 100, output: 10, fallback: [{ role: strong, time: 5s, input: 100 }] }
+servers: [{ slots: 1 }]
+";
+    let folder = project(&[("job.yaml", job)]);
+    brooks("run job.yaml --trace-out t.steps.jsonl").within(&folder).run().done();
+
+    brooks("anomalies t.steps.jsonl").within(&folder).run().done();
+    let analysis = brooks("analyze t.steps.jsonl --format json").within(&folder).run().json();
+    assert_eq!(analysis["groups"][0]["quality"]["mean"], 1.0);
+}

@@ -161,6 +161,12 @@ impl Trace {
         resources(&self.header.extra)
     }
 
+    /// Returns true for a simulated workflow, whose agents are lanes for its roles or its requests.
+    #[doc(hidden)]
+    pub fn has_workflow_lanes(&self) -> bool {
+        self.header.extra.get(WORKFLOW_LANES).is_some()
+    }
+
     /// Returns true if the causes of waiting are recorded, as in simulated runs.
     #[doc(hidden)]
     pub fn has_waits(&self) -> bool {

@@ -15,12 +15,12 @@ pub(crate) use effects::spent;
 pub use result::{AgentTime, Replay, RoundTime};
 pub(crate) use self_time::self_times;
 
-use crate::engine::Time;
+use crate::engine::{SortedSet, Time};
 use crate::problem::one_line;
-use crate::record::{AgentFacts, Ending, Facts, Observer, Stats, TaskFacts};
+use crate::record::{AddedIncident, AgentFacts, Ending, Facts, Incident, IncidentKind, Observer, Stats, TaskFacts};
 use crate::team::Prices;
 use crate::trace::RunFacts;
-use crate::trace::model::Trace;
+use crate::trace::model::{TaskNoteKind, Trace};
 use crate::trace::run_events::PendingEvents;
 use crate::trace::workflow::time_outside_steps;
 use crate::workload::TaskId;
@@ -62,6 +62,7 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
 
     replay.recorded = trace.total("duration_us").map(Time::from_us_f64);
     replay.metrics = stats.metrics();
+    replay.metrics.quality /= needed_share(trace);
     replay.counted = counts.beside(trace, &replay.metrics);
     replay.fill_waiting_times(trace);
 
@@ -70,6 +71,22 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay.replayed += outside;
     replay.recorded = replay.recorded.map(|steps| steps + outside);
     replay
+}
+
+/// Returns the share of the tasks that count for the quality. A workflow that answered all its requests did not need
+/// the others: lost races, unused fallbacks and the joins between them.
+fn needed_share(trace: &Trace) -> f64 {
+    if !trace.has_workflow_lanes() || ending(trace) != Ending::Completed || trace.incidents().iter().any(is_failure) {
+        return 1.0;
+    }
+    let notes = trace.steps.iter().flat_map(|step| &step.events);
+    let completed: SortedSet<TaskId> =
+        notes.filter(|note| note.event == TaskNoteKind::Complete).filter_map(|note| note.task).collect();
+    if completed.is_empty() { 1.0 } else { completed.len() as f64 / trace.header.tasks.len().max(1) as f64 }
+}
+
+fn is_failure(incident: &Incident) -> bool {
+    incident.kind == IncidentKind::RetriesExhausted || AddedIncident::of(incident) == Some(AddedIncident::RequestFailed)
 }
 
 /// Returns the ending of the recorded run: completed, unless it has another outcome.

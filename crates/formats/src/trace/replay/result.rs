@@ -5,7 +5,7 @@ use crate::record::Metrics;
 use crate::team::AgentId;
 use crate::trace::model::Trace;
 use crate::trace::replay::counts::Counted;
-use crate::trace::run_times::{WAITS, WORKFLOW_LANES};
+use crate::trace::run_times::WAITS;
 
 /// Result of a replay.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -65,7 +65,7 @@ impl Replay {
     pub(super) fn fill_waiting_times(&mut self, trace: &Trace) {
         let end = self.replayed;
         // A role or a request is present only from its first wait to its last step.
-        let has_workflow_lanes = trace.header.extra.get(WORKFLOW_LANES).is_some();
+        let has_workflow_lanes = trace.has_workflow_lanes();
         let is_fixed_team = !has_workflow_lanes && (trace.header.barrier || trace.header.source.format == "simulation");
         if has_workflow_lanes {
             self.include_first_waits(trace);

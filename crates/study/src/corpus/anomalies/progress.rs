@@ -319,6 +319,10 @@ pub(super) fn starvations(history: &History<'_>) -> Judged {
     if !history.has_board() {
         return Judged::Lacks("claim events");
     }
+    // A request that queues for a server is not an agent that is denied work.
+    if history.trace.has_workflow_lanes() {
+        return Judged::Known(Vec::new());
+    }
 
     let demands = demands(history);
     let shares: Vec<f64> = demands.values().filter_map(|demand| demand.share()).collect();
