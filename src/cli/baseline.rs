@@ -518,7 +518,8 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         .and_then(|scenario| review_edited_workflow(scenario, &stored, recorded, new))
         .unwrap_or_else(|| baseline::review(recorded, relabelled.as_ref().unwrap_or(new)));
 
-    let is_workflow = scenario.as_ref().is_some_and(|scenario| scenario.file.workflow().is_some());
+    let sizes = old.points.iter().map(|point| point.agents);
+    let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
     let scenario = CheckedScenario {
         scenario: new.scenario.clone(),
         source: new.source.scenario.clone(),
@@ -532,9 +533,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         advice: Vec::new(),
     };
     let mut review = CheckResult::new(scenario, steps);
-    if is_workflow {
-        review.names = PointNames::for_workflow(old.points.iter().map(|point| point.agents));
-    }
+    review.names = names;
     Ok(Some(review))
 }
 

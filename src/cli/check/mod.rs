@@ -301,9 +301,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     };
 
     let mut result = CheckResult::new(scenario, job.steps.clone());
-    if job.now.file.workflow().is_some() {
-        result.names = PointNames::for_workflow(job.grid.points.iter().map(|point| point.agents));
-    }
+    result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
         result.skip("makespan_s", "the arrivals changed");

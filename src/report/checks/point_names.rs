@@ -1,6 +1,7 @@
 //! How screens name the points of a check. Files keep the label of a point, such as `preassigned, 4 agents`.
 
 use crate::problem::plural;
+use crate::scenario::ScenarioFile;
 
 /// What the size in the label of a point means.
 #[derive(Clone, Copy, Default)]
@@ -14,15 +15,13 @@ pub(crate) enum PointNames {
 }
 
 impl PointNames {
-    /// Chooses the names for a workflow whose points have these concurrencies.
-    #[cfg(feature = "cli")]
-    pub(crate) fn for_workflow(mut concurrencies: impl Iterator<Item = u32>) -> PointNames {
-        let first = concurrencies.next();
-        if concurrencies.all(|other| Some(other) == first) {
-            PointNames::SettingsOnly
-        } else {
-            PointNames::Concurrencies
+    /// Chooses the names for a scenario whose points have these sizes.
+    pub(crate) fn new(file: &ScenarioFile, mut sizes: impl Iterator<Item = u32>) -> PointNames {
+        if file.workflow().is_none() {
+            return PointNames::Teams;
         }
+        let first = sizes.next();
+        if sizes.all(|size| Some(size) == first) { PointNames::SettingsOnly } else { PointNames::Concurrencies }
     }
 
     /// Names the size of a point, or returns an empty text.

@@ -252,6 +252,14 @@ fn a_limit_that_only_a_longer_run_reaches_is_not_called_idle() {
 }
 
 #[test]
+fn a_point_that_shares_the_graph_of_its_file_has_the_runs_of_its_own_file() {
+    let swept = rows(QUEUE, "-r 3 --axis requests.slots=1,2");
+    let alone = rows(&QUEUE.replace("slots: 1", "slots: 2"), "-r 3");
+    assert_eq!(swept[1]["request_mean_s.mean"], alone[0]["request_mean_s.mean"]);
+    assert!(number(&swept[1]["request_mean_s.mean"]) < number(&swept[0]["request_mean_s.mean"]));
+}
+
+#[test]
 fn an_overload_names_the_slots_that_keep_up() {
     // Two workers would be busy all the time.
     let screen = ask(&QUEUE.replace("mean=2s", "mean=0.5s"), "sweep - -r 2").done();

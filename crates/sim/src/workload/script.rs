@@ -14,8 +14,8 @@ use crate::workload::task::TaskId;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[doc(hidden)]
 pub struct Script {
-    /// The step of each task, by the task's index.
-    pub steps: Vec<ScriptStep>,
+    /// The step of each task, by the task's index. Graphs that differ only in slots share the list.
+    pub steps: Arc<Vec<ScriptStep>>,
     pub requests: Vec<ScriptRequest>,
     /// The models of all calls that any replication can make, sorted.
     pub models: Arc<[String]>,

@@ -43,6 +43,7 @@ use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, cano
 use crate::scenario::syntax::step_paths;
 use crate::scenario::syntax::{commas, read, short_paths, shorthands, typed_numbers};
 use crate::scenario::work::{stated_times, task_times};
+use crate::scenario::workflow::known_graph::POOL;
 use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize, SharedSteps};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -580,7 +581,7 @@ impl ScenarioFile {
         let expanded = complete_workload(named_plan.as_ref(), document, &registry)?;
         let document = ScenarioDocument { root: &expanded, ..document };
 
-        let reusable = original.map(|file| ReusableParts { graph: None, team: None, file });
+        let reusable = original.map(|file| ReusableParts { graph: None, team: None, file, changes_only_pool: false });
         let parts = resolve::parts(document, &root, reusable, (&registry, recording.as_ref()));
         let (parts, axes) = both_or_all_problems(parts, axes::axes(file, &root, &registry))?;
         // The file itself is a point. Building it finds errors of combinations of values.
@@ -911,6 +912,8 @@ impl ScenarioFile {
             graph: if has_own_workload { earlier_parts } else { Some(&self.parts) },
             team: if has_own_team { None } else { Some(&self.parts) },
             file: &self.parts,
+            changes_only_pool: self.root.get(POOL).is_some()
+                && settings.iter().all(|(path, _)| path == POOL || !self.changes_workload(path)),
         };
 
         let parts = resolve::parts(

@@ -25,6 +25,7 @@ use crate::scenario::sections::servers;
 use crate::scenario::sections::team::TeamTemplate;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
 use crate::scenario::work::workload::{self, Workload};
+use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::simulation::Scenario;
 use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules};
@@ -90,6 +91,8 @@ pub(super) struct ReusableParts<'a> {
     pub(super) team: Option<&'a Parts>,
     /// The parts of the unchanged file, with which a workflow shares its tasks if they turn out to be equal.
     pub(super) file: &'a Parts,
+    /// True if the workload differs from that of `file` at most in the number of a workflow's workers.
+    pub(super) changes_only_pool: bool,
 }
 
 /// Resolves the sections of a document.
@@ -103,7 +106,10 @@ pub(super) fn parts(
     keep: Option<ReusableParts<'_>>,
     (registry, runs): (&Registry, Option<&Arc<RecordedRuns>>),
 ) -> Result<Parts, Problems> {
-    let file_graph = keep.map(|keep| &*keep.file.workload.graph);
+    let file_graph = keep.map(|keep| {
+        let graph = &*keep.file.workload.graph;
+        if keep.changes_only_pool { KnownGraph::OtherPool(graph) } else { KnownGraph::Similar(graph) }
+    });
     let mut resolver = Resolver { runs, file_graph, ..Resolver::new(source) };
     let parts = resolver.parts(given, keep, registry);
     let problems = resolver.problems.sorted();

@@ -14,9 +14,9 @@ use crate::scenario::library::Files;
 use crate::scenario::syntax::distribution::{self, Written};
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::syntax::read::read_generated;
+use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::team::tool_loop::ToolLoop;
-use crate::workload::TaskGraph;
 
 /// Stands in for a distribution that cannot be read, after the problem has been reported.
 const PLACEHOLDER_DIST: Dist = Dist::Constant(1.0);
@@ -59,7 +59,7 @@ pub(super) struct Resolver<'a> {
     /// The recorded runs of the scenario's workflow, if the caller has already read them.
     pub(super) runs: Option<&'a Arc<RecordedRuns>>,
     /// While a point of a sweep is resolved: the graph of the unchanged file.
-    pub(super) file_graph: Option<&'a TaskGraph>,
+    pub(super) file_graph: Option<KnownGraph<'a>>,
 }
 
 /// A key of a profile, and where it was written.

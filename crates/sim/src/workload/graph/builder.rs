@@ -13,9 +13,11 @@ use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 /// Appends steps that depend only on earlier ones, so no name is looked up and no cycle can arise.
 #[doc(hidden)]
 pub struct ScriptBuilder {
-    /// The tasks from index `script.steps.len()` on are left over from the earlier graph.
+    /// The tasks from index `steps.len()` on are left over from the earlier graph.
     tasks: Vec<Task>,
     artifacts: Vec<String>,
+    steps: Vec<ScriptStep>,
+    /// The script without its steps.
     script: Script,
     /// When the current request arrives.
     request_arrival: Time,
@@ -30,15 +32,22 @@ impl ScriptBuilder {
         let tasks = Arc::into_inner(tasks).unwrap_or_default();
         let artifacts = Arc::into_inner(names).unwrap_or_default();
         let script = Script { models, ..Script::default() };
-        ScriptBuilder { tasks, artifacts, script, request_arrival: Time::ZERO, request_first_task: 0 }
+        ScriptBuilder {
+            tasks,
+            artifacts,
+            steps: Vec::new(),
+            script,
+            request_arrival: Time::ZERO,
+            request_first_task: 0,
+        }
     }
 
     /// Makes room for `factor` times the steps so far.
     pub fn reserve_times(&mut self, factor: usize) {
-        let steps = factor * self.script.steps.len();
+        let steps = factor * self.steps.len();
         self.tasks.reserve_exact(steps.saturating_sub(self.tasks.len()));
         self.artifacts.reserve_exact(steps.saturating_sub(self.artifacts.len()));
-        self.script.steps.reserve_exact(steps.saturating_sub(self.script.steps.len()));
+        self.steps.reserve_exact(steps.saturating_sub(self.steps.len()));
     }
 
     /// Sets the capacity that the requests share.
@@ -72,12 +81,12 @@ impl ScriptBuilder {
     /// Sets the arrival of the request whose steps follow.
     pub fn begin_request(&mut self, arrival: Time) {
         self.request_arrival = arrival;
-        self.request_first_task = self.script.steps.len() as u32;
+        self.request_first_task = self.steps.len() as u32;
     }
 
     /// Appends a step. Its name is the two parts of `name` followed by its number, as in `writer tool #12`.
     pub fn push(&mut self, name: [&str; 2], after: &[TaskId], cost: RecordedCost, step: ScriptStep) -> TaskId {
-        let index = self.script.steps.len();
+        let index = self.steps.len();
         let tasks = &mut self.tasks;
         let artifacts = &mut self.artifacts;
         let id = TaskId::at(index);
@@ -121,35 +130,35 @@ impl ScriptBuilder {
             recorded: Some(cost),
             ..blank_task()
         };
-        self.script.steps.push(ScriptStep { request: self.script.requests.len() as u32, ..step });
+        self.steps.push(ScriptStep { request: self.script.requests.len() as u32, ..step });
         id
     }
 
     /// Returns the key of the random draws of each call and tool so far. A key follows from the step's name and
     /// position, unless the caller changes it.
     pub fn keys_of_calls_and_tools(&mut self) -> impl Iterator<Item = &mut u64> {
-        let steps = self.tasks.iter_mut().zip(&self.script.steps);
+        let steps = self.tasks.iter_mut().zip(&self.steps);
         steps.filter(|(_, step)| !step.is_program).map(|(task, _)| &mut task.key)
     }
 
     /// Ends the current request.
     pub fn end_request(&mut self) {
-        let tasks = self.request_first_task..self.script.steps.len() as u32;
+        let tasks = self.request_first_task..self.steps.len() as u32;
         self.script.requests.push(ScriptRequest { arrival: self.request_arrival, tasks });
     }
 
     /// Returns the graph, which must have a step.
     pub fn finish(self) -> TaskGraph {
-        let ScriptBuilder { mut tasks, mut artifacts, script, .. } = self;
-        tasks.truncate(script.steps.len());
-        artifacts.truncate(script.steps.len());
+        let ScriptBuilder { mut tasks, mut artifacts, steps, script, .. } = self;
+        tasks.truncate(steps.len());
+        artifacts.truncate(steps.len());
         TaskGraph {
             topological: TaskId::all(tasks.len()).collect(),
             reference_size: tasks.iter().map(|task| task.size).sum::<f64>() / tasks.len() as f64,
             tasks: Arc::new(tasks),
             artifacts: Arc::new(artifacts),
             skills: Vec::new(),
-            script: Some(Box::new(script)),
+            script: Some(Box::new(Script { steps: Arc::new(steps), ..script })),
         }
     }
 }

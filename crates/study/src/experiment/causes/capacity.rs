@@ -214,7 +214,7 @@ fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<Capacity> {
 }
 
 fn may_cache(team: &Trial) -> bool {
-    let steps = team.scenario.graph.script().map_or(&[][..], |script| &script.steps);
+    let steps = team.scenario.graph.script().map_or(&[][..], |script| script.steps.as_slice());
     let mut tokens = team.scenario.team.iter().map(|agent| &agent.profile.tokens);
     (!has_plain_tasks(team) && !team.is_workflow())
         || steps.iter().any(|step| step.cache_read > 0)
@@ -262,7 +262,7 @@ fn share_of_steps(team: &Trial, is_counted: impl Fn(&ScriptStep) -> bool) -> Opt
         let scenario = team.scenario.of_replication(replication);
         let graph = &scenario.graph;
         let expected_seconds = scenario.team[0].profile.expected_seconds_of(graph.reference_size());
-        for (task, step) in graph.tasks().iter().zip(&graph.script()?.steps) {
+        for (task, step) in graph.tasks().iter().zip(graph.script()?.steps.iter()) {
             total += expected_seconds(task);
             if is_counted(step) {
                 counted += expected_seconds(task) - step.gap.as_secs();

@@ -151,7 +151,7 @@ impl Trial {
     }
 
     pub(super) fn has_prices(&self) -> bool {
-        let steps = self.scenario.graph.script().map_or(&[][..], |script| &script.steps);
+        let steps = self.scenario.graph.script().map_or(&[][..], |script| script.steps.as_slice());
         self.scenario.has_prices() || steps.iter().flat_map(|step| step.prices).any(|price| price > 0.0)
     }
 

@@ -37,7 +37,7 @@ impl StepUse {
 
 /// Returns the steps of a graph, as if each ran once and to its end.
 pub(super) fn written_uses(graph: &TaskGraph) -> impl Iterator<Item = StepUse> {
-    let steps = graph.script().map_or(&[][..], |script| &script.steps);
+    let steps = graph.script().map_or(&[][..], |script| script.steps.as_slice());
     graph.tasks().iter().zip(steps).map(|(task, &step)| {
         let cost = task.recorded.unwrap_or_default();
         let seconds = (cost.time - step.gap).as_secs();

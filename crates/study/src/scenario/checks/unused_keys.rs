@@ -115,7 +115,7 @@ fn is_handwritten(spec: &Spec<'_>) -> bool {
 }
 
 pub(in crate::scenario) fn writes_cache(spec: &Spec<'_>) -> bool {
-    let mut steps = spec.graph.script().into_iter().flat_map(|script| &script.steps);
+    let mut steps = spec.graph.script().into_iter().flat_map(|script| script.steps.as_slice());
     spec.has_tool_loops()
         || spec.graph.script().is_some_and(|script| script.cache_lifetime().is_some())
         || spec.team.iter().any(|agent| agent.profile.tokens.cache_lifetime.is_some())
@@ -123,7 +123,7 @@ pub(in crate::scenario) fn writes_cache(spec: &Spec<'_>) -> bool {
 }
 
 pub(in crate::scenario) fn reads_cache(spec: &Spec<'_>) -> bool {
-    let mut steps = spec.graph.script().into_iter().flat_map(|script| &script.steps);
+    let mut steps = spec.graph.script().into_iter().flat_map(|script| script.steps.as_slice());
     let mut profiles = spec.team.iter().map(|agent| &agent.profile).chain(&spec.rules.hard_tasks.stronger);
     writes_cache(spec)
         || profiles.any(|profile| profile.tokens.cached_share > 0.0)

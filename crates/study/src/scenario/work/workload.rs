@@ -19,6 +19,7 @@ use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::work::unfolding::{is_dynamic, names};
 use crate::scenario::workflow::ResolvedWorkflow;
+use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::simulation::GraphSource;
 use crate::team::tool_loop::Efforts;
 use crate::workload::{
@@ -203,8 +204,8 @@ fn positive_finite_size(size: f64) -> f64 {
 }
 
 impl Workload {
-    fn of_workflow(workflow: ResolvedWorkflow, seed: u64, similar: Option<&TaskGraph>) -> Workload {
-        let (graph, graphs) = workflow.graphs(seed, similar);
+    fn of_workflow(workflow: ResolvedWorkflow, seed: u64, known: Option<KnownGraph<'_>>) -> Workload {
+        let (graph, graphs) = workflow.graphs(seed, known);
         let rules = DrawRules {
             draw: WorkDraw::PerReplication,
             order: TaskOrder::List,

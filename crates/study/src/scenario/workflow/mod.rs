@@ -3,6 +3,7 @@
 
 mod changes;
 mod design;
+pub(super) mod known_graph;
 mod names;
 mod prices;
 mod reader;

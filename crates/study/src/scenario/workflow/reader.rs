@@ -22,6 +22,7 @@ use crate::scenario::syntax::path::TEAM_SIZE;
 use crate::scenario::syntax::read::read_generated;
 use crate::scenario::workflow::changes::{StepChanges, role_key};
 use crate::scenario::workflow::design::{self, Counts, Design, KnownDraws, Per};
+use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::names::{NamedStep, StepNames};
 use crate::scenario::workflow::roles;
 use crate::scenario::workflow::runs::RecordedRuns;
@@ -177,14 +178,14 @@ impl ResolvedWorkflow {
     }
 
     /// Returns the task graph of the first replication, and a source of graphs if the replications differ. The graph
-    /// shares as much memory as it can with `similar`.
+    /// shares as much memory as it can with a `known` graph.
     pub(in crate::scenario) fn graphs(
         &self,
         seed: u64,
-        similar: Option<&TaskGraph>,
+        known: Option<KnownGraph<'_>>,
     ) -> (Arc<TaskGraph>, Option<Arc<dyn GraphSource>>) {
         let varies = self.is_drawn || self.source.run_count() > 1;
-        let graphs = WorkflowGraphs::new(Arc::clone(&self.source), seed, similar);
+        let graphs = WorkflowGraphs::new(Arc::clone(&self.source), seed, known);
         (graphs.graph(seed, 0), varies.then(|| Arc::new(graphs) as _))
     }
 
@@ -210,7 +211,7 @@ impl ResolvedWorkflow {
             source.key_lender = Some(Arc::clone(first));
         }
         let aligned = ResolvedWorkflow { source: Arc::new(source), ..self.clone() };
-        (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed, Some(&scenario.graph));
+        (scenario.graph, scenario.graphs) = aligned.graphs(scenario.seed, Some(KnownGraph::Similar(&scenario.graph)));
     }
 
     /// Calls `inspect` with the names in the runs, before any change of the scenario is applied.

@@ -4,12 +4,11 @@ use crate::problem::Note;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::workflow::changes::role_key;
+use crate::scenario::workflow::known_graph::POOL;
 use crate::scenario::workflow::names::StepNames;
 use crate::scenario::workflow::source::WorkflowSource;
 use crate::trace::workflow::StepClass;
 use crate::workload::ScriptSlots;
-
-const POOL: &str = "workload.requests.slots";
 
 impl Resolver<'_> {
     pub(super) fn slots(&mut self, known: StepNames<'_>) -> ScriptSlots {

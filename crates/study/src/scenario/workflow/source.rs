@@ -10,6 +10,7 @@ use crate::engine::{Keys, Purpose, Sampler, SortedMap, SortedSet, Time, key_of};
 use crate::scenario::sections::prices::{ALL_HOUR_WRITES, needs_hour_cache};
 use crate::scenario::workflow::changes::{StepChanges, role_key};
 use crate::scenario::workflow::design::{Counts, Course, Design};
+use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::simulation::GraphSource;
 use crate::team::Prices;
@@ -459,18 +460,24 @@ pub(super) struct WorkflowGraphs {
 }
 
 impl WorkflowGraphs {
-    /// Builds the first graph, which shares as much memory as it can with `similar`.
-    pub(super) fn new(source: Arc<WorkflowSource>, seed: u64, similar: Option<&TaskGraph>) -> WorkflowGraphs {
+    /// Builds the first graph, which shares as much memory as it can with a `known` graph.
+    pub(super) fn new(source: Arc<WorkflowSource>, seed: u64, known: Option<KnownGraph<'_>>) -> WorkflowGraphs {
         let models = source.called_models();
         let mut graph = ScriptBuilder::new(Arc::clone(&models), None);
         let origin = source.origin(&graph);
         graph.set_origin(origin.clone());
         let policy = source.design().and_then(|design| design.policy(&source.changes)).map(Arc::new);
         graph.set_policy(policy.clone());
-        let mut first = source.build(seed, 0, graph);
-        if let Some(similar) = similar {
-            first.share_memory_with(similar);
-        }
+
+        let first = match known {
+            None => source.build(seed, 0, graph),
+            Some(KnownGraph::OtherPool(known)) => known.with_slots(source.slots.clone()),
+            Some(KnownGraph::Similar(known)) => {
+                let mut first = source.build(seed, 0, graph);
+                first.share_memory_with(known);
+                first
+            }
+        };
         WorkflowGraphs { source, models, origin, policy, seed, first: Arc::new(first) }
     }
 
