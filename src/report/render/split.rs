@@ -1,31 +1,67 @@
 //! Splits a table that is wider than the terminal into narrower ones, without losing a row or a column.
 
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
 use crate::engine::SortedSet;
-use crate::report::render::fold::is_option;
+use crate::report::render::fold::{folded, is_option};
 use crate::report::render::table::{Cell, Table};
 
 /// The spaces before each column.
 const COLUMN_GAP: usize = 2;
 
-/// Returns tables of at most `limit` columns of text, unless a single word is too long for that.
+/// Returns tables of at most `limit` columns of text, unless a single word of a cell is too long for that.
 ///
-/// Long cells are wrapped if that is enough. Otherwise the columns continue in further tables, each of which repeats
-/// the labels of the rows. Labels that would leave little room for figures are always wrapped.
+/// Long cells or labels are broken if that is enough. Otherwise the columns continue in further tables, each of which
+/// repeats the labels of the rows.
 pub(crate) fn parts(table: &Table, limit: usize) -> Vec<Table> {
+    // Wrapping would lose the indent of a nested label, and separate an option from its value.
     let wrapped = table.wrapped(limit);
     let label_width = table.widths().first().copied().unwrap_or(0);
-    if label_width > limit * 2 / 3 {
-        return split(&wrapped, limit);
-    }
-
-    // Wrapping would lose the indent of a nested label, and separate an option from its value.
     let is_nested = table.rows().iter().filter_map(|row| row.first()).any(|label| label.shown.starts_with(' '));
     let harms_labels = is_nested && wrapped.widths().first() != Some(&label_width);
     let has_options = table.rows().iter().flatten().any(|cell| cell.shown.split(' ').next().is_some_and(is_option));
     if wrapped.width() <= limit && !harms_labels && !has_options {
         return vec![wrapped];
     }
-    split(table, limit).iter().map(|part| part.wrapped(limit)).collect()
+
+    // Labels keep at least a third of the width, and leave at least a third to the figures.
+    let room_for_labels = limit.saturating_sub(table.width() - label_width);
+    let narrowed = if room_for_labels >= limit / 3 {
+        with_narrow_labels(table, room_for_labels)
+    } else if label_width > limit * 2 / 3 {
+        with_narrow_labels(table, limit / 2)
+    } else {
+        table.clone()
+    };
+    split(&narrowed, limit).iter().map(|part| part.wrapped(limit)).collect()
+}
+
+/// Breaks the cells of the first column to `width`. The further lines of a label get rows of their own.
+fn with_narrow_labels(table: &Table, width: usize) -> Table {
+    let mut narrow = Table::new(table.columns().to_vec());
+    for row in table.rows() {
+        let Some((label, figures)) = row.split_first() else { continue };
+        let text = folded(&label.shown, width);
+        for (index, line) in text.split('\n').flat_map(|line| chopped(line, width)).enumerate() {
+            let rest = if index == 0 { figures } else { &[] };
+            narrow.push(std::iter::once(Cell { shown: line, ..label.clone() }).chain(rest.iter().cloned()).collect());
+        }
+    }
+    narrow
+}
+
+/// Cuts a line that has no blank to break at, such as a path, into pieces of at most `width`.
+fn chopped(line: &str, width: usize) -> Vec<String> {
+    let mut pieces = Vec::new();
+    let mut piece = String::new();
+    for character in line.chars() {
+        if piece.width() + character.width().unwrap_or(0) > width {
+            pieces.push(std::mem::take(&mut piece));
+        }
+        piece.push(character);
+    }
+    pieces.push(piece);
+    pieces
 }
 
 fn split(table: &Table, limit: usize) -> Vec<Table> {
@@ -67,8 +103,10 @@ fn are_distinct(rows: &[Vec<Cell>], count: usize) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
     use crate::engine::SortedSet;
-    use crate::report::render::fold::is_option;
+    use crate::report::render::fold::{folded, is_option};
     use crate::report::render::table::Column;
 
     #[test]

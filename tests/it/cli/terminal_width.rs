@@ -39,6 +39,15 @@ fn narrow_terminal_shows_every_word_of_the_piped_output() {
 }
 
 #[test]
+fn long_labels_are_broken_so_that_their_figures_stay_in_one_table() {
+    let text = on_terminal("replay traces/centralized.steps.jsonl traces/decentralized.steps.jsonl -q", 80);
+    let (table, _footer) = text.split_once("repeat:").unwrap();
+
+    assert!(table.lines().all(|line| line.chars().count() <= 80), "{text}");
+    assert!(table.lines().any(|line| line.contains("33.8 s") && line.ends_with("yes")), "{text}");
+}
+
+#[test]
 fn wide_terminal_and_the_wide_flag_show_the_piped_output() {
     for (line, columns) in [("sweep hello -r 5 -q", 120), ("plan hello --wide", 80)] {
         assert_eq!(on_terminal(line, columns), brooks(line).run().done());
