@@ -4,14 +4,16 @@
 //! runs, so it works wherever those options do.
 
 use std::ffi::OsString;
+use std::sync::OnceLock;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
 
-use crate::cli::console::Failure;
+use crate::cli::console::{Failure, shell_word};
 use crate::engine::OrderBy;
 use crate::problem::suggest::nearest;
-use crate::scenario::{given_by, has_several_values, keys};
+use crate::problem::{Problem, Problems};
+use crate::scenario::{ScenarioFile, given_by, has_several_values, keys, missing_step};
 
 /// A flag that stands for a scenario key.
 struct AgentFlag {
@@ -19,19 +21,26 @@ struct AgentFlag {
     key: &'static str,
     value_name: &'static str,
     help: &'static str,
-    /// An example with several values, for the commands that take axes.
-    list: &'static str,
+    /// Examples with several values, for the commands that take axes.
+    several: &'static str,
     /// Why `forecast` refuses the flag; `None` if it has a flag of that name itself.
     forecast_refusal: Option<&'static str>,
 }
 
+const TASK_LATENCY: &str = "team.profile.latency.task";
+/// This key rescales whatever [`TASK_LATENCY`] says.
+const MEAN_LATENCY: &str = "team.profile.latency.mean";
+
+/// The flags that the user typed, each with its value, for messages that should name them.
+static TYPED: OnceLock<Vec<(&AgentFlag, String)>> = OnceLock::new();
+
 const FLAGS: [AgentFlag; 3] = [
     AgentFlag {
         name: "latency",
-        key: "team.profile.latency.task",
+        key: TASK_LATENCY,
         value_name: "TIME",
         help: "Time of a task: 30s or 'lognormal(mean=30s, cv=0.5)'",
-        list: "10s,30s",
+        several: "10s,30s or '10s..60s by 10s'",
         forecast_refusal: Some("a coding agent makes many calls for a task; use --task-time"),
     },
     AgentFlag {
@@ -39,7 +48,7 @@ const FLAGS: [AgentFlag; 3] = [
         key: "team.profile.error_rate",
         value_name: "PROBABILITY",
         help: "Probability that an attempt at a task is wrong: 0.1",
-        list: "0,0.1,0.2",
+        several: "0,0.1 or '0..0.3 by 0.1'",
         forecast_refusal: None,
     },
     AgentFlag {
@@ -47,10 +56,13 @@ const FLAGS: [AgentFlag; 3] = [
         key: "team.profile.conflict_probability",
         value_name: "PROBABILITY",
         help: "Probability that a task conflicts with each one that was accepted while it ran: 0.05",
-        list: "0,0.05,0.1",
+        several: "0,0.05 or '0..0.2 by 0.05'",
         forecast_refusal: Some("the conflicts of coding agents follow from their files; see --shared-files"),
     },
 ];
+
+const LATENCY_DOES_NOT_APPLY: &str = "--latency: this job takes its times from its steps, its plan or its recording. \
+    To scale them, use --set roles.ROLE.time_factor=2 for a workflow, or --set workload.scale=2 for a plan";
 
 const SET: &str = "set";
 const AXIS: &str = "axis";
@@ -79,7 +91,7 @@ impl AgentFlag {
     fn argument(&self, command: &Command) -> Arg {
         let mut help = self.help.to_owned();
         if has_option(command, AXIS) {
-            help = format!("{help}; a list or range, such as {}, makes an axis", self.list);
+            help = format!("{help}; a list or range, such as {}, makes an axis", self.several);
         }
 
         Arg::new(self.key)
@@ -102,7 +114,9 @@ impl AgentFlag {
         if !has_several_values(value) {
             Ok(format!("--{SET}={key}={value}"))
         } else if has_option(command, AXIS) {
-            Ok(format!("--{AXIS}={key}={value}"))
+            // A range goes in steps of 1 by default, so `0..0.3` would be only 0.
+            let step = missing_step(value).map(|step| format!(" by {step}")).unwrap_or_default();
+            Ok(format!("--{AXIS}={key}={value}{step}"))
         } else {
             Err(format!("--{name} takes one value here; brooks sweep takes a list or a range"))
         }
@@ -136,6 +150,8 @@ pub(super) fn parse(mut definition: Command, mut words: Vec<OsString>) -> Result
         return Ok(matches);
     }
 
+    TYPED.get_or_init(|| flags.iter().map(|&(flag, value)| (flag, value.to_owned())).collect());
+
     let command = chosen_command(&definition, &words);
     let end_of_options = words.iter().position(|word| word == "--").unwrap_or(words.len());
     for (flag, value) in flags.into_iter().rev() {
@@ -151,13 +167,53 @@ fn chosen_command<'a>(root: &'a Command, words: &[OsString]) -> &'a Command {
     words.iter().skip(1).fold(root, |command, word| command.find_subcommand(word).unwrap_or(command))
 }
 
-/// Attributes the errors in the flags' keys to the flags, since the user did not type `--set`.
-pub(super) fn blame(failure: Failure, matches: &ArgMatches) -> Failure {
+fn typed() -> &'static [(&'static AgentFlag, String)] {
+    TYPED.get().map_or(&[], Vec::as_slice)
+}
+
+/// Returns a value of `--set` as the user typed it, such as `--latency 60s`, if it came from a flag.
+pub(super) fn as_typed(setting: &str) -> Option<String> {
+    let (flag, value) = typed().iter().find(|(flag, value)| setting == format!("{}={value}", flag.key))?;
+    Some(format!("--{} {value}", flag.name))
+}
+
+/// Refuses times from `--latency` that the scenario's own mean would replace. A distribution still gives its shape.
+pub(super) fn check_not_overridden(file: &ScenarioFile) -> Result<(), Failure> {
+    let Some((_, value)) = typed().iter().find(|(flag, _)| flag.key == TASK_LATENCY) else { return Ok(()) };
+    let has_mean = file.value_at(MEAN_LATENCY).is_some() || file.axes().iter().any(|axis| axis.path == MEAN_LATENCY);
+    if !has_mean || value.contains('(') {
+        return Ok(());
+    }
+
+    let option = if has_several_values(value) { AXIS } else { SET };
+    let setting = shell_word(&format!("latency.mean={value}"));
+    Err(Failure::Usage(format!("--latency: the scenario's latency.mean would override it; use --{option} {setting}")))
+}
+
+/// Attributes the errors in the flags' keys to the flags, since the user did not type `--set` or `--axis`.
+pub(super) fn blame(failure: Failure) -> Failure {
     let Failure::Problems(mut problems) = failure else { return failure };
-    for (flag, _) in given(matches) {
+    for (flag, _) in typed() {
+        let name = format!("--{}", flag.name);
         // An error in the time of a task may be reported at the whole latency.
         let key = flag.key.trim_end_matches(".task");
-        problems = given_by(&format!("--{}", flag.name), Some(key), problems);
+        problems = given_by(&name, Some(key), problems);
+
+        let is_from_flag = |problem: &Problem| {
+            problem.file == name || (problem.file.trim_start_matches('-') == AXIS && problem.path == flag.key)
+        };
+        if let Some(problem) = problems.list().iter().find(|problem| is_from_flag(problem)) {
+            if flag.key == TASK_LATENCY && matches!(problem.code, "path" | "combination") {
+                return Failure::Usage(LATENCY_DOES_NOT_APPLY.to_owned());
+            }
+
+            let mut renamed = Problems::default();
+            for problem in problems.list() {
+                let file = if is_from_flag(problem) { name.clone() } else { problem.file.clone() };
+                renamed.push(Problem { file, ..problem.clone() });
+            }
+            problems = renamed;
+        }
     }
     Failure::Problems(problems)
 }

@@ -2,6 +2,7 @@
 //!
 //! A `Question` stands for the runs that a command simulates. A setting is idle if they are the same without it.
 
+use crate::cli::agent_flags;
 use crate::cli::args::ScenarioArgs;
 use crate::cli::console::Failure;
 use crate::experiment::scenario_notes::{NO_EFFECT, Question, changes_runs};
@@ -23,7 +24,10 @@ pub(super) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Option<u64>)
         if changes_runs(&question.path_of(&setting))
             && let Ok(without) = ask(&others)
         {
-            notes.extend(question.idle_setting(&without, &setting, replication));
+            notes.extend(question.idle_setting(&without, &setting, replication).map(|note| {
+                let Some(flag) = agent_flags::as_typed(&setting) else { return note };
+                Note::new(NO_EFFECT, format!("{flag} changes none of the runs")).with_key(question.path_of(&setting))
+            }));
         }
     }
 

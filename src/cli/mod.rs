@@ -112,7 +112,7 @@ fn execute() -> u8 {
             Ok(())
         }
         Some(command) => dispatch(&console, command, &matches)
-            .map_err(|failure| accepted::explain(agent_flags::blame(failure, &matches), &matches)),
+            .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches)),
     };
 
     // Notes on a scenario would only distract from an error in it.

@@ -1,6 +1,7 @@
 //! Applies the command line's changes to a scenario: settings, axes to sweep, and variants to compare.
 
 use crate::architecture;
+use crate::cli::agent_flags;
 use crate::cli::console::Failure;
 use crate::commands::{Changes, default_variants};
 use crate::experiment::compare;
@@ -19,6 +20,7 @@ pub(in crate::cli) fn with_settings(
     flag_values: &[FlagValue<'_>],
     seed: Option<u64>,
 ) -> Result<ScenarioFile, Failure> {
+    agent_flags::check_not_overridden(&file)?;
     let mut changes = settings(set)?;
     for (argument, path, value) in flag_values {
         changes = changes.set_by(argument, path, value);
@@ -144,6 +146,7 @@ pub(in crate::cli) fn axes(
     agents: Option<&str>,
     architecture: Option<&str>,
 ) -> Result<Changes, Failure> {
+    agent_flags::check_not_overridden(&file)?;
     let mut changes = settings(set)?;
     if let Some(values) = architecture {
         changes = changes.axis("architecture", values);

@@ -271,6 +271,7 @@ static WORDS: &[Word] = &[
         "Last agent of a round. The straggler gap is the slowest latency minus the mean latency.",
         &["round"],
     ),
+    word("task time", "The latency of the call that does a task. `--latency` sets it.", &["latency"]),
     word("error rate", "The probability that an attempt at a task is wrong.", &["rework", "quality"]),
     word(
         "conflict probability",
@@ -279,7 +280,7 @@ static WORDS: &[Word] = &[
     ),
     word(
         "latency",
-        "How long one model call takes, including the tools that it runs.",
+        "How long one model call takes, including the tools that it runs. A simple task takes one call, so screens also call this the task time.",
         &["ttft", "variance components"],
     ),
     word("ttft", "Time to the first token of a reply.", &["latency"]),

@@ -70,8 +70,8 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     ),
     (
         "serial fraction",
-        "s in Gustafson's law: the share of its time that a team spends on serial tasks.",
-        &["gustafson"],
+        "s in Gustafson's law: the share of its time that a team spends on serial tasks. In `brooks infer-p`, it is the serial share that two measured times imply.",
+        &["gustafson", "karp-flatt"],
     ),
     (
         "amdahl",

@@ -56,6 +56,31 @@ fn a_flag_that_cannot_apply_is_refused_by_its_name() {
 }
 
 #[test]
+fn range_without_a_step_reaches_its_end() {
+    assert_eq!(json("sweep job.yaml -n 3 --error-rate 0..0.3")["rows"].as_array().unwrap().len(), 4);
+}
+
+#[test]
+fn latency_is_refused_where_the_scenario_would_override_it() {
+    let folder = project(&[("job.yaml", &format!("{JOB}sweep: {{ latency.mean: [10s, 20s] }}\n"))]);
+    let sweep = |options: &str| brooks(&format!("sweep job.yaml {options}")).within(&folder).run();
+
+    sweep("--latency 60s").fails(2, "use --set latency.mean=60s");
+    sweep("--latency 60s,90s").fails(2, "use --axis latency.mean=60s,90s");
+    sweep("--latency exponential(mean=1s)").exits(0);
+}
+
+#[test]
+fn messages_name_the_flag_and_not_the_option_that_it_stands_for() {
+    fails("sweep hello --latency 10,20s", 2, "--latency: ");
+    fails("replay traces/centralized.steps.jsonl --latency 30s", 2, "takes its times from");
+    fails("sweep traces/research.steps.jsonl --latency 3s,4s", 2, "roles.ROLE.time_factor");
+
+    let notes = json("run job.yaml --conflict-probability 0.5")["notes"].to_string();
+    assert!(notes.contains("--conflict-probability 0.5 changes none of the runs"), "{notes}");
+}
+
+#[test]
 fn an_unknown_flag_that_resembles_a_key_points_to_set() {
     fails("sweep hello --crash-rate 0.1", 2, "--set team.profile.crash_rate=VALUE");
     fails("sweep hello --conflict-prob 0.1", 2, "--conflict-probability");

@@ -65,7 +65,8 @@ pub fn has_several_values(text: &str) -> bool {
 }
 
 /// Returns a step for a range that has no step, if steps of 1 would miss its upper end: `0.1` for `0..0.3`.
-pub(super) fn missing_step(text: &str) -> Option<String> {
+#[doc(hidden)]
+pub fn missing_step(text: &str) -> Option<String> {
     if text.contains(" by ") {
         return None;
     }

@@ -38,7 +38,7 @@ pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
-pub use axis_values::has_several_values;
+pub use axis_values::{has_several_values, missing_step};
 #[doc(hidden)]
 pub use built_ins::BuiltIns;
 #[doc(hidden)]

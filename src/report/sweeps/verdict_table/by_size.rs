@@ -18,11 +18,15 @@ use crate::report::wording::{causes, conditions};
 
 /// The table has about this many sizes.
 const MOST_SIZES: usize = 6;
+/// The role of the curve that declines most.
+const FALLING: &str = "falling";
 
 /// A curve of the table, with the reason why it is shown.
 struct TableCurve<'a> {
     role: &'static str,
     verdict: &'a LawVerdict,
+    /// True if this best or typical curve is also the one that falls most.
+    also_falls: bool,
 }
 
 pub(super) fn table(summary: &SweepSummary, terms: Terms) -> VerdictTable {
@@ -45,11 +49,15 @@ pub(super) fn table(summary: &SweepSummary, terms: Terms) -> VerdictTable {
 }
 
 fn shown_curves<'a>(summary: &'a SweepSummary, law: &LawCurves) -> Vec<TableCurve<'a>> {
-    let falling = law.falling.iter().map(|(curve, _)| ("falling", curve));
+    let falling = law.falling.iter().map(|(curve, _)| (FALLING, curve));
     let mut shown: Vec<TableCurve<'a>> = Vec::new();
     for (role, curve) in [("best", &law.best), ("typical", &law.typical)].into_iter().chain(falling) {
         let verdict = summary.verdicts.of_row(curve.largest().point).filter(|verdict| verdict.is_telling());
-        shown.extend(verdict.map(|verdict| TableCurve { role, verdict }));
+        let Some(verdict) = verdict else { continue };
+        match shown.iter_mut().find(|earlier| role == FALLING && earlier.verdict.id == verdict.id) {
+            Some(earlier) => earlier.also_falls = true,
+            None => shown.push(TableCurve { role, verdict, also_falls: false }),
+        }
     }
     shown
 }
@@ -93,7 +101,8 @@ fn add_curves(table: &mut Table, summary: &SweepSummary, curves: &[TableCurve<'_
         let settings = summary.curve_settings(verdict.last_point());
         let own_settings = &settings[usize::from(common_architecture.is_some())..];
         let phrases: Vec<String> = own_settings.chunks(1).map(conditions::phrase).collect();
-        let label = Cell::text(format!("  {}: {}", curve.role, one_line(&phrases.join(", "))));
+        let remark = if curve.also_falls { ", and falling" } else { "" };
+        let label = Cell::text(format!("  {}: {}{remark}", curve.role, one_line(&phrases.join(", "))));
         let speedups = figures(verdict, sizes, |team| Some(team.speedup.estimate));
         table.push([vec![label], speedups, prediction(verdict).into()].concat());
     }

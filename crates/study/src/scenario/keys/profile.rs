@@ -74,7 +74,7 @@ pub static PROFILE: Section = section(
             "conflict_probability",
             Expects::Probability,
             "0",
-            "Probability of a semantic conflict between overlapping steps on related artifacts.",
+            "Probability that an attempt conflicts with each task that was accepted while it ran, unless both name their files and share none.",
         ),
         key(
             "premature_completion",
