@@ -112,7 +112,7 @@ impl Job {
     pub(crate) fn new(file: ScenarioFile, session: Option<Arc<RecordedSession>>) -> Job {
         let reproduction = session.as_ref().and_then(|session| session.reproduction_in(&file));
         let subject = match &session {
-            Some(session) => session.subject(reproduction),
+            Some(session) => session.subject_in(&file, reproduction),
             None => Subject::of(&file),
         };
         let voting_scenario = (subject == Subject::Votes).then(|| file.clone());
@@ -502,7 +502,7 @@ impl Job {
         if architectures.is_empty() {
             return self.subject;
         }
-        session.subject(session.reproduction_under(architectures.into_iter())).with_changed_team()
+        session.subject_among(&architectures)
     }
 
     /// Returns the reasons to distrust the figures that are known before a sweep runs. They are for output that is not

@@ -116,6 +116,9 @@ fn reason(evidence: RunEvidence) -> Option<&'static str> {
             "In the paper's runs, five claiming agents took about as long as one, or longer, with 3.7 times the tokens.",
         ),
         RunEvidence::Unlisted => Some("Its task list is missing, so it is unknown which tasks could run at once."),
+        RunEvidence::Unmatched => Some(
+            "Too few of its listed tasks can be matched to its calls, as when agents name their files differently.",
+        ),
         RunEvidence::Unassigned => {
             Some("The recording does not say that its tasks were assigned, and only such teams can be predicted.")
         }

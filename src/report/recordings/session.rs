@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::experiment::advice::RunEvidence;
+use crate::experiment::advice::{Policy, RunEvidence};
 use crate::experiment::anchor::Anchor;
 use crate::experiment::doubts::sentences;
 use crate::experiment::sweep::Sweep;
@@ -91,7 +91,9 @@ impl SessionReport<'_> {
         lines.truncate(1);
 
         let curves = self.teams.answer.result.curves();
-        if curves.len() <= MAX_CURVES {
+        // Naming the fastest team would be advice too.
+        let withholds_advice = matches!(self.findings.decision.policy, Policy::Unpredicted(_));
+        if curves.len() <= MAX_CURVES && !withholds_advice {
             lines.extend(curves.iter().map(|curve| self.teams.verdict(curve)));
         }
         lines.extend(sentences(&self.doubts()));

@@ -121,18 +121,13 @@ impl WhatIfReport<'_> {
     fn serial_clause(&self) -> String {
         // The paper's jobs have a chain of tasks beside free ones, which the serial share does not count.
         if is_real_run(self.trace) {
-            let chain_share = number::percent(1.0 - self.answer.plan.parallel_fraction);
             let Some(list) = measure_task_list(self.trace, &self.what_if.work) else {
+                let chain_share = number::percent(1.0 - self.answer.plan.parallel_fraction);
                 return format!("; the longest chain of tasks is {chain_share} of it");
             };
             let fraction = list.parallel_fraction_by_count();
-            let is_same_share = chain_share == number::percent(1.0 - fraction);
-            let of_work = if is_same_share { String::new() } else { format!(" and {chain_share} of the work") };
             let p = number::plain((100.0 * fraction).round() / 100.0);
-            return format!(
-                "; the longest chain has {} of the {} tasks (p = {p}){of_work}",
-                list.longest_chain, list.tasks
-            );
+            return format!("; the longest chain has {} of the {} tasks (p = {p})", list.longest_chain, list.tasks);
         }
         let serial_share = self.answer.result.rows.iter().find_map(PointResult::serial_share);
         serial_share.map_or_else(String::new, |share| format!("; {} of it is serial", number::percent(share)))

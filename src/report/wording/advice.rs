@@ -96,6 +96,10 @@ pub(in crate::report) fn of_policy(policy: &Policy, terms: Terms) -> Option<Stri
 
 /// Returns the advice on a real run that predicts no other team size.
 fn unpredicted(run: RealRun) -> String {
+    if run.is_outside_policy {
+        return "No advice: one run cannot show how its agents would work under another architecture.".to_owned();
+    }
+
     let advice = match run.default_size() {
         Some(size) if size == run.agents => format!("Use {}, as recorded", plural(size, "agent")),
         Some(size) => format!("Use {}", plural(size, "agent")),

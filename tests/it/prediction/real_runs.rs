@@ -162,6 +162,59 @@ fn run_without_task_list_or_end_predicts_nothing() {
     let failed = sweep(&folder, "failed.steps.jsonl -n 1,3");
     assert_eq!(failed["advice"][0]["agents"], Value::Null);
     assert_eq!(doubts(&failed), ["unpredicted"]);
+
+    let changed = sweep(&folder, "failed.steps.jsonl -n 1,3 --set team.profile.error_rate=0");
+    assert_eq!(changed["advice"][0]["agents"], Value::Null);
+    assert!(changed["doubts"].to_string().contains("more or less time"), "{}", changed["doubts"]);
+}
+
+/// Writes a copy of the centralized run in which only the first `matched` tasks name the files that the agents wrote.
+fn write_mismatched(folder: &TempDir, name: &str, matched: usize) {
+    let mut records: Vec<Value> =
+        shipped(CENTRALIZED).lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    for task in &mut records[0]["tasks"].as_array_mut().expect("tasks")[matched..] {
+        task["x.writes"] = serde_json::json!(["other.py"]);
+    }
+    for step in &mut records[1..] {
+        let fields = step.as_object_mut().expect("a step");
+        fields.remove("task");
+        // Without completions, no policy can be learned.
+        fields.remove("task.events");
+    }
+    let lines: Vec<String> = records.iter().map(Value::to_string).collect();
+    std::fs::write(folder.path().join(name), lines.join("\n") + "\n").expect("a file");
+}
+
+#[test]
+fn task_list_that_matches_few_calls_predicts_nothing_and_is_not_called_missing() {
+    let folder = folder();
+    for matched in [0, 3] {
+        write_mismatched(&folder, "run.steps.jsonl", matched);
+        let document = sweep(&folder, "run.steps.jsonl -n 1,3");
+        assert_row_is_recording(&document, 0, CENTRALIZED);
+        assert!(document["answer"].to_string().contains("can be matched"), "{}", document["answer"]);
+        assert!(!document.to_string().contains("list is missing"));
+    }
+}
+
+#[test]
+fn longest_chain_of_the_list_gets_no_share_of_the_recorded_time() {
+    let folder = folder();
+    write_mismatched(&folder, "run.steps.jsonl", 12);
+    let screen = run(&folder, "sweep run.steps.jsonl -n 1,3 -r 5").done();
+    let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(screen.contains("12 of its 20 tasks") && screen.contains("2 of the 20 tasks (p = 0.9)."), "{screen}");
+}
+
+#[test]
+fn learned_policy_gives_no_advice_under_another_architecture() {
+    let folder = folder();
+    let other = sweep(&folder, &format!("{CENTRALIZED} -n 1,3 -a self_claim"));
+    assert_eq!(other["advice"][0]["agents"], Value::Null);
+    assert!(other["doubts"].to_string().contains("another architecture"), "{}", other["doubts"]);
+
+    let recorded = sweep(&folder, &format!("{CENTRALIZED} -n 1,3 -a preassigned"));
+    assert_eq!(recorded["advice"][0]["agents"], 3);
 }
 
 #[test]

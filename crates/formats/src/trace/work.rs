@@ -271,7 +271,7 @@ impl WorkBuilder<'_> {
         for (index, step) in trace.steps.iter().enumerate() {
             let split = spent(step, self.self_times[index]);
             excluded.overhead += split.coordination + split.lost;
-            // A team causes its own rework, so that time is not part of the work. The rework of a single agent is.
+            // A team may cause its own rework, so that time is not part of the work. The rework of a single agent is.
             if is_team {
                 excluded.rework += split.rework;
             }
@@ -312,12 +312,12 @@ impl WorkBuilder<'_> {
     fn report_task_assumptions(&mut self, empty_count: usize, excluded: &ExcludedTime) {
         let ExcludedTime { overhead, rework, without_task } = *excluded;
         self.assume(empty_count > 0, format!("{empty_count} tasks without recorded time are left out"));
+        self.assume(without_task > Time::ZERO, format!("{without_task} of steps without a task are left out"));
         self.assume(
             overhead > Time::ZERO,
             format!("{overhead} of coordination and of steps without effect are not counted as work"),
         );
-        self.assume(rework > Time::ZERO, format!("{rework} of rework are caused by the team and not counted as work"));
-        self.assume(without_task > Time::ZERO, format!("{without_task} of steps without a task are left out"));
+        self.assume(rework > Time::ZERO, format!("{rework} of rework are not counted as work"));
         if self.trace.quality("task") == Some(Quality::Inferred) {
             self.assumptions.push(
                 "the task of a step is inferred from the files it wrote; several tasks share it equally".to_owned(),

@@ -210,12 +210,17 @@ pub fn of_real_run(subject: Subject) -> Option<Note> {
     }
 
     let reason = match run.evidence {
+        _ if run.is_outside_policy => {
+            "the agents' decisions were learned under another architecture, so their times and failures here say \
+             nothing about real agents"
+        }
         RunEvidence::Assigned if run.is_changed => "only changes of the team size were compared with real teams",
         RunEvidence::Assigned => return None,
         RunEvidence::Claimed => "for claiming agents, no simulation predicted real teams better than \"no change\"",
         RunEvidence::Unlisted => "the task list is missing, so the tasks and their order are guessed",
+        RunEvidence::Unmatched => "too few of the listed tasks can be matched to the recorded calls",
         RunEvidence::Unassigned => "the recording does not say that its tasks were assigned",
-        RunEvidence::Unfinished => "the recorded run did not finish, so the whole job takes longer",
+        RunEvidence::Unfinished => "the recorded run did not finish, and a successful run may take more or less time",
     };
     Some(Note::doubt("unconfirmed", "time", format!("One run cannot confirm these simulated figures: {reason}.")))
 }

@@ -56,17 +56,24 @@ pub struct RealRun {
     /// True if the question changes more than the team size.
     #[serde(default)]
     pub is_changed: bool,
+    /// True if agents whose decisions were learned from the run are simulated under another architecture.
+    #[serde(default)]
+    pub is_outside_policy: bool,
 }
 
 impl RealRun {
     /// Returns the size to advise without a prediction. In the runs of arXiv 2603.12229, larger teams that claimed
     /// their tasks used more tokens and saved no time.
     pub fn default_size(self) -> Option<u32> {
-        match self.evidence {
-            RunEvidence::Claimed => Some(1),
-            RunEvidence::Unfinished => None,
-            RunEvidence::Assigned | RunEvidence::Unlisted | RunEvidence::Unassigned => Some(self.agents),
+        if !self.supports_advice() {
+            return None;
         }
+        Some(if self.evidence == RunEvidence::Claimed { 1 } else { self.agents })
+    }
+
+    /// Returns false if neither the recording nor a simulation of it shows what a working team does.
+    fn supports_advice(self) -> bool {
+        self.evidence != RunEvidence::Unfinished && !self.is_outside_policy
     }
 }
 
@@ -81,6 +88,8 @@ pub enum RunEvidence {
     Claimed,
     /// The list of tasks is missing.
     Unlisted,
+    /// The tasks are listed, but too few of them can be matched to the recorded calls.
+    Unmatched,
     /// The tasks are listed, but the architecture is unknown or does not assign them.
     Unassigned,
     /// The run ended before its work was done.
@@ -183,7 +192,7 @@ pub enum Policy {
     OneAgent,
     /// The simulation does not reproduce the session, so nothing is advised.
     Unreproduced(Mismatch),
-    /// One real run cannot show whether another size is faster, so its [`RealRun::default_size`] is advised.
+    /// One real run cannot show whether another size is faster, so its [`RealRun::default_size`] is advised, if any.
     Unpredicted(RealRun),
     /// The choices that the rule for workflows made, and the metric that it used. There is one choice for each curve,
     /// which is a set of rows that differ only in their size.
@@ -194,7 +203,7 @@ impl Policy {
     /// Returns the policy for teams of agents. `speedups` holds the speedup of each team with two or more agents.
     pub fn for_teams(subject: Subject, speedups: impl Iterator<Item = f64>) -> Policy {
         let Subject::Session { is_coding, mismatch, real_run, .. } = subject else { return Policy::Teams };
-        if let Some(run) = real_run.filter(|run| run.is_repeated) {
+        if let Some(run) = real_run.filter(|run| run.is_repeated || !run.supports_advice()) {
             return Policy::Unpredicted(run);
         }
         if let Some(mismatch) = mismatch {

@@ -280,8 +280,8 @@ fn collect_doubts(sweep: &SweepResult, focus: &Focus, advised_row: Option<usize>
     let largest_team = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
     let mut found = Vec::from_iter(doubts::of_real_run(focus.subject));
     found.extend(doubts::of_task_order(focus.subject, largest_team));
-    let is_repeated = focus.subject.real_run().is_some_and(|run| run.is_repeated);
-    if focus.subject.is_learned() && !is_repeated && single_agent_fails(sweep) {
+    let is_already_doubted = focus.subject.real_run().is_some_and(|run| run.is_repeated || run.is_outside_policy);
+    if focus.subject.is_learned() && !is_already_doubted && single_agent_fails(sweep) {
         found.push(doubts::of_learned_single_agent());
     }
     found.extend(team_doubts);

@@ -19,6 +19,8 @@ use crate::workload::Measure;
 
 /// The most simulated runs of the recorded team from which the factors are computed.
 const MOST_ANCHOR_RUNS: u64 = 1_000;
+/// The smallest share of the listed tasks that must have a recorded time, if each task is simulated with that time.
+const FEWEST_TIMED_TASKS: f64 = 0.5;
 /// The keys of a scenario that do not change what its agents do.
 const PASSIVE_KEYS: [&str; 14] = [
     "about",
@@ -53,20 +55,32 @@ pub(super) fn is_finished(trace: &Trace) -> bool {
     trace.header.outcome.as_ref().and_then(|outcome| outcome.success) != Some(false)
 }
 
-/// Returns true if the recording lists its tasks, and the `work` consists of these tasks.
-pub(super) fn has_task_list(trace: &Trace, work: &RecordedWork) -> bool {
+/// Returns true if the recording lists its tasks.
+pub(super) fn has_task_list(trace: &Trace) -> bool {
     let tasks = &trace.header.tasks;
     // The log of the paper's harness names tasks even without their list, but not their files or dependencies.
     let has_only_names = trace.header.source.format == "llm-teams"
         && tasks.iter().all(|task| task.depends_on.is_empty() && task.extra.get("x.writes").is_none());
-    !has_only_names && work.tasks.iter().all(|task| tasks.iter().any(|listed| listed.id == task.id))
+    !tasks.is_empty() && !has_only_names
+}
+
+/// Returns true if the `work` consists of listed tasks, and not of segments that were guessed from the written files.
+fn consists_of_listed_tasks(trace: &Trace, work: &RecordedWork) -> bool {
+    has_task_list(trace) && work.tasks.iter().all(|task| trace.header.tasks.iter().any(|listed| listed.id == task.id))
+}
+
+/// Returns true if the simulated job is the listed one. A learned policy works on all listed tasks; without one, only
+/// the tasks with a recorded time are simulated.
+fn simulates_listed_tasks(trace: &Trace, what_if: &WhatIf) -> bool {
+    let timed_share = what_if.work.tasks.len() as f64 / trace.header.tasks.len().max(1) as f64;
+    consists_of_listed_tasks(trace, &what_if.work) && (what_if.has_policy() || timed_share >= FEWEST_TIMED_TASKS)
 }
 
 /// Measures the task list of a real run, if it has one.
 #[doc(hidden)]
 pub fn measure_task_list(trace: &Trace, work: &RecordedWork) -> Option<Measure> {
     let graph = graph_of(trace).ok()?;
-    has_task_list(trace, work).then(|| Measure::by_size(&graph))
+    consists_of_listed_tasks(trace, work).then(|| Measure::by_size(&graph))
 }
 
 /// Returns the share of the listed tasks that are outside the longest chain, unless `file` changes or sweeps the tasks.
@@ -79,7 +93,7 @@ pub(super) fn listed_parallel_fraction(trace: &Trace, what_if: &WhatIf, file: &S
 }
 
 /// Decides what a real run says about other team sizes.
-pub(super) fn classify(trace: &Trace, work: &RecordedWork) -> RealRun {
+pub(super) fn classify(trace: &Trace, what_if: &WhatIf) -> RealRun {
     let name = trace.header.architecture.as_deref();
     let spec = name.and_then(architecture::find).map(ArchitectureEntry::default_spec);
     let assigns_tasks = spec.is_some_and(|spec| spec.assigned.is_some() || spec.has_lead);
@@ -88,14 +102,28 @@ pub(super) fn classify(trace: &Trace, work: &RecordedWork) -> RealRun {
         RunEvidence::Unfinished
     } else if name == Some("self_claim") {
         RunEvidence::Claimed
-    } else if !has_task_list(trace, work) {
+    } else if !has_task_list(trace) {
         RunEvidence::Unlisted
+    } else if !simulates_listed_tasks(trace, what_if) {
+        RunEvidence::Unmatched
     } else if assigns_tasks {
         RunEvidence::Assigned
     } else {
         RunEvidence::Unassigned
     };
-    RealRun { agents: trace.header.agents.len().max(1) as u32, evidence, is_repeated: false, is_changed: false }
+    let agents = trace.header.agents.len().max(1) as u32;
+    RealRun { agents, evidence, is_repeated: false, is_changed: false, is_outside_policy: false }
+}
+
+/// Returns true if the agents follow a learned policy, and `architecture` is not the one that the policy knows.
+pub(super) fn is_outside_policy(what_if: &WhatIf, architecture: &Node) -> bool {
+    let recorded = what_if.file.root().key("architecture").and_then(architecture_name);
+    what_if.has_policy() && architecture_name(architecture) != recorded
+}
+
+/// Returns the name in `self_claim` or in `self_claim: { claims: at_commit }`.
+fn architecture_name(architecture: &Node) -> Option<&str> {
+    architecture.text().or_else(|| architecture.entries().first().map(|(key, _)| key.name.as_str()))
 }
 
 /// Returns a copy of a run whose calls share its total tokens: the input equally, and the output by their durations.

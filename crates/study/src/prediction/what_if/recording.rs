@@ -78,20 +78,34 @@ impl RecordedSession {
 
     /// Returns the closest reproduction under the architectures that a scenario sets or sweeps.
     pub fn reproduction_in(&self, file: &ScenarioFile) -> Option<Reproduction> {
-        match file.axes().iter().find(|axis| axis.path == "architecture") {
-            Some(axis) => self.reproduction_under(axis.values.iter()),
-            None => self.reproduction_under(file.root().key("architecture").into_iter()),
-        }
+        self.reproduction_under(architectures_in(file).into_iter())
+    }
+
+    /// Returns the subject of a question about `file`, which is this session's scenario with any changes.
+    pub fn subject_in(&self, file: &ScenarioFile, reproduction: Option<Reproduction>) -> Subject {
+        self.subject(reproduction, self.leaves_policy(file))
+    }
+
+    /// Returns the subject of a comparison of `architectures`. It can advise as long as the recorded one competes.
+    pub fn subject_among(&self, architectures: &[&Node]) -> Subject {
+        let reproduction = self.reproduction_under(architectures.iter().copied());
+        let is_outside_policy = architectures.iter().all(|node| real_run::is_outside_policy(&self.what_if, node));
+        self.subject(reproduction, is_outside_policy).with_changed_team()
     }
 
     /// Returns the subject of a question about this session. It notes a `reproduction` that is far from the recording.
-    pub fn subject(&self, reproduction: Option<Reproduction>) -> Subject {
+    fn subject(&self, reproduction: Option<Reproduction>, is_outside_policy: bool) -> Subject {
         let mismatch = reproduction.filter(Reproduction::misses).map(|missed| missed.as_mismatch());
         let mut subject = self.what_if.subject(mismatch);
         if let Subject::Session { real_run, .. } = &mut subject {
-            *real_run = self.real_run;
+            *real_run = self.real_run.map(|run| RealRun { is_outside_policy, ..run });
         }
         subject
+    }
+
+    /// Returns true if `file` sets or sweeps an architecture that the learned policy does not know.
+    fn leaves_policy(&self, file: &ScenarioFile) -> bool {
+        architectures_in(file).iter().any(|node| real_run::is_outside_policy(&self.what_if, node))
     }
 
     /// Returns the real run in rounds, if this is one, as a sweep of `file` treats it.
@@ -99,7 +113,7 @@ impl RecordedSession {
         let run = self.real_run?;
         let is_changed = !real_run::is_as_recorded(file, &self.what_if);
         let is_repeated = run.evidence != RunEvidence::Assigned && !is_changed;
-        Some(RealRun { is_repeated, is_changed, ..run })
+        Some(RealRun { is_repeated, is_changed, is_outside_policy: self.leaves_policy(file), ..run })
     }
 
     /// Returns the anchor for a sweep of `file`, if this is a real run in rounds. This simulates the recorded team.
@@ -126,12 +140,20 @@ impl RecordedSession {
         if divided.is_some() {
             notes.push(DIVIDED_TOKENS.to_owned());
         }
-        if !real_run::has_task_list(&trace, &what_if.work) {
+        if !real_run::has_task_list(&trace) {
             let hint = if trace.header.source.format == "llm-teams" { TASK_LIST_HINT } else { "" };
             notes.push(format!("the task list is missing, so the tasks and their order are guessed{hint}"));
         }
-        let real_run = Some(real_run::classify(&trace, &what_if.work));
+        let real_run = Some(real_run::classify(&trace, &what_if));
         Ok(RecordedSession { trace, what_if, reproduction, real_run, ledger })
+    }
+}
+
+/// Returns the architectures that a scenario sweeps, or else the one that it sets.
+fn architectures_in(file: &ScenarioFile) -> Vec<&Node> {
+    match file.axes().iter().find(|axis| axis.path == "architecture") {
+        Some(axis) => axis.values.iter().collect(),
+        None => file.root().key("architecture").into_iter().collect(),
     }
 }
 
