@@ -181,16 +181,16 @@ impl NewBaseline<'_> {
     fn describe_sweep(&self) -> String {
         let points = plural(self.results.points.len(), "point");
         let runs = number::count(self.replications);
-        let mut text = format!(
-            "recorded {}: {points}, {runs} runs each, {} kB\nA check compares {}.\n",
-            self.results.scenario,
-            self.bytes.div_ceil(1000),
-            self.metrics.join(", ")
-        );
+        let kilobytes = self.bytes.div_ceil(1000);
+        let mut text = format!("recorded {}: {points}, {runs} runs each, {kilobytes} kB\n", self.results.scenario);
         if self.details.workflow.is_some() {
-            text += "After an edit, it simulates both versions, and compares the mean time, p95, cost and success \
-                     of a request.\n";
-        } else if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
+            return text
+                + "After an edit, a check simulates both versions, and compares the mean time, p95, cost and success \
+                   of a request.\n";
+        }
+
+        let _ = writeln!(text, "A check compares {}.", self.metrics.join(", "));
+        if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
             let _ = writeln!(
                 text,
                 "With this seed it detects any change; with another, only changes in time of over {} % (raise --reps).",

@@ -55,5 +55,10 @@ pub(crate) const REPRODUCTION: &str = "reproduction";
 /// Returns the note on how closely the recorded team is simulated. It is a warning unless the two are close.
 pub(crate) fn reproduction_note(session: &RecordedSession, reproduction: &Reproduction) -> Note {
     let line = reproduction_line(session, reproduction);
+    if session.trace.has_workflow_lanes() {
+        let cause = "this run of a simulated workflow is read as a team whose agents are its lanes, so other sizes \
+                     mislead; sweep the workflow's scenario instead";
+        return Note::warning(REPRODUCTION, format!("{cause} ({line})"));
+    }
     if reproduction.is_close() { Note::new(REPRODUCTION, line) } else { Note::warning(REPRODUCTION, line) }
 }

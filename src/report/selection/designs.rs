@@ -114,9 +114,9 @@ fn failed_requests_note(row: &DesignRow) -> Option<String> {
 fn overload_warning(row: &DesignRow) -> Option<String> {
     let overload = row.overload?;
     Some(format!(
-        "{} is overloaded: it gets {} requests a minute and can serve about {}, so they pile up or fail.",
+        "{} is overloaded: it gets {} a minute and can serve about {}, so they pile up or fail.",
         one_line(&row.label),
-        number::plain(overload.rate),
+        plural(number::plain(overload.rate), "request"),
         number::plain(overload.sustained)
     ))
 }

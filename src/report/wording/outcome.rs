@@ -24,8 +24,12 @@ pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
     };
     let quality =
         if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
-    // The response time is that of one task, but the cost is not.
-    let scope = if matches!(team.latency, Some((TimeMetric::Response, _))) { " for all tasks" } else { "" };
+    // The time is that of one task or request, but the cost is not.
+    let scope = match team.latency {
+        Some((TimeMetric::Response, _)) => " for all tasks",
+        Some((TimeMetric::RequestP95, _)) => " for all requests",
+        _ => "",
+    };
     format!("{}{time_label} and {cost}{scope}{quality}", number::seconds(time.mean))
 }
 

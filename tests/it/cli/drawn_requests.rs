@@ -71,6 +71,14 @@ fn a_wait_for_a_tool_is_narrated_when_it_ends() {
 }
 
 #[test]
+fn a_step_that_waits_for_another_of_its_role_shows_its_whole_wait() {
+    let folder = Folder::new();
+    // The third search and the lookup are ready after 4 s. The first two searches hold both slots until 12 s.
+    let story = flat(&folder.run("run fan.yaml --set search.items=3 --narrate").stdout);
+    assert!(story.contains("search (3) has waited 8.0 s for a free slot"), "{story}");
+}
+
+#[test]
 fn a_single_request_has_lanes_for_its_roles() {
     let folder = Folder::new();
     let story = flat(&folder.run("run fan.yaml --narrate --trace-out t.steps.jsonl").stdout);

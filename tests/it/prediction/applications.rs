@@ -266,6 +266,17 @@ fn optimal_command_finds_the_highest_load_that_meets_a_deadline_on_a_shared_reso
     assert_eq!(capacity["limit"], "deadline");
 }
 
+#[test]
+fn slow_capacity_does_not_rest_on_one_short_run_of_the_scenario() {
+    // In M/M/1 with a mean time of 1 s, the p95 is ln 20 / (1 - ρ). That is 6 s at ρ = 0.5.
+    let scenario = b"workload: { workflow: [{ role: a, time: 'exponential(mean=1s)', output: 1 }], \
+        requests: { count: 20, interarrival: 5s, slots: 1 } }";
+    let answer = brooks("optimal - --objective load --deadline 6s --format json").stdin(scenario).run().json();
+    assert_near(&answer["capacity"]["requests_per_minute"], 30.0, 0.15);
+    assert_eq!(answer["capacity"]["requests"], 4000);
+    assert!(answer["verdict"].to_string().contains("Other runs"), "{answer}");
+}
+
 /// Records requests with these steps as `app.jsonl`.
 fn recorded(requests: &[&[Step]]) -> TempDir {
     let folder = TempDir::new().expect("a folder");

@@ -2,7 +2,7 @@
 //!
 //! The agents that simulate a workflow are anonymous slots, which take whichever step is ready. A reader wants to
 //! follow a request instead. A single request therefore gets a lane for each role, and a load gets a lane for each
-//! request. Overlapping steps of one role or request get further lanes. The idle time of the slots is dropped, and so
+//! request. Steps that overlap or wait together get further lanes. The idle time of the slots is dropped, and so
 //! are the steps that a failed request, a lost race or an unused fallback skips. The time for which a ready step found
 //! no free slot is added as a wait.
 
@@ -193,14 +193,15 @@ impl<'a> Layout<'a> {
         let is_skipped = has_failed && !self.is_end(task);
 
         let group = self.group_of(task);
+        let ready = if has_failed { start.at } else { self.ready_at(task).min(start.at) };
+        // The lane must have room for the whole wait.
         let lanes = &mut self.groups[group].free_since;
-        let lane = lanes.iter().position(Option::is_some).unwrap_or(lanes.len());
+        let lane = lanes.iter().position(|free| free.is_some_and(|since| since <= ready)).unwrap_or(lanes.len());
         if lane == lanes.len() {
-            lanes.push(Some(Time::ZERO));
+            lanes.push(None);
         }
-        let free_since = lanes[lane].take()?;
+        lanes[lane] = None;
 
-        let ready = if has_failed { start.at } else { self.ready_at(task).max(free_since).min(start.at) };
         self.attempts.push(Attempt { task, group, lane, ready, start: start.at, is_skipped, is_abandoned: false });
         Some(())
     }

@@ -18,6 +18,7 @@ use crate::report::recordings::workflow::{doubt, servers};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, csv};
 use crate::report::sweeps::request_table::rate_number;
+use crate::report::wording::outcome::between;
 use crate::report::{footer, listed, with_header};
 use crate::scenario::servers_text;
 
@@ -156,6 +157,12 @@ impl CapacityReport {
             }
             lines.push(line);
         }
+        if let Some([low, high]) = capacity.p95_range {
+            let range = between(low, high, seconds);
+            lines.push(format!(
+                "Other runs at this load have a p95 of {range}; a higher workload.requests.count narrows that."
+            ));
+        }
 
         if capacity.is_trial_short() {
             let warning = "The trials are too short for a queue to build up, so this may be too high; raise workload.requests.count.";
@@ -199,7 +206,8 @@ impl CapacityReport {
             1 => ", all like the recorded one".to_owned(),
             count => format!(", drawn from the {} recorded ones", number::count(count as u64)),
         });
-        let noise = if recorded.is_some() { "" } else { " Another seed moves the result by a few percent." };
+        let has_own_range = recorded.is_some() || self.capacity.p95_range.is_some();
+        let noise = if has_own_range { "" } else { " Another seed moves the result by a few percent." };
         format!(
             "Simulated: {} requests at each rate{source}, at a concurrency of {concurrency}. A rate passes if the limits \
              fail at most {} of them.{noise}",

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::experiment::requests::RequestFigure;
 use crate::prediction::what_if::{RecordedWorkflow, WorkflowAnswer};
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::remark::Remark;
@@ -21,7 +22,11 @@ pub(super) fn describe_job(answer: &WorkflowAnswer) -> Option<String> {
         return None;
     }
 
-    let calls = answer.result.rows.iter().filter_map(|row| Some(row.metric("llm_calls")?.mean));
+    // Rows of earlier models have only the mean of their runs.
+    let calls = answer.result.rows.iter().filter_map(|row| match row.request_figure(RequestFigure::Calls) {
+        Some(calls) => Some(calls.value),
+        None => Some(row.metric("llm_calls")?.mean),
+    });
     let fewest_calls = calls.clone().reduce(f64::min)?;
     let most_calls = calls.reduce(f64::max)?;
     let count = between(fewest_calls, most_calls, one_decimal);

@@ -7,7 +7,8 @@
 //! server is the one that sustains the lowest load. Slots are the places for concurrent calls in a tool or a pool.
 
 use crate::engine::{Samplers, SortedMap, Time};
-use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime};
+use crate::experiment::Replications;
+use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime, RequestFigure};
 use crate::prediction::what_if::as_workload::MISS;
 use crate::prediction::what_if::workflow::question::requests_in;
 use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
@@ -52,6 +53,8 @@ const HALVING_RANGE: f64 = 3.0;
 const LARGE_STEP_DIVISOR: f64 = 16.0;
 /// The calls that a limit stopped are negligible up to this share of the number of requests.
 const NEGLIGIBLE_STOPS: f64 = TOLERATED_FAILURES / 2.0;
+/// If the deadline is the constraint, these further runs show how much the p95 at the capacity varies.
+const FURTHER_RUNS: std::ops::Range<u64> = 1..6;
 
 /// The answer to `optimal --objective load`.
 #[expect(clippy::struct_excessive_bools, reason = "independent findings")]
@@ -82,6 +85,8 @@ pub struct Capacity {
     pub tightest_slots: Option<Bottleneck>,
     /// Where the capacity may lie, given that the recorded requests are a sample.
     pub interval: Option<CapacityInterval>,
+    /// The lowest and the highest p95 in further runs at the capacity, if a handwritten workflow is bound by its deadline.
+    pub p95_range: Option<[f64; 2]>,
     /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
     pub if_shared: Option<(Vec<ModelSharing>, f64)>,
     /// The models whose speed is unknown, as in [`WorkflowAnswer`](super::WorkflowAnswer).
@@ -166,6 +171,7 @@ impl Capacity {
             is_server_tightest: bounds.is_server_tightest,
             tightest_slots: bounds.tightest_slots,
             interval: None,
+            p95_range: None,
             if_shared: None,
             unknown_speeds: workflow.unknown_speeds(file.root(), &[]),
             servers: rules.servers.clone(),
@@ -185,6 +191,14 @@ impl Capacity {
             return Err(if is_diverted { always_answered(file) } else { deadline_always_met(file, requests) });
         }
         capacity.interval = capacity.capacity_interval(&bounds.demands, &run)?;
+
+        let is_bound_by_deadline = capacity.failed.is_some_and(|trial| capacity.is_late(&trial));
+        if let Some(passed) = capacity.passed
+            && is_bound_by_deadline
+            && capacity.recorded.is_none()
+        {
+            capacity.p95_range = range_of_p95(&scenario_under_load(file, requests, passed.rate)?);
+        }
         Ok(capacity)
     }
 
@@ -335,11 +349,26 @@ fn lower_rate(high: f64, start_rate: f64) -> Option<f64> {
 
 /// Returns the number of requests in each trial, and the scenario in which they arrive at one per minute.
 fn choose_trial_size(file: &ScenarioFile) -> Result<(usize, Scenario), Problems> {
-    let stated_requests = file.root().get("workload.requests.count").and_then(Node::whole);
-    match stated_requests {
-        Some(count) => Ok((count as usize, scenario_under_load(file, count as usize, 1.0)?)),
-        None => largest_trial(&|requests| scenario_under_load(file, requests, 1.0)),
+    let scenario_with = |requests: usize| scenario_under_load(file, requests, 1.0);
+    let Some(stated) = file.root().get("workload.requests.count").and_then(Node::whole) else {
+        return largest_trial(&scenario_with);
+    };
+
+    // A count with arrival times describes one of a sweep's many runs. A single run of that length is too short.
+    if file.root().get("workload.requests.interarrival").is_some() {
+        let (requests, scenario) = largest_trial(&scenario_with)?;
+        if requests > stated as usize {
+            return Ok((requests, scenario));
+        }
     }
+    Ok((stated as usize, scenario_with(stated as usize)?))
+}
+
+/// Returns the lowest and the highest p95 of some runs that the search has not used.
+fn range_of_p95(scenario: &Scenario) -> Option<[f64; 2]> {
+    let runs = Replications::run(scenario, FURTHER_RUNS, &Samplers::default());
+    let p95s = runs.completed(RequestFigure::P95.name());
+    Some([p95s.iter().copied().reduce(f64::min)?, p95s.iter().copied().reduce(f64::max)?])
 }
 
 /// Returns the error for a workflow whose fallbacks or racers answer at any load.
