@@ -43,8 +43,9 @@ impl MeasuredHeadline {
     pub(crate) fn new(sweep: &SweepResult, findings: &Findings) -> MeasuredHeadline {
         let Some(wording) = Wording::new(sweep, findings) else { return MeasuredHeadline::default() };
         let contests = &findings.decision.measured;
-        let caveats = [wording.describe_setup(), wording.describe_left_out(contests)].into_iter().flatten();
-        let sentences: Vec<String> = describe_advised_team(&wording, findings).into_iter().chain(caveats).collect();
+        let caveats = [wording.describe_guessed_size(), wording.describe_setup(), wording.describe_left_out(contests)];
+        let sentences: Vec<String> =
+            describe_advised_team(&wording, findings).into_iter().chain(caveats.into_iter().flatten()).collect();
         let after = (!sentences.is_empty()).then(|| sentences.join(" "));
         MeasuredHeadline { before: wording.describe_contradictions(contests), after }
     }
@@ -208,7 +209,11 @@ impl<'a> Wording<'a> {
         let cost = self.measured.value(row, "cost").map(number::money);
         let speedup = match (self.work_rate(row), self.measured.value(row, SPEEDUP)) {
             (Some(rate), _) => Some(format!("does {rate}")),
-            (None, Some(speedup)) if time.is_none() => Some(format!("has a speedup of {speedup:.2}x")),
+            (None, Some(speedup)) if time.is_none() => Some(match self.over_assumed_baseline(row) {
+                Some((baseline, _)) if baseline == row => "is about as fast as any reliable team".to_owned(),
+                Some((baseline, ratio)) => format!("is {ratio:.2} times as fast as {}", self.size_name(baseline)),
+                None => format!("has a speedup of {speedup:.2}x"),
+            }),
             _ => None,
         };
 
@@ -221,8 +226,27 @@ impl<'a> Wording<'a> {
     fn work_rate(&self, row: usize) -> Option<String> {
         let team = &self.sweep.rows[row];
         let speedup = self.measured.value(row, SPEEDUP)?;
-        (self.sweep.is_scaled(team) && team.agents > 1)
-            .then(|| format!("{speedup:.1} times the work per hour of one agent"))
+        if !self.sweep.is_scaled(team) || team.agents <= 1 {
+            return None;
+        }
+        match self.over_assumed_baseline(row) {
+            Some((baseline, _)) if baseline == row => None,
+            Some((baseline, ratio)) => {
+                Some(format!("{ratio:.1} times the work per hour of {}", self.size_name(baseline)))
+            }
+            None => Some(format!("{speedup:.1} times the work per hour of one agent")),
+        }
+    }
+
+    /// If no single agent was measured, returns the smallest team that was, and the speedup of `row` over that team.
+    fn over_assumed_baseline(&self, row: usize) -> Option<(usize, f64)> {
+        let baseline = self.measured.assumed_baseline(row)?;
+        Some((baseline, self.measured.value(row, SPEEDUP)? / self.measured.value(baseline, SPEEDUP)?))
+    }
+
+    fn describe_guessed_size(&self) -> Option<String> {
+        let title = self.measured.table.guessed_size.as_ref()?;
+        Some(format!("This advice assumes that the column {title} holds the team size."))
     }
 
     /// Names the setup that the advice was tested against, if the table has several.
@@ -236,6 +260,11 @@ impl<'a> Wording<'a> {
         if self.measured.rows.is_empty() && self.measured.table.other_work.is_some() {
             let source = &self.measured.table.source;
             return Some(format!("This advice is not tested against {source}, whose runs seem to do other work."));
+        }
+        if let Some(name) = &self.measured.table.fastest_left_out {
+            return Some(format!(
+                "The measured runs with {name} are left out, but were the fastest and could change this advice."
+            ));
         }
         let team = contests.iter().find_map(|contest| contest.left_out.as_ref())?;
         Some(format!(
@@ -326,6 +355,9 @@ impl<'a> Wording<'a> {
         let [time, rival_time] = measured_values(rivals);
         match rivals.basis {
             RivalBasis::SameWork => {}
+            RivalBasis::Speedups if self.measured.assumed_baseline(rivals.row).is_some() => {
+                return format!("{other} had {:.2} times the throughput of {team}", rivals.slowdown());
+            }
             RivalBasis::Speedups => return format!("{team} had a speedup of {time}, and {other} of {rival_time}"),
             RivalBasis::WorkRatio(_) => {
                 let share = number::whole_percent(1.0 / rivals.slowdown());

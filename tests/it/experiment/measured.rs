@@ -152,6 +152,20 @@ fn sweep_keeps_apart_the_curves_that_fit_separates() {
 }
 
 #[test]
+fn batches_that_each_cover_a_part_of_the_sweep_are_averaged() {
+    let mut lines = vec!["exp_dir,latency,agents,seconds".to_owned()];
+    for (latency, factor) in [(30, 1), (60, 2), (90, 3)] {
+        for batch in ["a", "b", "c"] {
+            for (agents, seconds) in [(1, 300), (2, 180), (4, 120)] {
+                lines.push(format!("{batch}{latency},{latency},{agents},{}", seconds * factor));
+            }
+        }
+    }
+    let measured = compared(&lines.join("\n"), "--axis latency=30s,60s,90s");
+    assert!(measured["points"] == 9 && measured["runs"] == 27, "{measured}");
+}
+
+#[test]
 fn decimal_mark_of_measurements_can_be_given() {
     let table = "agents\tseconds\n1\t300,000\n2\t180,000\n";
     let folder = folder_with(table);
@@ -324,6 +338,7 @@ fn growing_work_is_compared_only_with_a_scaled_sweep() {
     for table in [
         "agents,total_tasks,seconds\n1,10,300\n2,20,310\n4,40,320\n",
         "agents,tasks,seconds\n1,10,300\n2,20,310\n4,40,320\n",
+        "agents,nxg,nyg,seconds\n1,64,64,300\n2,128,64,310\n4,128,128,320\n",
         "mode,agents,seconds\nweak,1,300\nweak,2,310\nweak,4,320\n",
     ] {
         let fixed = compared(table, "");

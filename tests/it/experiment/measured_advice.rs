@@ -345,6 +345,37 @@ fn headline_names_the_setup_that_the_advice_rests_on() {
 }
 
 #[test]
+fn assumptions_about_the_measured_work_are_stated() {
+    let notes = |table: &str, options: &str| {
+        sweep(table, &format!("--format json {options}")).0.json()["measured"]["notes"].to_string()
+    };
+    assert!(notes(SLOWER, "").contains("does not fall"));
+    assert!(notes(SLOWER, "--set scaling=scaled").contains("assumed to grow"));
+    assert!(notes("threads,seconds,ops/s\n1,10,100\n2,12.5,160\n4,16,250\n", "").contains("may not hold"));
+    assert!(headline("ranks,threads,seconds\n1,1,240\n2,1,120\n4,1,60\n1,2,130\n1,4,70\n", "").contains("assumes"));
+}
+
+#[test]
+fn overruled_advice_gets_no_finding_on_its_sensitivity() {
+    let folder = TempDir::new().unwrap();
+    fs::write(folder.path().join("runs.csv"), "agents,seconds\n1,18\n2,19\n4,25\n8,48\n").unwrap();
+    let screen = brooks("sweep hello -r 5 -a self_claim --measured runs.csv").within(&folder).run().done();
+    assert!(screen.contains("Use 1 agent") && !screen.contains("Half the error rate"), "{screen}");
+}
+
+#[test]
+fn rates_without_one_agent_are_compared_with_the_smallest_measured_team() {
+    let words = headline("agents,throughput\n5,1.0\n10,2.0\n15,2.7\n20,3.5\n25+,4.0\n", "");
+    assert!(words.contains("3.50 times as fast as 5 agents") && words.contains("agents 25+"), "{words}");
+}
+
+#[test]
+fn advised_team_is_not_called_the_largest_if_a_larger_one_was_measured() {
+    let words = headline("agents,seconds\n1,240\n2,240\n4,240\n8,240\n16,470\n", "--set scaling=scaled");
+    assert!(words.contains("Use 8 agents") && !words.contains("largest team"), "{words}");
+}
+
+#[test]
 fn measured_throughputs_overrule_the_advice() {
     assert_eq!(advised_size("workers,throughput\n1,9300\n2,4100\n4,900\n8,68\n"), Some(1));
     assert_eq!(advised_size("workers,throughput\n1,100\n2,200\n4,390\n8,0\n"), Some(4));

@@ -404,7 +404,10 @@ fn note_left_out_tables(chosen: &TextTable, count: usize, context: &mut ImportCo
     if count > 0 {
         let line = chosen.header.number + 1;
         let others = plural(count, "table");
-        context.note(format!("read the table at line {line} and left out {others} with other columns; --x and --y select one by its columns"));
+        context.note(format!(
+            "read the table at line {line} and left out {others} with other columns; to read another, copy it to its \
+             own file, or name a column that only it has in brooks fit --y"
+        ));
     }
 }
 

@@ -49,6 +49,13 @@ pub(super) fn is_result_or_resource(name: &ColumnName) -> bool {
     is_result || name.has(RESOURCES)
 }
 
+/// Returns true if the value per member is the same at three or more sizes.
+fn is_constant_multiple(per_member: &[f64]) -> bool {
+    let [first, _, _, ..] = *per_member else { return false };
+    // A value of 1 for each member only repeats the size.
+    first > 1.0 && per_member.iter().all(|value| (value / first - 1.0).abs() < MULTIPLE_TOLERANCE)
+}
+
 /// Whether the times of a curve measure one fixed job, or work that grows with the team.
 pub(super) enum Work {
     /// The job is the same at all sizes.
@@ -287,6 +294,30 @@ impl Curves<'_> {
         Some(column)
     }
 
+    /// Returns two growing columns whose product is proportional to the size, as the sides of a grid may be. A product
+    /// that equals the size only arranges the members.
+    pub(super) fn proportional_pair(&self, rows: &[usize], y: usize) -> Option<[&SurveyedColumn; 2]> {
+        let mut factors = Vec::new();
+        for (index, column) in self.other_columns(y) {
+            let may_be_work = column.name.size_rank().is_none() && !is_result_or_resource(&column.name);
+            let means = self.means(rows, index);
+            let grows = matches!(means[..], [(_, first), .., (_, last)] if first > 1.0 && last > first);
+            if may_be_work && grows && column.sizes().is_some() {
+                factors.push((column, means));
+            }
+        }
+
+        for (position, (first, first_means)) in factors.iter().enumerate() {
+            for (second, second_means) in &factors[position + 1..] {
+                let products = first_means.iter().zip(second_means).map(|((n, a), (_, b))| a * b / n);
+                if first_means.len() == second_means.len() && is_constant_multiple(&products.collect::<Vec<_>>()) {
+                    return Some([*first, *second]);
+                }
+            }
+        }
+        None
+    }
+
     /// Returns the columns other than the size and `y`, with their indices.
     fn other_columns(&self, y: usize) -> impl Iterator<Item = (usize, &SurveyedColumn)> {
         self.survey.columns.iter().enumerate().filter(move |(index, _)| ![self.x, y].contains(index))
@@ -295,12 +326,7 @@ impl Curves<'_> {
     /// Returns true if a column is the same multiple of the size at three or more sizes.
     pub(super) fn is_multiple_of_size(&self, rows: &[usize], column: usize) -> bool {
         let per_member: Vec<f64> = self.means(rows, column).iter().map(|(n, value)| value / n).collect();
-        if per_member.len() < 3 {
-            return false;
-        }
-        let first = per_member[0];
-        // A value of 1 for each member only repeats the size.
-        first > 1.0 && per_member.iter().all(|value| (value / first - 1.0).abs() < MULTIPLE_TOLERANCE)
+        is_constant_multiple(&per_member)
     }
 
     /// Returns the ratio of a column's values at the largest and the smallest size, or 0 with fewer than two sizes.

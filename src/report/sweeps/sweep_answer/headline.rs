@@ -96,7 +96,9 @@ pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> Strin
         _ => String::new(),
     };
 
-    let is_largest = view.findings.summary.largest_team == Some(row.agents);
+    let tried = view.findings.measured.as_ref().map_or(view.sweep, |measured| measured.with_added(view.sweep));
+    let has_larger_measured_team = tried.rows.iter().skip(view.sweep.rows.len()).any(|team| team.agents > row.agents);
+    let is_largest = view.findings.summary.largest_team == Some(row.agents) && !has_larger_measured_team;
     let limit = if is_largest { " It is the largest team tried." } else { "" };
     let team = if view.advice.choices.is_empty() { plural(row.agents, "agent") } else { view.team_in_words(advised) };
     format!("Use {team} for the most work per hour{rate}.{limit}")

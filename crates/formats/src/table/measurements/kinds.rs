@@ -153,8 +153,8 @@ impl CurveReader<'_> {
         MeasurementKind::Time
     }
 
-    /// Decides what a time measures that never falls although no column is named as the work. Any column that grows in
-    /// proportion to the size may be the work.
+    /// Decides what a time measures that never falls although no column is named as the work. Any column, or product
+    /// of two, that grows in proportion to the size may be the work.
     fn kind_of_time_that_never_falls(
         &self,
         rows: &[usize],
@@ -165,9 +165,14 @@ impl CurveReader<'_> {
         let curves = &self.plan.curves;
         let x = self.x;
         let y = self.y;
-        if let Some(other) = curves.proportional_column(rows, self.plan.y) {
-            let why = format!("{} grows in proportion to {x}", other.title);
-            if !user_named_both && !is_result_or_resource(&other.name) {
+        let growing = if let Some(other) = curves.proportional_column(rows, self.plan.y) {
+            Some((other.title.clone(), !is_result_or_resource(&other.name)))
+        } else {
+            curves.proportional_pair(rows, self.plan.y).map(|[a, b]| (format!("{} times {}", a.title, b.title), true))
+        };
+        if let Some((amount, may_be_work)) = growing {
+            let why = format!("{amount} grows in proportion to {x}");
+            if !user_named_both && may_be_work {
                 return scaled_work(y, why, context, import);
             }
             context
@@ -175,6 +180,7 @@ impl CurveReader<'_> {
                 .push(format!("{why}; if it is the amount of work, this is weak scaling: use --kind response"));
         }
 
+        context.is_fixed_by_default = true;
         let place = if curves.rows.len() > 1 { " in some curves" } else { "" };
         import.note(format!("{y} does not fall{place} and is taken as the time of fixed work; use {RESPONSE_HINT}"));
         MeasurementKind::Time

@@ -68,6 +68,8 @@ pub struct CurveContext {
     pub doubts: Vec<String>,
     /// What the table shows about the work behind the curve.
     pub work: MeasuredWork,
+    /// True if the time never falls, and is taken as that of a fixed job only because nothing shows growing work.
+    pub is_fixed_by_default: bool,
     /// The indices of the curve's rows in the arranged table, including those that are not fitted.
     pub rows: Vec<usize>,
 }

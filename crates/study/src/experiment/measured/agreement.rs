@@ -93,7 +93,9 @@ fn relative_errors(sweep: &SweepResult, measured: &MeasuredComparison, rows: &[u
 
 /// Returns the speedup that differs most from its measurement, if the measurements refute its curve.
 fn other_speedup(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<OtherSpeedup> {
-    let swept_rows = measured.rows.keys().filter(|&&row| !measured.is_added(row));
+    // A speedup that was taken from the simulation says nothing about the simulation.
+    let is_assumed = |row: usize| measured.assumed_baseline(row) == Some(row);
+    let swept_rows = measured.rows.keys().filter(|&&row| !measured.is_added(row) && !is_assumed(row));
     let speedups = swept_rows.filter_map(|&row| OtherSpeedup::at_row(sweep, measured, row));
     let furthest = speedups.max_by(|a, b| a.factor().total_cmp(&b.factor()))?;
 

@@ -42,6 +42,8 @@ pub struct MeasuredComparison {
     extended: Option<SweepResult>,
     /// The number of rows in the sweep itself.
     swept_rows: usize,
+    /// See [`MeasuredComparison::assumed_baseline`].
+    assumed_baselines: BTreeMap<usize, usize>,
     /// The warnings that arise only from the simulated rows. They are also among the notes of `table`.
     pub warnings: Vec<Note>,
 }
@@ -205,14 +207,25 @@ impl MeasuredComparison {
         }
         rates.order_by_key(|&(row, _)| sweep.rows[row].agents);
 
-        let mut speedup_per_rate: BTreeMap<Vec<&String>, f64> = BTreeMap::new();
+        // For each curve, its smallest team and the speedup that a rate of 1 stands for.
+        let mut baselines: BTreeMap<Vec<&String>, (usize, f64)> = BTreeMap::new();
         for (row, rate) in rates {
             let Some(simulated_speedup) = simulated(&sweep.rows[row], SPEEDUP) else { continue };
             if rate > 0.0 {
-                let factor = *speedup_per_rate.entry(conditions(sweep, row, None)).or_insert(simulated_speedup / rate);
+                let curve = conditions(sweep, row, None);
+                let (smallest, factor) = *baselines.entry(curve).or_insert((row, simulated_speedup / rate));
                 self.rows.entry(row).or_default().insert(SPEEDUP.to_owned(), factor * rate);
+                if sweep.rows[smallest].agents > 1 {
+                    self.assumed_baselines.insert(row, smallest);
+                }
             }
         }
+    }
+
+    /// Returns the smallest measured team on the curve of a row, if its speedup is taken from the simulation. Only the
+    /// ratio of the two speedups is then measured.
+    pub fn assumed_baseline(&self, row: usize) -> Option<usize> {
+        self.assumed_baselines.get(&row).copied()
     }
 
     /// Returns the measured work of `row` divided by that of `other`. Unless the table shows that the work is

@@ -39,6 +39,8 @@ pub(super) struct MatchedRows {
     /// The labels of the measured team sizes that the sweep lacks.
     pub(super) added_sizes: Vec<String>,
     pub(super) left_out: Vec<LeftOutTeam>,
+    /// A team that was left out although it has the highest rate or speedup, in a table without times.
+    pub(super) fastest_left_out: Option<String>,
     /// Why some rows were left out for their kind of work, if any were.
     pub(super) other_work: Option<String>,
     pub(super) warnings: Vec<String>,
@@ -102,16 +104,31 @@ impl MatchedRows {
             let Some(column) = setting.column else { continue };
             let count = plural(rows.len(), "row");
             let values = listed(values_in(column, &rows));
-            self.warnings
-                .push(format!("left out {count} with {} {values}, which the sweep lacks", short(&setting.path)));
+            let lacks_numbers = setting.path == TEAM_SIZE && rows.iter().all(|&row| column.numbers[row].is_none());
+            let why = if lacks_numbers { "which is not a team size" } else { "which the sweep lacks" };
+            self.warnings.push(format!("left out {count} with {} {values}, {why}", short(&setting.path)));
         }
 
-        let Some(times) = roles.column_of(TIME) else { return };
+        let Some(times) = roles.column_of(TIME) else {
+            let teams = rows_by_team.into_iter().map(|((_, name, _), rows)| (name, rows));
+            self.fastest_left_out = self.fastest_of(teams, roles);
+            return;
+        };
         for ((labels, name, size), rows) in rows_by_team {
             if let Some(seconds) = mean(times, &rows, &roles.endings) {
                 self.left_out.push(LeftOutTeam { name, seconds, agents: size.map(f64::from_bits), labels });
             }
         }
+    }
+
+    /// Returns the name of the fastest of some unmatched teams, if its rate or speedup exceeds those of all points.
+    fn fastest_of(&self, teams: impl Iterator<Item = (String, Vec<usize>)>, roles: &ColumnRoles<'_>) -> Option<String> {
+        let speeds = roles.speed_column()?;
+        let best_matched =
+            self.points.values().filter_map(|rows| mean(speeds, rows, &roles.endings)).reduce(f64::max)?;
+        let with_speeds = teams.filter_map(|(name, rows)| Some((name, mean(speeds, &rows, &roles.endings)?)));
+        let (name, speed) = with_speeds.max_by(|(_, a), (_, b)| a.total_cmp(b))?;
+        (speed > best_matched).then_some(name)
     }
 
     /// Leaves out the curves whose work grows with the team although the sweep's does not, or the reverse.

@@ -48,6 +48,12 @@ pub struct MeasuredPoints {
     pub(super) added_sizes: Vec<String>,
     /// The measured teams that are not among the `points`, but did the same job.
     pub(super) left_out: Vec<LeftOutTeam>,
+    /// A team that was left out although it has the highest rate or speedup, in a table without times.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fastest_left_out: Option<String>,
+    /// The title of the column that is taken as the team size, if another column is as likely to be it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guessed_size: Option<String>,
     /// Why rows were left out for their kind of work, if any were.
     pub other_work: Option<String>,
     /// `fixed` or `scaled`, if the table shows whether its work grows with the team.
@@ -86,7 +92,7 @@ impl MeasuredPoints {
             let note = format!("{} has values above 1, so it is read as a percentage", one_line(&column.title));
             measured.notes.push(note);
         }
-        measured.note_rates(&table, &roles);
+        measured.note_rates(&table, &roles, file);
         measured.warn_of_failed_requests(&table, &roles);
         if let Some([taken, rival]) = &table.tied_sizes
             && roles.column_of_setting(TEAM_SIZE).is_some_and(|column| column.title == *taken)
@@ -94,6 +100,7 @@ impl MeasuredPoints {
             let text =
                 format!("{taken} is taken as the team size, but it may be {rival}; call the right column agents");
             measured.warn(one_line(&text).into_owned());
+            measured.guessed_size = Some(one_line(taken).into_owned());
         }
         if measured.is_of_paper() {
             measured.changes = file.changes_to_paper();
@@ -125,7 +132,11 @@ impl MeasuredPoints {
         }
         measured.added_sizes = matched.added_sizes;
         measured.left_out = matched.left_out;
+        measured.fastest_left_out = matched.fastest_left_out;
         measured.other_work = matched.other_work;
+        if !measured.is_of_paper() && !matched.points.is_empty() {
+            measured.note_assumed_work(&table, &roles, file);
+        }
         measured.average(Setups::new(&roles, matched.points), &roles);
         Ok(Some(measured))
     }
@@ -157,7 +168,7 @@ impl MeasuredPoints {
     }
 
     /// Says how a column of rates is compared, and passes on the doubts that `brooks fit` has about it.
-    fn note_rates(&mut self, table: &ResultTable, roles: &ColumnRoles<'_>) {
+    fn note_rates(&mut self, table: &ResultTable, roles: &ColumnRoles<'_>, file: &ScenarioFile) {
         let Some(rates) = roles.column_of(RATE) else { return };
         let title = one_line(&rates.title);
         self.notes.push(format!(
@@ -165,11 +176,41 @@ impl MeasuredPoints {
         ));
         if let Some(times) = roles.unknown.iter().find(|column| matches!(column.hint, ColumnHint::Time(_))) {
             let times = one_line(&times.title);
-            self.notes
-                .push(format!("{times} is not compared, because {title} shows that the work differs between sizes"));
+            let text =
+                format!("{times} is not compared, because it and {title} do not show the same work at all sizes");
+            if file.is_scaled() {
+                self.notes.push(text);
+            } else {
+                self.warn(format!("{text}; the speedups may not hold for the sweep's fixed job"));
+            }
         }
         if let Some(doubt) = table.curves.iter().flat_map(|curve| &curve.doubts).next() {
             self.warn(format!("brooks fit doubts these rates: {}", one_line(doubt)));
+        }
+    }
+
+    /// Says what is assumed about the work behind the times, where the table does not show it and it matters.
+    fn note_assumed_work(&mut self, table: &ResultTable, roles: &ColumnRoles<'_>, file: &ScenarioFile) {
+        let Some(times) = roles.column_of(TIME) else { return };
+        if self.scaling.is_some() || roles.column_of_setting(SCALING).is_some() || file.workflow().is_some() {
+            return;
+        }
+
+        if file.is_scaled() {
+            self.notes.push(
+                "the measured work is assumed to grow as the scenario's does; a column scaling with the value scaled \
+                 says that it grew in proportion to the team"
+                    .to_owned(),
+            );
+        } else if let Some(curve) = table.curves.iter().find(|curve| curve.is_fixed_by_default) {
+            self.notes.push(format!(
+                "{} does not fall and is taken as the time of a fixed job; if the work grew with the team, add a \
+                 column scaling with the value scaled, and use --set scaling=scaled",
+                one_line(&times.title)
+            ));
+            if let Some(doubt) = curve.doubts.last() {
+                self.warn(format!("brooks fit doubts these times: {}", one_line(doubt)));
+            }
         }
     }
 

@@ -3,8 +3,8 @@
 //!
 //! Runs that `brooks fit` puts on different curves are not averaged: the main setup is kept, and the others are set
 //! apart and compared separately. The same happens wherever else a mean would describe none of its runs. There are two
-//! exceptions, which get a note: runs are averaged over pieces of work, and never divided by a column of results. The
-//! order of the rows is ignored.
+//! exceptions, which get a note: runs are averaged over pieces of work and over batches, and never divided by a column
+//! of results. The order of the rows is ignored.
 
 use std::cmp::Reverse;
 
@@ -83,6 +83,8 @@ impl<'a> Setups<'a> {
                 setups.notes.push(note);
             } else if let Some(note) = wrong_results(column, &setups.rows()) {
                 setups.notes.push(note);
+            } else if !is_work && setups.names_batches(column) {
+                averaged_titles.push(column.title.as_str());
             } else if setups.divides_runs(column) {
                 setups.set_apart(column, roles);
                 // The main runs are averaged over the values that have not been set apart.
@@ -133,6 +135,16 @@ impl<'a> Setups<'a> {
         }
         let is_even = |rows: &Vec<usize>| has_even_counts(column, rows, values_in(column, rows).len());
         !is_number_or_flag(column, &self.rows()) || self.main.values().all(is_even)
+    }
+
+    /// Returns true if `brooks fit` separates curves by a column whose many values are parts of one experiment, as
+    /// folders of runs are. No value covers more than half of the points, so none could stand for the table.
+    fn names_batches(&self, column: &ResultColumn) -> bool {
+        if !self.separates_curves(column) || !self.differs_within_points(column) {
+            return false;
+        }
+        let groups = self.by_value(column);
+        groups.len() > MAX_SETUPS && groups.values().all(|points| 2 * points.len() <= self.main.len())
     }
 
     /// Returns the rows of the main runs at all points.

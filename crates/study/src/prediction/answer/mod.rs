@@ -211,6 +211,11 @@ impl Findings {
             found.retain(|finding| !self.says_single_agent_fails(finding));
         }
 
+        // Another value of a setting would be compared with advice that the simulation did not give.
+        if self.decision.is_overruled() {
+            found.retain(|finding| !matches!(finding.claim, Claim::Sensitive(_)));
+        }
+
         // A law that only the simulation follows is not a finding about the job.
         found.retain(|finding| !self.is_refuted_law(finding));
         if let Some(agreement) = &self.agreement {
