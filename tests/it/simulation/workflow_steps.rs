@@ -291,3 +291,42 @@ fn race_can_be_narrated_by_its_slots() {
     let story = ask(&scenario(race, "", "consistency: { worktree: { merge: 1s } }"), "run - -r 1 --narrate").done();
     assert!(story.contains("slot 2"), "{story}");
 }
+
+#[test]
+fn cache_follows_the_calls_that_actually_ran() {
+    let written = |entries: &str, agents: u32| {
+        let rest = format!("team: {{ agents: {agents} }}\nretry: {{ attempts: 1 }}");
+        number(&row(&scenario(entries, "history: none, cache_lifetime: 5m", &rest), 1)["cache_write_tokens.mean"])
+            as u32
+    };
+
+    // Items find the prompt if they run in turn, and miss it if they start together.
+    let items = "{ role: a, time: 10s, input: 1000, items: 4 }";
+    assert_eq!([1, 2, 4].map(|agents| written(items, agents)), [1000, 2000, 4000]);
+
+    // The fallback finds its prompt of the first round. The prompt of a is written twice, but never answered.
+    let rounds = "{ repeats: 2, steps: [{ role: a, time: 9s, input: 10, timeout: 1s, \
+         fallback: [{ role: b, time: 1s, input: 1000 }] }] }";
+    // A call that times out leaves the role's earlier prompt in the cache.
+    let interrupted = "{ role: a, time: 1s, input: 1000 }, \
+         { role: a, time: 9s, input: 1000, timeout: 1s, fallback: [{ role: b, time: 1s }] }, \
+         { role: a, time: 1s, input: 1000 }";
+    assert_eq!([written(rounds, 1), written(interrupted, 1)], [1020, 1000]);
+}
+
+#[test]
+fn branches_share_only_the_history_from_before_their_fan_out() {
+    let entries = "{ role: t, time: 1s, returns: 500 }, \
+         { items: 2, repeats: 2, role: a, time: 1s, input: 1000, output: 100 }";
+    let row = row(&scenario(entries, "history: all, cache_lifetime: 5m", ""), 1);
+    // The first item writes 1,500 and 100 tokens. The second finds those 1,500, but has another first output.
+    assert_eq!(row["cache_write_tokens.mean"], 1700.0);
+}
+
+#[test]
+fn calls_that_hang_and_fallbacks_are_counted() {
+    let entry = "{ role: a, time: 1s, input: 10, timeout: 5s, fallback: [{ role: b, time: 1s }] }";
+    let hanging = scenario(entry, "", &format!("api_errors: {{ timeout_rate: 1 }}\n{TWO_ATTEMPTS}"));
+    assert_exactly(&hanging, &[("calls", 2.0), ("success", 1.0)]);
+    assert!(ask(&hanging, "sweep - -t 1 -r 2").done().contains("fallbacks a request"));
+}

@@ -17,6 +17,7 @@ const STEP_TIMED_OUT: u32 = 4;
 const STEP_CANCELLED: u32 = 5;
 const LOOP_CAPPED: u32 = 6;
 const REQUEST_FAILED: u32 = 7;
+const FALLBACK_STARTED: u32 = 8;
 
 /// An incident that has no `IncidentKind` of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,6 +39,8 @@ pub enum AddedIncident {
     LoopCapped,
     /// A request with races or fallbacks has no alternative left. The task is any of the request's.
     RequestFailed,
+    /// An entry has failed, and its fallback takes over.
+    FallbackStarted,
 }
 
 impl AddedIncident {
@@ -51,6 +54,7 @@ impl AddedIncident {
             AddedIncident::StepCancelled => (IncidentKind::Reassignment, STEP_CANCELLED),
             AddedIncident::LoopCapped => (IncidentKind::Reassignment, LOOP_CAPPED),
             AddedIncident::RequestFailed => (IncidentKind::Reassignment, REQUEST_FAILED),
+            AddedIncident::FallbackStarted => (IncidentKind::Reassignment, FALLBACK_STARTED),
             // The number 0 would mean an ordinary outage.
             AddedIncident::QuotaStall { seconds } => (IncidentKind::Outage, seconds.max(1)),
         };
@@ -67,6 +71,7 @@ impl AddedIncident {
             (IncidentKind::Reassignment, STEP_CANCELLED) => Some(AddedIncident::StepCancelled),
             (IncidentKind::Reassignment, LOOP_CAPPED) => Some(AddedIncident::LoopCapped),
             (IncidentKind::Reassignment, REQUEST_FAILED) => Some(AddedIncident::RequestFailed),
+            (IncidentKind::Reassignment, FALLBACK_STARTED) => Some(AddedIncident::FallbackStarted),
             (IncidentKind::Outage, seconds @ 1..) => Some(AddedIncident::QuotaStall { seconds }),
             _ => None,
         }
@@ -83,6 +88,7 @@ impl AddedIncident {
             AddedIncident::StepCancelled => "step_cancelled",
             AddedIncident::LoopCapped => "loop_capped",
             AddedIncident::RequestFailed => "request_failed",
+            AddedIncident::FallbackStarted => "fallback_started",
         }
     }
 
@@ -97,6 +103,7 @@ impl AddedIncident {
             AddedIncident::StepCancelled,
             AddedIncident::LoopCapped,
             AddedIncident::RequestFailed,
+            AddedIncident::FallbackStarted,
         ];
         all.into_iter().find(|added| added.name() == name)
     }
@@ -115,6 +122,7 @@ impl AddedIncident {
             AddedIncident::StepCancelled => "cancels {task}, which is no longer needed".to_owned(),
             AddedIncident::LoopCapped => "reaches the cap of a loop".to_owned(),
             AddedIncident::RequestFailed => "has no retry or alternative left".to_owned(),
+            AddedIncident::FallbackStarted => "hands over to its fallback".to_owned(),
         }
     }
 }

@@ -167,7 +167,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
         kind: IncidentKind::Failover,
         name: "failovers",
         story: "takes the lead from {other} (term {number})",
-        about: "leads that were replaced",
+        about: "leads that were replaced, or fallbacks that ran in a workflow",
     },
     IncidentRow {
         kind: IncidentKind::Hedge,

@@ -303,6 +303,7 @@ impl Stats {
                 counts.increase(AddedFigure::QuotaWaitSeconds, seconds);
             }
             AddedIncident::StepTimedOut => counts.add(IncidentKind::CallFailed),
+            AddedIncident::FallbackStarted => counts.add(IncidentKind::Failover),
             AddedIncident::StepCancelled | AddedIncident::LoopCapped | AddedIncident::RequestFailed => {}
         }
     }

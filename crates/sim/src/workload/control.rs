@@ -76,16 +76,13 @@ pub enum StepAction {
     CutOff,
 }
 
-/// The use that a call makes of the prompt cache.
+/// A beginning that the prompt of a call may have in common with other prompts of its role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
-pub struct CacheUse {
-    /// The task under which the call's prompt is cached: its own, or for the copy of a hedged call the original's.
+pub struct PromptPrefix {
+    /// Prefixes with the same entry are equal as far as the shorter one goes. It is the index of the first of them.
     pub entry: u32,
-    /// The role's previous call, whose prompt this call may find in the cache.
-    pub source: Option<u32>,
-    /// The tokens that the two prompts have in common.
-    pub common_tokens: u32,
+    pub tokens: u32,
 }
 
 /// How one task is controlled.
@@ -101,7 +98,8 @@ pub struct StepControl {
     pub timeout: Option<u32>,
     /// The key of the random times of retries after a timeout.
     pub retry_key: u64,
-    pub cache: Option<CacheUse>,
+    /// The start and the end of the range of its [`PromptPrefix`]es. It is empty for a tool, and without a cache.
+    pub prefixes: (u32, u32),
 }
 
 /// A request, a racer, an entry with a fallback, or a fallback.
@@ -120,19 +118,15 @@ pub struct Scope {
 }
 
 impl StepControl {
-    /// Returns the control for a request that comes after so many `tasks` and `scopes` of other requests.
-    pub(super) fn shifted(self, tasks: u32, scopes: u32) -> StepControl {
-        let cache = self.cache.map(|cache| CacheUse {
-            entry: cache.entry + tasks,
-            source: cache.source.map(|source| source + tasks),
-            ..cache
-        });
-        StepControl { scope: self.scope + scopes, cache, ..self }
+    /// Returns the control for a request that comes after so many `scopes` and `prefixes` of other requests.
+    pub(super) fn shifted(self, scopes: u32, prefixes: u32) -> StepControl {
+        let (start, end) = self.prefixes;
+        StepControl { scope: self.scope + scopes, prefixes: (start + prefixes, end + prefixes), ..self }
     }
 }
 
 impl Scope {
-    /// Like [`StepControl::shifted`].
+    /// Returns the scope for a request that comes after so many `tasks` and `scopes` of other requests.
     pub(super) fn shifted(&self, tasks: u32, scopes: u32) -> Scope {
         Scope {
             tasks: self.tasks.start + tasks..self.tasks.end + tasks,

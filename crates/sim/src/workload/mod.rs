@@ -20,7 +20,7 @@ pub mod task;
 pub mod unfolding;
 
 #[doc(hidden)]
-pub use control::{CacheUse, Scope, ScriptPolicy, StepAction, StepControl, StepTimeout};
+pub use control::{PromptPrefix, Scope, ScriptPolicy, StepAction, StepControl, StepTimeout};
 pub use discovery::Discovery;
 pub use drawn::DrawnWork;
 pub use generate::{CompiledGenerator, Generator};

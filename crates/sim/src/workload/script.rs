@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use crate::engine::Time;
-use crate::workload::control::{Scope, ScriptPolicy, StepControl, StepTimeout};
+use crate::workload::control::{PromptPrefix, Scope, ScriptPolicy, StepControl, StepTimeout};
 use crate::workload::task::TaskId;
 
 /// The steps and requests of a workflow. Each task of its graph is one step.
@@ -27,6 +27,8 @@ pub struct Script {
     pub controls: Vec<StepControl>,
     /// Empty without a policy.
     pub scopes: Vec<Scope>,
+    /// Empty without a cache.
+    pub prefixes: Vec<PromptPrefix>,
 }
 
 /// Where the requests of a workflow come from. It is the same in all replications.
@@ -203,6 +205,11 @@ impl Script {
         self.policy.as_deref()?.cache_lifetime
     }
 
+    pub(crate) fn prefixes_of(&self, task: TaskId) -> &[PromptPrefix] {
+        let (start, end) = self.controls.get(task.index()).map_or((0, 0), |control| control.prefixes);
+        &self.prefixes[start as usize..end as usize]
+    }
+
     pub(crate) fn timeout_of(&self, task: TaskId) -> Option<&StepTimeout> {
         let index = self.controls.get(task.index())?.timeout?;
         self.policy.as_deref()?.timeouts.get(index as usize)
@@ -214,7 +221,8 @@ impl Script {
         let steps: Vec<String> = self.steps.iter().map(step_identity).collect();
         let mut identity = format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests);
         if let Some(policy) = &self.policy {
-            identity = format!("{identity} under {}, {:?}, {:?}", policy.identity(), self.controls, self.scopes);
+            let Script { controls, scopes, prefixes, .. } = self;
+            identity = format!("{identity} under {}, {controls:?}, {scopes:?}, {prefixes:?}", policy.identity());
         }
         if self.slots == ScriptSlots::default() {
             return identity;

@@ -948,7 +948,12 @@ impl ScenarioFile {
         let reprices_workflow = path.starts_with("prices") && self.workflow().is_some();
         // The profile's `cache_lifetime` is another name for the workflow's.
         let may_set_cache = path.starts_with("team.profile") && "team.profile.tokens.cache_lifetime".starts_with(path);
-        is_workload_key || reprices_workflow || (may_set_cache && self.is_handwritten_workflow())
+        // The expected use of fallbacks depends on the attempts and the errors.
+        let may_change_failures = ["retry.attempts", "api_errors.rate", "api_errors.timeout_rate"]
+            .iter()
+            .any(|key| key.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')));
+        let changes_steps = (may_set_cache || may_change_failures) && self.is_handwritten_workflow();
+        is_workload_key || reprices_workflow || changes_steps
     }
 
     /// Bundles `root` with what is needed to resolve the names in it.

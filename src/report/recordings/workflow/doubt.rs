@@ -28,7 +28,7 @@ pub(super) fn format_range(row: &WorkflowRow) -> Option<String> {
 
 /// Returns the caveats about unknown speeds, the order of steps, and uncertain time stamps.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
-    let caveats = [unknown_speeds(&answer.unknown_speeds), unknown_order_sentence(answer), stamps_sentence(answer)];
+    let caveats = [speed_sentence(answer), unknown_order_sentence(answer), stamps_sentence(answer)];
     caveats.into_iter().flatten().map(Remark::Caveat).collect()
 }
 
@@ -37,18 +37,31 @@ pub(crate) fn speed_doubt(models: &[String]) -> Option<Note> {
     unknown_speeds(models).map(|text| Note::doubt("unknown_speed", "time", text))
 }
 
+/// Says that the models of an answer's roles do not change its times, if any role has a model of unknown speed.
+pub(super) fn speed_sentence(answer: &WorkflowAnswer) -> Option<String> {
+    if answer.recorded.is_some() || answer.unknown_speeds.is_empty() {
+        return unknown_speeds(&answer.unknown_speeds);
+    }
+    let names = model_names(&answer.unknown_speeds);
+    Some(format!("The times are those of the steps: naming {names} sets only the prices."))
+}
+
 /// Returns a sentence on the models whose speed was not recorded, if there are any.
 pub(super) fn unknown_speeds(models: &[String]) -> Option<String> {
     if models.is_empty() {
         return None;
     }
 
+    let names = model_names(models);
+    Some(format!("The speed of {names} was not recorded: only the prices change, and the real times are unknown."))
+}
+
+fn model_names(models: &[String]) -> String {
     let mut names: Vec<_> = models.iter().take(MAX_MODELS).map(|model| one_line(model)).collect();
     if models.len() > MAX_MODELS {
         names.push("others".into());
     }
-    let names = listed(&names);
-    Some(format!("The speed of {names} was not recorded: only the prices change, and the real times are unknown."))
+    listed(&names)
 }
 
 /// Chooses the row whose doubt is reported: one of the best rows if possible, and else the last row that is in doubt.

@@ -237,7 +237,7 @@ fn failure_remark(answer: &WorkflowAnswer) -> Option<Remark> {
         ""
     } else if worst.fails_by_design {
         ", and their times end at the failure"
-    } else if worst.times_include_failures {
+    } else if is_under_load || worst.handles_failures {
         "; they end early, which lowers the times and the cost"
     } else {
         ", and the time leaves them out"

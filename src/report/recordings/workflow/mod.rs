@@ -115,7 +115,7 @@ impl WorkflowReport {
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
             (doubt::stamps_kind(answer), doubt::stamps_sentence(answer)),
-            ("unknown_speed", doubt::unknown_speeds(&answer.unknown_speeds)),
+            ("unknown_speed", doubt::speed_sentence(answer)),
         ];
 
         let mut doubts = Vec::new();

@@ -4,6 +4,7 @@ use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowA
 use crate::report::recordings::workflow::load;
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::render::number;
+use crate::report::wording::conditions::tied_points;
 
 /// Returns the choice, which takes the place of the advice on the concurrency, and a caveat on diverted calls.
 pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<Remark> {
@@ -30,8 +31,8 @@ fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
     let figures = describe_figures(answer, choice.best)?;
 
     let mut text = if choice.reliable_rows == 0 {
-        format!("Over {bound} of the requests fail in every case, and the fewest with {settings}: {figures}.")
-    } else if choice.reliable_rows < answer.rows.len() {
+        format!("No case has at most {bound} of failed requests. The fewest fail with {settings}: {figures}.")
+    } else if choice.reliable_rows + choice.overloaded_rows < answer.rows.len() {
         format!("Of the cases in which at most {bound} of the requests fail, {settings} is fastest: {figures}.")
     } else {
         format!("Requests are fastest with {settings}: {figures}.")
@@ -39,6 +40,11 @@ fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
     if let Some(row) = choice.cheaper {
         let settings = load::describe_settings(answer, row);
         text = format!("{text} They are cheapest with {settings}: {}.", describe_figures(answer, row)?);
+    }
+    if choice.overloaded_rows > 0 {
+        let overloaded = (0..answer.rows.len()).filter(|&row| answer.rows[row].is_overloaded());
+        let settings: Vec<String> = overloaded.map(|row| load::describe_settings(answer, row)).collect();
+        text = format!("{text} The load is too high with {}.", tied_points(&settings));
     }
     Some(text)
 }

@@ -49,6 +49,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> Poi
         }
     }
     columns.push(request_table::spending_column(&requests));
+    columns.extend(fallback_column(answer));
     columns.extend(failure_column(answer, if shows_exact_failures { number::percent_of } else { number::percent }));
     columns.extend(request_table::load_columns(&requests));
 
@@ -70,6 +71,13 @@ fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
         Kept,
         ranges.map(|range| range.map_or_else(Cell::default, Cell::text)).collect(),
     )
+}
+
+/// Returns the fallbacks that run in a request, if any do.
+fn fallback_column(answer: &WorkflowAnswer) -> Option<FigureColumn> {
+    let counts = answer.rows.iter().map(|row| Some(row.fallbacks));
+    let has_fallbacks = answer.rows.iter().any(|row| row.fallbacks > 0.0);
+    has_fallbacks.then(|| FigureColumn::of(("fallbacks", "fallbacks a request"), Kept, counts, number::plain))
 }
 
 /// Returns the share of the requests that fail, if any do.

@@ -541,7 +541,10 @@ impl Mechanisms {
             loops.on_finish(cx, id, outcome),
             panels.on_finish(cx, id, outcome),
             coordination.on_finish(cx, id),
-            workflow.on_finish(cx, id, outcome),
+            workflow => {
+                each!(self: provider.count_hung_calls(cx, id));
+                workflow.on_finish(cx, id, outcome);
+            },
         );
     }
 

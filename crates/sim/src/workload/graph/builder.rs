@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use crate::engine::{Time, key_of};
-use crate::workload::control::{Scope, ScriptPolicy, StepControl};
+use crate::workload::control::{PromptPrefix, Scope, ScriptPolicy, StepControl};
 use crate::workload::graph::TaskGraph;
 use crate::workload::script::{Script, ScriptOrigin, ScriptRequest, ScriptSlots, ScriptStep};
 use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
@@ -63,12 +63,15 @@ impl ScriptBuilder {
         self.script.policy = policy;
     }
 
-    /// Adds a control for each task of the current request, and the request's scopes. Their indices count from the
-    /// start of the request.
-    pub fn add_controls(&mut self, controls: &[StepControl], scopes: &[Scope]) {
+    /// Adds a control for each task of the current request, and the request's scopes and prefixes. Their indices count
+    /// from the start of the request.
+    pub fn add_controls(&mut self, controls: &[StepControl], scopes: &[Scope], prefixes: &[PromptPrefix]) {
         let earlier_tasks = self.request_first_task;
         let earlier_scopes = self.script.scopes.len() as u32;
-        self.script.controls.extend(controls.iter().map(|control| control.shifted(earlier_tasks, earlier_scopes)));
+        let earlier_prefixes = self.script.prefixes.len() as u32;
+        self.script.controls.extend(controls.iter().map(|control| control.shifted(earlier_scopes, earlier_prefixes)));
+        let shifted = prefixes.iter().map(|prefix| PromptPrefix { entry: prefix.entry + earlier_prefixes, ..*prefix });
+        self.script.prefixes.extend(shifted);
         self.script.scopes.extend(scopes.iter().map(|scope| scope.shifted(earlier_tasks, earlier_scopes)));
     }
 

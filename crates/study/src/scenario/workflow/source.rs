@@ -208,7 +208,7 @@ impl WorkflowSource {
     /// takes the time that the run spent after its last step.
     fn add_request(&self, run: &Workflow, course: &Course, arrival: Time, graph: &mut ScriptBuilder) {
         graph.begin_request(arrival);
-        graph.add_controls(&course.controls, &course.scopes);
+        graph.add_controls(&course.controls, &course.scopes, &course.prefixes);
         let changes: Vec<RoleChange> = run.roles.iter().map(|role| self.change_of(role)).collect();
         let mut unbilled_embeddings = self.embedding_cost(run);
         let mut ends: Vec<TaskEnd> = Vec::with_capacity(run.tasks.len());

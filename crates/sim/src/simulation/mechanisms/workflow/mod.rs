@@ -305,7 +305,7 @@ impl WorkflowSteps {
 
         let is_done = cx.world.team.board.status(task) == Status::Done;
         if is_done && !was_skipped {
-            self.cache.on_answer(script, task, cx.now());
+            self.cache.on_answer(cx, script, task, agent);
         }
 
         // A request is answered when its last task is done.

@@ -225,7 +225,12 @@ impl Scopes {
         loop {
             self.stop(cx, script, scope);
             let Some(parent) = script.scopes[scope].parent else { return };
-            if alternatives(script, scope).any(|other| !self.scopes[other].is_stopped) {
+            if let Some(other) = alternatives(script, scope).find(|&other| !self.scopes[other].is_stopped) {
+                // Unlike a racer, a fallback comes after its entry and has the same lanes.
+                if other > scope && script.scopes[other].lanes as usize != other {
+                    let first_task = TaskId::new(script.scopes[other].tasks.start);
+                    self.report(cx, AddedIncident::FallbackStarted, first_task);
+                }
                 return;
             }
             scope = parent as usize;

@@ -18,8 +18,9 @@ const NOTABLE_SAVING: f64 = 0.02;
 /// The best row of a sweep that varies only how steps recover.
 #[doc(hidden)]
 pub struct RecoveryChoice {
-    /// The number of rows with at most [`MAX_ADVISED_FAILURES`].
+    /// The number of rows that are not overloaded, and have at most [`MAX_ADVISED_FAILURES`].
     pub reliable_rows: usize,
+    pub overloaded_rows: usize,
     /// The reliable row with the lowest p95, or else the row with the fewest failures.
     pub best: usize,
     /// The cheapest reliable row, if it is notably cheaper than the best.
@@ -27,33 +28,40 @@ pub struct RecoveryChoice {
 }
 
 impl RecoveryChoice {
-    /// Returns `None` if the sweep varies anything else, or if a row has no p95 to compare.
+    /// Returns `None` if the sweep varies anything else, or if no row has a p95 to compare.
     pub fn new(result: &SweepResult, rows: &[WorkflowRow]) -> Option<RecoveryChoice> {
         let has_one_concurrency = result.rows.iter().all(|row| row.agents == result.rows[0].agents);
-        if rows.len() < 2 || !has_one_concurrency || !varies_only_recovery(&result.axes) {
+        if rows.len() < 2 || !has_one_concurrency || !varies_only_recovery(&result.axes, rows) {
             return None;
         }
-        let p95_of = |row: &WorkflowRow| if row.is_overloaded() { None } else { row.figures.p95() };
-        let p95: Vec<f64> = rows.iter().map(p95_of).collect::<Option<_>>()?;
+        let p95: Vec<f64> = rows.iter().map(|row| row.figures.p95()).collect::<Option<_>>()?;
+        let stable: Vec<usize> = (0..rows.len()).filter(|&row| !rows[row].is_overloaded()).collect();
+        let overloaded_rows = rows.len() - stable.len();
 
         let failures = |row: usize| rows[row].figures.failed_share;
         let cost = |row: usize| rows[row].figures.cost.unwrap_or(0.0);
-        let reliable: Vec<usize> = (0..rows.len()).filter(|&row| failures(row) <= MAX_ADVISED_FAILURES).collect();
+        let reliable: Vec<usize> =
+            stable.iter().copied().filter(|&row| failures(row) <= MAX_ADVISED_FAILURES).collect();
         let Some(lowest_p95) = reliable.iter().map(|&row| p95[row]).reduce(f64::min) else {
-            let best = (0..rows.len()).min_by(|&a, &b| failures(a).total_cmp(&failures(b)))?;
-            return Some(RecoveryChoice { reliable_rows: 0, best, cheaper: None });
+            let best = stable.iter().copied().min_by(|&a, &b| failures(a).total_cmp(&failures(b)))?;
+            return Some(RecoveryChoice { reliable_rows: 0, overloaded_rows, best, cheaper: None });
         };
 
         let fastest = reliable.iter().copied().filter(|&row| p95[row] <= lowest_p95 * (1.0 + SAME_P95));
         let best = fastest.min_by(|&a, &b| failures(a).total_cmp(&failures(b)).then(cost(a).total_cmp(&cost(b))))?;
         let cheapest = reliable.iter().copied().min_by(|&a, &b| cost(a).total_cmp(&cost(b)))?;
         let saves = cost(cheapest) < cost(best) * (1.0 - NOTABLE_SAVING);
-        Some(RecoveryChoice { reliable_rows: reliable.len(), best, cheaper: saves.then_some(cheapest) })
+        Some(RecoveryChoice {
+            reliable_rows: reliable.len(),
+            overloaded_rows,
+            best,
+            cheaper: saves.then_some(cheapest),
+        })
     }
 }
 
-/// Returns true if some axis is a recovery key of a step, and the others are too or belong to `retry`.
-fn varies_only_recovery(axes: &[String]) -> bool {
-    axes.iter().any(|path| is_recovery_axis(path))
+/// Returns true if the workflow has a timeout, a race or a fallback, and every axis belongs to those or to `retry`.
+fn varies_only_recovery(axes: &[String], rows: &[WorkflowRow]) -> bool {
+    rows.iter().any(|row| row.handles_failures)
         && axes.iter().all(|path| is_recovery_axis(path) || path.starts_with("retry") || is_agents(path))
 }

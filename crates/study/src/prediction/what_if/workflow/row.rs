@@ -9,6 +9,7 @@ use crate::experiment::requests::{Demand, LimitUse, PoolTime, RequestFigure, exa
 use crate::prediction::what_if::workflow::question::{Question, RequestFigures, requests_in};
 use crate::prediction::what_if::workflow::ranges::{self, Doubt, ReadingRanges, TimeRanges};
 use crate::problem::Problems;
+use crate::record::IncidentKind;
 use crate::scenario::{RareStep, RecordedRuns};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -48,8 +49,10 @@ pub struct WorkflowRow {
     /// The share of the requests in which a loop is cut off by its cap. `None` if errors are simulated too, or if no
     /// path is drawn.
     pub cut_off_share: Option<f64>,
-    /// True if the times include the failed requests, up to their failure.
-    pub times_include_failures: bool,
+    /// True if the workflow has a timeout, a race or a fallback.
+    pub handles_failures: bool,
+    /// The mean number of fallbacks that run in a request.
+    pub fallbacks: f64,
     /// True if any failures are those of the workflow's own timeouts and fallbacks, and thus no sign of overload.
     pub fails_by_design: bool,
 }
@@ -83,6 +86,7 @@ impl WorkflowRow {
         };
 
         let script = scenario.graph.script();
+        let failovers = row.incident(IncidentKind::Failover as usize).unwrap_or(0.0);
         let mut workflow_row = WorkflowRow {
             figures,
             has_percentiles,
@@ -98,7 +102,8 @@ impl WorkflowRow {
             attempts: Spec::of(&scenario).rules.provider.retry.attempts,
             widest: Question::widest(&point),
             cut_off_share,
-            times_include_failures: rate.is_some() || script.is_some_and(Script::handles_failures),
+            handles_failures: script.is_some_and(Script::handles_failures),
+            fallbacks: if script.is_some_and(Script::has_scopes) { failovers / requests as f64 } else { 0.0 },
             fails_by_design: script.is_some_and(|script| row.fails_by_design(script)),
         };
         if doubt.is_some() {

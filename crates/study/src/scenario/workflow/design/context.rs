@@ -1,32 +1,27 @@
-//! What the calls of a branch read besides their own prompts, and which of their prompts the cache may hold.
+//! What the calls of a branch read besides their own prompts, and which beginnings their prompts have in common.
+//!
+//! A history only grows until it is replaced, so two histories on one *line* share the whole of the shorter one. A
+//! branch that starts beside another gets a line of its own, which leaves the parent's line at the tokens that it had
+//! then. A call's prompt begins like earlier prompts of its role on its own line, and on the lines that it left.
 
-use crate::workload::CacheUse;
+use crate::engine::SortedMap;
+use crate::workload::PromptPrefix;
 
-/// The latest prompt of a role.
-#[derive(Clone, Copy)]
-struct CachedPrompt<'a> {
-    role: &'a str,
-    /// The index of the call among the steps of the request.
-    call: u32,
-    /// The tokens of the role's own prompt.
-    input: u32,
-    /// The tokens of the prompt's history with which the context still begins.
-    history: u32,
-}
+/// The line of a prompt without any history.
+const NO_HISTORY: u32 = 0;
 
 /// The context at the end of a branch.
-#[derive(Clone, Default)]
-pub(super) struct BranchContext<'a> {
+#[derive(Clone, Copy, Default)]
+pub(super) struct BranchContext {
     /// The tokens from before the fan-out that this branch is part of, unless a call has replaced them.
     inherited: u32,
     /// The tokens that this branch has added for later calls to read.
     added: u32,
-    /// Empty if the workflow has no cache.
-    prompts: Vec<CachedPrompt<'a>>,
+    line: u32,
 }
 
-impl<'a> BranchContext<'a> {
-    pub(super) fn tokens(&self) -> u32 {
+impl BranchContext {
+    pub(super) fn tokens(self) -> u32 {
         self.inherited.saturating_add(self.added)
     }
 
@@ -39,60 +34,62 @@ impl<'a> BranchContext<'a> {
         self.added = tokens;
     }
 
-    /// Drops the history. The cache still holds the roles' own prompts.
-    pub(super) fn clear(&mut self) {
-        self.inherited = 0;
-        self.added = 0;
-        for prompt in &mut self.prompts {
-            prompt.history = 0;
-        }
-    }
-
     /// Returns the context with which a branch of a fan-out starts.
-    pub(super) fn fork(&self) -> BranchContext<'a> {
-        BranchContext { inherited: self.tokens(), added: 0, prompts: self.prompts.clone() }
+    pub(super) fn inherited(self) -> BranchContext {
+        BranchContext { inherited: self.tokens(), added: 0, ..self }
     }
 
-    /// Continues with the contexts that the branches of a fan-out have left, one after another. `first_call` is the
-    /// index of the first step in the fan-out.
-    pub(super) fn join(&mut self, branches: &[BranchContext<'a>], first_call: u32) {
-        let Some((first, others)) = branches.split_first() else { return };
+    /// Continues with the contexts that the branches of a fan-out have left, one after another.
+    pub(super) fn join(&mut self, branches: &[BranchContext]) {
+        let Some(first) = branches.first() else { return };
+        self.line = first.line;
 
         // The parent's context counts once, however many branches pass it on, and is dropped if none does.
         if branches.iter().all(|branch| branch.inherited == 0) {
-            self.clear();
+            self.inherited = 0;
+            self.added = 0;
         }
         for branch in branches {
             self.add(branch.added);
         }
+    }
+}
 
-        // The joined context begins like that of the first branch, and like the others only as far as all inherit it.
-        self.prompts.clone_from(&first.prompts);
-        for branch in others {
-            self.adopt_prompts(branch, first_call, first.inherited.min(branch.inherited));
-        }
+/// The lines of one request's histories, and the beginnings of its prompts.
+#[derive(Default)]
+pub(super) struct Histories<'a> {
+    /// For each line from 1 on, the line that it left and the tokens that the two share.
+    forks: Vec<(u32, u32)>,
+    /// The entry in the cache for each line and role.
+    entries: SortedMap<(u32, &'a str), u32>,
+    pub(super) prefixes: Vec<PromptPrefix>,
+}
+
+impl<'a> Histories<'a> {
+    /// Returns an empty context.
+    pub(super) fn fresh(&mut self) -> BranchContext {
+        self.fork(BranchContext::default())
     }
 
-    /// Takes over the prompts of the calls from `first_call` on, with at most `common_history` tokens of their history.
-    pub(super) fn adopt_prompts(&mut self, other: &BranchContext<'a>, first_call: u32, common_history: u32) {
-        for prompt in other.prompts.iter().filter(|prompt| prompt.call >= first_call) {
-            self.replace_prompt(CachedPrompt { history: prompt.history.min(common_history), ..*prompt });
-        }
+    /// Returns a copy of a context that grows apart from it.
+    pub(super) fn fork(&mut self, context: BranchContext) -> BranchContext {
+        self.forks.push((context.line, context.tokens()));
+        BranchContext { line: self.forks.len() as u32, ..context }
     }
 
-    /// Notes the prompt of a call, and returns what the call may find in the cache.
-    pub(super) fn cache_prompt(&mut self, role: &'a str, call: u32, input: u32, history: u32) -> CacheUse {
-        let earlier = self.replace_prompt(CachedPrompt { role, call, input, history });
-        let common_tokens = earlier.map_or(0, |earlier| earlier.input.min(input).saturating_add(earlier.history));
-        CacheUse { entry: call, source: earlier.map(|earlier| earlier.call), common_tokens }
-    }
-
-    /// Stores the latest prompt of a role, and returns the one before it.
-    fn replace_prompt(&mut self, prompt: CachedPrompt<'a>) -> Option<CachedPrompt<'a>> {
-        if let Some(earlier) = self.prompts.iter_mut().find(|earlier| earlier.role == prompt.role) {
-            return Some(std::mem::replace(earlier, prompt));
+    /// Notes the prompt of a call: the role's `input`, followed by `history`. Returns the range of its prefixes.
+    pub(super) fn add_prompt(&mut self, role: &'a str, input: u32, history: BranchContext) -> (u32, u32) {
+        let start = self.prefixes.len() as u32;
+        let mut line = history.line;
+        let mut shared_tokens = history.tokens();
+        loop {
+            let index = self.prefixes.len() as u32;
+            let entry = *self.entries.entry((line, role)).or_insert(index);
+            self.prefixes.push(PromptPrefix { entry, tokens: input.saturating_add(shared_tokens) });
+            if line == NO_HISTORY {
+                return (start, index + 1);
+            }
+            (line, shared_tokens) = self.forks[line as usize - 1];
         }
-        self.prompts.push(prompt);
-        None
     }
 }

@@ -7,12 +7,12 @@
 
 use crate::engine::rng::unit;
 use crate::engine::{Keys, OrderBy, Purpose, SortedMap, Time, key_of};
-use crate::scenario::workflow::design::context::BranchContext;
+use crate::scenario::workflow::design::context::{BranchContext, Histories};
 use crate::scenario::workflow::design::size::Counts;
 use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Step};
 use crate::trace::Usage;
 use crate::trace::workflow::{Workflow, WorkflowStep, WorkflowTask};
-use crate::workload::{CacheUse, Scope, StepAction, StepControl};
+use crate::workload::{PromptPrefix, Scope, StepAction, StepControl};
 
 /// An odd number with well-mixed bits (2^64 over the golden ratio), which keeps the copies of nested levels apart.
 const LEVEL_FACTOR: u64 = 0x9e37_79b9_7f4a_7c15;
@@ -43,16 +43,16 @@ impl Instance {
 
 /// The end of a sequence of steps, to which the next step is added.
 #[derive(Default)]
-struct Branch<'a> {
+struct Branch {
     /// The tasks that the next step waits for.
     after: Vec<usize>,
     /// True if `after` is one task of this branch, which the next step may extend.
     is_open: bool,
-    context: BranchContext<'a>,
+    context: BranchContext,
 }
 
 /// Fills the branch with this number, in a fan-out or a race.
-type Fill<'f, 'a> = &'f mut dyn FnMut(&mut Unroller<'a>, usize, &mut Branch<'a>);
+type Fill<'f, 'a> = &'f mut dyn FnMut(&mut Unroller<'a>, usize, &mut Branch);
 
 /// The tasks of one request.
 pub(in crate::scenario::workflow) struct Unrolled {
@@ -68,6 +68,7 @@ pub(in crate::scenario::workflow) struct Course {
     /// One for each step, and one for the end of the request. Empty if the design has no policy.
     pub(in crate::scenario::workflow) controls: Vec<StepControl>,
     pub(in crate::scenario::workflow) scopes: Vec<Scope>,
+    pub(in crate::scenario::workflow) prefixes: Vec<PromptPrefix>,
 }
 
 struct Unroller<'a> {
@@ -79,6 +80,7 @@ struct Unroller<'a> {
     /// True among the speakers of a chat, who read all earlier turns.
     is_chat: bool,
     course: Course,
+    histories: Histories<'a>,
     has_policy: bool,
     /// The index of the scope to which steps are being added.
     scope: u32,
@@ -126,6 +128,7 @@ impl<'a> Unroller<'a> {
             roles: SortedMap::new(),
             is_chat: false,
             course: Course::default(),
+            histories: Histories::default(),
             has_policy: design.has_policy(),
             scope: 0,
             at_cap: None,
@@ -135,7 +138,7 @@ impl<'a> Unroller<'a> {
 
     fn request(&mut self, counts: Counts) {
         let design = self.design;
-        let mut branch = Branch::default();
+        let mut branch = Branch { context: self.histories.fresh(), ..Branch::default() };
         if self.has_policy {
             self.course.scopes.push(Scope::default());
         }
@@ -163,7 +166,7 @@ impl<'a> Unroller<'a> {
     fn finish(mut self) -> Unrolled {
         // A tool step is named by its role, so both kinds of index refer to the same names.
         self.run.tools = self.run.roles.clone();
-        Unrolled { run: self.run, course: self.course }
+        Unrolled { run: self.run, course: Course { prefixes: self.histories.prefixes, ..self.course } }
     }
 
     /// Returns the random bits of a decision or a step time. They depend only on the seed, the dice and the instance.
@@ -177,7 +180,7 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds a stage of `per: item`.
-    fn items(&mut self, stage: &[Entry], count: usize, branch: &mut Branch<'a>) {
+    fn items(&mut self, stage: &[Entry], count: usize, branch: &mut Branch) {
         let context_before = branch.context.tokens();
         self.fan_out(count, branch, &mut |unroller, item, child| {
             unroller.sequence(stage, Instance::OUTERMOST.nth(item), child);
@@ -189,7 +192,7 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds a stage of `per: speaker`, in which all speakers take a turn at each entry.
-    fn chat(&mut self, stage: &[Entry], speakers: usize, branch: &mut Branch<'a>) {
+    fn chat(&mut self, stage: &[Entry], speakers: usize, branch: &mut Branch) {
         self.is_chat = true;
         for entry in stage {
             for turn in 0..speakers {
@@ -199,13 +202,13 @@ impl<'a> Unroller<'a> {
         self.is_chat = false;
     }
 
-    fn sequence(&mut self, entries: &[Entry], instance: Instance, branch: &mut Branch<'a>) {
+    fn sequence(&mut self, entries: &[Entry], instance: Instance, branch: &mut Branch) {
         for entry in entries {
             self.entry(entry, instance, branch);
         }
     }
 
-    fn entry(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+    fn entry(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
         if entry.chance.is_some_and(|chance| !self.happens(chance, instance)) {
             return;
         }
@@ -221,11 +224,11 @@ impl<'a> Unroller<'a> {
 
     /// Adds one copy of an entry, and its fallback. The fallback reads what the entry was given, and later steps read
     /// what the entry leaves.
-    fn item(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+    fn item(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
         if entry.fallback.is_empty() {
             return self.in_context(entry, instance, branch);
         }
-        let given = branch.context.clone();
+        let given = self.histories.fork(branch.context);
 
         let outer_cap = self.at_cap.replace(StepAction::FailAtCap);
         let entry_scope = self.open_scope(None);
@@ -243,26 +246,22 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds the rounds of an entry, which have a context of their own if the entry is a group with `returns`.
-    fn in_context(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+    fn in_context(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
         let Some(returned_tokens) = entry.returns else { return self.rounds(entry, instance, branch) };
         let tasks_before = self.run.tasks.len();
-        let first_call = self.next_index();
-        let mut outer = branch.context.clone();
-
-        branch.context.clear();
+        let mut outer = std::mem::replace(&mut branch.context, self.histories.fresh());
         self.rounds(entry, instance, branch);
         // The result counts even if all steps were skipped, and a fan-out ignores a branch without a task.
         if !branch.is_open && self.run.tasks.len() == tasks_before {
             self.join(branch);
         }
 
-        outer.adopt_prompts(&branch.context, first_call, 0);
         outer.add(returned_tokens);
         branch.context = outer;
     }
 
     /// Adds the rounds of an entry's loop, or its body once if it has no loop.
-    fn rounds(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch<'a>) {
+    fn rounds(&mut self, entry: &Entry, instance: Instance, branch: &mut Branch) {
         let Some(repeats) = entry.repeats else { return self.body(&entry.body, instance, branch) };
         for round in 0..repeats.most {
             self.body(&entry.body, instance.nth(round), branch);
@@ -278,7 +277,7 @@ impl<'a> Unroller<'a> {
         }
     }
 
-    fn body(&mut self, body: &Body, instance: Instance, branch: &mut Branch<'a>) {
+    fn body(&mut self, body: &Body, instance: Instance, branch: &mut Branch) {
         match body {
             Body::Step(step) => self.hedged_step(*step, instance, branch),
             Body::Sequence(entries) => self.sequence(entries, instance, branch),
@@ -302,18 +301,20 @@ impl<'a> Unroller<'a> {
     }
 
     /// Adds `count` branches side by side, each filled by `fill`. What follows waits for all of them.
-    fn fan_out(&mut self, count: usize, parent: &mut Branch<'a>, fill: Fill<'_, 'a>) {
+    fn fan_out(&mut self, count: usize, parent: &mut Branch, fill: Fill<'_, 'a>) {
         // Two fan-outs in a row are joined by an empty task; otherwise every branch would depend on every earlier one.
         if count > 1 && parent.after.len() > 1 {
             self.join(parent);
         }
 
-        let first_call = self.next_index();
         let mut ends = Vec::new();
         let mut contexts = Vec::new();
         for index in 0..count {
             let tasks_before = self.run.tasks.len();
-            let mut branch = Branch { after: parent.after.clone(), is_open: false, context: parent.context.fork() };
+            // The joined history begins with that of the first branch that runs.
+            let inherited = parent.context.inherited();
+            let context = if contexts.is_empty() { inherited } else { self.histories.fork(inherited) };
+            let mut branch = Branch { after: parent.after.clone(), is_open: false, context };
             fill(self, index, &mut branch);
             // A branch whose steps were all skipped has no end to wait for.
             if self.run.tasks.len() > tasks_before {
@@ -325,21 +326,22 @@ impl<'a> Unroller<'a> {
             return;
         }
 
-        parent.context.join(&contexts, first_call);
+        parent.context.join(&contexts);
         parent.after = ends;
         parent.is_open = false;
     }
 
     /// Adds `count` racers, each filled by `fill`. What follows reads what the first of them leaves.
-    fn race(&mut self, count: usize, parent: &mut Branch<'a>, fill: Fill<'_, 'a>) {
+    fn race(&mut self, count: usize, parent: &mut Branch, fill: Fill<'_, 'a>) {
         self.mark(StepAction::StartRace, parent);
         let start = std::mem::take(&mut parent.after);
-        let given = parent.context.clone();
+        let given = parent.context;
         let outer_cap = self.at_cap.replace(StepAction::FailAtCap);
 
         let mut previous = None;
         for index in 0..count {
-            let mut branch = Branch { after: start.clone(), is_open: false, context: given.clone() };
+            let context = if index == 0 { given } else { self.histories.fork(given) };
+            let mut branch = Branch { after: start.clone(), is_open: false, context };
             let scope = self.open_scope(previous);
             if index > 0 {
                 self.course.scopes[scope as usize].lanes = scope;
@@ -380,7 +382,7 @@ impl<'a> Unroller<'a> {
     }
 
     /// Ends the current scope, whose steps `branch` holds.
-    fn close_scope(&mut self, branch: &mut Branch<'a>) {
+    fn close_scope(&mut self, branch: &mut Branch) {
         self.mark(StepAction::Finish, branch);
         let end = self.next_index();
         let scope = &mut self.course.scopes[self.scope as usize];
@@ -389,14 +391,14 @@ impl<'a> Unroller<'a> {
     }
 
     /// Starts a new, empty task that waits for the end of the branch, and makes it the new end.
-    fn open_task(&mut self, branch: &mut Branch<'a>) {
+    fn open_task(&mut self, branch: &mut Branch) {
         let after = std::mem::replace(&mut branch.after, vec![self.run.tasks.len()]);
         self.run.tasks.push(WorkflowTask { steps: Vec::new(), after });
         branch.is_open = true;
     }
 
     /// Ends a branch in a single task. With a policy the task has a step, so that it has a control too.
-    fn join(&mut self, branch: &mut Branch<'a>) {
+    fn join(&mut self, branch: &mut Branch) {
         if self.has_policy {
             self.mark(StepAction::Join, branch);
         } else {
@@ -405,12 +407,12 @@ impl<'a> Unroller<'a> {
     }
 
     /// Appends a step that takes no time, and only tells the simulator what to do at that point.
-    fn mark(&mut self, action: StepAction, branch: &mut Branch<'a>) {
+    fn mark(&mut self, action: StepAction, branch: &mut Branch) {
         self.append(WorkflowStep::default(), StepControl { action, ..StepControl::default() }, branch);
     }
 
     /// Appends a step to a branch, and returns its task.
-    fn append(&mut self, step: WorkflowStep, control: StepControl, branch: &mut Branch<'a>) -> usize {
+    fn append(&mut self, step: WorkflowStep, control: StepControl, branch: &mut Branch) -> usize {
         if !branch.is_open {
             self.open_task(branch);
         }
@@ -423,45 +425,40 @@ impl<'a> Unroller<'a> {
         task
     }
 
-    /// Returns the tokens that a step reads and writes, and its use of the cache. Adds its output to the context.
-    fn update_context(&self, step: &'a Step, context: &mut BranchContext<'a>) -> (Usage, Option<CacheUse>) {
+    /// Returns the tokens that a step reads and writes, and its prompt's prefixes. Adds its output to the context.
+    fn update_context(&mut self, step: &'a Step, context: &mut BranchContext) -> (Usage, (u32, u32)) {
         let mut usage = Usage::default();
-        let mut cache = None;
+        let mut prefixes = (0, 0);
         if step.is_call() {
-            let history = if self.design.history == History::Nothing { 0 } else { context.tokens() };
-            usage.input = Some(step.input.saturating_add(history));
+            let history = if self.design.history == History::Nothing { BranchContext::default() } else { *context };
+            usage.input = Some(step.input.saturating_add(history.tokens()));
             usage.output = Some(step.output);
             if self.design.cache_lifetime.is_some() {
-                cache = Some(context.cache_prompt(&step.role, self.next_index(), step.input, history));
+                prefixes = self.histories.add_prompt(&step.role, step.input, history);
             }
             if self.design.replaces_context(step, self.is_chat) {
-                context.clear();
+                *context = self.histories.fresh();
             }
         }
         context.add(step.output.saturating_add(step.returns.unwrap_or(0)));
-        (usage, cache)
+        (usage, prefixes)
     }
 
     /// Adds the step at `index` of the design, in a race with its copy if it is hedged.
-    fn hedged_step(&mut self, index: usize, instance: Instance, branch: &mut Branch<'a>) {
-        if self.design.steps[index].hedge.is_none() {
-            return self.step(index, None, instance, branch);
-        }
-        let mut original = None;
-        self.race(2, branch, &mut |unroller, _, racer| {
-            let position = unroller.next_index();
-            unroller.step(index, original, instance, racer);
-            original = Some(position);
+    fn hedged_step(&mut self, index: usize, instance: Instance, branch: &mut Branch) {
+        let Some(delay) = self.design.steps[index].hedge else { return self.step(index, None, instance, branch) };
+        self.race(2, branch, &mut |unroller, racer, child| {
+            unroller.step(index, (racer > 0).then_some(delay), instance, child);
         });
     }
 
-    /// Appends the step at `index` of the design to a branch, and updates the context of that branch. For the copy of a
-    /// hedged step, `original` is the position of the step that it races.
-    fn step(&mut self, index: usize, original: Option<u32>, instance: Instance, branch: &mut Branch<'a>) {
+    /// Appends the step at `index` of the design to a branch, and updates the context of that branch. Only the copy of
+    /// a hedged step has a `hedge_delay`.
+    fn step(&mut self, index: usize, hedge_delay: Option<Time>, instance: Instance, branch: &mut Branch) {
         let design = self.design;
         let step = &design.steps[index];
         let is_call = step.is_call();
-        let (usage, cache) = self.update_context(step, &mut branch.context);
+        let (usage, prefixes) = self.update_context(step, &mut branch.context);
 
         let next_role = self.run.roles.len();
         let role = *self.roles.entry(index).or_insert(next_role);
@@ -469,13 +466,13 @@ impl<'a> Unroller<'a> {
             self.run.roles.push(step.role.clone());
         }
 
-        let key = if original.is_some() { step.key ^ COPY_KEY } else { step.key };
+        let key = if hedge_delay.is_some() { step.key ^ COPY_KEY } else { step.key };
         let draw = self.roll(Dice { key, place: 0 }, instance);
         let control = StepControl {
-            hedge_delay: original.and(step.hedge),
+            hedge_delay,
             timeout: step.timeout.map(|timeout| timeout.index),
             retry_key: draw,
-            cache: cache.map(|cache| CacheUse { entry: original.unwrap_or(cache.entry), ..cache }),
+            prefixes,
             ..StepControl::default()
         };
         let unrolled = WorkflowStep {
