@@ -3,6 +3,7 @@
 use crate::engine::SortedMap;
 use crate::team::prices::ModelPrices;
 use crate::trace::activity::AgentActivity;
+use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::stated::{StatedAndRead, StatedTotals};
 use crate::trace::usage::{ServiceTier, TokenUsage};
@@ -18,6 +19,8 @@ pub struct BilledCalls {
     pub embeddings: SortedMap<String, u64>,
     /// The number of answered calls that lack their count of input or output tokens.
     pub uncounted: usize,
+    /// True if rows were left out that may be calls, because they are damaged or unfinished.
+    has_lost_rows: bool,
     /// The costs and token totals that the logs themselves report.
     stated: StatedTotals,
 }
@@ -33,7 +36,7 @@ pub struct BillCheck {
     pub tokens: Option<StatedAndRead>,
     /// The cost that the log states for calls without tokens, and the number of those calls.
     pub without_tokens: Option<(f64, usize)>,
-    /// True if some calls lack their token counts, so that the real cost may be higher.
+    /// True if some calls lack their token counts or were left out, so that the real cost may be higher.
     pub is_lower_bound: bool,
 }
 
@@ -61,6 +64,8 @@ impl BilledCalls {
     /// totals that the log states are recorded in any case.
     pub fn add(&mut self, trace: &Trace, has_user_prices: bool) -> bool {
         self.stated.add(trace);
+        let removed = RemovedRows::stored_in(trace);
+        self.has_lost_rows |= removed.count(Removal::Damaged) > 0 || removed.count(Removal::Unfinished) > 0;
 
         let calls = || trace.steps.iter().filter_map(|step| Some((trace.model_of(step), step.tokens()?)));
         let has_only_embeddings =
@@ -92,7 +97,7 @@ impl BilledCalls {
             cost: self.stated.cost_mismatch(price),
             tokens: self.stated.token_mismatch(),
             without_tokens: self.stated.without_tokens(),
-            is_lower_bound: self.uncounted > 0,
+            is_lower_bound: self.uncounted > 0 || self.has_lost_rows,
         }
     }
 

@@ -14,6 +14,10 @@ use crate::trace::ledger::Stamps;
 
 /// The maximum number of models that are named.
 const MAX_MODELS: usize = 3;
+const POOL_OR_CHAINS: &str = "Calls start as others end, and without agents or parent spans the recording cannot show \
+                              whether they form chains or queue for a pool of slots";
+const POOL_REMEDY: &str = "Record the agent of each call, or add --set workload.reading=independent for a pool, or \
+                           as_recorded for chains.";
 
 /// Returns the sentence that takes the place of the advice if the simulation misses the recorded time.
 pub(super) fn unreproduced_sentence(answer: &WorkflowAnswer) -> Option<String> {
@@ -73,12 +77,16 @@ fn find_doubtful_row(answer: &WorkflowAnswer) -> Option<(usize, Doubt)> {
 
 /// Says what the recording cannot show about the order of steps, the range of times that follows, and how to find out.
 pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> {
-    let (row, doubt) = find_doubtful_row(answer)?;
+    let Some((row, doubt)) = find_doubtful_row(answer) else {
+        let sentence = format!("{POOL_OR_CHAINS}; in a pool, a higher concurrency would help. {POOL_REMEDY}");
+        return answer.reading.may_have_pools.then_some(sentence);
+    };
     let (unknown, better_setup) = match doubt {
         Doubt::Program => (
             "The recording cannot show whether the program keeps up with more items, or waits for a processor",
             "more items",
         ),
+        Doubt::Pool => (POOL_OR_CHAINS, "agents"),
         Doubt::Calls if answer.recorded.as_ref()?.is_sequential => {
             ("No two calls overlapped in the recording, so it cannot show which of them may overlap", "two slots")
         }
@@ -92,6 +100,7 @@ pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> 
         Some(widest) if widest > recorded_concurrency && matches!(doubt, Doubt::Calls) => {
             format!("The table has measured times up to a concurrency of {widest}.")
         }
+        _ if matches!(doubt, Doubt::Pool) => POOL_REMEDY.to_owned(),
         _ => format!("Record it again with {better_setup}."),
     };
 

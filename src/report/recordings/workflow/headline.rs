@@ -306,6 +306,8 @@ impl WorkflowWording<'_> {
             }
         } else if curve.len() == 1 {
             format!("With a concurrency of {concurrency}")
+        } else if self.answer.reading.may_have_pools {
+            format!("If the calls form chains, use a concurrency of {concurrency}")
         } else if self.recorded_concurrency() == Some(concurrency) {
             format!("Use a concurrency of {concurrency}, the recorded one")
         } else {

@@ -1,13 +1,14 @@
 //! Imperfect recordings of an application whose calls and schedule are known.
 
 mod baselines;
+mod pools;
 mod rows;
 mod times;
 mod ways_out;
 
 use std::fmt::Write as _;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::support::binary::{Ran, brooks};
 use crate::support::files::project;
@@ -99,10 +100,23 @@ fn csv(calls: &[Call]) -> String {
     text
 }
 
+/// Returns the calls as Langfuse exports generations that have no parents. An untimed call has no end.
+fn generations(calls: &[Call]) -> String {
+    let generation = |call: &Call| {
+        json!({
+            "id": call.id, "traceId": format!("r{}", call.request), "type": "GENERATION", "name": call.role,
+            "startTime": call.start, "endTime": call.seconds.map(|seconds| call.start + seconds), "model": "gpt-4.1",
+            "parentObservationId": null, "usageDetails": { "input": call.input, "output": call.output },
+        })
+    };
+    json!({ "data": calls.iter().map(generation).collect::<Vec<_>>() }).to_string()
+}
+
 /// Runs a command, such as `sweep -n 1,2`, on a log with this text.
 fn run(command: &str, log: &str) -> Ran {
-    let folder = project(&[("calls.csv", log)]);
-    brooks(&format!("{command} calls.csv")).within(&folder).run()
+    let file = if log.starts_with('{') { "calls.json" } else { "calls.csv" };
+    let folder = project(&[(file, log)]);
+    brooks(&format!("{command} {file}")).within(&folder).run()
 }
 
 #[track_caller]

@@ -249,3 +249,36 @@ fn nested_model_spans_are_one_call_only_if_they_have_one_response() {
     assert_eq!(wrapped["billed"]["output_tokens"], 100);
     assert_eq!(wrapped["merged"][0]["reason"], "wrapper");
 }
+
+#[test]
+fn a_repeated_header_is_left_out() {
+    let calls = calls();
+    let log = csv(&calls[..60]) + &csv(&calls[50..]);
+    let ledger = checked_ledger(&log, "", &calls);
+    assert_eq!(ledger["left_out"], json!([{ "reason": "not_a_call", "rows": 1, "first": "calls.csv:62" }]));
+}
+
+#[test]
+fn a_log_may_lose_both_starts_and_ends() {
+    let mut rows = Vec::new();
+    for call in 0..6 {
+        for (event, offset, lost_call) in [("llm_start", 0.0, 2), ("llm_end", 3.217, 4)] {
+            let at = 1_772_000_000.0 + 3.217 * f64::from(call) + offset;
+            let mut row = json!({ "ts": at, "event": event, "call_id": call, "model": "gpt-4.1" });
+            if event == "llm_end" {
+                row["prompt_tokens"] = (1000 + call).into();
+                row["completion_tokens"] = 200.into();
+            }
+            if call != lost_call {
+                rows.push(row);
+            }
+        }
+    }
+    let folder = project(&[("app.jsonl", &lines(&rows))]);
+    let replay = brooks("replay app.jsonl --format json").within(&folder).run().json();
+
+    assert_eq!(replay["ledger"]["left_out"], json!([{ "reason": "unfinished", "rows": 1, "first": "app.jsonl:8" }]));
+    assert_eq!(replay["ledger"]["billed"]["untimed_calls"], 1);
+    assert_eq!(alarms(&replay), ["untimed-calls", "calls-without-duration"]);
+    assert!(brooks("replay app.jsonl").within(&folder).run().done().contains("cost at least $"));
+}

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use super::{SLOTS, alarms, answer, calls, csv, mean_time};
+use super::{SLOTS, alarms, answer, calls, csv, generations, mean_time};
 use crate::support::json::{column, doubt, text_of};
 
 const SIZES: [usize; 3] = [1, SLOTS, 8];
@@ -138,4 +138,38 @@ fn durations_in_mixed_units_get_a_warning() {
         call.seconds = call.seconds.map(|seconds| seconds / 1000.0);
     }
     assert_eq!(alarms(&answer("replay", &csv(&calls))), ["fast-replies"]);
+}
+
+#[test]
+fn durations_that_change_to_milliseconds_get_a_warning() {
+    let mut calls = calls();
+    for call in calls.iter_mut().filter(|call| call.request > 8) {
+        call.seconds = call.seconds.map(|seconds| seconds * 1000.0);
+    }
+    assert_eq!(alarms(&answer("replay", &csv(&calls))), ["slow-replies"]);
+}
+
+#[test]
+fn a_clock_that_goes_back_an_hour_is_repaired_with_a_warning() {
+    let mut calls = calls();
+    for call in &mut calls[50..] {
+        call.start -= 3600.0;
+    }
+    assert_eq!(alarms(&checked_sweep(&csv(&calls), 0.02)), ["clock-change"]);
+
+    calls.reverse();
+    assert_eq!(alarms(&checked_sweep(&csv(&calls), 0.02)), ["clock-change"]);
+}
+
+#[test]
+fn spans_without_an_end_are_timed_by_their_tokens() {
+    let mut calls = calls();
+    for call in calls.iter_mut().filter(|call| call.role != "worker" && call.request % 3 == 0) {
+        call.seconds = None;
+    }
+    let sweep = answer("sweep -n 3", &generations(&calls));
+    assert!(alarms(&sweep).contains(&"untimed-calls"));
+    assert_eq!(sweep["ledger"]["billed"]["untimed_calls"], 8);
+    assert_eq!(sweep["recorded"]["agents"], SLOTS);
+    assert!((column(&sweep, "makespan_s.mean")[0] / mean_time(SLOTS) - 1.0).abs() < 0.01);
 }

@@ -21,6 +21,7 @@
 //! | guesses, retries and signs of a wrong reading | `checks` |
 //! | a summary for reports, of one run and of many | `outline`, `merged` |
 //! | other numbers of items, speakers and rounds | `items`, `speakers`, `rounds` |
+//! | chains or a pool? | `pools` |
 //! | loop or pipeline? | `stages` |
 //! | the speed of a model | `speed` |
 
@@ -34,6 +35,7 @@ mod node;
 mod order;
 mod outline;
 mod overlap;
+mod pools;
 mod repetition;
 mod request;
 mod rounds;
@@ -57,6 +59,8 @@ pub use merged::{CountRange, MergedBranch, MergedGraph, MergedStep};
 pub use order::OrderReading;
 pub(crate) use outline::GraphOutline;
 #[doc(hidden)]
+pub use pools::Handovers;
+#[doc(hidden)]
 pub use request::{RequestRecord, RequestStep};
 #[doc(hidden)]
 pub use rounds::RoundUnit;
@@ -69,6 +73,7 @@ pub use step::{StepClass, WorkflowStep, role_stem};
 #[doc(hidden)]
 pub use tasks::WorkflowTask;
 
+use self::pools::PooledStages;
 use self::rounds::{MovedAnswer, RoleLoop};
 use self::step::GraphPart;
 use self::tasks::SlotUse;
@@ -184,6 +189,8 @@ pub struct Workflow {
     pub began: Option<Time>,
     /// True if the run ended in an error.
     pub failed: bool,
+    /// The calls that either continued a chain or had queued for a slot.
+    pub handovers: Handovers,
     arrangement: GraphPart,
     /// For each group, the arrangement of its tools.
     groups: Vec<GraphPart>,
@@ -195,13 +202,19 @@ pub struct Workflow {
 impl Workflow {
     /// Returns the workflow of a trace, or `None` without a model call.
     pub fn of(trace: &Trace, reading: OrderReading) -> Option<Workflow> {
-        let tree::SpanRun { root, mut steps, roles, models, tools, mut spans, end } = tree::SpanRun::of(trace)?;
+        let tree::SpanRun { root, mut steps, roles, models, tools, mut spans, end, lacks_roles } =
+            tree::SpanRun::of(trace)?;
         let first_call = steps.iter().find(|step| step.is_call)?;
         let began = absolute_start(trace, first_call);
 
+        let wants_independence = reading == OrderReading::Independent;
         let reading = applicable_reading(trace, &steps, reading);
+        let PooledStages { stages, handovers } =
+            if lacks_roles { PooledStages::new(&root.children, &steps) } else { PooledStages::default() };
+        let is_pooled = wants_independence && reading == OrderReading::AsRecorded && !handovers.is_empty();
+
         let mut arranger = order::Arranger { reading, steps: &mut steps, groups: Vec::new() };
-        let arrangement = arranger.sequence(&[&root]);
+        let arrangement = if is_pooled { arranger.in_stages(&root, stages) } else { arranger.sequence(&[&root]) };
         let groups = arranger.groups;
         add_retries_span(&arrangement, &mut steps, &mut spans);
 
@@ -224,6 +237,7 @@ impl Workflow {
             recorded: end,
             began,
             failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
+            handovers,
             arrangement,
             groups,
             slot_use,
@@ -420,6 +434,11 @@ impl Workflow {
     /// Returns the most tasks that can be under way at once. More slots cannot help.
     pub fn widest(&self) -> usize {
         self.arrangement.widest()
+    }
+
+    /// Returns the time that the steps take if none waits for a slot.
+    pub fn shortest_time(&self) -> Time {
+        self.arrangement.length(&self.steps)
     }
 
     /// Returns a short summary of the graph.

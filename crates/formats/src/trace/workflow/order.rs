@@ -17,6 +17,7 @@ use std::collections::BTreeSet;
 use super::conversation::{Turn, is_conversation};
 use super::node::SpanNode;
 use super::overlap::{blocks, branches};
+use super::pools::Branches;
 use super::repetition::{RowStretch, stretches};
 use super::step::{GraphPart, WorkflowStep};
 use crate::engine::Time;
@@ -29,7 +30,7 @@ pub enum OrderReading {
     Likely,
     /// Only overlaps and graph steps show independence.
     AsRecorded,
-    /// Everything but conversations is independent.
+    /// Everything but conversations is independent. If calls overlapped, only the calls of a possible pool are.
     Independent,
 }
 
@@ -65,6 +66,16 @@ impl Arranger<'_> {
         for node in nodes {
             self.append(node, &mut parts);
         }
+        GraphPart::Sequence(parts)
+    }
+
+    /// Returns the arrangement of a root whose children are already split into stages.
+    pub(super) fn in_stages(&mut self, root: &SpanNode, stages: Vec<Branches<'_>>) -> GraphPart {
+        let mut parts = Vec::new();
+        for branches in stages {
+            self.append_stage(&GraphStage::certain(branches), &mut parts);
+        }
+        parts.extend(root.tail_step.map(GraphPart::Step));
         GraphPart::Sequence(parts)
     }
 

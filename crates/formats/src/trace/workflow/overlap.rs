@@ -12,13 +12,13 @@ use super::node::{CallShape, NO_CALLS, SpanNode};
 use crate::engine::{OrderBy, Time};
 
 /// A span took a slot at once if the slot was idle for less than this share of the median time of the preceding spans.
-const MAX_IDLE_SHARE: f64 = 0.15;
+pub(super) const MAX_IDLE_SHARE: f64 = 0.15;
 /// Number of recent branches, and of recent nodes in each, that are searched for the reply that a node has read.
 const MAX_LOOKBACK: usize = 16;
 /// Inputs count as the same if they differ by at most the shortest reply divided by this.
 const SAME_INPUT_DIVISOR: u64 = 10;
 /// A call that starts this soon after another call ended has taken the slot of that call.
-const LONGEST_HANDOVER: Time = Time::from_us(50_000);
+pub(super) const LONGEST_HANDOVER: Time = Time::from_us(50_000);
 
 /// Cuts siblings into blocks at the moments in which nothing runs.
 ///
@@ -89,7 +89,7 @@ fn only_waited_for_slots(wave: &[SpanNode], next_wave: &[SpanNode]) -> bool {
     starts_at_once && does_same_work(wave, next_wave) && !next.quotes_between(&wave[0], next)
 }
 
-fn median_duration(nodes: &[SpanNode]) -> Time {
+pub(super) fn median_duration(nodes: &[SpanNode]) -> Time {
     let mut durations: Vec<Time> = nodes.iter().map(|node| node.end - node.start).collect();
     durations.sort_unstable();
     durations[durations.len() / 2]

@@ -42,6 +42,8 @@ pub(super) struct SpanRun {
     /// The class and the name of each span that explains time outside calls and tools.
     pub(super) spans: Vec<(StepClass, String)>,
     pub(super) end: Time,
+    /// True for a bare list of calls, in which no call is known to do the same work as another.
+    pub(super) lacks_roles: bool,
 }
 
 impl SpanRun {
@@ -68,6 +70,7 @@ impl SpanRun {
         Some(SpanRun {
             root,
             end: builder.time_since_start(latest_us),
+            lacks_roles: builder.lacks_roles,
             steps: builder.steps,
             roles: builder.names.roles.list,
             models: builder.names.models.list,

@@ -376,7 +376,12 @@ impl Recording {
             None => (1..=LARGEST_TEAM).collect(),
             Some(workflow) => {
                 // Try a concurrency of 2 if any interpretation of the recorded order lets two steps run at once.
-                let min_concurrency = workflow.recording().map_or(1, |runs| runs.widest().min(2));
+                // If chains may be a pool, try its full width, because only there the two differ.
+                let min_concurrency = match workflow.recording() {
+                    Some(runs) if runs.may_have_pools() => runs.widest(),
+                    Some(runs) => runs.widest().min(2),
+                    None => 1,
+                };
                 let most_parallel_steps = workflow.widest.max(min_concurrency) as u32;
                 let max_concurrency = most_parallel_steps.min(HIGHEST_CONCURRENCY);
                 let powers_of_two = (0..=max_concurrency.ilog2()).map(|power| 1 << power);

@@ -58,7 +58,7 @@ const BY_TOOL: Expects = Expects::MapOf("the name of a tool", &Expects::Section(
 const READINGS: Expects = Expects::OneOf(&[
     ("likely", "those that overlapped, and repetitions of a role"),
     ("as_recorded", "only those that overlapped, or that the framework marks as parallel"),
-    ("independent", "if none overlapped, all but conversations"),
+    ("independent", "also calls that may have queued; if none overlapped, all but conversations"),
 ]);
 
 const HISTORIES: Expects = Expects::OneOf(&[

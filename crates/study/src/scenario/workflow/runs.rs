@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use crate::engine::{Digest, SortedSet};
+use crate::engine::{Digest, SortedSet, Time};
 use crate::problem::{Note, Problems};
 use crate::scenario::library::Files;
 use crate::scenario::syntax::node::Node;
@@ -15,8 +15,11 @@ use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
 use crate::trace::ledger::Ledger;
 use crate::trace::read::{self, CallerFiles};
-use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
+use crate::trace::workflow::{Handovers, OrderReading, Workflow, WorkflowStep};
 use crate::trace::{BilledCalls, ReadingRules, Trace};
+
+/// A pool is a reading of its own only if chains would take longer by more than this share.
+const NOTABLE_POOL_GAIN: f64 = 0.1;
 
 /// One run in its three readings, in this order: likely, as recorded and independent. A reading that equals the likely
 /// reading shares its `Arc`.
@@ -61,13 +64,41 @@ fn drop_refuted_guesses(runs: &mut [Readings]) {
         return;
     }
 
-    for [likely, as_recorded, independent] in runs {
+    for [likely, as_recorded, independent] in runs.iter_mut().filter(|[likely, ..]| likely.is_sequential()) {
         let is_supported =
             likely.guesses().iter().flat_map(|guess| &guess.roles).any(|role| parallel_roles.contains(role));
         if !is_supported {
             *likely = Arc::clone(as_recorded);
             *independent = Arc::clone(as_recorded);
         }
+    }
+}
+
+/// Returns true for a run whose independent reading takes its chains for a pool.
+fn has_pool_reading([likely, _, independent]: &Readings) -> bool {
+    !likely.handovers.is_empty() && !likely.is_sequential() && !Arc::ptr_eq(likely, independent)
+}
+
+/// Keeps the chains in all readings if the calls evidently depend on each other, or if a pool would hardly be faster.
+/// All runs are judged together, because a single run has too few calls to rule out chance.
+fn drop_refuted_pools(runs: &mut [Readings]) {
+    let mut handovers = Handovers::default();
+    let mut chained_time = Time::ZERO;
+    let mut pooled_time = Time::ZERO;
+    for readings in runs.iter() {
+        let [likely, _, independent] = readings;
+        let pooled = if has_pool_reading(readings) { independent } else { likely };
+        handovers.add(likely.handovers);
+        chained_time += likely.shortest_time();
+        pooled_time += pooled.shortest_time();
+    }
+
+    let is_notable = chained_time.as_secs() > (1.0 + NOTABLE_POOL_GAIN) * pooled_time.as_secs();
+    if handovers.may_be_pool() && is_notable {
+        return;
+    }
+    for [likely, _, independent] in runs.iter_mut().filter(|readings| has_pool_reading(readings)) {
+        *independent = Arc::clone(likely);
     }
 }
 
@@ -79,8 +110,9 @@ fn readings(trace: &Trace) -> Option<Readings> {
         _ => Arc::clone(&likely),
     };
 
-    // Only a sequential run gets an independent reading of its own.
-    let independent = if likely.is_sequential() { read_again(OrderReading::Independent) } else { Arc::clone(&likely) };
+    // Overlaps show the order of a run, unless its chains may be a pool.
+    let is_order_open = likely.is_sequential() || !likely.handovers.is_empty();
+    let independent = if is_order_open { read_again(OrderReading::Independent) } else { Arc::clone(&likely) };
     // Without guesses, the likely reading already is the recorded order.
     let as_recorded =
         if likely.guesses().is_empty() { Arc::clone(&likely) } else { read_again(OrderReading::AsRecorded) };
@@ -129,6 +161,7 @@ impl RecordedRuns {
     pub fn new(name: &str, traces: Arc<[Trace]>) -> Option<RecordedRuns> {
         let mut runs: Vec<Readings> = traces.iter().filter_map(readings).collect();
         drop_refuted_guesses(&mut runs);
+        drop_refuted_pools(&mut runs);
 
         let failed = runs.iter().filter(|[likely, ..]| likely.failed).count();
         let without_calls = traces.len() - runs.len();
@@ -230,6 +263,11 @@ impl RecordedRuns {
     /// Returns true if this reading differs from the likely one in any run.
     pub(crate) fn differs(&self, reading: OrderReading) -> bool {
         self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
+    }
+
+    /// Returns true if calls that the likely reading puts in chains may instead have queued for a pool of slots.
+    pub(crate) fn may_have_pools(&self) -> bool {
+        self.runs.iter().any(has_pool_reading)
     }
 
     /// Returns the most steps that could run at once in any reading, apart from `failed_runs`.

@@ -11,7 +11,7 @@
 //! | Which spans are model calls | `calls`, `nested_calls`, `twins`, `frames`, `cached`, `event_spans` |
 //! | Which spans are tools | `tools` |
 //! | Which traces form one run | `joining`, `remote`, `split`, `workers`, `reused_ids` |
-//! | Correcting times | `clocks`, `instant_replies`, `stamps` |
+//! | Correcting times | `clocks`, `instant_replies`, `stamps`, `untimed` |
 //! | Prompts, replies and tokens | `texts`, `reply`, `usage` |
 //! | Agents and roles | `attribution`, `agents`, `roles` |
 //! | Building the steps and their dependencies | `steps`, `dependencies` |
@@ -54,6 +54,7 @@ mod texts;
 mod tools;
 mod tree;
 mod twins;
+mod untimed;
 pub(super) mod usage;
 mod workers;
 
@@ -144,6 +145,10 @@ fn traces_of_recording(
     let repairs = if source.rules.is_current() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
     if let Some(warning) = times::delay_warning(file, &repairs) {
         context.tell(warning);
+    }
+
+    if source.rules.is_current() {
+        untimed::estimate(file, &mut runs, context);
     }
 
     let run_count = runs.len();

@@ -44,6 +44,8 @@ pub(in crate::trace) struct Span {
     pub(in crate::trace) kind: SpanKind,
     /// True if the recorded end is only an upper limit, as for a start event whose finish event is missing.
     pub(in crate::trace) is_open: bool,
+    /// True if `end` was not recorded, but estimated from the tokens.
+    pub(in crate::trace) has_estimated_end: bool,
     /// Fingerprints of the input and the output.
     pub(in crate::trace) texts: TextPrints,
     /// The input tokens of a call to an embedding model. Zero for other spans, and if an enclosing span counts them.

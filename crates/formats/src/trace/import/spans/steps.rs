@@ -128,7 +128,7 @@ pub(super) fn build_trace(
     assign_agents_to_workflows(&spans, &tree, &mut attribution);
     close_open_ends(&spans, &tree, &attribution, &mut ends);
 
-    counts.unended += spans.iter().filter(|span| span.kind != SpanKind::Other && lacks_end(span)).count();
+    counts.unended += spans.iter().filter(|span| span.kind != SpanKind::Other && is_unended(span)).count();
     let converter = Converter { source, spans: &spans, tree: &tree, ends: &ends, attribution: &attribution };
     let mut trace = converter.trace(context);
     // If all spans are calls or tools without a name and a parent, the file is really an application's table of calls.
@@ -192,6 +192,11 @@ fn without_copies(source: &SpanSource<'_>, spans: Vec<Span>, counts: &mut SpanCo
 
 fn lacks_end(span: &Span) -> bool {
     span.is_open || span.end.is_none()
+}
+
+/// Returns true if the recording has no end for a span, even if the span has an estimated one by now.
+fn is_unended(span: &Span) -> bool {
+    lacks_end(span) || span.has_estimated_end
 }
 
 fn is_container(kind: SpanKind) -> bool {
@@ -734,7 +739,7 @@ fn to_step(span: &Span, end: Moment, builder: &mut Builder) -> TraceStep {
     }
 
     mark_estimated_fields(span, end, &mut step, builder);
-    if span.kind.is_call() && lacks_end(span) {
+    if span.kind.is_call() && is_unended(span) {
         step.set_untimed();
     }
     // Despite its name, the method `tokens` reads any field that holds a whole number.

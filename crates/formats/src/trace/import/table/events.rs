@@ -520,8 +520,9 @@ fn pair_starts_with_ends(
     }
     found.open_starts = open_starts.into_values().flatten().collect();
 
-    // If the other calls of a log have a start and an end, a start alone is a call that never ended.
-    if found.events.iter().all(|step| step.kind != RowKind::Call || step.opening.is_some()) {
+    // If most calls of a log have a start and an end, a start alone is a call whose end is missing.
+    let calls = found.events.iter().filter(|step| step.kind == RowKind::Call);
+    if 2 * calls.clone().filter(|call| call.opening.is_some()).count() >= calls.count() {
         let open_rows: SortedSet<usize> = found.open_starts.iter().copied().collect();
         let open_calls = events.iter().filter(|event| event.kind == RowKind::Call && open_rows.contains(&event.row));
         found.unfinished.extend(open_calls.map(|event| event.row).filter(|&row| log.names[row].marks_start));

@@ -10,6 +10,7 @@ use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::{merging, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
+use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::ledger::{Removal, RemovedRows};
@@ -67,6 +68,9 @@ impl Layout {
         let table = table::read(rows.file, &wanted, context);
         let mut layout =
             Layout { map, wanted, table, preset, is_team: false, removed: RemovedRows::default(), guesses };
+        if rows.rules.is_current() {
+            layout.drop_repeated_headers(&rows.file.path, context);
+        }
         layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
         if !layout.is_team {
             layout.choose_columns(should_guess_phase);
@@ -77,6 +81,32 @@ impl Layout {
             layout.unmap_needless_event_names(mapping);
         }
         layout
+    }
+
+    /// Removes the lines that repeat the header, as in exports that were joined.
+    fn drop_repeated_headers(&mut self, file: &str, context: &mut ImportContext) {
+        let headers = (0..self.table.rows()).filter(|&row| self.is_header(row));
+        let headers: Vec<(usize, Removal)> = headers.map(|row| (row, Removal::NotACall)).collect();
+        let Some(&(first, _)) = headers.first() else { return };
+
+        let line = self.table.positions[first];
+        let lines = plural(headers.len(), "line");
+        context.remark("repeated-header", format!("{file}:{line}: left out {lines} repeating the header"));
+        self.remove_rows(file, headers);
+    }
+
+    /// Returns true if a row has several values, and each is the name of its column.
+    fn is_header(&self, row: usize) -> bool {
+        const BYTE_ORDER_MARK: char = '\u{feff}';
+        let mut names = 0;
+        for (column, name) in self.wanted.iter().enumerate() {
+            match self.table.cell(row, column) {
+                CellValue::Nothing => {}
+                CellValue::Text(text) if text.trim_start_matches(BYTE_ORDER_MARK).trim() == name => names += 1,
+                _ => return false,
+            }
+        }
+        names > 1
     }
 
     /// Returns true if the rows seem to be the log of a team, and not that of an application.

@@ -13,11 +13,12 @@
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates` and `durations` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
-//! - `events` picks the rows that are calls, `lone_stamps`, `requests` and `untimed` settle their times, and `rows` makes
-//!   the steps.
+//! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
+//!   times, and `rows` makes the steps.
 
 mod call_ids;
 mod cells;
+mod clock_changes;
 mod dates;
 mod draft;
 mod durations;

@@ -13,7 +13,7 @@ use super::guesses::{is_reusable, is_session};
 use super::lone_stamps::{self, StampReading};
 use super::map::{MappedColumn, StepField};
 use super::requests::{self, CutGroup, TimedRow};
-use super::{repeated, suspects, untimed, wrappers};
+use super::{clock_changes, repeated, suspects, untimed, wrappers};
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
@@ -100,10 +100,14 @@ impl MappedTable<'_> {
         self.drop_cached(&mut steps.groups, context);
 
         self.check_totals(&steps.groups, context);
+        if self.is_repaired() {
+            clock_changes::undo(self, &mut steps.groups, context);
+        }
         steps.stamps = self.settle_times(&mut steps.groups, context);
         if self.is_repaired() {
             let calls = suspects::answered_calls(self, &steps.groups);
             suspects::warn_of_fast_replies(self, &calls, context);
+            suspects::warn_of_slow_replies(self, &calls, context);
             if !has_warned_of_repeats {
                 suspects::warn_of_look_alikes(self, &calls, context);
             }
@@ -295,7 +299,7 @@ impl MappedTable<'_> {
         if requests.len() < part_count {
             let text = format!(
                 "{file}: a request pauses for over ten minutes, which counts as its own time; if it does not wait that \
-                 long, give each part a {name} of its own"
+                 long, give each part a {name} of its own, or if the clock was changed, log times in UTC"
             );
             context.warn("long-pause", text);
         }

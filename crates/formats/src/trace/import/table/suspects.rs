@@ -22,6 +22,15 @@ const ROUND_DURATION_US: u64 = 100_000;
 const CALL_ID_WORDS: &str = "call request response completion generation span chatcmpl msg resp";
 /// A stamp that all calls of a request share is remarkable only if a request has this many.
 const MIN_CALLS_WITH_ONE_STAMP: usize = 3;
+/// A call is suspiciously slow if it needs this many times as long per token as the fast calls of its log. Models
+/// differ by far less, and units of time by a factor of 1,000.
+const SLOW_FACTOR: f64 = 200.0;
+/// It must also need more than this many seconds per token, which no model does.
+const SLOWEST_PACE: f64 = 1.0;
+/// One call in this many counts as fast.
+const FAST_CALL_DIVISOR: usize = 20;
+/// A shorter reply counts as this many tokens, because its time is mostly that until the first token.
+const SHORT_REPLY: u64 = 50;
 
 /// A call with a reply and a duration. The order of the fields puts calls that look alike next to each other.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,6 +40,13 @@ pub(super) struct AnsweredCall {
     run: usize,
     start: Time,
     row: usize,
+}
+
+impl AnsweredCall {
+    /// Returns the seconds per output token.
+    fn pace(&self) -> f64 {
+        self.duration.as_secs() / self.tokens[1].max(SHORT_REPLY) as f64
+    }
 }
 
 /// Returns the answered calls of all runs, sorted.
@@ -61,6 +77,30 @@ pub(super) fn warn_of_fast_replies(source: &MappedTable<'_>, calls: &[AnsweredCa
         );
         context.warn("fast-replies", message);
     }
+}
+
+/// Warns of replies that took far longer than the others, as they seem to if the unit of durations changes in a log.
+pub(super) fn warn_of_slow_replies(source: &MappedTable<'_>, calls: &[AnsweredCall], context: &mut ImportContext) {
+    if !source.has(StepField::Duration) || calls.iter().all(|call| call.pace() <= SLOWEST_PACE) {
+        return;
+    }
+    let plausible_calls = calls.iter().filter(|call| !is_faster_than_any_model(call.tokens[1], call.duration));
+    let mut paces: Vec<f64> = plausible_calls.map(AnsweredCall::pace).collect();
+    paces.sort_unstable_by(f64::total_cmp);
+    let Some(&fast_pace) = paces.get(paces.len() / FAST_CALL_DIVISOR) else { return };
+
+    let limit = SLOWEST_PACE.max(SLOW_FACTOR * fast_pace);
+    let slow_calls = calls.iter().filter(|call| call.pace() > limit);
+    let Some(first_row) = slow_calls.clone().map(|call| call.row).min() else { return };
+    let message = format!(
+        "{}:{}: {} took over {SLOW_FACTOR} times as long per token as others; if the unit of {} changes within the \
+         log, times and concurrency are wrong, so convert it to one unit or read the parts separately",
+        source.file,
+        source.table.positions[first_row],
+        plural(slow_calls.count(), "call"),
+        source.column(StepField::Duration)
+    );
+    context.warn("slow-replies", message);
 }
 
 /// Warns of calls that repeat the role, tokens and duration of another call of their run. Their rows differ in a stamp

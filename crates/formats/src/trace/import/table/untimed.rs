@@ -5,36 +5,27 @@ use super::events::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;
-use crate::engine::{SortedMap, Time};
+use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::timestamp::LATEST;
+use crate::trace::import::times::Pace;
 
 /// No model writes this many tokens in no time.
 const LONG_REPLY: u64 = 50;
 const SECOND_US: u64 = 1_000_000;
 
-/// The sums over some timed calls.
-#[derive(Clone, Copy, Default)]
-struct Pace {
-    calls: f64,
-    seconds: f64,
-    output_tokens: f64,
-}
-
-impl Pace {
-    fn add(&mut self, seconds: f64, output_tokens: u64) {
-        self.calls += 1.0;
-        self.seconds += seconds;
-        self.output_tokens += output_tokens as f64;
+/// Marks the calls that have only the row of their end, in a log whose other calls last from one row to another.
+fn mark_lost_starts(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
+    let is_paired_call = |row: &TimedRow| row.event.kind == RowKind::Call && row.event.opening.is_some();
+    if !source.is_repaired() || source.has_ends() || !groups.iter().flatten().any(is_paired_call) {
+        return;
     }
-
-    /// Returns the time for a reply of this length, or the mean time of a call if a length is unknown.
-    fn duration(self, output_tokens: u64) -> Time {
-        if output_tokens > 0 && self.output_tokens > 0.0 {
-            return Time::from_secs(self.seconds / self.output_tokens * output_tokens as f64);
+    for call in groups.iter_mut().flatten().filter(|row| row.event.kind == RowKind::Call) {
+        if call.event.is_end && call.event.opening.is_none() {
+            call.is_untimed = true;
+            call.is_stamped_at_end = true;
         }
-        Time::from_secs(self.seconds / self.calls.max(1.0))
     }
 }
 
@@ -54,6 +45,7 @@ fn mark_instant_replies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) 
 /// Gives each untimed call the time that its role needs for its output, and warns of that.
 pub(super) fn estimate(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
     mark_instant_replies(source, groups);
+    mark_lost_starts(source, groups);
     let untimed_calls = groups.iter().flatten().filter(|row| row.is_untimed).count();
     if untimed_calls == 0 {
         return;
@@ -82,7 +74,7 @@ pub(super) fn estimate(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], c
         }
     }
 
-    let treatment = if overall.calls > 0.0 {
+    let treatment = if overall.is_known() {
         "their times are estimated from the seconds per token of other calls"
     } else {
         "no other call gives an estimate, so their time counts as the program's"

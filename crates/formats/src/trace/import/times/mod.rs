@@ -8,6 +8,7 @@
 //! |---|---|
 //! | tell starts from ends, if a step has one stamp | `side` |
 //! | estimate how late the stamps are | `delays` |
+//! | estimate missing durations | `pace` |
 //! | find the precision, and whether the log needs a repair | `evidence` |
 //! | cut each request into stages, and find the number of slots | `stages` |
 //! | estimate the program's own time between steps | `gaps` |
@@ -18,6 +19,7 @@
 mod delays;
 mod evidence;
 mod gaps;
+mod pace;
 mod placement;
 mod side;
 mod stages;
@@ -25,6 +27,7 @@ mod step;
 
 pub(super) use self::evidence::resolution_us;
 use self::gaps::Gaps;
+pub(super) use self::pace::Pace;
 pub(super) use self::side::{LONGEST_PAUSE, SideFinding, judge_side};
 use self::stages::{ParallelRoles, Stage};
 use self::step::Step;

@@ -14,6 +14,9 @@ use crate::trace::workflow::{OrderReading, Workflow};
 /// only about half of the work. The rest happens during the call, where the client builds the request and parses the
 /// reply.
 const WORK_PER_GAP: f64 = 2.0;
+/// Chains and a pool get a range if their times differ by more than this share. It is lower than for other readings,
+/// because nothing makes chains the more likely of the two.
+const WIDE_POOL_RANGE: f64 = 0.05;
 
 /// The lowest and the highest value of each time in [`RANGED`]: the mean, the median and the 95th percentile.
 #[doc(hidden)]
@@ -25,6 +28,8 @@ pub type TimeRanges = [Option<(f64, f64)>; 3];
 pub enum Doubt {
     /// Some calls ran in sequence, and the recording does not show whether they could run at once.
     Calls,
+    /// Some calls started as others ended, and may either form chains or have queued for a pool of slots.
+    Pool,
     /// The scenario adds items, and the program's own work on these items may have to wait for a processor.
     Program,
 }
@@ -76,20 +81,20 @@ pub(super) fn over_readings<'a>(
         let high = as_recorded_s.max(likely_s + processor_wait_s);
         Some((low, high))
     });
-    let doubt = ranges[judged_time].and_then(|range| main_doubt(range, processor_wait_s));
+    let doubt = ranges[judged_time].and_then(|range| main_doubt(range, processor_wait_s, runs.may_have_pools()));
     ReadingRanges { ranges, doubt }
 }
 
 /// Returns the cause of most of a range's width, or `None` if the range is narrow enough.
-fn main_doubt((low, high): (f64, f64), processor_wait_s: f64) -> Option<Doubt> {
-    let is_wide = high > low * (1.0 + MISS);
-    if !is_wide {
-        None
-    } else if processor_wait_s > (high - low) / 2.0 {
-        Some(Doubt::Program)
+fn main_doubt((low, high): (f64, f64), processor_wait_s: f64, may_have_pools: bool) -> Option<Doubt> {
+    let (doubt, tolerance) = if processor_wait_s > (high - low) / 2.0 {
+        (Doubt::Program, MISS)
+    } else if may_have_pools {
+        (Doubt::Pool, WIDE_POOL_RANGE)
     } else {
-        Some(Doubt::Calls)
-    }
+        (Doubt::Calls, MISS)
+    };
+    (high > low * (1.0 + tolerance)).then_some(doubt)
 }
 
 /// Simulates a point under another reading. `name` is the value of `workload.reading` that selects the reading. Returns

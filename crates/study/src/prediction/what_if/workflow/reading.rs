@@ -16,6 +16,8 @@ pub struct GraphReading {
     /// The calls that ran in sequence, but are assumed to be fan-outs. The list comes from the recorded request with
     /// the largest such fan-out.
     pub guesses: Vec<GuessedFanOut>,
+    /// True if calls are read as chains, but may have queued for a pool of slots, and the user has chosen no reading.
+    pub may_have_pools: bool,
     /// Set if branches started notably later than the graph allows, which suggests a missing dependency. Holds the mean
     /// delay of a request in seconds, and the role that waited longest.
     pub late_starts: Option<(f64, String)>,
@@ -34,6 +36,7 @@ impl GraphReading {
 
         GraphReading {
             guesses: if uses_likely_reading { find_guessed_fan_outs(runs) } else { Vec::new() },
+            may_have_pools: reading.is_none() && runs.may_have_pools(),
             late_starts: find_late_starts(runs, negligible_s),
             retries: if has_user_set_retry_time { None } else { find_retries(runs, negligible_s) },
         }

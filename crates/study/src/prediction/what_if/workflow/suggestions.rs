@@ -214,6 +214,10 @@ fn round_limits<'a>(
     workflow: &ResolvedWorkflow,
 ) -> Vec<WorkflowChange> {
     let Some(runs) = workflow.recording() else { return Vec::new() };
+    // The supposed rounds may be the items of a pool.
+    if runs.may_have_pools() && question.value(point, "workload.reading").is_none() {
+        return Vec::new();
+    }
 
     let mut changes = Vec::new();
     for RecordedLoop { role, fewest_rounds, most_rounds } in find_loops(workflow, runs) {

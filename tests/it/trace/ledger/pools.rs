@@ -1,0 +1,55 @@
+//! Without roles or parents, a full pool looks like chains, and gets a range over both.
+
+use super::{Call, WORKERS, alarms, answer, calls, csv, generations, mean_time, run};
+use crate::support::json::{assert_near, column, doubt, number, text_of};
+
+fn without_roles(calls: &[Call]) -> String {
+    csv(calls).replacen(",agent,", ",remark,", 1)
+}
+
+#[test]
+fn a_pool_without_roles_gets_a_range_that_holds_the_truth() {
+    for log in [without_roles(&calls()), generations(&calls())] {
+        let sweep = answer("sweep -n 3,8", &log);
+        assert!(text_of(doubt(&sweep, "unknown_order")).contains("pool"));
+        assert_eq!(sweep["rows"][0]["order_unknown"], false);
+
+        let low = number(&sweep["rows"][1]["makespan_s.range_low"]);
+        let high = number(&sweep["rows"][1]["makespan_s.range_high"]);
+        let truth = mean_time(8);
+        assert!((0.95 * truth..=1.001 * truth).contains(&low) && high > truth, "{low} to {high} for {truth}");
+    }
+}
+
+#[test]
+fn a_possible_pool_is_doubted_at_any_sizes() {
+    let log = without_roles(&calls());
+    assert_eq!(alarms(&answer("sweep -n 3", &log)), ["unknown_order"]);
+    assert!(column(&answer("sweep", &log), "agents").contains(&f64::from(WORKERS)));
+
+    let screen = run("sweep -n 3,8", &log).done();
+    assert!(screen.contains("If the calls form chains") && !screen.contains("max_rounds"), "{screen}");
+}
+
+#[test]
+fn choosing_a_reading_settles_a_possible_pool() {
+    let sweep = answer("sweep -n 8 --set workload.reading=independent", &without_roles(&calls()));
+    assert!(alarms(&sweep).is_empty());
+    assert_near(&sweep["rows"][0]["makespan_s.mean"], mean_time(8), 0.05);
+}
+
+#[test]
+fn chains_whose_prompts_grow_are_not_doubted() {
+    let mut calls = calls();
+    for (index, call) in (0..).zip(&mut calls) {
+        call.input = 1000 + 400 * (index % (WORKERS + 2));
+    }
+    assert!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))).is_empty());
+}
+
+#[test]
+fn a_fan_out_without_a_queue_is_not_doubted() {
+    let mut calls = calls();
+    calls.retain(|call| call.role == "planner" || ["-1", "-2", "-3"].iter().any(|end| call.id.ends_with(end)));
+    assert!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))).is_empty());
+}
