@@ -5,6 +5,7 @@
 //! the pool gets faster with more slots. The likely reading assumes chains, and this module gives the other reading.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use super::node::SpanNode;
 use super::overlap::{LONGEST_HANDOVER, MAX_IDLE_SHARE, blocks, branches, median_duration};
@@ -56,13 +57,15 @@ pub(super) struct PooledStages<'a> {
 impl<'a> PooledStages<'a> {
     pub(super) fn new(nodes: &'a [SpanNode], steps: &[WorkflowStep]) -> PooledStages<'a> {
         let mut pooled = PooledStages::default();
-        let mut group = 0..0;
+        let mut group: Range<usize> = 0..0;
+        let mut previous_block: &[SpanNode] = &[];
         for block in blocks(nodes) {
-            if !continues_pool(&nodes[group.clone()], block) {
+            if !continues_pool(previous_block, block, group.len()) {
                 pooled.add_group(&nodes[group.clone()], steps);
                 group.start = group.end;
             }
             group.end += block.len();
+            previous_block = block;
         }
         pooled.add_group(&nodes[group], steps);
         pooled
@@ -90,22 +93,23 @@ fn longest_idle_time(nodes: &[SpanNode]) -> Time {
     Time::from_secs(MAX_IDLE_SHARE * median_duration(nodes).as_secs())
 }
 
-/// Returns true if nothing ran between `group` and `next` only because all slots came free together.
-fn continues_pool(group: &[SpanNode], next: &[SpanNode]) -> bool {
-    let slots = count_slots(group);
+/// Returns true if nothing ran between two blocks only because all slots came free together. `pool_length` is the number
+/// of nodes in the pool so far.
+fn continues_pool(block: &[SpanNode], next: &[SpanNode], pool_length: usize) -> bool {
+    let slots = count_slots(block);
     let Some(first) = next.first() else { return false };
     if slots < 2 {
         return false;
     }
 
-    let mut ends: Vec<Time> = group.iter().map(|node| node.end).collect();
+    let mut ends: Vec<Time> = block.iter().map(|node| node.end).collect();
     ends.sort_unstable();
     let idle_time = first.opened - ends[ends.len() - slots];
     if next.len() > 1 {
-        return idle_time < longest_idle_time(group);
+        return idle_time < longest_idle_time(block);
     }
     // A single step usually joins the results, so it needs stronger evidence.
-    group.len() > slots && idle_time < LONGEST_HANDOVER
+    pool_length > slots && idle_time < LONGEST_HANDOVER
 }
 
 /// Gives each call a branch of its own, together with its tools and retries. Returns `None` unless the nodes ran as in
