@@ -146,7 +146,6 @@ pub(in crate::cli) fn axes(
     agents: Option<&str>,
     architecture: Option<&str>,
 ) -> Result<Changes, Failure> {
-    agent_flags::check_not_overridden(&file)?;
     let mut changes = settings(set)?;
     if let Some(values) = architecture {
         changes = changes.axis("architecture", values);

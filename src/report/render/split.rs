@@ -103,10 +103,6 @@ fn are_distinct(rows: &[Vec<Cell>], count: usize) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-
-    use crate::engine::SortedSet;
-    use crate::report::render::fold::{folded, is_option};
     use crate::report::render::table::Column;
 
     #[test]

@@ -288,7 +288,7 @@ fn highest_load_includes_what_a_fallback_serves() {
 fn race_can_be_narrated_by_its_slots() {
     // A merge goes on without its agent, so the lanes are slots instead of roles.
     let race = "{ first_of: [{ role: a, time: 2s, items: 2 }, { role: b, time: 2s, items: 2 }] }";
-    let story = ask(&scenario(race, "", "consistency: { worktree: { merge: 1s } }"), "run - -r 1 --narrate").done();
+    let story = ask(&scenario(race, "", "consistency: { worktree: { merge: 1s } }"), "run - --narrate").done();
     assert!(story.contains("slot 2"), "{story}");
 }
 

@@ -39,7 +39,7 @@ struct ScopeState {
 pub(super) struct Scopes {
     /// The number of lanes of a request or a racer.
     concurrency: u32,
-    scopes: Vec<ScopeState>,
+    states: Vec<ScopeState>,
     stages: Vec<Stage>,
     /// For each request, true if a loop in a fallback has reached its cap.
     cut_off: Vec<bool>,
@@ -71,8 +71,8 @@ impl Scopes {
     }
 
     pub(super) fn reset(&mut self, script: &Script) {
-        self.scopes.resize_with(script.scopes.len(), ScopeState::default);
-        for scope in &mut self.scopes {
+        self.states.resize_with(script.scopes.len(), ScopeState::default);
+        for scope in &mut self.states {
             scope.is_stopped = false;
             scope.busy = 0;
             scope.queue.clear();
@@ -85,7 +85,7 @@ impl Scopes {
 
     /// Returns true if a task belongs to a scope that has failed, has lost its race, or is not needed.
     pub(super) fn is_stopped(&self, script: &Script, task: TaskId) -> bool {
-        self.scopes[scope_of(script, task)].is_stopped
+        self.states[scope_of(script, task)].is_stopped
     }
 
     pub(super) fn was_closed(&self, task: TaskId) -> bool {
@@ -192,13 +192,13 @@ impl Scopes {
 
     fn enqueue(&mut self, script: &Script, task: TaskId) {
         let lanes = lanes_of(script, task);
-        self.scopes[lanes].queue.push(Reverse(task.get()));
+        self.states[lanes].queue.push(Reverse(task.get()));
         self.to_admit.push(lanes);
     }
 
     /// Gives a lane of a scope to the first task in its queue, if a lane is free.
     fn admit_next(&mut self, cx: &mut Context<'_>, script: &Script, lanes: usize) {
-        let state = &mut self.scopes[lanes];
+        let state = &mut self.states[lanes];
         if state.busy >= self.concurrency {
             return;
         }
@@ -214,7 +214,7 @@ impl Scopes {
             // The lane stays free for the first racer, which is the next task in the graph.
             return self.close(cx, script, task);
         }
-        self.scopes[lanes].busy += 1;
+        self.states[lanes].busy += 1;
         self.stages[task.index()] = Stage::InLane;
         cx.world.team.board.unbar(task);
         cx.world.signal_task(task);
@@ -225,7 +225,7 @@ impl Scopes {
         loop {
             self.stop(cx, script, scope);
             let Some(parent) = script.scopes[scope].parent else { return };
-            if let Some(other) = alternatives(script, scope).find(|&other| !self.scopes[other].is_stopped) {
+            if let Some(other) = alternatives(script, scope).find(|&other| !self.states[other].is_stopped) {
                 // Unlike a racer, a fallback comes after its entry and has the same lanes.
                 if other > scope && script.scopes[other].lanes as usize != other {
                     let first_task = TaskId::new(script.scopes[other].tasks.start);
@@ -240,12 +240,12 @@ impl Scopes {
     /// Stops a scope and all scopes inside it. Their running steps are cancelled, except that a failed request lets
     /// its steps finish.
     fn stop(&mut self, cx: &mut Context<'_>, script: &Script, scope: usize) {
-        if self.scopes[scope].is_stopped {
+        if self.states[scope].is_stopped {
             return;
         }
         let is_request = script.scopes[scope].parent.is_none();
         for task in script.scopes[scope].tasks.clone().map(TaskId::new) {
-            self.scopes[scope_of(script, task)].is_stopped = true;
+            self.states[scope_of(script, task)].is_stopped = true;
             if !matches!(self.stages[task.index()], Stage::Hidden | Stage::InLane) {
                 continue;
             }
@@ -282,7 +282,7 @@ impl Scopes {
     fn complete(&mut self, script: &Script, task: TaskId, stage: Stage) {
         if std::mem::replace(&mut self.stages[task.index()], stage) == Stage::InLane {
             let lanes = lanes_of(script, task);
-            self.scopes[lanes].busy -= 1;
+            self.states[lanes].busy -= 1;
             self.to_admit.push(lanes);
         }
         self.completed.push(task);
