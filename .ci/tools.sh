@@ -92,6 +92,13 @@ checking() { CARGO_TARGET_DIR="$BROOKS_ROOT/target/check" CARGO_PROFILE_DEV_OPT_
 # linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
 linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
 
+# probe_front_end NAME OPTION.. runs the probe of benches/accuracy/matrix that compares a front end with the command.
+probe_front_end() {
+    python3 "$BROOKS_ROOT/benches/accuracy/matrix/score" "$BROOKS_BIN" --cpu-limit 60 --cases 10 --probe "$@" |
+        tee "$scratch/probe"
+    grep -q '^0 of [1-9][0-9]* checks fail' "$scratch/probe" || fail "the probe $1 failed"
+}
+
 need_binary() {
     [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run .ci/readme, or set BROOKS_BIN"
 }
