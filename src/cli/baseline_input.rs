@@ -14,10 +14,12 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::recording::Recording;
 use crate::cli::{prices, regular_file, traces};
+use crate::commands::accepted::Kind;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
 use crate::prediction::what_if::RunPicker;
+use crate::problem::Note;
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
 use crate::trace::ledger::Ledger;
@@ -232,6 +234,11 @@ impl Prepared {
     /// Prints the notes on the plan or the recording.
     pub(super) fn describe(&self, console: &Console) {
         input::describe_plan(console, &self.file);
+        if Kind::if_pilot(&self.file).is_some() {
+            let text =
+                "a baseline simulates a pilot table as a team: -n is the number of agents, and agreement.of the votes";
+            console.tell(Note::warning("pilot", text));
+        }
         match &self.recording {
             Some(recording) => recording.print_notes(console),
             None => traces::print_notes(console, &self.file.recording_notes()),

@@ -301,6 +301,12 @@ fn replay_side(console: &Console, recording: &TraceArgs, label: String) -> Resul
     let mut application_runs = ApplicationRuns::default();
     let mut architecture = String::new();
     traces::each(console, recording, |trace| {
+        if trace.has_workflow_lanes() {
+            return Err(Failure::Usage(format!(
+                "{label} is the trace of a simulated workflow, which has lanes instead of agents, so its time cannot be \
+                 broken down; expected the workflow's scenario"
+            )));
+        }
         runs.push(replay(&trace, &mut ()).metrics);
         application_runs.add(&trace);
         architecture = trace.header.architecture.clone().unwrap_or_default();

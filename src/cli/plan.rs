@@ -29,10 +29,12 @@ pub(super) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: 
     let file = input.scenario(console, &args.scenario)?;
     input.job(file.clone()).refuse_pilot("plan")?;
     if *tasks {
-        let plan = file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans".to_owned()))?;
+        let plan =
+            file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans; leave it out".to_owned()))?;
         return console.emit(&PlanTaskList { plan, command: repeat(file.seed()) }, None);
     }
 
+    let file = with_one_request(console, file)?;
     let team_sizes = parse_team_sizes(&file, args.scenario.agents.as_deref())?;
     let scenario = file.scenario()?;
     let mut report = PlanReport::new(&scenario, file.plan(), &team_sizes);
@@ -51,6 +53,17 @@ pub(super) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: 
         Some(conflicts) if args.lint => Err(Failure::Finding(conflicts)),
         _ => Ok(()),
     }
+}
+
+/// Takes the load off a workflow. Its concurrency limits each request, so bounds on all requests together would mislead.
+fn with_one_request(console: &Console, file: ScenarioFile) -> Result<ScenarioFile, Failure> {
+    const LOAD: &str = "workload.requests";
+
+    if file.root().get(LOAD).is_none_or(|load| load.text() == Some("none")) {
+        return Ok(file);
+    }
+    console.note("this describes one request, without the load of workload.requests; brooks sweep simulates the load");
+    Ok(file.with(&[(LOAD.to_owned(), "none".to_owned())])?)
 }
 
 /// Returns the team sizes of `--agents`, or the default sizes.

@@ -275,7 +275,7 @@ fn replication_note(scenario: &Scenario) -> &'static str {
 
 fn verdict(scenario: &Scenario, work: &WorkSummary) -> String {
     match work.last_slow_arrival(scenario) {
-        Some(last) => arrivals_verdict(&work.bounds, last, scenario_terms(scenario)),
+        Some(last) => arrivals_verdict(&work.bounds, last),
         None => graph_verdict(scenario, work, replication_note(scenario)),
     }
 }
@@ -407,14 +407,10 @@ fn describe_critical_path(scenario: &Scenario, work: &WorkSummary) -> String {
 /// Advises on the size of a team whose tasks arrive during the run, until the time `last`. To keep up, the team needs
 /// as many agents as the offered load of queueing theory. For example, 60 min of work that arrive within 20 min need
 /// three agents.
-fn arrivals_verdict(expected: &WorkBounds, last: Time, terms: Terms) -> String {
+fn arrivals_verdict(expected: &WorkBounds, last: Time) -> String {
     let load = expected.work / last.as_secs();
     let agents = plural(load.ceil().max(1.0) as u64, "agent");
     let work = Time::from_secs(expected.work);
-    if terms.is_workflow {
-        let steps = number::significant(load);
-        return format!("On average {steps} steps run at the same time: {work} of work arrives within {last}.\n\n");
-    }
     format!(
         "Use at least {agents} to keep up: {work} of work arrives within {last}.\n\
          Bottleneck: the arrival of tasks. On average {} agents are busy.\n\n",

@@ -144,3 +144,23 @@ servers: [{ slots: 1 }]
     let analysis = brooks("analyze t.steps.jsonl --format json").within(&folder).run().json();
     assert_eq!(analysis["groups"][0]["quality"]["mean"], 1.0);
 }
+
+#[test]
+fn plan_and_diff_do_not_take_the_requests_of_a_load_for_a_team() {
+    let job = "
+workload:
+  requests: { count: 10, interarrival: 0s }
+  workflow:
+    - { role: plan, time: 2s, input: 100 }
+    - { role: work, items: 4, time: 5s, input: 100 }
+";
+    let folder = project(&[("job.yaml", job)]);
+
+    let plan = brooks("plan job.yaml --format json").within(&folder).run().json();
+    assert_eq!(plan["work"]["work_s"], 22.0);
+    assert_eq!(plan["work"]["span_s"], 7.0);
+
+    brooks("run job.yaml --trace-out t.steps.jsonl").within(&folder).run().done();
+    let error = brooks("diff job.yaml t.steps.jsonl").within(&folder).run().exits(2).stderr;
+    assert!(error.contains("scenario"), "{error}");
+}

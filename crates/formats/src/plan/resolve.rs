@@ -132,7 +132,10 @@ fn no_tasks_error(path: &str, finished: usize, open_parents: Vec<Problem>) -> Pr
         return Problems::one(problem(path, 0, "the plan has no tasks".to_owned(), ""));
     }
 
-    let message = format!("nothing left to do: {} finished; --all counts finished tasks", plural(finished, "task"));
+    let message = format!(
+        "nothing left to do: {} finished; --all counts finished tasks in forecast, plan and sweep",
+        plural(finished, "task")
+    );
     let mut problems = Problems::one(problem(path, 0, message, ""));
     for parent in open_parents {
         problems.push(parent);

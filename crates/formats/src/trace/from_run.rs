@@ -136,6 +136,9 @@ impl Trace {
         trace.sort();
 
         add_totals(&mut trace, log);
+        if log.steps().any(|step| step.input_tokens == u32::MAX || step.output_tokens == u32::MAX) {
+            trace.header.add_warning("a step has more than 4.29 billion tokens, so tokens and costs are too low");
+        }
         trace
     }
 

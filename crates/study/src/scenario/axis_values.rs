@@ -25,7 +25,7 @@ pub(super) fn values(node: &Node) -> Result<Vec<Node>, String> {
             Err(format!("{} is not a range; write '{}'", quoted(text), text.replace(" step ", " by ")))
         }
         NodeKind::Text(text) => {
-            let kinds = expand_range(text).or_else(|why| match in_seconds(text) {
+            let kinds = expand_range(text).or_else(|why| match in_seconds(text).or_else(|| in_digits(text)) {
                 Some(text) => expand_range(&text),
                 None => Err(why),
             })?;
@@ -96,6 +96,15 @@ fn in_seconds(text: &str) -> Option<String> {
     let seconds = |text: &str| quantity::duration(text.trim()).ok().map(|seconds| format!("{seconds}s"));
     let step = if step.trim().starts_with('x') { step.to_owned() } else { seconds(step)? };
     Some(format!("{}..{} by {step}", seconds(low)?, seconds(high)?))
+}
+
+/// Rewrites a range of counts with different multipliers, such as `1k..1M by x10`, in digits.
+fn in_digits(text: &str) -> Option<String> {
+    let (ends, step) = text.split_once(" by ")?;
+    let (low, high) = quantity::range_ends(ends)?;
+    let digits = |text: &str| quantity::count(text.trim()).ok().map(|count| count.to_string());
+    let step = if step.trim().starts_with('x') { step.to_owned() } else { digits(step)? };
+    Some(format!("{}..{} by {step}", digits(low)?, digits(high)?))
 }
 
 fn too_many(values: usize) -> String {
@@ -270,6 +279,7 @@ mod tests {
             ("0..0.5 by 0.1", "[0, 0.1, 0.2, 0.3, 0.4, 0.5]"),
             ("-1 .. 1", "[-1, 0, 1]"),
             ("3..3", "[3]"),
+            ("10k..1M by x10", "[10000, 100000, 1000000]"),
             ("4..1", "\"4..1\" is empty: the lower end comes first"),
             ("1..4 by 0", "\"1..4 by 0\" never ends: its step is not above 0"),
             ("0..4 by x2", "\"0..4 by x2\" never ends: it needs a factor of 2 or more and a start above 0"),

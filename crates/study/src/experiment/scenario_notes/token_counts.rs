@@ -32,7 +32,7 @@ pub(super) fn note(spec: &Spec<'_>) -> Option<Note> {
     let mut observer = IsSaturated(false);
     Simulator::compile(spec.clone(), &Samplers::default()).run(spec.architecture, 0, &mut observer);
     let text = "a call or a task has more than 4.29 billion tokens, which is the most that brooks counts for one, so \
-                tokens and costs are too low; check the token settings, or split the task";
+                simulated tokens and costs are too low; check the token settings, or split the task";
     observer.0.then(|| Note::warning("too-many-tokens", text))
 }
 

@@ -394,10 +394,11 @@ impl<'a> Sweep<'a> {
 }
 
 /// Returns the values of an axis that are tried one by one before a sweep. Building a team takes time in proportion to
-/// its size, so a long range of sizes is thinned. Its first and last size are kept.
+/// its size, so a long range of sizes is thinned, and so is any very long axis. The first and last value are kept.
 fn checked_values(axis: &Axis) -> Vec<&Node> {
     let count = axis.values.len();
-    if !is_agents(&axis.path) || count <= MAX_CHECKED_SIZES {
+    let most = if is_agents(&axis.path) { MAX_CHECKED_SIZES } else { MAX_PREBUILT_POINTS };
+    if count <= most {
         return axis.values.iter().collect();
     }
     (0..MAX_CHECKED_SIZES).map(|place| &axis.values[place * (count - 1) / (MAX_CHECKED_SIZES - 1)]).collect()

@@ -437,7 +437,7 @@ impl MappedTable<'_> {
         let cell = self.cell(row, field);
         let tokens = whole_count(cell);
         if tokens.is_none() && !cell.is_nothing() {
-            self.report_cell(row, field, "not a number of tokens", "a whole number", context);
+            self.report_cell(row, field, "not a number of tokens", "a whole number up to 4294967295", context);
         }
         tokens
     }
