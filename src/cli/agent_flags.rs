@@ -13,7 +13,7 @@ use crate::cli::console::{Failure, shell_word};
 use crate::engine::OrderBy;
 use crate::problem::suggest::nearest;
 use crate::problem::{Problem, Problems};
-use crate::scenario::{ScenarioFile, given_by, has_several_values, keys, missing_step};
+use crate::scenario::{Axis, ScenarioFile, given_by, has_several_values, keys, missing_step};
 
 /// A flag that stands for a scenario key.
 struct AgentFlag {
@@ -178,9 +178,10 @@ pub(super) fn as_typed(setting: &str) -> Option<String> {
 }
 
 /// Refuses times from `--latency` that the scenario's own mean would replace. A distribution still gives its shape.
-pub(super) fn check_not_overridden(file: &ScenarioFile) -> Result<(), Failure> {
+/// `swept` are the axes of the file that the command sweeps.
+pub(super) fn check_not_overridden(file: &ScenarioFile, swept: &[Axis]) -> Result<(), Failure> {
     let Some((_, value)) = typed().iter().find(|(flag, _)| flag.key == TASK_LATENCY) else { return Ok(()) };
-    let has_mean = file.value_at(MEAN_LATENCY).is_some() || file.axes().iter().any(|axis| axis.path == MEAN_LATENCY);
+    let has_mean = file.value_at(MEAN_LATENCY).is_some() || swept.iter().any(|axis| axis.path == MEAN_LATENCY);
     if !has_mean || value.contains('(') {
         return Ok(());
     }

@@ -13,7 +13,7 @@ use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::console::{Console, Failure};
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::recording::Recording;
-use crate::cli::{prices, regular_file, traces};
+use crate::cli::{agent_flags, prices, regular_file, traces};
 use crate::commands::accepted::Kind;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
@@ -178,6 +178,7 @@ impl BaselineInput {
             None
         };
 
+        agent_flags::check_not_overridden(&self.file, self.file.axes())?;
         let file = input::with_settings(self.file, set, &[], seed)?;
         let mut file = input::with_axes(file, set, agents.as_deref(), architecture.as_deref())?;
 

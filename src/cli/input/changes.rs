@@ -20,7 +20,7 @@ pub(in crate::cli) fn with_settings(
     flag_values: &[FlagValue<'_>],
     seed: Option<u64>,
 ) -> Result<ScenarioFile, Failure> {
-    agent_flags::check_not_overridden(&file)?;
+    agent_flags::check_not_overridden(&file, &[])?;
     let mut changes = settings(set)?;
     for (argument, path, value) in flag_values {
         changes = changes.set_by(argument, path, value);

@@ -20,7 +20,7 @@ use crate::architecture::Registry;
 use crate::cli::args::{PriceArgs, ScenarioArgs, TraceArgs};
 use crate::cli::console::{Console, Failure, repeat_without};
 use crate::cli::recording::Recording;
-use crate::cli::traces;
+use crate::cli::{agent_flags, traces};
 pub(super) use crate::commands::InputKind;
 use crate::commands::Job;
 use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};
@@ -123,6 +123,7 @@ impl Input {
         args: &ScenarioArgs,
         architectures: Option<&str>,
     ) -> Result<ScenarioFile, Failure> {
+        agent_flags::check_not_overridden(&self.file, self.file.axes())?;
         let mut changes = axes(&args.set, args.agents.as_deref(), architectures)?;
         if let Some(seed) = console.seed {
             changes = changes.set("seed", &seed.to_string());

@@ -101,8 +101,9 @@ fn add_curves(table: &mut Table, summary: &SweepSummary, curves: &[TableCurve<'_
         let settings = summary.curve_settings(verdict.last_point());
         let own_settings = &settings[usize::from(common_architecture.is_some())..];
         let phrases: Vec<String> = own_settings.chunks(1).map(conditions::phrase).collect();
-        let remark = if curve.also_falls { ", and falling" } else { "" };
-        let label = Cell::text(format!("  {}: {}{remark}", curve.role, one_line(&phrases.join(", "))));
+        let remark = if curve.also_falls { " (also falling)" } else { "" };
+        let name = format!("  {}: {}", curve.role, one_line(&phrases.join(", ")));
+        let label = Cell::text(format!("{}{remark}", name.trim_end()));
         let speedups = figures(verdict, sizes, |team| Some(team.speedup.estimate));
         table.push([vec![label], speedups, prediction(verdict).into()].concat());
     }
