@@ -93,8 +93,8 @@ fn longest_idle_time(nodes: &[SpanNode]) -> Time {
     Time::from_secs(MAX_IDLE_SHARE * median_duration(nodes).as_secs())
 }
 
-/// Returns true if nothing ran between two blocks only because all slots came free together. `pool_length` is the number
-/// of nodes in the pool so far.
+/// Returns true if nothing ran between two blocks only because all slots came free together. `pool_length` is the
+/// number of nodes in the pool so far.
 fn continues_pool(block: &[SpanNode], next: &[SpanNode], pool_length: usize) -> bool {
     let slots = count_slots(block);
     let Some(first) = next.first() else { return false };
