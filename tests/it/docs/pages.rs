@@ -99,9 +99,9 @@ fn distributions() -> String {
 }
 
 fn importers() -> String {
-    let mut text = "| name | reads | where to find the files |\n|---|---|---|\n".to_owned();
+    let mut text = "| name | reads |\n|---|---|\n".to_owned();
     for importer in IMPORTERS {
-        let _ = writeln!(text, "| `{}` | {} | {} |", importer.name, cell(importer.about), cell(importer.obtain));
+        let _ = writeln!(text, "| `{}` | {} |", importer.name, cell(importer.about));
     }
     text
 }

@@ -191,7 +191,7 @@ Each preset reproduces a figure of a publication: `brooks run published/NAME`, `
 - **Ordering**: only the order of the values is reproduced.
 - **Illustration**: the published figure is an input of the preset. It shows what the figure means, and predicts nothing.
 
-Each file's header gives its source, assumptions, tolerance and test. tests/it/scenario/published.rs generates this page, and lists
+Each file's header gives the published and the reached figure, its source, assumptions, tolerance and test. tests/it/scenario/published.rs generates this page, and lists
 the further figures that a test reaches without a preset.
 ";
 
@@ -290,13 +290,11 @@ fn figures_without_a_preset_name_their_tests() {
 #[test]
 fn published_readme_matches_preset_headings() {
     let mut page = INTRODUCTION.to_owned();
-    page.push_str("\n| preset | published | reached | kind |\n");
-    page.push_str("|---|---|---|---|\n");
+    page.push_str("\n| preset | kind |\n|---|---|\n");
     for name in names() {
         let preset = Preset::read(&name);
-        let columns = ["Published", "Reached", "Kind"];
-        let cells = columns.map(|heading| preset.heading(heading).trim_end_matches('.').to_owned());
-        writeln!(page, "| [{name}]({name}.yaml) | {} |", cells.join(" | ")).expect("a text");
+        let kind: String = preset.heading("Kind").chars().take_while(char::is_ascii_alphabetic).collect();
+        writeln!(page, "| [{name}]({name}.yaml) | {kind} |").expect("a text");
     }
     page.push_str("\n## Not reproduced\n\n| figure | source | reason |\n|---|---|---|\n");
     for row in NOT_REPRODUCED {
