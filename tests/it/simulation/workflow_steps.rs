@@ -265,6 +265,13 @@ fn sweep_of_timeouts_passes_over_those_that_fail_often() {
 }
 
 #[test]
+fn sweep_of_timeouts_under_load_quotes_the_mean_of_a_request() {
+    let load = scenario("{ role: a, time: 2s }", "requests: { count: 5, interarrival: 10s }", "");
+    let screen = flat(&ask(&load, "sweep - -t 1 -r 2 --axis a.timeout=3s,5s").done());
+    assert!(screen.contains("a p95 of 2.0 s and a mean of 2.0 s"), "{screen}");
+}
+
+#[test]
 fn refusals_that_a_fallback_answers_are_no_overload() {
     let entry = "{ role: a, time: 1s, input: 9, fallback: [{ role: b, time: 2s }] }";
     let rest = "rate_limits: [{ requests_per_minute: 30, burst: 1 }]\nretry: { attempts: 1 }";
