@@ -56,7 +56,7 @@ fn structural_limit(forecast: &Forecast, qualifier: &str) -> Option<String> {
     }
     let max_parallel_tasks = measure.width.value();
     if max_parallel_tasks == 1 && is_order_assumed(forecast) {
-        return Some("Bottleneck: the assumed order, one task at a time. The plan does not state it.".to_owned());
+        return Some("Bottleneck: the assumed order, one task at a time. No other was read from the plan.".to_owned());
     }
     if max_parallel_tasks == 1 {
         return Some("Bottleneck: each task waits for the one before.".to_owned());

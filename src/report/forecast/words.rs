@@ -153,7 +153,7 @@ fn other_reading(forecast: &Forecast) -> Option<String> {
     };
 
     let grounds = match &plan.parallel_hint {
-        Some(hint) => format!(" Line {} suggests it: \"{}\".", hint.line, hint.words),
+        Some(hint) => format!(" Line {} speaks of parallel work: \"{}\".", hint.line, hint.words),
         None if reading == Reading::Lanes => side_by_side(forecast).unwrap_or_default(),
         None if reading == Reading::Sections => " Check that they need nothing from each other.".to_owned(),
         None => String::new(),

@@ -360,3 +360,16 @@ fn list_of_tasks_in_one_subsection_does_not_replace_its_phase() {
     assert_eq!(titles(&text), "x y");
     assert_eq!(read_at(&text, 6).tasks().len(), 8);
 }
+
+#[test]
+fn each_clause_of_a_line_on_order_has_its_own_subject() {
+    let text = "## Order\nTasks 2 and 3 start after 1. Task 4 depends on 3, and task 5 depends on 2.\n\
+        ## Tasks\n- [ ] 1. a\n- [ ] 2. b\n- [ ] 3. c\n- [ ] 4. d\n- [ ] 5. e\n";
+    assert_eq!(shape(&read(text)), "1 2<1 3<1 4<3 5<2");
+}
+
+#[test]
+fn headings_that_the_plan_calls_tasks_are_offered_in_place_of_their_checkboxes() {
+    let text = "# P\n## Tasks\n### 1. x\n- [ ] a\n- [ ] b\n- [ ] c\n### 2. y\n- [ ] d\n- [ ] e\n- [ ] f\n";
+    assert!(warnings(text).contains("in place of the 6 below them: with --tasks-at 3"), "{}", warnings(text));
+}

@@ -93,7 +93,7 @@ fn forecast_calls_file_order_assumed_and_shows_parallel_work_beside_it() {
     };
 
     let hinted = findings("# P\nThese tasks can run in parallel.\n\n- [ ] a\n- [ ] b\n- [ ] c\n- [ ] d\n");
-    for expected in ["the assumed order", "(--reading sections), use 2 agents", "Line 2 suggests it"] {
+    for expected in ["the assumed order", "(--reading sections), use 2 agents", "Line 2 speaks of parallel work"] {
         assert!(hinted.contains(expected), "{hinted}");
     }
     assert!(!findings("- [ ] a: x\n- [ ] b: y (after: a)\n").contains("assumed"));

@@ -204,7 +204,7 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
 fn report_parallel_hint(plan: &mut Plan, hint: ParallelHint) {
     let Some(reading) = plan.alternative().map(Plan::reading) else { return };
     let message = format!(
-        "\"{}\" suggests parallel work, but file order is assumed; with --reading {}, {}",
+        "\"{}\" suggests parallel work, but file order is assumed; state the dependencies, or try --reading {} ({})",
         hint.words,
         reading.name(),
         reading.rule()

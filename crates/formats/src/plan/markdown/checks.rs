@@ -1,6 +1,7 @@
-//! Warns if the checkboxes that were read as tasks may only be the checks of the items above them.
+//! Warns if the checkboxes that were read as tasks may only be the checks or steps of the items above them.
 
 use crate::plan::draft::{Draft, RivalList};
+use crate::plan::format::PlanFormat;
 use crate::plan::markdown::box_label::BoxLabel;
 use crate::plan::markdown::describe::describe;
 use crate::plan::markdown::status::StatusReader;
@@ -12,7 +13,8 @@ const ASSERTIONS: &str = "passes|pass|exists|exist|works|succeeds|returns|is|are
 /// Titles of lists that hold either the work of a phase or its results.
 const RESULTS: &str = "deliverables|outputs|output";
 
-/// Offers the items above the checkboxes as the tasks, with both counts, if most checkboxes could be checks.
+/// Offers the items above the checkboxes as the tasks, with both counts, if most checkboxes could be checks
+/// or steps.
 pub(in crate::plan) fn report_possible_checks(draft: &mut Draft, file: &str, outline: &Outline<'_>, tasks: &[usize]) {
     if draft.options.tasks_at.is_some() {
         return;
@@ -20,7 +22,11 @@ pub(in crate::plan) fn report_possible_checks(draft: &mut Draft, file: &str, out
 
     let mut status = StatusReader::new(outline);
     let leaves: Vec<usize> = tasks.iter().copied().filter(|&task| outline.below(task, tasks).is_empty()).collect();
-    let owners: Vec<usize> = leaves.iter().filter_map(|&leaf| owner_if_check(outline, &mut status, leaf)).collect();
+    let mut owners: Vec<usize> = leaves.iter().filter_map(|&leaf| owner_if_check(outline, &mut status, leaf)).collect();
+    let may_be_checks = 2 * owners.len() > leaves.len();
+    if !may_be_checks {
+        owners = leaves.iter().filter_map(|&leaf| owner_if_step(outline, draft.format, leaf)).collect();
+    }
     if 2 * owners.len() <= leaves.len() {
         return;
     }
@@ -33,10 +39,27 @@ pub(in crate::plan) fn report_possible_checks(draft: &mut Draft, file: &str, out
 
     let description = format!("{} in place of the {} below them", describe(outline, &outer_tasks), leaves.len());
     if draft.options.all || outer_tasks.iter().any(|&task| !status.is_finished(task)) {
-        draft.rivals.insert(0, RivalList { line, description, is_close: true });
+        draft.rivals.insert(0, RivalList { line, description, is_close: may_be_checks });
     } else {
         draft.warn(file, line, format!("the tasks may be the {description}; then the plan is finished"));
     }
+}
+
+/// Returns the heading above a checkbox, if the plan calls that heading a task: "Task 2", or "2. Add routes" under
+/// "Tasks".
+fn owner_if_step(outline: &Outline<'_>, format: PlanFormat, task: usize) -> Option<usize> {
+    if outline.nodes[task].kind != OutlineKind::Checkbox || format == PlanFormat::SpecKit {
+        return None;
+    }
+
+    outline.ancestors(task).find(|&above| {
+        let node = &outline.nodes[above];
+        let is_listed_as_task = format == PlanFormat::Checklist
+            && node.label.is_some_and(|label| label.prefix.is_empty())
+            && node.parent != outline.title
+            && words::names_tasks(outline.nodes[node.parent].text);
+        node.is_heading() && above != outline.title && (words::is_task_prefix(node.prefix()) || is_listed_as_task)
+    })
 }
 
 /// Returns the checkbox or numbered heading that `task` belongs to, if `task` could be one of its checks.

@@ -77,7 +77,10 @@ impl StatedOrder {
         }
 
         if scope.order_section.is_some() {
-            let names_own_subject = self.read_sentence(names, text_of(outline, line), line.number);
+            let mut names_own_subject = false;
+            for sentence in split_at_subjects(names, text_of(outline, line)) {
+                names_own_subject |= self.read_sentence(names, sentence, line.number);
+            }
             if names_own_subject {
                 return;
             }
@@ -274,6 +277,30 @@ fn mentions_in_list<'t>(names: &NodeNames, text: &'t str, from: usize) -> Mentio
 /// Resolves a text of the node `from` that may be prose.
 fn mentions_in_prose<'t>(names: &NodeNames, text: &'t str, from: usize) -> Mentions<'t> {
     names.mentions(text, from, false)
+}
+
+/// Splits a line where a marker has a subject of its own: "Task 4 depends on 3, and task 5 depends on 2".
+fn split_at_subjects<'t>(names: &NodeNames, text: &'t str) -> Vec<&'t str> {
+    let mut sentences = Vec::new();
+    let mut start = 0;
+    for pair in clauses(text).windows(2) {
+        let between = &text[pair[0].start..pair[1].start];
+        let Some(separator) = [". ", "; ", ", "].into_iter().find_map(|separator| between.rfind(separator)) else {
+            continue;
+        };
+
+        // In "depends on Task 1, Task 2 and blocks Task 5", the subject stays the same.
+        let subject = between[separator + 2..].trim_start_matches("and ");
+        let is_subject = !pair[1].starts_clause
+            && !subject.trim_end().ends_with(" and")
+            && !mentions_in_prose(names, subject, ROOT).found.is_empty();
+        if is_subject {
+            sentences.push(&text[start..pair[0].start + separator]);
+            start = pair[1].start - subject.len();
+        }
+    }
+    sentences.push(&text[start..]);
+    sentences
 }
 
 /// Returns true if `clause` is the title of a list of dependencies, as in `Depends on:` or `### Dependencies`.
