@@ -84,6 +84,9 @@ pub(super) fn run(console: &Console, RunCommand { args, input_flags, prices, dia
         let run_facts = RunFacts { facts: facts.clone(), ..RunFacts::of(scenario, args.replication, &logged.log) };
         let drawn = scenario.of_replication(args.replication);
         console.write(path, format.write_simulated(&drawn, &run_facts, log).as_bytes())?;
+        if let Some(note) = format.note_on_waits(log) {
+            console.note(note);
+        }
     }
     if args.require_complete && report.run.ending != Ending::Completed {
         return Err(Failure::Finding(format!("the run did not complete: {}", report.verdict())));

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::cli::console::Failure;
-use crate::record::Log;
+use crate::record::{Entry, Log};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::trace::export::{chrome, otlp};
@@ -52,6 +52,16 @@ impl TraceFormat {
             TraceFormat::Chrome => chrome::write(run, log),
             TraceFormat::Otlp => otlp::write(&trace()),
         }
+    }
+
+    /// Returns a note if this format cannot hold the waits of a simulated workflow.
+    pub(super) fn note_on_waits(&self, log: &Log) -> Option<&'static str> {
+        let has_waits =
+            log.workflow_lanes().is_some() && log.entries.iter().any(|entry| matches!(entry, Entry::Wait(_)));
+        (has_waits && matches!(self, TraceFormat::Otlp)).then_some(
+            "spans have no waits: the wait for a worker is left out, and the wait for a tool or a server is part of \
+             its span; .steps.jsonl keeps them",
+        )
     }
 
     /// Formats a recorded run and its replay.

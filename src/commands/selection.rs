@@ -469,7 +469,7 @@ fn comparison_findings(
 
     match mismatch(workflow) {
         Some(mismatch) => Findings::new(result, focus, Policy::Unreproduced(mismatch)),
-        None => Findings::of_teams(result, &focus.with_overloads(result)),
+        None => Findings::of_teams(result, &focus.with_all_overloads(result)),
     }
 }
 

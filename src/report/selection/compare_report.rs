@@ -118,6 +118,9 @@ impl CompareReport {
     /// reduction.
     fn method(&self, in_full: bool) -> Vec<String> {
         let mut notes = vec!["Brackets are 95 % confidence intervals of the mean, for comparing teams.".to_owned()];
+        if self.terms().is_workflow {
+            notes.push("All figures are sampled; sweep --axis gives the exact figures of a request.".to_owned());
+        }
         notes.extend(self.other_sizes_hint());
         notes.extend(self.refusal_notes());
         if in_full {

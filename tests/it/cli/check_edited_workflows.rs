@@ -154,6 +154,14 @@ fn the_csv_of_compare_has_no_time_of_an_overloaded_design() {
 }
 
 #[test]
+fn compare_between_settings_gives_an_overloaded_setting_no_time() {
+    let job = Job::recorded(&scenario(&[ANSWER], "  requests: { count: 10, interarrival: 6s, slots: 2 }\n"));
+    let text = job.run("compare job.yaml --between workload.requests.slots=1,workload.requests.slots=2 -r 2").done();
+    let row = text.lines().find(|line| line.starts_with("  ") && line.contains("slots=1 ")).unwrap();
+    assert!(row.contains("overloaded") && !text.contains("next is"), "{text}");
+}
+
+#[test]
 fn only_an_unchanged_workflow_is_identical() {
     let rare = "{ role: note, probability: 0.0001, time: 60s }";
     let job = Job::recorded(&scenario(&[ANSWER, rare], ""));

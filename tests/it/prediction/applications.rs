@@ -274,7 +274,7 @@ fn slow_capacity_does_not_rest_on_one_short_run_of_the_scenario() {
     let answer = brooks("optimal - --objective load --deadline 6s --format json").stdin(scenario).run().json();
     assert_near(&answer["capacity"]["requests_per_minute"], 30.0, 0.15);
     assert_eq!(answer["capacity"]["requests"], 4000);
-    assert!(answer["verdict"].to_string().contains("Other runs"), "{answer}");
+    assert!(answer["verdict"].to_string().contains("Single runs"), "{answer}");
 }
 
 /// Records requests with these steps as `app.jsonl`.

@@ -10,6 +10,7 @@ use crate::experiment::named_architecture;
 use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::Load;
 use crate::experiment::result::PointResult;
 use crate::experiment::sweep::{baseline_settings, with};
 use crate::experiment::variant::Variant;
@@ -128,8 +129,12 @@ pub fn compare_by(
         let baseline_results = baseline_sample.as_ref().zip(baseline_work);
         let label = &variants[team.variant].label;
         let work = WorkBounds::new(&team.scenario);
-        let row = PointResult::from_sample(Vec::new(), label, &sample, baseline_results, &work);
-        by_size[team.size].push((row.with_serial_share(&team.scenario, file.is_scaled()), sample));
+        let mut row = PointResult::from_sample(Vec::new(), label, &sample, baseline_results, &work)
+            .with_serial_share(&team.scenario, file.is_scaled());
+        if time == TimeMetric::RequestP95 {
+            row.set_appended(None, Load::of(&team.scenario));
+        }
+        by_size[team.size].push((row, sample));
     }
 
     Ok(rank_each_size(sizes, by_size, &refused, time))
@@ -168,8 +173,10 @@ fn rank_teams(
     let mean_time = |row: &PointResult| row.metric(time).map_or(f64::INFINITY, |time| time.mean);
     let mut ranked: Vec<&(PointResult, Replications)> = points.iter().collect();
     // Teams that complete too rarely come last, because their means lack the longest runs.
+    // So does an overloaded workflow, whose time depends on the length of the run.
+    let is_sound = |row: &PointResult| is_reliable(row) && row.load().is_none_or(|load| !load.is_overloaded);
     ranked.order_by(|(a, _), (b, _)| {
-        let reliable_first = is_reliable(b).cmp(&is_reliable(a));
+        let reliable_first = is_sound(b).cmp(&is_sound(a));
         reliable_first.then(mean_time(a).total_cmp(&mean_time(b)))
     });
 

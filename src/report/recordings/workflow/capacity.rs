@@ -53,7 +53,8 @@ impl CapacityReport {
     fn describe_capacity(&self, passed: &LoadTrial) -> String {
         let within =
             self.capacity.deadline.map_or(String::new(), |deadline| format!(" with p95 under {}", seconds(deadline)));
-        let max_rate = per_minute(passed.rate);
+        // The rate keeps its three digits, because rounding could take it past the rate that failed.
+        let max_rate = format!("{} a minute", plural(number::plain(passed.rate), "request"));
         let limit = self.constraint_name();
         match self.capacity.if_shared {
             Some((_, rate_if_shared)) => format!(
@@ -160,7 +161,7 @@ impl CapacityReport {
         if let Some([low, high]) = capacity.p95_range {
             let range = between(low, high, seconds);
             lines.push(format!(
-                "Other runs at this load have a p95 of {range}; a higher workload.requests.count narrows that."
+                "Single runs at this load have a p95 of {range}; a higher workload.requests.count narrows that."
             ));
         }
 
@@ -201,7 +202,7 @@ impl CapacityReport {
 
     /// Says what each trial simulates, and when it passes.
     fn describe_method(&self) -> String {
-        let Capacity { recorded, requests, concurrency, .. } = &self.capacity;
+        let Capacity { recorded, requests, runs, concurrency, .. } = &self.capacity;
         let source = recorded.as_ref().map_or(String::new(), |recorded| match recorded.requests() {
             1 => ", all like the recorded one".to_owned(),
             count => format!(", drawn from the {} recorded ones", number::count(count as u64)),
@@ -211,7 +212,7 @@ impl CapacityReport {
         format!(
             "Simulated: {} requests at each rate{source}, at a concurrency of {concurrency}. A rate passes if the limits \
              fail at most {} of them.{noise}",
-            number::count(*requests as u64),
+            number::count(*requests as u64 * runs),
             number::percent(TOLERATED_FAILURES),
         )
     }

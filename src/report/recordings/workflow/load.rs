@@ -138,7 +138,15 @@ pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
     }
     let needed = (busy_slots + SLOT_ROUNDING).floor() as u32 + 1;
     let setting = format!("{}={needed}", one_line(&bottleneck.key()));
-    Some(format!("This load needs at least {}: --set {}.", name_slots(bottleneck, needed), shell_word(&setting)))
+    let mut demands = answer.rows.iter().flat_map(|row| &row.demands);
+    let other = demands.find(|demand| demand.is_overloaded && demand.bottleneck != *bottleneck);
+    let caveat =
+        other.map_or(String::new(), |other| format!(" The {} is overloaded too.", bottleneck_name(&other.bottleneck)));
+    Some(format!(
+        "This load needs at least {}: --set {}.{caveat}",
+        name_slots(bottleneck, needed),
+        shell_word(&setting)
+    ))
 }
 
 pub(super) fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {

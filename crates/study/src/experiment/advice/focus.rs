@@ -126,6 +126,16 @@ impl Focus {
         Focus { loads: loads.into_iter().flatten().collect(), ..self.clone() }
     }
 
+    /// Like [`Focus::with_overloads`], but also knows the loads that the rows of a workflow store.
+    #[doc(hidden)]
+    pub fn with_all_overloads(&self, sweep: &SweepResult) -> Focus {
+        let mut focus = self.with_overloads(sweep);
+        if self.time() == TimeMetric::RequestP95 {
+            focus.loads.extend(sweep.rows.iter().filter_map(|row| Some((row.digest.value(), row.load()?))));
+        }
+        focus
+    }
+
     /// Returns the load of a team with a stream, if [`Focus::with_overloads`] has found it.
     #[doc(hidden)]
     pub fn load(&self, row: &PointResult) -> Option<Load> {

@@ -53,8 +53,10 @@ const HALVING_RANGE: f64 = 3.0;
 const LARGE_STEP_DIVISOR: f64 = 16.0;
 /// The calls that a limit stopped are negligible up to this share of the number of requests.
 const NEGLIGIBLE_STOPS: f64 = TOLERATED_FAILURES / 2.0;
-/// If the deadline is the constraint, these further runs show how much the p95 at the capacity varies.
-const FURTHER_RUNS: std::ops::Range<u64> = 1..6;
+/// If the deadline is the constraint, the capacity is confirmed on the requests of this many runs.
+const CONFIRMING_RUNS: u64 = 6;
+/// The search is repeated on all those runs if their p95 differs from the first run's by more than this share.
+const CONFIRMING_TOLERANCE: f64 = 0.1;
 
 /// The answer to `optimal --objective load`.
 #[expect(clippy::struct_excessive_bools, reason = "independent findings")]
@@ -72,6 +74,8 @@ pub struct Capacity {
     pub recorded: Option<RecordedWorkflow>,
     /// The requests of each trial.
     pub requests: usize,
+    /// The runs of each trial, each with that many requests.
+    pub runs: u64,
     pub concurrency: u32,
     /// The most attempts that a call gets, and true if the scenario states that number itself.
     pub attempts: (u32, bool),
@@ -85,7 +89,7 @@ pub struct Capacity {
     pub tightest_slots: Option<Bottleneck>,
     /// Where the capacity may lie, given that the recorded requests are a sample.
     pub interval: Option<CapacityInterval>,
-    /// The lowest and the highest p95 in further runs at the capacity, if a handwritten workflow is bound by its deadline.
+    /// The lowest and the highest p95 of single runs at the capacity, if a handwritten workflow is bound by its deadline.
     pub p95_range: Option<[f64; 2]>,
     /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
     pub if_shared: Option<(Vec<ModelSharing>, f64)>,
@@ -164,6 +168,7 @@ impl Capacity {
             limits: bounds.limits,
             recorded: recorded.transpose()?,
             requests,
+            runs: 1,
             concurrency: base_scenario.team.len() as u32,
             attempts: (rules.provider.retry.attempts, file.root().get("retry.attempts").is_some()),
             replaces_arrivals: file.root().get("workload.requests.interarrival").is_some(),
@@ -193,13 +198,36 @@ impl Capacity {
         capacity.interval = capacity.capacity_interval(&bounds.demands, &run)?;
 
         let is_bound_by_deadline = capacity.failed.is_some_and(|trial| capacity.is_late(&trial));
-        if let Some(passed) = capacity.passed
-            && is_bound_by_deadline
-            && capacity.recorded.is_none()
-        {
-            capacity.p95_range = range_of_p95(&scenario_under_load(file, requests, passed.rate)?);
+        if is_bound_by_deadline && capacity.recorded.is_none() {
+            capacity.confirm(file, bounds.max_rate)?;
         }
         Ok(capacity)
+    }
+
+    /// Tests the capacity on further runs, because the p95 of one run near an overload is noisy. If they disagree, the
+    /// search is repeated on all runs.
+    fn confirm(&mut self, file: &ScenarioFile, max_rate: Option<f64>) -> Result<(), Problems> {
+        let Some(passed) = self.passed else { return Ok(()) };
+        let requests = self.requests;
+        let deadline = self.deadline;
+        let mut runs = confirming_runs(&scenario_under_load(file, requests, passed.rate)?);
+
+        let p95 = runs.request_figure(RequestFigure::P95);
+        if p95.is_some_and(|p95| (p95.value - passed.p95).abs() > CONFIRMING_TOLERANCE * passed.p95) {
+            self.passed = None;
+            self.failed = None;
+            self.runs = CONFIRMING_RUNS;
+            self.run_trials(max_rate, &|rate| {
+                Ok(LoadTrial::run_pooled(&scenario_under_load(file, requests, rate)?, rate, deadline))
+            })?;
+            let Some(passed) = self.passed else { return Ok(()) };
+            runs = confirming_runs(&scenario_under_load(file, requests, passed.rate)?);
+        }
+
+        let p95s = runs.completed(RequestFigure::P95.name());
+        let ends = p95s.iter().copied().reduce(f64::min).zip(p95s.iter().copied().reduce(f64::max));
+        self.p95_range = ends.map(|(low, high)| [low, high]);
+        Ok(())
     }
 
     /// Runs trials until the highest load that passed is close to the lowest that failed.
@@ -364,11 +392,8 @@ fn choose_trial_size(file: &ScenarioFile) -> Result<(usize, Scenario), Problems>
     Ok((stated as usize, scenario_with(stated as usize)?))
 }
 
-/// Returns the lowest and the highest p95 of some runs that the search has not used.
-fn range_of_p95(scenario: &Scenario) -> Option<[f64; 2]> {
-    let runs = Replications::run(scenario, FURTHER_RUNS, &Samplers::default());
-    let p95s = runs.completed(RequestFigure::P95.name());
-    Some([p95s.iter().copied().reduce(f64::min)?, p95s.iter().copied().reduce(f64::max)?])
+fn confirming_runs(scenario: &Scenario) -> Replications {
+    Replications::run(scenario, 0..CONFIRMING_RUNS, &Samplers::default())
 }
 
 /// Returns the error for a workflow whose fallbacks or racers answer at any load.
@@ -449,6 +474,15 @@ fn largest_trial(scenario_with: &dyn Fn(usize) -> Result<Scenario, Problems>) ->
 }
 
 impl LoadTrial {
+    /// Like [`LoadTrial::run`], but takes the times from the requests of all confirming runs.
+    fn run_pooled(scenario: &Scenario, rate: f64, deadline: Option<f64>) -> LoadTrial {
+        let first = LoadTrial::run(scenario, rate, deadline);
+        let runs = confirming_runs(scenario);
+        let p50 = runs.request_figure(RequestFigure::P50).map_or(first.p50, |time| time.value);
+        let p95 = runs.request_figure(RequestFigure::P95).map_or(first.p95, |time| time.value);
+        LoadTrial { p50, p95, ..first }
+    }
+
     fn run(scenario: &Scenario, rate: f64, deadline: Option<f64>) -> LoadTrial {
         let spec = Spec::of(scenario);
         let requests = requests_in(scenario);
