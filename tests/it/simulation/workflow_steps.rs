@@ -232,6 +232,33 @@ fn slow_calls_under_the_providers_timeout_get_a_warning() {
 }
 
 #[test]
+fn step_timeout_above_the_default_for_hanging_calls_gets_a_warning() {
+    let warnings = |timeout: &str| {
+        let call = format!("{{ role: a, time: 1s, input: 9, timeout: {timeout} }}");
+        flat(&ask(&scenario(&call, "", "api_errors: { timeout_rate: 0.01 }"), "run -").stderr)
+    };
+    assert!(warnings("2m").contains("--set api_errors.timeout=120s"));
+    assert!(!warnings("30s").contains("--set api_errors.timeout"));
+}
+
+#[test]
+fn cache_that_is_billed_for_another_lifetime_gets_a_warning() {
+    let warnings = |workload: &str| {
+        let prices = "roles: { a: { prices: { model: claude-sonnet-4-5, cache_lifetime: 5m } } }";
+        flat(&ask(&scenario("{ role: a, time: 1s, input: 9, repeats: 2 }", workload, prices), "run -").stderr)
+    };
+    assert!(warnings("cache_lifetime: 1h").contains("roles.a.prices.cache_lifetime: 5m sets only the price"));
+    assert!(!warnings("cache_lifetime: 5m").contains("the cache still lasts"));
+}
+
+#[test]
+fn numbered_roles_stay_apart_in_the_advice() {
+    let calls = scenario("{ role: m1, time: 4s, input: 9 }, { role: m2, time: 4s, input: 9 }", "", "");
+    let screen = flat(&ask(&calls, "sweep - -t 1 -r 2").done());
+    assert!(screen.contains("roles.m1.time_factor") && screen.contains("roles.m2.time_factor"), "{screen}");
+}
+
+#[test]
 fn narration_follows_a_race_and_leaves_out_an_unused_fallback() {
     let entry = "{ first_of: [{ role: far, time: 9s, output: 9 }, { role: near, time: 2s, output: 9 }], \
          fallback: [{ role: spare, time: 1s }] }";
@@ -269,6 +296,7 @@ fn sweep_of_timeouts_under_load_quotes_the_mean_of_a_request() {
     let load = scenario("{ role: a, time: 2s }", "requests: { count: 5, interarrival: 10s }", "");
     let screen = flat(&ask(&load, "sweep - -t 1 -r 2 --axis a.timeout=3s,5s").done());
     assert!(screen.contains("a p95 of 2.0 s and a mean of 2.0 s"), "{screen}");
+    assert!(screen.contains("The p95 is about as low with a.timeout = 5s"), "{screen}");
 }
 
 #[test]

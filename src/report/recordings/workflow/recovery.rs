@@ -42,6 +42,10 @@ fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
         let settings = load::describe_settings(answer, row);
         text = format!("{text} They are cheapest with {settings}: {}.", describe_figures(answer, row)?);
     }
+    if !choice.tied.is_empty() {
+        let others: Vec<String> = choice.tied.iter().map(|&row| load::describe_settings(answer, row)).collect();
+        text = format!("{text} The p95 is about as low with {}.", tied_points(&others));
+    }
     if choice.overloaded_rows > 0 {
         let overloaded = (0..answer.rows.len()).filter(|&row| answer.rows[row].is_overloaded());
         let settings: Vec<String> = overloaded.map(|row| load::describe_settings(answer, row)).collect();

@@ -115,6 +115,11 @@ impl<'a> StepNames<'a> {
         distinct(keys)
     }
 
+    /// Returns the keys of the roles. Unlike in [`StepNames::role_keys`], numbered roles stay apart.
+    pub(super) fn separate_role_keys(self) -> Vec<String> {
+        distinct(self.roles().into_iter().map(role_key))
+    }
+
     /// Returns the tools and spans, each with its share of the time of all steps. The largest share comes first.
     pub(super) fn tools(self) -> Vec<(NamedStep, f64)> {
         let mut times = SortedMap::<_, Time>::new();

@@ -225,16 +225,19 @@ impl ResolvedWorkflow {
         }
     }
 
-    /// Returns the names for `roles.NAME`. Numbered roles such as `worker1` and `worker2` count as one.
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    /// Returns the names for `roles.NAME`. In a recording, numbered roles such as `worker1` and `worker2` count as one.
     pub(crate) fn roles(&self) -> Vec<String> {
-        self.with_names(|names| names.role_keys())
+        self.with_names(|names| self.roles_among(names))
+    }
+
+    fn roles_among(&self, names: StepNames<'_>) -> Vec<String> {
+        if self.source.design().is_some() { names.separate_role_keys() } else { names.role_keys() }
     }
 
     /// Returns the roles, followed by the tools and notable spans that take the most time.
     pub(crate) fn named_steps(&self) -> Vec<NamedStep> {
         self.with_names(|names| {
-            let roles = names.role_keys().into_iter().map(|name| NamedStep { kind: StepClass::Role, name });
+            let roles = self.roles_among(names).into_iter().map(|name| NamedStep { kind: StepClass::Role, name });
             let StepNames(runs) = names;
             let step_counts = runs.iter().map(|run| run.tasks.iter().map(|task| task.steps.len()).sum());
             let most_steps = step_counts.fold(1, usize::max);

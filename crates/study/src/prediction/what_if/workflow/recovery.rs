@@ -3,6 +3,7 @@
 //! A short timeout always has the lowest times, because its requests fail. Only rows with few failures compete.
 
 use crate::experiment::SweepResult;
+use crate::experiment::requests::RequestFigure;
 use crate::experiment::result::is_agents;
 use crate::prediction::what_if::workflow::question::is_recovery_axis;
 use crate::prediction::what_if::workflow::row::WorkflowRow;
@@ -23,6 +24,8 @@ pub struct RecoveryChoice {
     pub overloaded_rows: usize,
     /// The reliable row with the lowest p95, or else the row with the fewest failures.
     pub best: usize,
+    /// The other rows that match the best in p95 and failures. None of them has a lower mean.
+    pub tied: Vec<usize>,
     /// The cheapest reliable row, if it is notably cheaper than the best.
     pub cheaper: Option<usize>,
 }
@@ -44,17 +47,24 @@ impl RecoveryChoice {
             stable.iter().copied().filter(|&row| failures(row) <= MAX_ADVISED_FAILURES).collect();
         let Some(lowest_p95) = reliable.iter().map(|&row| p95[row]).reduce(f64::min) else {
             let best = stable.iter().copied().min_by(|&a, &b| failures(a).total_cmp(&failures(b)))?;
-            return Some(RecoveryChoice { reliable_rows: 0, overloaded_rows, best, cheaper: None });
+            return Some(RecoveryChoice { reliable_rows: 0, overloaded_rows, best, tied: Vec::new(), cheaper: None });
         };
 
         let fastest = reliable.iter().copied().filter(|&row| p95[row] <= lowest_p95 * (1.0 + SAME_P95));
-        let best = fastest.min_by(|&a, &b| failures(a).total_cmp(&failures(b)).then(cost(a).total_cmp(&cost(b))))?;
+        let fewest_failures = fastest.clone().map(failures).reduce(f64::min)?;
+        let mut tied: Vec<usize> = fastest.filter(|&row| failures(row) <= fewest_failures).collect();
+        let mean = |row: usize| result.rows[row].request_figure(RequestFigure::Mean).map_or(0.0, |mean| mean.value);
+        let best =
+            tied.iter().copied().min_by(|&a, &b| mean(a).total_cmp(&mean(b)).then(cost(a).total_cmp(&cost(b))))?;
+        tied.retain(|&row| row != best);
+
         let cheapest = reliable.iter().copied().min_by(|&a, &b| cost(a).total_cmp(&cost(b)))?;
         let saves = cost(cheapest) < cost(best) * (1.0 - NOTABLE_SAVING);
         Some(RecoveryChoice {
             reliable_rows: reliable.len(),
             overloaded_rows,
             best,
+            tied,
             cheaper: saves.then_some(cheapest),
         })
     }

@@ -1,6 +1,7 @@
 //! Notes on the settings of a handwritten workflow that do less than they seem to.
 
 use crate::engine::Time;
+use crate::problem::quantity::duration;
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
 use crate::scenario::sections::prices::{CACHE_LIFETIME_PATHS, needs_hour_cache};
@@ -21,7 +22,9 @@ pub(in crate::scenario::workflow) fn notes(
 ) -> Vec<Note> {
     let mut notes = Vec::new();
     notes.extend(uncut_calls_note(design, root, axes, points));
+    notes.extend(early_abandonment_note(design, root, axes, points));
     notes.extend(hour_price_note(root, axes, points));
+    notes.extend(billed_lifetime_note(root, axes, points));
 
     // An axis can make any of the other settings matter.
     if axes.iter().any(|axis| axis.path.starts_with("workload.workflow") || axis.path == "workload.history") {
@@ -63,6 +66,56 @@ fn uncut_calls_note(design: &Design, root: &Node, axes: &[Axis], points: &[Spec<
         limit.as_secs(),
     );
     (share >= NOTABLE_LATE_SHARE).then(|| Note::warning("meaning", text).with_key(KEY))
+}
+
+/// Warns if the default of `api_errors.timeout` ends a hanging call before the timeout of its step does.
+fn early_abandonment_note(design: &Design, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "api_errors.timeout";
+
+    if root.get(KEY).is_some() || axes.iter().any(|axis| axis.path == KEY) {
+        return None;
+    }
+    let mut errors = points.iter().map(|spec| &spec.rules.provider.errors);
+    let limit = errors.find(|errors| errors.timeout_rate > 0.0)?.timeout;
+
+    let calls = design.steps.iter().filter(|step| step.is_call());
+    let stated = calls.filter_map(|step| Some(step.timeout?.limit.as_secs()));
+    let timeout_axes = axes.iter().filter(|axis| axis.path.ends_with(".timeout"));
+    let swept = timeout_axes.flat_map(|axis| &axis.values).filter_map(|value| duration(value.text()?).ok());
+    let longest = stated.chain(swept).reduce(f64::max)?;
+
+    let text = format!(
+        "{KEY}: a call that hangs is abandoned after the default of {limit}, even if its step has a longer timeout; \
+         to let the step's timeout decide, use --set {KEY}={longest}s"
+    );
+    (longest > limit.as_secs()).then(|| Note::warning("meaning", text).with_key(KEY))
+}
+
+/// Warns if cache writes are billed for one lifetime, while the workflow keeps them for another.
+fn billed_lifetime_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "prices.cache_lifetime";
+
+    // Each setting is a path and a value.
+    let mut settings = Vec::new();
+    for axis in axes.iter().filter(|axis| axis.path.ends_with(KEY)) {
+        settings.extend(axis.values.iter().map(|value| (axis.path.clone(), value)));
+    }
+    settings.extend(root.get(KEY).map(|value| (KEY.to_owned(), value)));
+    for (name, role) in root.key("roles").map_or(&[][..], Node::entries) {
+        settings.extend(role.get(KEY).map(|value| (format!("roles.{}.{KEY}", one_line(&name.name)), value)));
+    }
+
+    settings.into_iter().find_map(|(path, value)| {
+        let billed = value.text()?;
+        let bills_an_hour = needs_hour_cache(duration(billed).ok()?);
+        let mut lifetimes = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime());
+        let kept = lifetimes.find(|kept| needs_hour_cache(kept.as_secs()) != bills_an_hour)?;
+        let text = format!(
+            "{path}: {billed} sets only the price of cache writes, and the cache still lasts {kept}, so no provider \
+             would bill this cost; workload.cache_lifetime sets the expiry, for all roles alike"
+        );
+        Some(Note::warning("prices", text).with_key(path))
+    })
 }
 
 /// Warns if the writes of a cache that outlasts five minutes have a price that may be meant for five minutes.
