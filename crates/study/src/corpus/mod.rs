@@ -63,6 +63,7 @@ impl RecordedRun {
         let replay = replay(trace, &mut stats);
         let mut metrics = stats.metrics();
         metrics.budget = replay.metrics.budget;
+        metrics.quality = replay.metrics.quality;
         if trace.header.tasks.is_empty() {
             // Without known tasks the quality is unknown.
             metrics.quality = f64::NAN;
