@@ -373,3 +373,26 @@ fn headings_that_the_plan_calls_tasks_are_offered_in_place_of_their_checkboxes()
     let text = "# P\n## Tasks\n### 1. x\n- [ ] a\n- [ ] b\n- [ ] c\n### 2. y\n- [ ] d\n- [ ] e\n- [ ] f\n";
     assert!(warnings(text).contains("in place of the 6 below them: with --tasks-at 3"), "{}", warnings(text));
 }
+
+#[test]
+fn words_after_a_number_do_not_end_a_list_of_dependencies() {
+    let text =
+        "## Task 1: a\nDepends on: none\n## Task 2: b\nDepends on: none\n## Task 3: c\nDepends on: 01-ast, 02-hir\n";
+    assert_eq!(shape(&read(text)), "1 2 3<1,2");
+}
+
+#[test]
+fn counters_of_progress_are_not_tasks() {
+    let text = "# Plan\n## Progress\n- **Phase 1**: 0/0\n- **Phase 2**: 0/2\n## Tasks\n| # | Task | Type | Status |\n\
+        |-|-|-|-|\n| 1 | a | x | open |\n| 2 | b | x | open |\n";
+    assert_eq!(titles(text), "a b");
+}
+
+#[test]
+fn sentence_above_a_list_does_not_make_it_a_list_of_details() {
+    let text = "## Phase 1: x\nThese tasks must be done in order:\n1. **[a.rs](./a.rs)** a\n2. b\n\
+        ## Phase 2: y\nThese tasks can be done in parallel after Phase 1:\n\n3. c\n4. d\n";
+    let plan = read(text);
+    assert_eq!(shape(&plan), "1 2<1 3<2 4<2");
+    assert_eq!(plan.tasks()[0].files, ["a.rs"]);
+}

@@ -6,7 +6,7 @@ use crate::plan::format::PlanFormat;
 use crate::plan::markdown::words;
 
 const EXTENSIONS: &str = "c|cc|cpp|cs|css|dart|ex|exs|go|gradle|h|hpp|html|java|js|json|jsx|kt|kts|lua|md|mjs|php|prisma|\
-    proto|py|rb|rs|scala|scss|sh|sql|svelte|swift|tf|toml|ts|tsx|txt|vue|xml|yaml|yml|zig";
+    proto|py|rb|rs|rst|scala|scss|sh|sql|svelte|swift|tf|toml|ts|tsx|txt|vue|xml|yaml|yml|zig";
 /// Documents that tasks cite but do not change.
 const SPECS: &str = "spec.md|plan.md|tasks.md|design.md|requirements.md|research.md|quickstart.md|data-model.md|\
     workflow.md";
@@ -30,7 +30,7 @@ pub(super) fn named(line: &str) -> Vec<&str> {
 
 /// Removes the markup around a path: `[a.rs](url)`, `(**a.rs**).` and `a.rs:10-40` all become `a.rs`.
 fn bare_path(word: &str) -> &str {
-    let link_text = word.split_once("](").map_or(word, |(text, _)| text.trim_start_matches('['));
+    let link_text = word.split_once("](").map_or(word, |(text, _)| text.trim_start_matches(['[', '(', '*']));
     let without_opening = link_text.trim_start_matches(['(', '*']);
     let without_position = without_opening.split([':', '#']).next().unwrap_or(link_text);
     without_position.trim_end_matches(['.', ')', '*'])

@@ -32,7 +32,9 @@ pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>)
             return;
         }
 
-        if rival.is_close && other.tasks.len() != plan.tasks.len() {
+        let other_order = other.tasks.iter().map(|task| &task.depends_on);
+        let is_same_graph = other_order.eq(plan.tasks.iter().map(|task| &task.depends_on));
+        if rival.is_close && !is_same_graph {
             first_close_rival = first_close_rival.or(Some(rival));
         }
     }

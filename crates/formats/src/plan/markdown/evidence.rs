@@ -80,6 +80,8 @@ const NOTES_PENALTY: f64 = 3.0;
 const BACKGROUND_SECTION_PENALTY: f64 = 2.0;
 /// The table has a column such as "Risk" or "Question".
 const NON_TASK_COLUMN_PENALTY: f64 = 1.5;
+/// The members are list items that count tasks, such as "Phase 2: 0/4".
+const COUNTER_PENALTY: f64 = 6.0;
 /// The members are bold lines instead of real headings.
 const BOLD_LINE_PENALTY: f64 = 1.0;
 
@@ -192,7 +194,10 @@ impl ScoredSet<'_, '_> {
             }
             // Unnumbered headings at the top level are the document's own sections, whatever its title says.
             OutlineKind::Heading(_) => when(!self.is_top_level(), WORK_SECTION_WEIGHT * under_work),
-            _ => self.list_item_score(under_work),
+            _ => {
+                let counter_share = self.share(|node| is_counter(outline.nodes[node].text));
+                self.list_item_score(under_work) - COUNTER_PENALTY * counter_share
+            }
         }
     }
 
@@ -250,6 +255,11 @@ impl ScoredSet<'_, '_> {
     }
 }
 
+/// Recognises `Phase 2: 0/4`.
+fn is_counter(text: &str) -> bool {
+    text.rsplit_once(':').is_some_and(|(_, value)| value.contains('/') && !value.contains(char::is_alphabetic))
+}
+
 /// Returns true for a row of a table that has columns of dependencies and of statuses.
 pub(super) fn tracks_work(outline: &Outline<'_>, row: usize) -> bool {
     let header = outline.cells(row).map_or(&[][..], |(header, _)| header);
@@ -261,10 +271,12 @@ pub(super) fn tracks_work(outline: &Outline<'_>, row: usize) -> bool {
 pub(super) fn header_score(outline: &Outline<'_>, row: usize) -> f64 {
     let header = outline.cells(row).map_or(&[][..], |(header, _)| header);
     let has = |list: &str| header.iter().any(|name| words::mentions(list, name));
-    // The type of an agent says who does a task.
+    // The type of an agent says who does a task, and a table of tasks with statuses may give their types.
+    let tracks_tasks = has(TASK_NAMES) && has("status");
     let describes_other_things = header.iter().any(|name| {
+        let is_about_task = words::mentions("agent|subagent", name) || (tracks_tasks && words::mentions("type", name));
         words::mentions("risk|mitigation|requirement|question|decision|scenario|expected|type|default", name)
-            && !words::mentions("agent|subagent", name)
+            && !is_about_task
     });
     let evidence = [
         (header.iter().any(|name| markers::column_direction(name).is_some()), DEPENDENCY_COLUMN_WEIGHT),

@@ -319,6 +319,10 @@ impl<'t> PhraseReader<'_, 't> {
 
         // Prose is read only for as long as each value is a reference.
         let has_reference = self.mentions.found.len() > count_before;
+        if self.is_list && has_reference && self.noun.is_none() {
+            // The words after a number, as in "05-parser, 07-checker", do not keep the next number from being a task.
+            self.noun = Some(String::new());
+        }
         let may_continue = self.is_list || has_reference;
         if may_continue && !words::mentions(ENDS_LIST, value) { ListState::Continues } else { ListState::Ended }
     }

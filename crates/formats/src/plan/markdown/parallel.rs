@@ -14,7 +14,7 @@ const PARALLEL: &str = "parallel|parallelizable|parallelisable|parallelized|conc
 /// Words that may accompany "parallel" in a title about the tasks. With any other word, as in "Parallel downloads", the
 /// title is about the product.
 const ABOUT_TASKS: &str = "all|these|can|be|run|runs|done|in|fully|highly|possible|max|safe|task|tasks|agents|\
-    subagents|workers|sessions|tracks|streams|workstreams|worktrees|work|development|group|batch|wave";
+    subagents|workers|sessions|tracks|streams|workstreams|worktrees|work|development|group|batch|wave|after|phase";
 /// Words that keep a title from being a group. "Parallel with" relates a section to another one.
 const NOT_A_GROUP: &str = "not|non|cannot|never|no parallel|sequential|sequentially|serial|serialized|single agent|\
     one agent|parallel with|parallel to|parallel zu|concurrently with|串行|顺序|順次|순차";

@@ -72,6 +72,8 @@ const ASSIGNMENT: &str = "agent|subagent|worker|owner|assignee|teammate|session|
 const TASK_COLUMNS: &str = "task id|id|task|tasks|title|story|ticket|work";
 /// A title that calls a list tasks has at most this many words.
 const MAX_TASKS_TITLE_WORDS: usize = 3;
+/// A title of details has at most this many words. A longer one is a sentence, such as "These must be done in order".
+const MAX_DETAILS_TITLE_WORDS: usize = 5;
 
 /// Returns the words of a text in lower case.
 pub(in crate::plan) fn split(text: &str) -> impl Iterator<Item = String> {
@@ -168,7 +170,7 @@ pub(super) fn names_tasks(title: &str) -> bool {
 
 /// Returns true for the title of a list that describes a phase, such as "Files" or "Tests".
 pub(super) fn names_details(title: &str) -> bool {
-    mentions(DETAILS, title)
+    split(without_remark(title)).count() <= MAX_DETAILS_TITLE_WORDS && mentions(DETAILS, title)
 }
 
 /// Returns true if the first column of a table assigns the rows to agents or waves.
