@@ -14,6 +14,8 @@ use crate::experiment::scenario_notes::replaced_parameters;
 use crate::problem::Note;
 use crate::record::Metrics;
 use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
+use crate::spec::Spec;
+use crate::workload::Script;
 
 /// Keys that describe or judge runs and do not change them, separated by spaces. `limits` is among them, because a
 /// trial run without limits might take very long.
@@ -61,7 +63,12 @@ pub(super) fn of_setting(
         return None;
     }
 
-    let runs = TrialRuns::new(question, replication).count_identical_runs(&without.file)?;
+    let trial_runs = TrialRuns::new(question, replication);
+    if trial_runs.may_miss_effect_of(&path) {
+        return None;
+    }
+
+    let runs = trial_runs.count_identical_runs(&without.file)?;
     let reason = match replacing_key(question, &path) {
         Some(key) => format!("the compared values of {key} replace it; write it into one of them"),
         None => describe_same_runs(runs),
@@ -153,7 +160,7 @@ impl KeySearch<'_> {
             return InnerKeys::Try;
         }
         let has_note = self.known.iter().filter_map(Note::key).any(|key| overlap(key, path));
-        if has_note {
+        if has_note || self.runs.may_miss_effect_of(path) {
             return InnerKeys::Skip;
         }
 
@@ -234,6 +241,17 @@ impl<'a> TrialRuns<'a> {
     fn new(question: &'a Question, replication: Option<u64>) -> TrialRuns<'a> {
         let points = (0..question.points.len()).map(PointRuns::new).collect();
         TrialRuns { question, points, replication, samplers: Samplers::default() }
+    }
+
+    /// Returns true if `path` concerns the random errors from which a workflow recovers. A few runs may draw none.
+    fn may_miss_effect_of(&self, path: &str) -> bool {
+        let sample = self.points.iter().take(self.question.sample().len());
+        (overlap("api_errors", path) || overlap("retry", path))
+            && sample.filter_map(|point| point.trial(self.question)).any(|Trial { scenario, .. }| {
+                let spec = Spec::of(scenario);
+                let errors = &spec.rules.provider.errors;
+                scenario.graph.script().is_some_and(Script::handles_failures) && errors.rate + errors.timeout_rate > 0.0
+            })
     }
 
     /// Returns true if another file resolves to the same settings at the first point.

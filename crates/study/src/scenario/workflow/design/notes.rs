@@ -13,6 +13,10 @@ use crate::team::ApiErrors;
 
 /// Calls outlast `api_errors.timeout` notably if at least this share of them takes longer.
 const NOTABLE_LATE_SHARE: f64 = 0.01;
+/// A call is long if it takes more than this share of the cache's lifetime.
+const LONG_CALL_SHARE_OF_LIFETIME: f64 = 0.25;
+/// The long calls of a step matter to the cache if they are at least this share of its calls.
+const NOTABLE_LONG_SHARE: f64 = 0.1;
 
 pub(in crate::scenario::workflow) fn notes(
     design: &Design,
@@ -25,6 +29,7 @@ pub(in crate::scenario::workflow) fn notes(
     notes.extend(early_abandonment_note(design, root, axes, points));
     notes.extend(hour_price_note(root, axes, points));
     notes.extend(billed_lifetime_note(root, axes, points));
+    notes.extend(long_calls_note(design, points));
 
     // An axis can make any of the other settings matter.
     if axes.iter().any(|axis| axis.path.starts_with("workload.workflow") || axis.path == "workload.history") {
@@ -111,11 +116,27 @@ fn billed_lifetime_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Opti
         let mut lifetimes = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime());
         let kept = lifetimes.find(|kept| needs_hour_cache(kept.as_secs()) != bills_an_hour)?;
         let text = format!(
-            "{path}: {billed} sets only the price of cache writes, and the cache still lasts {kept}, so no provider \
-             would bill this cost; workload.cache_lifetime sets the expiry, for all roles alike"
+            "{path}: {billed} sets only the price of cache writes, and the cache still lasts {kept}, so the cost is \
+             right only if no pause lies between the two; workload.cache_lifetime sets the expiry, for all roles alike"
         );
         Some(Note::warning("prices", text).with_key(path))
     })
+}
+
+/// Warns if calls are so long that it matters whether the cache's lifetime counts from their start or their end.
+fn long_calls_note(design: &Design, points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "workload.cache_lifetime";
+
+    let lifetime = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime()).min()?;
+    let long = Time::from_secs(lifetime.as_secs() * LONG_CALL_SHARE_OF_LIFETIME);
+    let step = design.steps.iter().find(|step| step.is_call() && step.share_longer_than(long) >= NOTABLE_LONG_SHARE)?;
+
+    let text = format!(
+        "{KEY}: calls of {} take a large part of {lifetime}, which brooks counts from the answer; if your provider \
+         counts from the start of a call, the cache expires sooner, so subtract the call's time from the lifetime",
+        role_key(&step.role)
+    );
+    Some(Note::warning("meaning", text).with_key(KEY))
 }
 
 /// Warns if the writes of a cache that outlasts five minutes have a price that may be meant for five minutes.
