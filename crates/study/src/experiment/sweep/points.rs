@@ -87,6 +87,13 @@ fn setting_of(file: &ScenarioFile, name: &str, text: &str) -> Option<(String, No
     {
         return Some((axis.path.clone(), value.clone()));
     }
+    // The architectures of a comparison are on no axis, and the label of one with parameters is not YAML.
+    if name == "architecture"
+        && let Some((architecture, parameters)) = text.strip_suffix(')').and_then(|text| text.split_once(" ("))
+    {
+        let setting = ScenarioFile::setting(name, &format!("{{{architecture}: {{{parameters}}}}}")).ok();
+        return setting.filter(|(_, value)| label(value) == text);
+    }
     // A sampled design has values between the listed ones.
     ScenarioFile::setting(name, text).ok()
 }
