@@ -124,6 +124,11 @@ fn diff_inputs(
 
     let first_requests = RecordedRequests::collect(first_runs);
     let second_requests = RecordedRequests::collect(second_runs);
+    if first_requests.is_some() != second_requests.is_some() {
+        let text = "only one side is the recording of an application, so only the total times are comparable: its rows \
+                    do not add up, and its cost and quality are unknown. brooks compare takes both";
+        console.tell(Note::warning("mixed-sides", text));
+    }
     if let (Some(old), Some(new)) = (first_requests, second_requests) {
         return diff_applications(console, args, prices, [first.results, second.results], &[old, new]);
     }

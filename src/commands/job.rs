@@ -93,7 +93,8 @@ impl ClosedFormAttempt<'_> {
     /// Returns the outcome for a pilot that has to be simulated. `reason` names the flag, setting or axis at fault.
     fn needs_simulation(reason: &str) -> Self {
         let note = format!(
-            "{reason} needs a simulation, so this is an ordinary sweep: its intervals leave out the uncertainty \
+            "{reason} needs a simulation, so this is an ordinary sweep: -n is the number of agents, not of votes, \
+             its intervals leave out the uncertainty \
              of the pilot, and a vote stops as soon as it is decided"
         );
         ClosedFormAttempt { answer: None, notes: vec![Note::new("pilot", note)] }

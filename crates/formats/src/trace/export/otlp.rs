@@ -318,6 +318,9 @@ impl<'a> OtlpWriter<'a> {
         resource.text("service.name", "brooks");
         resource.text("brooks.trace", &header.trace);
         resource.text("brooks.origin", &header.origin);
+        if self.trace.has_workflow_lanes() {
+            resource.flag("brooks.workflow_lanes");
+        }
         let scope = json!({"name": "brooks", "version": env!("CARGO_PKG_VERSION")});
         json!({"resourceSpans": [{
             "resource": {"attributes": resource.0},

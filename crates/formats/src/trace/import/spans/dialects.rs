@@ -116,6 +116,8 @@ pub(in crate::trace) enum SpanField {
     BrooksMade,
     /// Present if the exported step has no parent step.
     BrooksRoot,
+    /// Present if the exported run is a simulated workflow, whose agents are lanes.
+    BrooksLanes,
     Round,
     /// The microseconds from the end of the step to the commit of its result.
     CommitDelay,
@@ -156,6 +158,7 @@ const ATTRIBUTES: KeyList = &[
     ("brooks.origin", SpanField::BrooksOrigin),
     ("brooks.made", SpanField::BrooksMade),
     ("brooks.root", SpanField::BrooksRoot),
+    ("brooks.workflow_lanes", SpanField::BrooksLanes),
     ("brooks.round", SpanField::Round),
     ("brooks.commit_delay_us", SpanField::CommitDelay),
     ("brooks.task", SpanField::Task),

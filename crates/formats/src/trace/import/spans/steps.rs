@@ -370,6 +370,10 @@ impl Converter<'_> {
         set_quality(&mut builder, self.spans, self.ends, self.attribution, is_export);
         builder.quality("after", after_quality);
 
+        if export.is_some_and(|span| span.facts.get(SpanField::BrooksLanes).is_some()) {
+            builder.header().extra.set(crate::trace::run_times::WORKFLOW_LANES, true);
+        }
+
         // An export states when the trace began: either an instant, or the word `start` for relative times.
         let origin = export.and_then(|span| span.facts.text(SpanField::BrooksOrigin));
         if let Some(origin) = origin {
