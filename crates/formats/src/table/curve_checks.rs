@@ -441,7 +441,7 @@ impl Curves<'_> {
 
     /// Returns true if a column is clearly lower at the largest size than at the smallest.
     pub(super) fn falls(&self, rows: &[usize], column: usize) -> bool {
-        matches!(self.means(rows, column)[..], [(_, first), .., (_, last)] if last < FALLEN_RATIO * first)
+        means_fall(&self.means(rows, column))
     }
 
     /// Returns the sizes at which many requests failed, with the share that did.
@@ -620,4 +620,9 @@ impl Curves<'_> {
         let median = factors[factors.len() / 2];
         (median >= CLEAR_FACTOR).then_some(median)
     }
+}
+
+/// Returns true if the mean at the largest size is clearly lower than that at the smallest.
+pub(super) fn means_fall(means: &[(f64, f64)]) -> bool {
+    matches!(means, [(_, first), .., (_, last)] if *last < FALLEN_RATIO * first)
 }

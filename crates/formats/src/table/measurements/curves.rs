@@ -61,7 +61,7 @@ impl CurveReader<'_> {
             if !is_sweep {
                 // The share of failures must include the failed runs that are not fitted.
                 context.failures = plan.curves.failures(all_rows, plan.y);
-                kind = self.examine_curve(&fitted_rows, user_named_both, &mut context, import);
+                kind = self.examine_curve(&fitted_rows, valid_rows, user_named_both, &mut context, import);
             }
             let (sample, measured_rows) = self.sample(kind, &fitted_rows, valid_rows);
             curves.push((curve_label(&by, &values), sample));

@@ -3,9 +3,11 @@
 use crate::scaling::MeasurementKind;
 use crate::table::benchmarks::jmh::JmhColumns;
 use crate::table::column_name::{ColumnName, Measure};
-use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource};
+use crate::table::curve_checks::{CurveTitles, Work, is_result_or_resource, means_fall};
+use crate::table::measurement_columns::mean_by_size;
 use crate::table::measurements::model::{CurveContext, MeasuredWork};
 use crate::table::measurements::reader::CurveReader;
+use crate::table::measurements::rows::ValidRow;
 use crate::table::source::ImportContext;
 
 /// The end of several notes that suggest another kind of measurement.
@@ -63,6 +65,7 @@ impl CurveReader<'_> {
     pub(super) fn examine_curve(
         &self,
         rows: &[usize],
+        valid_rows: &[Option<ValidRow>],
         user_named_both: bool,
         context: &mut CurveContext,
         import: &mut ImportContext,
@@ -86,7 +89,7 @@ impl CurveReader<'_> {
                 MeasurementKind::Speedup
             }
             MeasurementKind::Response => self.kind_of_latency(user_named_both, import),
-            MeasurementKind::Time => self.kind_of_time(rows, user_named_both, context, import),
+            MeasurementKind::Time => self.kind_of_time(rows, valid_rows, user_named_both, context, import),
         }
     }
 
@@ -120,6 +123,7 @@ impl CurveReader<'_> {
     fn kind_of_time(
         &self,
         rows: &[usize],
+        valid_rows: &[Option<ValidRow>],
         user_named_both: bool,
         context: &mut CurveContext,
         import: &mut ImportContext,
@@ -131,7 +135,7 @@ impl CurveReader<'_> {
                 context.work = MeasuredWork::Fixed(format!("{y} falls with {}", self.x));
             }
             Work::Fixed => {}
-            Work::Unknown if self.most_curves_fall => {}
+            Work::Unknown if self.most_curves_fall || falls_in_seconds(rows, valid_rows) => {}
             Work::Unknown => return self.kind_of_time_that_never_falls(rows, user_named_both, context, import),
             Work::Proportional(why) if user_named_both => {
                 context.doubts.push(format!("{y} is fitted as the time of fixed work, but {why}; use {RESPONSE_HINT}"));
@@ -218,6 +222,12 @@ impl CurveReader<'_> {
             "{y} {evidence}; if it is the rate of one request or member, multiply it by {x} and name that column with --y"
         ))
     }
+}
+
+/// Returns true if the times fall once their units are applied. The cells alone may not, as with 5 min and 180 s.
+fn falls_in_seconds(rows: &[usize], valid_rows: &[Option<ValidRow>]) -> bool {
+    let converted = rows.iter().filter_map(|&row| valid_rows[row].as_ref()).filter(|valid| valid.is_in_seconds);
+    means_fall(&mean_by_size(converted.map(|valid| (valid.row.n, valid.row.value)).collect()))
 }
 
 /// Treats `y` as the time of work that grows with the team size, and notes the reason.
