@@ -568,8 +568,8 @@ mod tests {
     fn text_report_shows_the_verdict_the_time_budget_and_the_command_to_repeat() {
         let expected = format!(
             "\
-done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35 of at most 4.00
-baseline: one agent alone takes 2m 31s in this run; Amdahl's law (p = 0.9) predicts a speedup of 3.08
+done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35x of at most 4.00x
+baseline: one agent alone takes 2m 31s in this run; Amdahl's law (p = 0.9) predicts a speedup of 3.08x
 
 where the time went: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
   agent-time 7m 28s    work 31 %   service 4 %   coordination 6 %   waiting 33 %   lost 21 %   rework 4 %
@@ -640,6 +640,6 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         let csv = report().to_csv();
         assert!(csv.starts_with("scenario,architecture,agents,ending,makespan_s,rounds,"));
         assert!(csv.lines().nth(1).is_some_and(|row| row.starts_with("paper-p09,self_claim,4,completed,112,9,1,36,")));
-        assert!(report().to_markdown().contains("| time "));
+        assert!(report().to_markdown().contains("|   time |"));
     }
 }

@@ -199,7 +199,7 @@ mod tests {
         let text = to_text(&sweep(), "brooks sweep try", false, 110);
         assert!(text.starts_with("Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.\n"));
         for part in [
-            "  2  1m 07s [1m 05s, 1m 08s]    1.80x [1.76, 1.84]   1.82x          2.00x",
+            "  2  1m 07s [1m 05s, 1m 08s]   1.80x [1.76, 1.84]   1.82x          2.00x",
             "(n = 2) Where the time went: waiting at the barrier takes 20 %.",
             "too few team sizes for a law: 2; expected at least 3",
             "250 of 300 runs completed",
