@@ -250,8 +250,8 @@ impl Job {
         Grounds::of_variants(&self.file, variants, advised, (largest_variant, largest_size), total_runs)
     }
 
-    /// Selects the best team. The answer about a workflow uses only the first `replications` runs of each team, as a
-    /// sweep would. `fixed_axes_note` is the note on the axes that are not varied.
+    /// Selects the best team. `sweep_runs` is the number of runs that a sweep would give each team. `fixed_axes_note` is
+    /// the note on the axes that are not varied.
     ///
     /// The *selected* team is the winner of the statistical selection. The *advised* team is the one that the report
     /// recommends. They can differ, because the policy may prefer one agent or refuse to advise.
@@ -259,12 +259,12 @@ impl Job {
         &self,
         question: OptimalQuestion,
         deadline_of: DeadlineOf,
-        replications: u64,
+        sweep_runs: u64,
         fixed_axes_note: Option<String>,
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
-        let kept_runs = if self.subject.is_workflow() { replications } else { 0 };
-        let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, kept_runs)?;
+        let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
+        let replications = rows.first().map_or(sweep_runs, |row| row.runs as u64);
         let runs = result.runs();
         let selected_index = selected_team_index(&result);
         let SelectionAdvice { subject, policy, advised_index, workflow, shows_workflow } =

@@ -122,7 +122,8 @@ pub(super) fn table(answer: &OptimalResult, advised: Option<usize>, max_rows: us
         }
         let name = TERMS.in_short(team.agents, &variant(answer, team));
         let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
-        cells.push(Cell::shown(Some(team.runs.completing()), number::percent_of));
+        let completed = team.runs.row().map(|row| row.completed as f64 / row.runs as f64);
+        cells.push(Cell::shown(completed, number::percent_of));
         cells.push(Cell::shown(team.on_time.map(|share| share.estimate()), number::percent_of));
         table.push(cells);
     }

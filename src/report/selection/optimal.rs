@@ -54,10 +54,7 @@ pub(crate) fn left_out(answer: &OptimalResult) -> Vec<String> {
 pub fn method(answer: &OptimalResult) -> Vec<String> {
     let mut lines = vec![procedure_line(answer)];
     lines.extend(common_noise(&answer.noise));
-    lines.push(format!(
-        "brackets are 95 % confidence intervals of the mean of all runs; the headline uses the first {} (more if close)",
-        number::count(answer.question.pilot)
-    ));
+    lines.push("brackets are 95 % confidence intervals of the mean".to_owned());
 
     lines.extend(left_out(answer));
     let twins = teams_with(answer, |standing| matches!(standing, TeamStanding::Twin(_))).len();
@@ -136,8 +133,12 @@ fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
         _ => String::new(),
     };
 
-    let mut lines =
-        vec![format!("Use {name}: {}{ties}.", outcome::figures(&figures)), outcome::range(&figures), reason(answer)];
+    let mut lines = vec![format!("Use {name}: {}{ties}.", outcome::figures(&figures))];
+    // The range is about whole runs, so it does not go with the figures of one task.
+    if figures.request_spend.is_none() {
+        lines.push(outcome::range(&figures));
+    }
+    lines.push(reason(answer));
     lines.extend(correction_note(answer));
 
     let is_advice_unsettled = decision.is_some_and(|decision| !decision.is_settled);
@@ -287,7 +288,7 @@ fn larger_teams_hint(answer: &OptimalResult) -> Option<String> {
 
 /// Returns true if a team of at most half the size is about as fast, so that still larger teams promise nothing.
 fn has_levelled_off(answer: &OptimalResult, team: &CandidateTeam) -> bool {
-    let seconds = |team: &CandidateTeam| team.runs.summary(Objective::Time).map(|summary| summary.mean);
+    let seconds = |team: &CandidateTeam| team.runs.figure(Objective::Time).map(|summary| summary.mean);
     let Some(own) = seconds(team) else { return false };
     let mut smaller = answer.teams.iter().filter(|other| 2 * other.agents <= team.agents).filter_map(seconds);
     smaller.any(|other| other <= (1.0 + AdviceGoal::default().time_tolerance) * own)
@@ -455,7 +456,7 @@ fn describe_missed_deadline(answer: &OptimalResult, needs_more_runs: bool) -> St
 }
 
 fn mean_cost(team: &CandidateTeam) -> f64 {
-    team.runs.summary(Objective::Cost).map_or(f64::INFINITY, |cost| cost.mean)
+    team.runs.figure(Objective::Cost).map_or(f64::INFINITY, |cost| cost.mean)
 }
 
 /// Returns a line on the teams that meet the budget; `None` without a budget.

@@ -36,7 +36,7 @@ pub(crate) struct OptimalReport {
     pub(crate) workflow: WorkflowView,
     /// The doubts about teams of agents.
     pub(crate) doubts: Vec<Note>,
-    /// A note on the sweep axes that the search holds fixed.
+    /// A note on the sweep axes that the search holds fixed. A workflow gets a warning instead.
     pub(crate) fixed: Option<String>,
     pub(crate) scenario: String,
     pub(crate) seed: u64,
@@ -116,9 +116,7 @@ impl OptimalReport {
 
     /// Lists up to about `max_rows` concurrencies of a workflow.
     fn workflow_body(&self, max_rows: usize) -> Body {
-        let mut method = Vec::new();
-        method.extend(self.fixed.clone());
-        method.push(format!("{} runs on the same random numbers.", number::count(self.result.runs() as u64)));
+        let method = vec![format!("{} runs on the same random numbers.", number::count(self.result.runs() as u64))];
         Body { table: concurrency::table(&self.result, self.advised, max_rows), method }
     }
 
@@ -197,6 +195,7 @@ impl Advice for OptimalReport {
 
     fn notes(&self, audience: Audience) -> Vec<String> {
         let refused = if audience == Audience::Csv { refused::lines(&self.result.refused) } else { Vec::new() };
-        [refused, self.workflow.notes(audience)].concat()
+        let fixed = if audience == Audience::People { None } else { self.fixed.clone() };
+        [refused, Vec::from_iter(fixed), self.workflow.notes(audience)].concat()
     }
 }

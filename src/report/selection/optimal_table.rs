@@ -7,16 +7,16 @@
 use serde_json::{Value, json};
 
 use crate::engine::{OrderBy, SECONDS_PER_HOUR, SortedSet};
+use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::optimal::{
-    CandidateTeam, OBJECTIVES, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops,
-};
+use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops};
+use crate::experiment::requests::RequestFigure;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::wording::terms::time_name;
 use crate::report::{json_interval, json_noise, selection::refused, wording::outcome, wording::team_names};
 use crate::scaling::kim_nelson::End;
-use crate::scaling::{Interval, Proportion};
+use crate::scaling::{Interval, Proportion, Summary};
 
 /// Columns by importance, for tables that have to be narrow.
 pub const IMPORTANT: [&str; 9] = [
@@ -38,7 +38,7 @@ pub(in crate::report) fn cost(value: f64, has_prices: bool) -> String {
 
 /// Formats a team's mean with its interval in the unit of the objective.
 pub(in crate::report) fn measured(team: &CandidateTeam, objective: Objective, has_prices: bool) -> String {
-    let Some(summary) = team.runs.summary(objective) else { return number::NONE.to_owned() };
+    let Some(summary) = team.runs.figure(objective) else { return number::NONE.to_owned() };
     let Interval { estimate, half_width } = summary.interval();
     if objective == Objective::Time {
         return number::interval_seconds(estimate, half_width);
@@ -144,7 +144,7 @@ pub fn full(answer: &OptimalResult) -> Table {
 
 /// Returns the team's mean for the objective, negated if necessary so that lower is better.
 pub(super) fn score(team: &CandidateTeam, objective: Objective) -> f64 {
-    let mean = team.runs.summary(objective).map_or(f64::INFINITY, |summary| summary.mean);
+    let mean = team.runs.figure(objective).map_or(f64::INFINITY, |summary| summary.mean);
     if objective == Objective::Quality { -mean } else { mean }
 }
 
@@ -168,12 +168,15 @@ fn ranked_teams(answer: &OptimalResult) -> Vec<&CandidateTeam> {
 
 /// Builds a table of `teams` with their intervals, without the columns that would say nothing.
 fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
-    let (cost_key, cost_title) = if answer.has_prices { ("cost", "cost [95 %]") } else { ("tokens", "tokens [95 %]") };
+    // If the teams are judged by another time than the makespan, that time gets a column of its own.
+    let latency = if answer.time() == TimeMetric::Makespan { None } else { Some(answer.time()) };
+    let cost_key = if answer.has_prices { "cost" } else { "tokens" };
+    let cost_scope = if latency.is_some() { " of a run" } else { "" };
     let mut columns = vec![
         Column::number("agents", "agents"),
         Column::text("architecture", "architecture"),
         Column::number("makespan_s.mean", "mean time [95 %]"),
-        Column::number(&format!("{cost_key}.mean"), cost_title),
+        Column::number(&format!("{cost_key}.mean"), &format!("{cost_key}{cost_scope} [95 %]")),
         Column::number("quality.mean", "quality [95 %]"),
         Column::number("worse_by", "worse by [95 %]"),
         Column::number("on_time", "on time [95 %]"),
@@ -183,12 +186,10 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
         Column::number("completed", "completed"),
     ];
 
-    // If the teams are judged by another time than the makespan, that time gets a column of its own.
-    let latency = if answer.time() == TimeMetric::Makespan { None } else { Some(answer.time()) };
     if let Some(time) = latency {
         columns.push(Column::number(&format!("{}.mean", time.name()), &format!("{} [95 %]", time_name(time))));
     }
-    columns.push(Column::number("response_p95_s.mean", "mean p95"));
+    columns.push(Column::number("response_p95_s.mean", "p95"));
 
     let mut table = Table::new(columns);
     for team in teams {
@@ -196,11 +197,11 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
         if latency.is_some() {
             cells.push(mean_cell(answer, team, Objective::Time));
         }
-        cells.push(Cell::shown(team.runs.response_p95().map(|p95| p95.mean), number::seconds));
+        cells.push(Cell::shown(answer.outcome(team).and_then(|outcome| outcome.response_p95), number::seconds));
         table.push(cells);
     }
 
-    let all_complete = teams.iter().all(|team| team.runs.completed() == team.runs.len());
+    let all_complete = teams.iter().filter_map(|team| team.runs.row()).all(|row| row.completed == row.runs);
     let has_deadline = answer.question.deadline.is_some();
     table.retain(|column, cells| match column.key.as_str() {
         "response_p95_s.mean" => latency == Some(TimeMetric::Response),
@@ -220,23 +221,25 @@ fn standard_cells(answer: &OptimalResult, team: &CandidateTeam) -> Vec<Cell> {
         TeamStanding::Incomplete | TeamStanding::Late | TeamStanding::Dear => Tint::Bad,
         _ => Tint::Plain,
     };
+    let row = team.runs.row();
+    let makespan = row.and_then(|row| row.metric("makespan_s"));
     vec![
         Cell::count(u64::from(team.agents)),
         Cell::text(team.organisation()),
-        Cell::interval(team.runs.makespan().map(|time| time.interval()), number::interval_seconds),
+        Cell::interval(makespan.map(Summary::interval), number::interval_seconds),
         mean_cell(answer, team, Objective::Cost),
         mean_cell(answer, team, Objective::Quality),
         Cell::optional(team.worse_by, |by| Cell::number(by.estimate, format_difference(by, answer))),
         Cell::optional(team.on_time, share_cell),
         Cell::text(standing(team)).tinted(tint),
         Cell::text(if team.on_front { "yes" } else { "no" }),
-        Cell::count(team.runs.len() as u64),
-        Cell::count(team.runs.completed() as u64),
+        Cell::count(row.map_or(0, |row| row.runs) as u64),
+        Cell::count(row.map_or(0, |row| row.completed) as u64),
     ]
 }
 
 fn mean_cell(answer: &OptimalResult, team: &CandidateTeam, objective: Objective) -> Cell {
-    let mean = team.runs.summary(objective).map(|summary| summary.mean);
+    let mean = team.runs.figure(objective).map(|summary| summary.mean);
     Cell::shown(mean, |_| measured(team, objective, answer.has_prices))
 }
 
@@ -335,11 +338,11 @@ fn step_json(step: &SizeStep) -> Value {
 }
 
 fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
-    // `OBJECTIVES` lists time, cost and quality in this order.
-    let [time, cost, quality] =
-        OBJECTIVES.map(|objective| team.runs.summary(objective).map(|summary| json_interval(summary.interval())));
+    let row = team.runs.row();
+    let metric = |name: &str| metric_json(row?, name);
+    let figure = |objective| team.runs.figure(objective).map(|summary| json_interval(summary.interval()));
     let has_value = matches!(answer.question.pays, Pays::Worth(_));
-    let with_time = if has_value { team.runs.summary(Objective::CostWithTime) } else { None };
+    let with_time = if has_value { figure(Objective::CostWithTime) } else { None };
     let twin = match team.standing {
         TeamStanding::Twin(index) => answer.team(index).map(|twin| json!([twin.agents, twin.organisation()])),
         _ => None,
@@ -351,20 +354,34 @@ fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
         "profiles": team.mix,
         "standing": standing(team),
         "same_as": twin,
-        "makespan_s": team.runs.makespan().map(|summary| json_interval(summary.interval())),
-        "cost": cost,
-        "quality": quality,
-        "cost_with_time": with_time.map(|summary| json_interval(summary.interval())),
+        "makespan_s": metric("makespan_s"),
+        "cost": figure(Objective::Cost),
+        "quality": figure(Objective::Quality),
+        "cost_with_time": with_time,
         "worse_by": team.worse_by.map(json_interval),
         "on_front": team.on_front,
         "on_time": team.on_time.map(|share| json!({ "share": share.estimate(), "ci95": [share.low, share.high] })),
         "in_budget": team.in_budget,
-        "runs": team.runs.len(),
-        "completed": team.runs.completed(),
+        "runs": row.map_or(0, |row| row.runs),
+        "completed": row.map_or(0, |row| row.completed),
+        "simulated_runs": team.runs.len(),
     });
-    json[answer.time().name()] = time.into();
-    if let Some(p95) = team.runs.response_p95() {
-        json["response_p95_s"] = json_interval(p95.interval());
+    json[answer.time().name()] = metric(answer.time().name()).into();
+    if answer.outcome(team).is_some_and(|outcome| outcome.response_p95.is_some()) {
+        json["response_p95_s"] = metric("response_p95_s").into();
+    }
+    if row.is_some_and(PointResult::has_requests) {
+        for name in [RequestFigure::Mean, RequestFigure::Cost, RequestFigure::Tokens].map(RequestFigure::name) {
+            json[name] = metric(name).into();
+        }
     }
     json
+}
+
+/// Describes a metric of a row with its interval, which need not be symmetric for a figure of requests.
+fn metric_json(row: &PointResult, name: &str) -> Option<Value> {
+    match RequestFigure::named(name).and_then(|figure| row.request_figure(figure)) {
+        Some(estimate) => Some(json!({ "mean": estimate.value, "ci95": [estimate.low, estimate.high] })),
+        None => row.metric(name).map(|summary| json_interval(summary.interval())),
+    }
 }

@@ -13,22 +13,24 @@ pub(in crate::report) const RUNS_FOR_RANGE: usize = 10;
 
 /// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
-    let (_, time) = team.judged();
+    let (judged_by, time) = team.judged();
     let time_label = match team.latency {
         Some((metric, _)) => format!(" {}", time_name(metric)),
         None => String::new(),
     };
     let cost = match team.cost {
-        Some(cost) => number::money(cost.mean),
-        None => format!("{} tokens", number::tokens(team.tokens)),
+        Some(cost) => number::money(team.request_spend.unwrap_or(cost.mean)),
+        None => format!("{} tokens", number::tokens(team.request_spend.unwrap_or(team.tokens))),
     };
     let quality =
         if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
-    // The time is that of one task or request, but the cost is not.
-    let scope = match team.latency {
-        Some((TimeMetric::Response, _)) => " for all tasks",
-        Some((TimeMetric::RequestP95, _)) => " for all requests",
-        _ => "",
+    // Rows of earlier models, and tasks that do not arrive over time, have only the cost of a whole run.
+    let scope = match (judged_by, team.request_spend) {
+        (TimeMetric::Makespan, _) => "",
+        (TimeMetric::Response, Some(_)) => " a task",
+        (TimeMetric::Response, None) => " for all tasks",
+        (TimeMetric::RequestP95, Some(_)) => " a request",
+        (TimeMetric::RequestP95, None) => " for all requests",
     };
     format!("{}{time_label} and {cost}{scope}{quality}", number::seconds(time.mean))
 }
@@ -92,8 +94,8 @@ pub(in crate::report) fn columns() -> Vec<Column> {
         // A team has a value in only one of the three time columns. `drop_uninformative` removes empty columns.
         Column::number("time", "mean time"),
         Column::number("time", "mean response time"),
-        Column::number("time", "mean p95"),
-        Column::number("response_p95", "mean p95"),
+        Column::number("time", "p95"),
+        Column::number("response_p95", "p95"),
         Column::number("range", "8 in 10 runs"),
         Column::number("simulated", "simulated"),
         Column::number("cost", "cost"),
@@ -138,13 +140,14 @@ fn time_before_correction(team: &TeamOutcome) -> Option<f64> {
     team.correction.map(|factor| team.time.mean / factor)
 }
 
+/// Returns the mean cost of the run, task or request whose time is shown.
 fn mean_cost(team: &TeamOutcome) -> Option<f64> {
-    team.cost.map(|cost| cost.mean)
+    team.cost.map(|cost| team.request_spend.unwrap_or(cost.mean))
 }
 
 /// Returns the number of tokens, which stands in for the cost of a team without prices.
 fn tokens_if_unpriced(team: &TeamOutcome) -> Option<f64> {
-    team.cost.is_none().then_some(team.tokens)
+    team.cost.is_none().then_some(team.request_spend.unwrap_or(team.tokens))
 }
 
 /// Drops empty columns, and shares that are 100 % in every row.

@@ -11,6 +11,7 @@ mod measured_advice;
 mod named_teams;
 mod optimal;
 mod optimal_coverage;
+mod optimal_figures;
 mod paper;
 mod pilots;
 mod recorded_sizes;

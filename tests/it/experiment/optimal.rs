@@ -321,7 +321,7 @@ fn team_results_are_independent_of_other_candidates() {
     let alone = best("optimal paper --agents 3 -a preassigned");
     let among = best("optimal paper --agents 1..5");
     assert_eq!((&alone["standing"], number(&alone["runs"])), (&"best".into(), 200.0));
-    assert!(number(&among["runs"]) > 200.0);
+    assert!(number(&among["simulated_runs"]) > 200.0);
     let mine = &alone["makespan_s"]["ci95"];
     let theirs = number(&among["makespan_s"]["mean"]);
     assert!(number(&mine[0]) <= theirs && theirs <= number(&mine[1]));

@@ -67,7 +67,7 @@ diagnosis: { runs: 0 }
 ";
     let runs = |deadline: &str| -> Vec<u64> {
         let answer = answer(scenario, &format!("optimal s.yaml -n 1,2 --deadline {deadline}"));
-        answer["teams"].as_array().unwrap().iter().map(|team| team["runs"].as_u64().unwrap()).collect()
+        answer["teams"].as_array().unwrap().iter().map(|team| team["simulated_runs"].as_u64().unwrap()).collect()
     };
     assert_eq!(runs("15s"), [100, 100]);
     // One slot misses this deadline in 4.5 % of the runs. The best team comes first.

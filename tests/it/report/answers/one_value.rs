@@ -108,13 +108,3 @@ fn the_full_tables_say_how_they_differ_from_the_screen() {
     assert_eq!(caveats(EQUAL_TASKS, "-v -a lead_dynamic"), [true, false]);
     assert_eq!(caveats(STREAM, "-v"), [false, true]);
 }
-
-#[test]
-fn optimal_says_which_runs_its_figures_come_from() {
-    let folder = project(&[("job.yaml", STREAM)]);
-    let run = |line: &str| brooks(line).within(&folder).run().done();
-    let text = run("optimal job.yaml -a self_claim -r 100");
-    assert!(text.contains("mean p95"), "{text}");
-    let text = run("optimal job.yaml -a self_claim -r 100 -v");
-    assert!(text.contains("the headline uses the first 100"), "{text}");
-}

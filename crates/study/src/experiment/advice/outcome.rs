@@ -7,6 +7,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::focus::{Correction, Focus};
 use crate::experiment::advice::policy::TimeMetric;
 use crate::experiment::advice::rule::{Candidate, is_reliable};
+use crate::experiment::requests::RequestFigure;
 use crate::scaling::Summary;
 
 /// Time, cost and quality of a team over its completed runs.
@@ -23,6 +24,9 @@ pub struct TeamOutcome {
     /// `None` without prices.
     pub cost: Option<Summary>,
     pub tokens: f64,
+    /// The mean cost of one task or request, or its tokens without prices. `None` unless the team is judged by the time
+    /// of its tasks or requests.
+    pub request_spend: Option<f64>,
     pub quality: Summary,
     /// Corrected time divided by simulated time, if recorded teams correct it.
     pub correction: Option<f64>,
@@ -32,7 +36,18 @@ pub struct TeamOutcome {
 impl TeamOutcome {
     /// Returns the outcome of a point, or `None` if no run completed.
     pub fn from_point(row: &PointResult, focus: &Focus) -> Option<TeamOutcome> {
-        let metric = focus.time();
+        let correction = match row.speedup {
+            Some(speedup) if row.agents > 1 && row.over_one_agent => {
+                focus.correction(&row.architecture, speedup.estimate)
+            }
+            _ => None,
+        };
+        let is_eligible = is_reliable(row) && focus.overload(row).is_none();
+        Some(TeamOutcome::new(row, focus.time(), is_eligible)?.corrected(correction))
+    }
+
+    /// Returns the uncorrected outcome of a point that is judged by `metric`, or `None` if no run completed.
+    pub(crate) fn new(row: &PointResult, metric: TimeMetric, is_eligible: bool) -> Option<TeamOutcome> {
         let latency = match metric {
             TimeMetric::Makespan => None,
             TimeMetric::Response | TimeMetric::RequestP95 => {
@@ -45,25 +60,22 @@ impl TeamOutcome {
             None
         };
 
-        let outcome = TeamOutcome {
+        let cost = row.metric("cost").copied().filter(|cost| cost.mean > 0.0);
+        let spend_figure = if cost.is_some() { RequestFigure::Cost } else { RequestFigure::Tokens };
+        let request_spend = if latency.is_some() { row.request_figure(spend_figure) } else { None };
+
+        Some(TeamOutcome {
             agents: row.agents,
             time: *row.metric("makespan_s")?,
             latency,
             response_p95,
-            cost: row.metric("cost").copied().filter(|cost| cost.mean > 0.0),
+            cost,
             tokens: row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean,
+            request_spend: request_spend.map(|spend| spend.value),
             quality: *row.metric("quality")?,
             correction: None,
-            is_eligible: is_reliable(row) && focus.overload(row).is_none(),
-        };
-
-        let correction = match row.speedup {
-            Some(speedup) if row.agents > 1 && row.over_one_agent => {
-                focus.correction(&row.architecture, speedup.estimate)
-            }
-            _ => None,
-        };
-        Some(outcome.corrected(correction))
+            is_eligible,
+        })
     }
 
     /// Scales the time, and widens its range from the 10th to the 90th percentile by the error of the correction.

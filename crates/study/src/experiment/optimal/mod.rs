@@ -10,7 +10,8 @@
 //! 3. If the advice is a close call, the teams that may still be advised race: they get more and more runs, and a team
 //!    drops out once it is clearly beaten.
 //!
-//! The advised team may differ from the best team, because the advice also weighs cost and size.
+//! The advised team may differ from the best team, because the advice also weighs cost and size. The advice and all
+//! reported figures of a team come from the runs of stages 1 and 3, which are summarised as the row of a sweep.
 
 mod front;
 mod further_runs;
@@ -28,7 +29,7 @@ use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams}
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
 use crate::experiment::variant::Variant;
-use crate::experiment::{PointResult, WorkBounds, work_bounds};
+use crate::experiment::{PointResult, Replications, WorkBounds, work_bounds};
 use crate::problem::Problems;
 use crate::scaling::kim_nelson::{Selection, SelectionConfig, select};
 use crate::scaling::stats::{self, paired_ratio};
@@ -207,19 +208,21 @@ pub fn optimal(
     question: OptimalQuestion,
     progress: OptimalProgress<'_>,
 ) -> Result<OptimalResult, Problems> {
-    let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, 0)?;
+    let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, 1)?;
     Ok(result)
 }
 
-/// Like [`optimal`], but also summarises the first `row_runs` replications of each team, at most the whole pilot, as
-/// the rows of a sweep. There are no rows if `row_runs` is 0.
+/// Like [`optimal`], but for a workflow also returns the pilot as the rows of a sweep, with speedups and laws.
+///
+/// `sweep_runs` is the number of runs that a sweep would give each team. The figures of a workflow come from a multiple
+/// of it, so that they weigh all recorded requests equally.
 #[doc(hidden)]
 pub fn optimal_with_rows(
     file: &ScenarioFile,
     question: OptimalQuestion,
     deadline_of: DeadlineOf,
     progress: OptimalProgress<'_>,
-    row_runs: u64,
+    sweep_runs: u64,
 ) -> Result<(OptimalResult, Vec<PointResult>), Problems> {
     let time = time_metric(file, &question, deadline_of);
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
@@ -229,16 +232,23 @@ pub fn optimal_with_rows(
     let width = scenarios.first().and_then(work_bounds::width);
     let has_prices = scenarios.iter().any(Scenario::has_prices);
     let price_of_second = question.pays.second();
-    let mut team_runner = TeamRunner { scenarios: &scenarios, has_prices, price_of_second, progress };
+    let advice_samples = vec![Replications::default(); teams.len()];
+    let mut team_runner = TeamRunner { scenarios: &scenarios, advice_samples, has_prices, price_of_second, progress };
+    let is_workflow = file.workflow().is_some();
 
     // Stage 1: the pilot shows which teams are eligible.
-    let rows = team_runner.run_pilot(question.pilot, row_runs, &mut teams);
+    let all_teams: Vec<usize> = (0..teams.len()).collect();
+    let cycle = if is_workflow { sweep_runs.min(question.pilot).max(1) } else { 1 };
+    let advice_runs = question.pilot - question.pilot % cycle;
+    team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
+    team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
+    let rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
     attach_corrections(file, &question, &mut teams);
     if deadline_of == DeadlineOf::Task {
         team_runner.count_tasks_on_time(&question, &mut teams);
     }
     set_standings(&question, &mut teams);
-    if file.workflow().is_some() && question.deadline.is_some() {
+    if is_workflow && question.deadline.is_some() {
         team_runner.extend_pilot_near_limits(&question, &mut teams);
     }
 
@@ -261,8 +271,11 @@ pub fn optimal_with_rows(
     };
     result.compare_with_best();
 
-    // Stage 3: settle the advice if it is a close call.
-    team_runner.race_close_teams(&mut result);
+    // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
+    let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
+    if !varies_only_concurrency {
+        team_runner.race_close_teams(&mut result);
+    }
     result.set_front();
     result.set_steps();
     Ok((result, rows))
@@ -431,20 +444,31 @@ fn indifference_zone_of(question: &OptimalQuestion, teams: &[CandidateTeam], eli
 /// Simulates replications of the candidate teams. `scenarios` has one entry for each team, in the same order.
 struct TeamRunner<'a> {
     scenarios: &'a [Scenario],
+    /// For each team, the replications behind the advice.
+    advice_samples: Vec<Replications>,
     has_prices: bool,
     price_of_second: f64,
     progress: OptimalProgress<'a>,
 }
 
 impl TeamRunner<'_> {
-    /// Runs the pilot of all teams, and returns a row for each team that summarises its first `row_runs` replications.
-    fn run_pilot(&self, pilot_runs: u64, row_runs: u64, teams: &mut [CandidateTeam]) -> Vec<PointResult> {
-        let row_runs = row_runs.min(pilot_runs);
-        let rows = if row_runs > 0 { self.run_and_summarise(row_runs, teams) } else { Vec::new() };
+    /// Adds `replications` to the runs behind the advice for the teams at `indices`, and summarises those runs again.
+    ///
+    /// The selection may already have run some of them. They are repeated, because it keeps only a few of their figures.
+    fn run_for_advice(&mut self, indices: &[usize], replications: Range<u64>, teams: &mut [CandidateTeam]) {
+        for (&index, new_runs) in indices.iter().zip(self.simulate(indices, replications.clone())) {
+            let team = &mut teams[index];
+            if (team.runs.len() as u64) < replications.end {
+                team.runs.truncate(replications.start as usize);
+                team.runs.append(&new_runs, self.has_prices, self.price_of_second);
+            }
 
-        let all_teams: Vec<usize> = (0..teams.len()).collect();
-        self.run(&all_teams, row_runs..pilot_runs, teams);
-        rows
+            let sample = &mut self.advice_samples[index];
+            sample.append(new_runs);
+            let work = sample.work_of(&self.scenarios[index]);
+            let row = PointResult::from_sample(Vec::new(), &team.architecture, sample, None, &work);
+            team.runs.row = Some(Box::new(row));
+        }
     }
 
     /// Gives more runs to the teams that may or may not meet the limits, and judges all teams again. A workflow needs
@@ -469,28 +493,29 @@ impl TeamRunner<'_> {
 
     /// Runs all of `replications` for each team at `indices`, and appends the results to the team's runs.
     fn run_together(&self, indices: &[usize], replications: Range<u64>, teams: &mut [CandidateTeam]) {
+        for (&index, sample) in indices.iter().zip(self.simulate(indices, replications)) {
+            teams[index].runs.append(&sample, self.has_prices, self.price_of_second);
+        }
+    }
+
+    /// Returns a sample of `replications` for each team at `indices`, or no samples if the range is empty.
+    fn simulate(&self, indices: &[usize], replications: Range<u64>) -> Vec<Replications> {
         if replications.is_empty() {
-            return;
+            return Vec::new();
         }
 
         (self.progress.ahead)(indices.len() as u64 * (replications.end - replications.start));
         let chosen: Vec<&Scenario> = indices.iter().map(|&index| &self.scenarios[index]).collect();
-        let samples = runner::more(&chosen, replications, self.progress.done);
-        for (&index, sample) in indices.iter().zip(&samples) {
-            teams[index].runs.append(sample, self.has_prices, self.price_of_second);
-        }
+        runner::more(&chosen, replications, self.progress.done)
     }
 
-    /// Runs the first replications of all teams, and returns a row of a sweep for each team. If the first team is one
-    /// agent, it is the baseline of the speedups.
-    fn run_and_summarise(&self, replications: u64, teams: &mut [CandidateTeam]) -> Vec<PointResult> {
-        (self.progress.ahead)(teams.len() as u64 * replications);
-        let samples = runner::run(&self.scenarios.iter().collect::<Vec<_>>(), replications, self.progress.done);
+    /// Returns a row of a sweep for each team. If the first team is one agent, it is the baseline of the speedups.
+    fn rows_with_speedups(&self, teams: &[CandidateTeam]) -> Vec<PointResult> {
+        let samples = &self.advice_samples;
         let baseline = (teams[0].agents == 1).then(|| (&samples[0], WorkBounds::new(&self.scenarios[0])));
 
         let mut rows = Vec::new();
-        for ((team, sample), scenario) in teams.iter_mut().zip(&samples).zip(self.scenarios) {
-            team.runs.append(sample, self.has_prices, self.price_of_second);
+        for ((team, sample), scenario) in teams.iter().zip(samples).zip(self.scenarios) {
             // A team with another number of tasks than the first team has work that grows with the team.
             let is_scaled = scenario.graph.len() != self.scenarios[0].graph.len();
             let row =
@@ -517,7 +542,7 @@ impl TeamRunner<'_> {
     }
 
     /// Adds runs until the advice is clear. This applies only if the objective is time and there is no deadline.
-    fn race_close_teams(&self, result: &mut OptimalResult) {
+    fn race_close_teams(&mut self, result: &mut OptimalResult) {
         let OptimalQuestion { objective: Objective::Time, deadline: None, pilot, most, .. } = result.question else {
             return;
         };
@@ -532,12 +557,8 @@ impl TeamRunner<'_> {
                     continue;
                 }
 
-                // The selection may already have run these replications.
-                let runs_so_far = result.teams[index].runs.len() as u64;
-                if runs_so_far < wanted_runs {
-                    self.run(&[index], runs_so_far..wanted_runs, &mut result.teams);
-                }
-                result.teams[index].runs.advice_run_count = Some(wanted_runs as usize);
+                let runs_so_far = result.teams[index].runs.advice_run_count() as u64;
+                self.run_for_advice(&[index], runs_so_far..wanted_runs, &mut result.teams);
             }
             (_, contenders) = result.contenders();
         }

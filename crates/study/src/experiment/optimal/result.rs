@@ -138,7 +138,7 @@ impl OptimalResult {
     /// Returns a team with its mean time over the runs behind the advice, or `None` if none of these runs completed.
     fn timed_team(&self, index: usize) -> Option<TimedTeam> {
         let team = &self.teams[index];
-        let mean_time = team.runs.first(self.advice_run_count(team)).summary(Objective::Time)?.mean;
+        let mean_time = team.runs.figure(Objective::Time)?.mean;
         Some(TimedTeam { index, agents: team.agents, mean_time })
     }
 
@@ -177,39 +177,18 @@ impl OptimalResult {
     /// Returns a team in the form that the advice rule takes, or `None` if the team is not eligible.
     fn contender(&self, team: &CandidateTeam) -> Option<Contender> {
         let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
-        let sums = team.runs.batch_sums(self.advice_run_count(team));
+        let sums = team.runs.batch_sums();
         // The standing may rest on fewer runs than the advice, so the share of completed runs is checked again.
         candidate.is_eligible = sums.completing() >= COMPLETING;
         let batch_means = sums.batch_means().dropped(team.runs.is_dropped);
         Some(Contender::new(candidate, Some(batch_means)))
     }
 
-    /// Returns the number of a team's replications on which the advice is based.
-    pub(super) fn advice_run_count(&self, team: &CandidateTeam) -> usize {
-        team.runs.advice_run_count.unwrap_or(self.question.pilot as usize)
-    }
-
     /// Returns a team's figures over the runs behind the advice: the pilot, and more if the decision was close.
     #[doc(hidden)]
     pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
-        let runs = team.runs.first(self.advice_run_count(team));
-        let cost = runs.summary(Objective::Cost)?;
-        let latency = match runs.time {
-            TimeMetric::Makespan => None,
-            metric => runs.summary(Objective::Time).map(|summary| (metric, summary)),
-        };
-        let outcome = TeamOutcome {
-            agents: team.agents,
-            time: runs.makespan()?,
-            latency,
-            response_p95: runs.response_p95().map(|p95| p95.mean),
-            cost: self.has_prices.then_some(cost),
-            tokens: if self.has_prices { 0.0 } else { cost.mean },
-            quality: runs.summary(Objective::Quality)?,
-            correction: None,
-            is_eligible: self.as_tried_team(team).is_eligible,
-        };
-        Some(outcome.corrected(runs.correction))
+        let outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.as_tried_team(team).is_eligible)?;
+        Some(outcome.corrected(team.runs.correction))
     }
 
     /// Returns a team in the form that `advise` takes. Its value is how much worse it is than the best team.

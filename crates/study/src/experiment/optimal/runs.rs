@@ -2,9 +2,9 @@
 //!
 //! Runs are stored in the order of their replication numbers, so that the runs of two teams can be compared in pairs.
 
-use crate::experiment::Replications;
 use crate::experiment::advice::{Correction, TimeMetric};
 use crate::experiment::batches::BatchSums;
+use crate::experiment::{PointResult, Replications};
 use crate::record::Ending;
 use crate::scaling::stats::{Summary, paired_difference};
 use crate::scaling::{Interval, Variances};
@@ -52,14 +52,11 @@ pub struct Runs {
     completed: Vec<bool>,
     /// The time that [`Objective::Time`] measures.
     pub(crate) time: TimeMetric,
-    /// The makespans, if `time` is not the makespan.
-    makespans: Vec<f64>,
-    /// The 95th percentile of the response times in each run, if the team is judged by its response time.
-    response_p95s: Vec<f64>,
+    /// The replications behind the advice and all reported figures, as the row of a sweep. They are the pilot, and more
+    /// if the advice is a close call.
+    pub(super) row: Option<Box<PointResult>>,
     /// A correction of the simulated times, learned from recorded teams. Only the advice applies it.
     pub(super) correction: Option<Correction>,
-    /// The number of replications that the advice uses, if a close decision has needed more than the pilot.
-    pub(super) advice_run_count: Option<usize>,
     /// True if the team was clearly beaten while close teams got more runs, and so got no further runs.
     pub(super) is_dropped: bool,
 }
@@ -69,12 +66,6 @@ impl Runs {
     pub(super) fn append(&mut self, sample: &Replications, has_prices: bool, price_per_second: f64) {
         let [times, cost, quality, cost_with_time] = &mut self.columns;
         times.extend(sample.all(self.time.name()));
-        if self.time != TimeMetric::Makespan {
-            self.makespans.extend(sample.all("makespan_s"));
-        }
-        if self.time == TimeMetric::Response {
-            self.response_p95s.extend(sample.all("response_p95_s"));
-        }
         quality.extend(sample.all("quality"));
 
         if has_prices {
@@ -97,8 +88,6 @@ impl Runs {
             column.truncate(replications);
         }
         self.completed.truncate(replications);
-        self.makespans.truncate(replications);
-        self.response_p95s.truncate(replications);
     }
 
     /// Returns the first `replications`.
@@ -108,18 +97,26 @@ impl Runs {
         runs
     }
 
-    /// Summary of the makespans of completed runs, whatever time the team is judged by.
+    /// Returns the row of a sweep over the replications behind the advice.
     #[doc(hidden)]
-    pub fn makespan(&self) -> Option<Summary> {
-        let makespans = if self.time == TimeMetric::Makespan { self.column(Objective::Time) } else { &self.makespans };
-        self.summary_of_completed(makespans)
+    pub fn row(&self) -> Option<&PointResult> {
+        self.row.as_deref()
     }
 
-    /// Summary of the 95th percentiles of the response time in completed runs. Returns `None` unless the team is judged
-    /// by its response time and the mean of the percentiles is positive.
+    /// Returns the number of replications behind the advice.
+    pub(super) fn advice_run_count(&self) -> usize {
+        self.row().map_or(0, |row| row.runs)
+    }
+
+    /// Summarises an objective over the replications behind the advice. Reports show this figure, so that they compare
+    /// the teams on the same random numbers, however long each team stayed in the selection.
     #[doc(hidden)]
-    pub fn response_p95(&self) -> Option<Summary> {
-        self.summary_of_completed(&self.response_p95s).filter(|p95| p95.mean > 0.0)
+    pub fn figure(&self, objective: Objective) -> Option<Summary> {
+        if objective == Objective::Time {
+            // The row pools the requests of all runs, which the column cannot do.
+            return self.row()?.metric(self.time.name()).copied();
+        }
+        self.summary_of_completed(self.column(objective).get(..self.advice_run_count())?)
     }
 
     fn summary_of_completed(&self, column: &[f64]) -> Option<Summary> {
@@ -131,11 +128,11 @@ impl Runs {
         column.iter().zip(&self.completed).filter(|(_, is_completed)| **is_completed).map(|(value, _)| *value)
     }
 
-    /// Sums the first `replications` by batch.
-    pub(super) fn batch_sums(&self, replications: usize) -> BatchSums {
+    /// Sums the replications behind the advice by batch.
+    pub(super) fn batch_sums(&self) -> BatchSums {
         let mut sums = BatchSums::default();
         let [time, cost, quality, _] = &self.columns;
-        for (run, is_completed) in self.completed.iter().enumerate().take(replications) {
+        for (run, is_completed) in self.completed.iter().enumerate().take(self.advice_run_count()) {
             sums.add(is_completed.then(|| [time[run], cost[run], quality[run]]));
         }
         sums
