@@ -251,7 +251,7 @@ impl Console {
         for note in Note::from_texts("format", &answer.notes_for(self.audience())) {
             self.print_note(&note);
         }
-        self.print_assumed_beside_csv(answer);
+        self.print_notes_beside_csv(answer);
         self.print_waiting_notes();
         page.map_or(Ok(()), |path| self.write_html(path, answer.html(&Provenance::default(), self.verbose)))
     }
@@ -278,9 +278,13 @@ impl Console {
         self.format == Format::Csv && !self.quiet
     }
 
-    /// Prints the assumptions to stderr if the format is CSV. Under `--quiet`, they are not even computed.
-    pub(super) fn print_assumed_beside_csv(&self, answer: &Answer<'_>) {
+    /// Prints the warning on a stream and the assumptions to stderr if the format is CSV. Under `--quiet`, they are not
+    /// even computed.
+    pub(super) fn print_notes_beside_csv(&self, answer: &Answer<'_>) {
         if self.has_notes_beside_csv() {
+            if let Some(warning) = answer.stream_warning() {
+                self.print_note(&warning);
+            }
             self.print_assumptions(answer.assumptions());
         }
     }

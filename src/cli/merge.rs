@@ -51,7 +51,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
 
     match console.format {
         // The rows were printed during assembly.
-        Format::Csv => console.print_assumed_beside_csv(&answer),
+        Format::Csv => console.print_notes_beside_csv(&answer),
         Format::Json => console.print_json(&stored_model::to_json(answer.json(), &plan.head(), plan.model_version)),
         _ => sweep::show(console, &answer)?,
     }

@@ -157,7 +157,7 @@ fn print_data_summary(
             console.note(doubt.text());
         }
     }
-    console.print_assumed_beside_csv(answer);
+    console.print_notes_beside_csv(answer);
 
     let page_hint = format!("charts, all points and assumptions: {}", page.path.display());
     let summary = TableReport {

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::commands::grounds::Grounds;
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{Focus, Subject};
+use crate::experiment::advice::{Focus, Subject, TimeMetric};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::{MeasuredComparison, PaperGap, PaperReproduction};
@@ -315,6 +315,18 @@ impl<'a> Answer<'a> {
     pub(crate) fn notes_for(&self, audience: Audience) -> Vec<String> {
         let doubts = if audience == Audience::Csv { sentences(&self.doubts()) } else { Vec::new() };
         [self.advice.notes(audience), doubts].concat()
+    }
+
+    /// Returns the warning that a stream is too short or overloads its team. Finding that out takes further runs, so it
+    /// is not among the [notes](Answer::notes).
+    pub(crate) fn stream_warning(&self) -> Option<Note> {
+        if let Some(findings) = &self.findings {
+            if findings.focus.time() != TimeMetric::Response {
+                return None;
+            }
+            findings.study_bottleneck();
+        }
+        self.advice.stream_warning()
     }
 
     /// Returns the main chart as SVG.

@@ -6,9 +6,9 @@
 //! A *policy* is the rule that turns simulated results into advice, and is the same as for a sweep. For example, it
 //! advises nothing if the simulation does not reproduce a recording.
 //!
-//! For a workflow (a recorded application), the same runs also tell which concurrency to use. If the concurrency is the
-//! only thing in question, the report on the workflow replaces the comparison of teams. Otherwise the workflow
-//! contributes only its doubts.
+//! For a workflow (a recorded application), the same runs also tell which concurrency to use. If only the concurrency
+//! and a number of slots are in question, the report on the workflow replaces the comparison of teams. Otherwise the
+//! workflow contributes only its doubts.
 
 use std::sync::Arc;
 use std::sync::LazyLock;
@@ -24,7 +24,8 @@ use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
     optimal_with_rows,
 };
-use crate::experiment::sweep::describe;
+use crate::experiment::requests::Bottleneck;
+use crate::experiment::sweep::{describe, label};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant, doubts};
 use crate::prediction::answer::{Findings, workflow_policy};
 use crate::prediction::what_if::{Capacity, WorkflowAnswer};
@@ -149,15 +150,23 @@ impl Job {
         on_progress: &(dyn Fn(u64) + Sync),
     ) -> Result<Answer<'_>, Problems> {
         let file = &self.file;
-        let focus = self.comparison_focus(variants, sizes, replications);
-        let comparisons = compare::compare_by(focus.time(), file, variants, sizes, replications, on_progress)?;
+        let mut focus = self.simulated_focus(replications);
+        focus.subject = self.subject_for_variants(variants);
+        let comparisons = compare::compare_by(Some(&focus), file, variants, sizes, replications, on_progress)?;
         let result = self.comparisons_as_sweep(&comparisons);
 
-        let outcome = self.workflow_under_first_variant(variants, &result.rows, replications)?;
-        let shows_workflow = outcome.has_default_variants;
-        let findings = comparison_findings(&result, &focus, outcome.answer.as_ref(), shows_workflow);
-        let mut workflow = self.workflow_view(outcome.answer, shows_workflow, &focus);
-        self.add_doubts_of_later_variants(&mut workflow, variants, &result.rows, replications, &focus)?;
+        let (answer, shows_workflow) =
+            if let Some(answer) = self.workflow_over_slots(variants, &result.rows, replications)? {
+                (Some(answer), true)
+            } else {
+                let outcome = self.workflow_under_first_variant(variants, &result.rows, replications)?;
+                (outcome.answer, outcome.has_default_variants)
+            };
+        let findings = comparison_findings(&result, &focus, answer.as_ref(), shows_workflow);
+        let mut workflow = self.workflow_view(answer, shows_workflow, &focus);
+        if !shows_workflow {
+            self.add_doubts_of_later_variants(&mut workflow, variants, &result.rows, replications, &focus)?;
+        }
 
         let grounds = self.comparison_grounds(variants, &result.rows, &findings, replications);
         let report = CompareReport {
@@ -179,14 +188,31 @@ impl Job {
         self.swept_sizes().iter().filter_map(Node::whole).collect()
     }
 
-    /// Returns the focus of a comparison. If the variants set more than the architecture, it holds their doubts too.
-    fn comparison_focus(&self, variants: &[Variant], sizes: &[Node], replications: u64) -> Focus {
-        let mut focus = self.simulated_focus(replications);
-        focus.subject = self.subject_for_variants(variants);
-        if variants.iter().any(changes_more_than_architecture) {
-            focus.doubts = doubts::by_kind(self.comparison_doubts(variants, sizes));
+    /// Answers as the sweep over the slots of a pool or a tool does, if the variants set nothing but those slots.
+    fn workflow_over_slots(
+        &self,
+        variants: &[Variant],
+        rows: &[PointResult],
+        replications: u64,
+    ) -> Result<Option<WorkflowAnswer>, Problems> {
+        let Some((path, slots)) = compared_slots(variants) else { return Ok(None) };
+        let mut sizes: Vec<u32> = rows.iter().map(|row| row.agents).collect();
+        sizes.sort_unstable();
+        sizes.dedup();
+
+        let mut grid = Vec::new();
+        for &size in &sizes {
+            for (variant, count) in variants.iter().zip(&slots) {
+                let is_point = |row: &&PointResult| row.agents == size && row.architecture == variant.label;
+                let Some(row) = rows.iter().find(is_point) else { return Ok(None) };
+                grid.push(PointResult { axes: vec![size.to_string(), count.clone()], ..row.clone() });
+            }
         }
-        focus
+
+        let sizes_alone = ("sweep".to_owned(), format!("{{ agents: {sizes:?} }}"));
+        let file = self.file.with(&[sizes_alone])?.with_axis(path, &slots.join(", "))?;
+        let sweep = Sweep::new(&file, replications);
+        WorkflowAnswer::new(&file, &sweep, &SweepResult { rows: grid, ..sweep.head() })
     }
 
     /// Converts comparisons to the rows of a sweep, so that the policy of a sweep can be applied to them.
@@ -218,15 +244,6 @@ impl Job {
             view.add_doubts(self.workflow_view(outcome.answer, shows_workflow, focus).doubts());
         }
         Ok(())
-    }
-
-    /// Returns the doubts about the variants, each examined at the largest of the `sizes`.
-    fn comparison_doubts(&self, variants: &[Variant], sizes: &[Node]) -> Vec<Note> {
-        let largest = sizes.iter().max_by_key(|size| size.whole());
-        let settings_of = |index: usize| Some(settings_at_size(&variants[index], largest.cloned()));
-        let advised_variant = None;
-        let is_about_quality = false;
-        doubts::of_teams(&self.file, (variants.len(), &settings_of), advised_variant, is_about_quality)
     }
 
     /// Returns the source of a comparison's assumptions, which are tested on the advised team and on the largest team.
@@ -438,6 +455,18 @@ impl Job {
     }
 }
 
+/// Returns the key and each variant's value, if all variants set only the slots of the same pool or tool.
+fn compared_slots(variants: &[Variant]) -> Option<(&str, Vec<String>)> {
+    let (key, _) = variants.first()?.settings.first()?;
+    Bottleneck::with_slots_at(key)?;
+
+    let values = variants.iter().map(|variant| match &variant.settings[..] {
+        [(path, value)] if path == key => Some(label(value)),
+        _ => None,
+    });
+    Some((key.as_str(), values.collect::<Option<Vec<_>>>()?))
+}
+
 fn changes_more_than_architecture(variant: &Variant) -> bool {
     variant.settings.iter().any(|(path, _)| path != "architecture")
 }
@@ -459,8 +488,16 @@ fn comparison_findings(
     workflow: Option<&WorkflowAnswer>,
     shows_workflow: bool,
 ) -> Arc<Findings> {
+    let focus = &focus.with_all_overloads(result);
     if shows_workflow && let Some(workflow) = workflow {
-        let advised_row = advised_size(workflow).and_then(|size| result.rows.iter().position(|row| row.agents == size));
+        let advised = match workflow.slots.advice.first() {
+            Some(slots) => slots.advised,
+            None => workflow.advised().next(),
+        };
+        let advised_row = advised.and_then(|index| {
+            let point = &workflow.result.rows[index];
+            result.rows.iter().position(|row| row.agents == point.agents && row.architecture == point.architecture)
+        });
         // All rows compete with each other, in a single group.
         let all_rows = (0..result.rows.len()).collect();
         let single_group = (all_rows, advised_row);
@@ -469,7 +506,7 @@ fn comparison_findings(
 
     match mismatch(workflow) {
         Some(mismatch) => Findings::new(result, focus, Policy::Unreproduced(mismatch)),
-        None => Findings::of_teams(result, &focus.with_all_overloads(result)),
+        None => Findings::of_teams(result, focus),
     }
 }
 

@@ -348,7 +348,8 @@ def race_of_files(t: Trial) -> None:
         t.check(
             "agrees",
             "a caption has the figure of JSON",
-            shows(text, row["time_s.mean"]),
+            # The time of an overloaded design depends on the length of the run, so only programs get it.
+            shows(text, row["time_s.mean"]) or (bool(row["overloaded"]) and "overloaded" in text),
             "compare of files",
             f"{row['time_s.mean']} s is missing from {text[:150]}",
         )

@@ -67,7 +67,7 @@ pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, outp
     }
     if job.streams_csv() {
         // The rows have already been printed.
-        console.print_assumed_beside_csv(&report);
+        console.print_notes_beside_csv(&report);
     } else {
         show(console, &report)?;
     }

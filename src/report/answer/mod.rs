@@ -81,6 +81,11 @@ pub(crate) trait Advice: Report + Send + Sync {
         Vec::new()
     }
 
+    /// Returns the warning that a stream is too short or overloads its team, which the text for people already shows.
+    fn stream_warning(&self) -> Option<Note> {
+        self.sweep()?.stream_warning()
+    }
+
     /// Draws the main chart as a file.
     fn chart(&self) -> Option<String> {
         None

@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 
 use crate::experiment::advice::{TimeMetric, is_reliable};
 use crate::experiment::compare::{ArchitectureResult, Comparison};
+use crate::experiment::requests::RequestFigure;
+use crate::experiment::summary::ranking::loses_to_one_agent;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
@@ -19,13 +21,14 @@ use crate::scaling::Variances;
 use crate::scaling::stats::{Interval, Summary};
 
 /// Columns by importance, for tables that have to be narrow.
-const IMPORTANT: [&str; 12] = [
+const IMPORTANT: [&str; 13] = [
     "agents",
     "architecture",
     "makespan_s.mean",
     "slower_by_s",
     "speedup.mean",
     "cost.mean",
+    "utilisation",
     "token_multiplier",
     "completed",
     "waiting",
@@ -126,14 +129,19 @@ fn size_label(comparison: &Comparison, terms: Terms) -> String {
 /// if the row lacks the metric.
 fn mean_time_phrase(row: &PointResult, metric: TimeMetric) -> String {
     let Some(time) = row.metric(metric.name()) else { return String::new() };
-    let metric_name = if metric == TimeMetric::Makespan { String::new() } else { format!(" {}", time_name(metric)) };
-    format!("{}{metric_name} on average", number::seconds(time.mean))
+    let time = number::seconds(time.mean);
+    match metric {
+        TimeMetric::Makespan => format!("{time} on average"),
+        TimeMetric::Response => format!("{time} response time on average"),
+        TimeMetric::RequestP95 => format!("a p95 of {time}"),
+    }
 }
 
 /// Returns a warning if the fastest team completes too rarely, or is slower than one agent. It continues a sentence, so
 /// it starts with a comma unless it is empty.
 fn winner_caveat(row: &PointResult, terms: Terms) -> String {
-    let is_slower = row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| speedup.high() < 1.0);
+    let is_slower =
+        row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| loses_to_one_agent(speedup.high()));
     let slower = if is_slower && !terms.is_workflow { ", and slower than one agent alone" } else { "" };
     if is_reliable(row) {
         slower.to_owned()
@@ -200,7 +208,22 @@ pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
     table_in_terms(comparisons, has_prices, Terms::default(), None, &|_| false)
 }
 
+/// Returns true if the table describes single requests, or single tasks of a stream, as the table of a sweep does.
+pub(super) fn shows_requests(comparisons: &[Comparison], terms: Terms) -> bool {
+    let mut entries = comparisons.iter().flat_map(|comparison| &comparison.entries);
+    terms.time != TimeMetric::Makespan && entries.all(|entry| entry.row.completed == 0 || entry.row.has_requests())
+}
+
 fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
+    // The interval of a percentile is not symmetric, and few requests leave it unbounded.
+    if time == TimeMetric::RequestP95
+        && let Some(p95) = row.request_figure(RequestFigure::P95)
+    {
+        let [value, low, high] = [p95.value, p95.low, p95.high].map(number::seconds);
+        let is_bounded = p95.low.is_finite() && p95.high.is_finite();
+        let shown = if is_bounded && low != high { format!("{value} [{low}, {high}]") } else { value };
+        return Cell::number(p95.value, shown);
+    }
     Cell::interval(row.metric(time.name()).map(Summary::interval), number::interval_seconds)
 }
 
@@ -216,12 +239,14 @@ pub(super) fn table_in_terms(
     let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
     let over_one_agent = rows.clone().all(|row| row.over_one_agent);
     let incident_kinds = incidents::frequent(rows);
+    let is_per_request = shows_requests(comparisons, terms);
+    let statistic = if terms.time == TimeMetric::RequestP95 { "" } else { "mean " };
 
     let mut columns = vec![
         Column::number("agents", terms.sizes()),
         Column::text("architecture", if terms.is_workflow { "setting" } else { "architecture" }),
         // The key is the same for every time metric, so that `IMPORTANT` can refer to this column.
-        Column::number("makespan_s.mean", &format!("mean {} [95 %]", time_name(terms.time))),
+        Column::number("makespan_s.mean", &format!("{statistic}{} [95 %]", time_name(terms.time))),
         Column::number("slower_by_s", "slower by [95 %]"),
         Column::number("speedup.mean", "speedup"),
         Column::number("llm_calls.mean", "calls"),
@@ -232,6 +257,7 @@ pub(super) fn table_in_terms(
         Column::number("lost", "lost"),
         Column::number("waiting", "waiting"),
         Column::number("completed", "completed"),
+        Column::number("utilisation", "utilisation"),
     ];
     columns.extend(incidents::columns(&incident_kinds));
     columns.extend(extra_metric.map(|time| Column::number(&format!("{}.mean", time.name()), time_name(time))));
@@ -239,7 +265,7 @@ pub(super) fn table_in_terms(
     let mut table = Table::new(columns);
     for entry in comparisons.iter().flat_map(|comparison| &comparison.entries) {
         let is_overloaded = is_overloaded(&entry.row);
-        let mut cells = standard_cells(entry, terms.time, is_overloaded);
+        let mut cells = standard_cells(entry, terms.time, is_overloaded, is_per_request);
         cells.extend(incidents::cells(&incident_kinds, &entry.row));
         if let Some(extra_metric) = extra_metric {
             cells.push(if is_overloaded { Cell::none() } else { time_cell(&entry.row, extra_metric) });
@@ -247,12 +273,23 @@ pub(super) fn table_in_terms(
         table.push(cells);
     }
 
-    table.retain(|column, _| has_prices || column.key != "cost.mean");
+    table.retain(|column, _| match column.key.as_str() {
+        "cost.mean" => has_prices,
+        "utilisation" => is_per_request,
+        // The arrivals decide how long a run takes, and so how much of it the team is idle.
+        "speedup.mean" | "lost" | "waiting" => !is_per_request,
+        _ => true,
+    });
     table
 }
 
-/// Returns the cells of the columns that every comparison has, from the team size to the completed runs.
-fn standard_cells(entry: &ArchitectureResult, time: TimeMetric, is_overloaded: bool) -> Vec<Cell> {
+/// Returns the cells from the team size to the utilisation.
+fn standard_cells(
+    entry: &ArchitectureResult,
+    time: TimeMetric,
+    is_overloaded: bool,
+    is_per_request: bool,
+) -> Vec<Cell> {
     let row = &entry.row;
     let [mean_time, slower_by, speedup] = if is_overloaded {
         [Cell { shown: "overloaded".to_owned(), ..Cell::none() }, Cell::none(), Cell::none()]
@@ -264,6 +301,20 @@ fn standard_cells(entry: &ArchitectureResult, time: TimeMetric, is_overloaded: b
         ]
     };
 
+    let [calls, tokens, cost] = if is_per_request {
+        [
+            request_cell(row, RequestFigure::Calls, number::mean_count),
+            request_cell(row, RequestFigure::Tokens, number::tokens),
+            request_cell(row, RequestFigure::Cost, number::money),
+        ]
+    } else {
+        [
+            sweep_table::mean(row, "llm_calls", number::mean_count),
+            sweep_table::tokens(row),
+            sweep_table::mean(row, "cost", number::money),
+        ]
+    };
+
     let time_share = |part: &str| Cell::shown((row.completed > 0).then(|| row.shares.part(part)), number::percent);
     vec![
         Cell::count(u64::from(row.agents)),
@@ -271,15 +322,20 @@ fn standard_cells(entry: &ArchitectureResult, time: TimeMetric, is_overloaded: b
         mean_time,
         slower_by,
         speedup,
-        sweep_table::mean(row, "llm_calls", number::mean_count),
-        sweep_table::tokens(row),
+        calls,
+        tokens,
         Cell::ratio(row.token_multiplier),
-        sweep_table::mean(row, "cost", number::money),
+        cost,
         sweep_table::mean(row, "quality", number::percent),
         time_share("lost"),
         time_share("waiting"),
         Cell::number(row.completed as f64, format!("{}/{}", row.completed, row.runs)),
+        Cell::shown(row.load().and_then(|load| load.utilisation), number::whole_percent),
     ]
+}
+
+fn request_cell(row: &PointResult, figure: RequestFigure, show: fn(f64) -> String) -> Cell {
+    Cell::shown(row.request_figure(figure).map(|estimate| estimate.value), show)
 }
 
 /// Returns the comparisons as a sweep over team size and architecture, for pictures.

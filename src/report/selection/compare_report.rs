@@ -53,7 +53,7 @@ impl CompareReport {
     /// Returns the advice on the compared teams. The headline is the workflow report's if that report is shown, and
     /// otherwise the advice followed by the doubts that the advice does not mention.
     fn answer(&self) -> SweepAnswer<'_> {
-        let answer = SweepAnswer::of(&self.rows, &self.findings);
+        let answer = SweepAnswer::of(&self.rows, &self.findings).for_comparison();
         if let Some(workflow) = self.workflow.shown() {
             return answer.with_headline(workflow.headline());
         }
@@ -117,14 +117,19 @@ impl CompareReport {
     /// Returns the notes on how the teams were compared. `in_full` adds the runs, the baseline and the variance
     /// reduction.
     fn method(&self, in_full: bool) -> Vec<String> {
-        let mut notes = vec!["Brackets are 95 % confidence intervals of the mean, for comparing teams.".to_owned()];
-        if self.terms().is_workflow {
+        let terms = self.terms();
+        let figure = if terms.time == TimeMetric::RequestP95 { "p95" } else { "mean" };
+        let mut notes = vec![format!("Brackets are 95 % confidence intervals of the {figure}, for comparing teams.")];
+        if compare::shows_requests(&self.comparisons, terms) {
+            let noun = if terms.is_workflow { "request" } else { "task" };
+            notes.push(format!("Calls, tokens and cost are those of one {noun}."));
+        } else if terms.is_workflow {
             notes.push("All figures are sampled; sweep --axis gives the exact figures of a request.".to_owned());
         }
         notes.extend(self.other_sizes_hint());
         notes.extend(self.refusal_notes());
         if in_full {
-            let baseline = if self.terms().is_workflow { "a concurrency of 1" } else { &self.rows.baseline };
+            let baseline = if terms.is_workflow { "a concurrency of 1" } else { &self.rows.baseline };
             notes.push(format!(
                 "{} of each, on the same random numbers; differences are paired; speedup over {baseline}",
                 plural(self.replications, "run"),
@@ -177,9 +182,9 @@ impl Report for CompareReport {
         }
 
         document.table(self.table(shown, terms, None), TableFit::Drop(compare::important(&self.comparisons))).gap();
-        let losses = answer.losses();
-        if !losses.is_empty() {
-            document.lines(losses).gap();
+        let remarks = [answer.warnings(), answer.losses()].concat();
+        if !remarks.is_empty() {
+            document.lines(remarks).gap();
         }
 
         if detail.is_page() {

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::experiment::advice::Policy;
+use crate::experiment::advice::{Policy, TimeMetric};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult};
@@ -187,6 +187,13 @@ impl Advice for OptimalReport {
 
     fn headline(&self) -> Vec<String> {
         self.verdict(false)
+    }
+
+    fn stream_warning(&self) -> Option<Note> {
+        if self.terms.time != TimeMetric::Response {
+            return None;
+        }
+        self.diagnosis.as_ref()?.stream.clone()
     }
 
     fn chart(&self) -> Option<String> {

@@ -157,7 +157,11 @@ fn the_csv_of_compare_has_no_time_of_an_overloaded_design() {
 fn compare_between_settings_gives_an_overloaded_setting_no_time() {
     let job = Job::recorded(&scenario(&[ANSWER], "  requests: { count: 10, interarrival: 6s, slots: 2 }\n"));
     let text = job.run("compare job.yaml --between workload.requests.slots=1,workload.requests.slots=2 -r 2").done();
-    let row = text.lines().find(|line| line.starts_with("  ") && line.contains("slots=1 ")).unwrap();
+    let row = text.lines().find(|line| line.starts_with("  1 ")).unwrap();
+    assert!(row.contains("overloaded") && text.starts_with("Use 2 workers"), "{text}");
+
+    let text = job.run("compare job.yaml --between requests.interarrival=2s,requests.interarrival=6s -r 2").done();
+    let row = text.lines().find(|line| line.starts_with("  ") && line.contains("=2s ")).unwrap();
     assert!(row.contains("overloaded") && !text.contains("next is"), "{text}");
 }
 

@@ -1,6 +1,7 @@
 //! Tests of `src/commands`.
 
 mod agreement;
+mod compare_and_sweep;
 mod crossings;
 mod doubts;
 mod inputs_and_formats;

@@ -1,18 +1,18 @@
 //! Comparison of architectures, or of other variants, on the same work and common random numbers.
 //!
-//! The times in this module are makespans, unless `compare_by` is given another metric. The callback `done` reports the
-//! progress of the runs.
+//! The times in this module are makespans, unless `compare_by` is given a focus on another time. The callback `done`
+//! reports the progress of the runs.
 
 use crate::engine::OrderBy;
 use crate::experiment::Replications;
-use crate::experiment::advice::{TimeMetric, is_reliable};
+use crate::experiment::advice::{Focus, RuleMetrics, TimeMetric, is_reliable};
+use crate::experiment::batches::BatchSums;
 use crate::experiment::named_architecture;
 use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::Load;
 use crate::experiment::result::PointResult;
-use crate::experiment::sweep::{baseline_settings, with};
+use crate::experiment::sweep::{baseline_settings, load_at, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
@@ -93,13 +93,14 @@ pub fn compare(
     replications: u64,
     done: &(dyn Fn(u64) + Sync),
 ) -> Result<Vec<Comparison>, Problems> {
-    compare_by(TimeMetric::Makespan, file, variants, sizes, replications, done)
+    compare_by(None, file, variants, sizes, replications, done)
 }
 
-/// Like [`compare`], but ranks and compares the variants by `time` instead of the makespan.
+/// Like [`compare`]. With a `focus`, it ranks the variants by the time of that focus, and the rows carry what the
+/// advice needs, as those of a sweep with ties do.
 #[doc(hidden)]
 pub fn compare_by(
-    time: TimeMetric,
+    focus: Option<&Focus>,
     file: &ScenarioFile,
     variants: &[Variant],
     sizes: &[Node],
@@ -121,7 +122,7 @@ pub fn compare_by(
     }
     let mut samples = runner::run(&scenarios, replications, done).into_iter();
 
-    let mut by_size: Vec<Vec<(PointResult, Replications)>> = sizes.iter().map(|_| Vec::new()).collect();
+    let mut results = Vec::new();
     for (team, baseline) in admitted.iter().zip(&baselines) {
         let sample = samples.next().unwrap_or_default();
         let baseline_sample = if baseline.is_some() { samples.next() } else { None };
@@ -129,15 +130,26 @@ pub fn compare_by(
         let baseline_results = baseline_sample.as_ref().zip(baseline_work);
         let label = &variants[team.variant].label;
         let work = WorkBounds::new(&team.scenario);
-        let mut row = PointResult::from_sample(Vec::new(), label, &sample, baseline_results, &work)
+        let row = PointResult::from_sample(Vec::new(), label, &sample, baseline_results, &work)
             .with_serial_share(&team.scenario, file.is_scaled());
-        if time == TimeMetric::RequestP95 {
-            row.set_appended(None, Load::of(&team.scenario));
-        }
-        by_size[team.size].push((row, sample));
+        results.push((team, row, sample));
     }
 
-    Ok(rank_each_size(sizes, by_size, &refused, time))
+    if let Some(focus) = focus {
+        runner::map_mut(&mut results, |(team, row, sample)| {
+            let mut sums = BatchSums::default();
+            RuleMetrics::new(focus, team.scenario.has_prices()).add(sample, &mut sums);
+            let point = variants[team.variant].at(&[("team.agents", &sizes[team.size])]);
+            let load = if sample.requests().has_requests() { load_at(file, &point, &team.scenario, row) } else { None };
+            row.set_appended(Some(sums.batch_means()), load);
+        });
+    }
+
+    let mut by_size: Vec<Vec<(PointResult, Replications)>> = sizes.iter().map(|_| Vec::new()).collect();
+    for (team, row, sample) in results {
+        by_size[team.size].push((row, sample));
+    }
+    Ok(rank_each_size(sizes, by_size, &refused, focus.map(Focus::time).unwrap_or_default()))
 }
 
 /// Ranks the teams of each size. `by_size` holds the figures and the runs of the teams, for each of the `sizes`.
@@ -152,7 +164,7 @@ fn rank_each_size(
     for (size, points) in sizes.iter().zip(by_size) {
         let agents = size.whole().map_or(0, |agents| agents as u32);
         let refused_at_size = refused.iter().filter(|team| team.agents == agents).cloned().collect();
-        comparisons.push(rank_teams(agents, &points, refused_at_size, has_prices, time.name()));
+        comparisons.push(rank_teams(agents, &points, refused_at_size, has_prices, time));
     }
     comparisons
 }
@@ -168,12 +180,13 @@ fn rank_teams(
     points: &[(PointResult, Replications)],
     refused: Vec<RefusedTeam>,
     has_prices: bool,
-    time: &str,
+    metric: TimeMetric,
 ) -> Comparison {
+    let time = metric.name();
     let mean_time = |row: &PointResult| row.metric(time).map_or(f64::INFINITY, |time| time.mean);
     let mut ranked: Vec<&(PointResult, Replications)> = points.iter().collect();
     // Teams that complete too rarely come last, because their means lack the longest runs.
-    // So does an overloaded workflow, whose time depends on the length of the run.
+    // So does an overloaded team, whose time depends on the length of the run.
     let is_sound = |row: &PointResult| is_reliable(row) && row.load().is_none_or(|load| !load.is_overloaded);
     ranked.order_by(|(a, _), (b, _)| {
         let reliable_first = is_sound(b).cmp(&is_sound(a));
@@ -186,7 +199,13 @@ fn rank_teams(
     if let Some(((fastest_row, fastest), others)) = ranked.split_first() {
         entries.push(ArchitectureResult { row: fastest_row.clone(), slower_by: None, dearer_by: None });
         for (row, sample) in others {
-            let slower_by = excess_over(sample, fastest, time);
+            let mut slower_by = excess_over(sample, fastest, time);
+            // A p95 is that of all requests, so the p95s of single runs only tell how noisy the difference is.
+            if metric == TimeMetric::RequestP95
+                && let Some(difference) = &mut slower_by
+            {
+                difference.estimate = mean_time(row) - mean_time(fastest_row);
+            }
             let dearer_by = excess_over(sample, fastest, cost_metric);
             entries.push(ArchitectureResult { row: row.clone(), slower_by, dearer_by });
             variances.push(Variances::from_pairs(sample.paired(fastest, time)));

@@ -1,6 +1,8 @@
 //! Variants that a question compares: architectures, or any settings of a scenario.
 
-use crate::experiment::sweep::label;
+use std::slice::from_ref;
+
+use crate::experiment::sweep::{label, settings_of};
 use crate::problem::{Problem, Problems};
 use crate::scenario::{Node, ScenarioFile};
 
@@ -68,6 +70,20 @@ impl Variant {
         let setting = self.settings.iter().rfind(|(path, _)| path == "team.agents");
         setting.and_then(|(_, value)| value.whole()).and_then(|agents| u32::try_from(agents).ok())
     }
+}
+
+/// Returns the settings of a row of a sweep or a comparison, given its label on each axis. A comparison has the labels
+/// of its variants on the axis `architecture`, whatever they set.
+pub(crate) fn settings_of_row(file: &ScenarioFile, axes: &[String], labels: &[String]) -> Option<Vec<(String, Node)>> {
+    if let ([size_axis, variant_axis], [size, name]) = (axes, labels)
+        && variant_axis == "architecture"
+        && let Ok(variant) = Variant::parse(name)
+    {
+        let mut settings = settings_of(file, from_ref(size_axis), from_ref(size))?;
+        settings.extend(variant.settings.into_iter().map(|(path, value)| (file.full_path(&path), value)));
+        return Some(settings);
+    }
+    settings_of(file, axes, labels)
 }
 
 /// Splits a list of variants at its commas. Commas inside brackets belong to a value.

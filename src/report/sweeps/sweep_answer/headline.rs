@@ -82,6 +82,9 @@ fn unsettled_warning(view: &SweepView<'_>) -> Option<String> {
         1 => "this choice".to_owned(),
         all => format!("{} of {all} choices", unsettled_rows.len()),
     };
+    if view.is_comparison {
+        return Some(format!("Too few runs to settle {choices}; --reps sets more."));
+    }
     Some(outcome::unsettled(&choices, view.is_adaptive))
 }
 

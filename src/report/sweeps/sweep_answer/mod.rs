@@ -30,6 +30,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{Claim, Finding, of_diagnosis};
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::{Findings, VerdictBasis};
+use crate::problem::Note;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
 use crate::report::render::chart::figure::Figure;
@@ -62,6 +63,12 @@ impl<'a> SweepAnswer<'a> {
 
     pub(crate) fn with_headline(self, headline: Vec<String>) -> SweepAnswer<'a> {
         SweepAnswer { custom_headline: Some(headline), ..self }
+    }
+
+    /// Words the answer for `brooks compare`, which has no adaptive runs.
+    pub(crate) fn for_comparison(mut self) -> SweepAnswer<'a> {
+        self.view.is_comparison = true;
+        self
     }
 
     /// Adds a proviso to the advice, such as "If the order of the steps is as recorded".
@@ -186,6 +193,16 @@ impl<'a> SweepAnswer<'a> {
             lines.extend(finding.remedies);
         }
         lines
+    }
+
+    /// Returns the warnings below a table of the points.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        stream::overload_warning(&self.view).into_iter().chain(warnings::warnings(&self.view)).collect()
+    }
+
+    /// Returns the warning on a stream, for a format that has no room for it.
+    pub(crate) fn stream_warning(&self) -> Option<Note> {
+        warnings::of_stream(&self.view)
     }
 
     /// Returns the findings as JSON, for the key `answer.findings`.
@@ -387,12 +404,10 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds the `Screen`, which holds the parts of the short report. Verbose output includes all findings.
     pub(crate) fn parts(&self, detail: Detail) -> Screen {
-        let warnings = warnings::warnings(&self.view);
         let mut screen = match self.point_table() {
             Some(grid) => self.screen_with_points(grid, detail),
             None => self.screen_with_advice_grid(detail),
         };
-        screen.warnings.extend(warnings);
         (screen.laws, screen.findings) = self.laws_and_findings(detail.is_verbose);
         screen
     }
@@ -420,7 +435,7 @@ impl<'a> SweepAnswer<'a> {
             job,
             points: Some(grid),
             legend,
-            warnings: Vec::from_iter(stream::overload_warning(&self.view)),
+            warnings: self.warnings(),
             ..Screen::default()
         }
     }
@@ -433,6 +448,7 @@ impl<'a> SweepAnswer<'a> {
             screen.warnings.extend(sentences(&self.findings().doubts));
             screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
         }
+        screen.warnings.extend(warnings::warnings(&self.view));
         let summary = self.summary();
         let has_fixed_curves_only =
             summary.verdicts.judged().next().is_some() && !summary.parts.iter().any(|part| part.is_scaled);

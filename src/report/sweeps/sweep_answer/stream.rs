@@ -48,8 +48,13 @@ pub(super) fn has_task_figures(view: &SweepView<'_>) -> bool {
     is_stream(view) && view.sweep.rows.iter().all(|point| point.completed == 0 || point.has_requests())
 }
 
-/// Returns the time and the cost of a task at one point, for a headline.
+/// Returns the time and the cost of a task, or of a workflow's request under load, at one point, for a headline.
 pub(super) fn figures(view: &SweepView<'_>, row: usize) -> Option<String> {
+    let point = &view.sweep.rows[row];
+    if view.findings.focus.time() == TimeMetric::RequestP95 && point.has_requests() {
+        let success = point.request_figure(RequestFigure::Success).map(|share| share.value);
+        return Some(request_sentences::figures(&RequestRow { success, ..request_row(view, row) }, "request"));
+    }
     has_task_figures(view).then(|| request_sentences::figures(&request_row(view, row), NOUN))
 }
 

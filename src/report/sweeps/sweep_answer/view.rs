@@ -38,6 +38,8 @@ pub(super) struct SweepView<'a> {
     pub(super) architectures: Vec<&'a str>,
     /// True if the sweep adapts the number of runs to each point.
     pub(super) is_adaptive: bool,
+    /// True if the rows are those of `brooks compare`.
+    pub(super) is_comparison: bool,
     /// An assumption on which the advice rests, such as "If the order of the steps is as recorded".
     pub(super) proviso: Option<String>,
     /// True if the architecture makes a difference to one agent, for example by a review of its own work.
@@ -83,6 +85,7 @@ impl<'a> SweepView<'a> {
             curves,
             architectures,
             is_adaptive: findings.focus.is_adaptive,
+            is_comparison: false,
             architecture_affects_one_agent,
         }
     }
@@ -197,9 +200,19 @@ impl<'a> SweepView<'a> {
         }
     }
 
+    /// Returns true for a comparison of a workflow's settings at one concurrency, which is then no part of the advice.
+    fn compares_only_settings(&self) -> bool {
+        let has_one_size = self.sweep.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
+        self.is_comparison && self.terms().is_workflow && self.architectures.len() > 1 && has_one_size
+    }
+
     /// Describes the team of a row and its chosen settings, for use in a sentence.
     pub(super) fn team_in_words(&self, row: usize) -> String {
         let agents = self.sweep.rows[row].agents;
+        if self.compares_only_settings() {
+            return one_line(self.architecture(row)).into_owned();
+        }
+
         let mut parts = self.settings(row);
         if self.architectures.len() == 1 && !parts.is_empty() {
             return format!("{} with {}", self.terms().in_words(agents, ""), parts.join(", "));
@@ -219,7 +232,8 @@ impl<'a> SweepView<'a> {
     /// Names the team of a row next to another team of `agents` agents. If the sizes are equal, the size is left out.
     pub(super) fn team_beside(&self, row: usize, agents: u32) -> String {
         let choices = self.architecture_and_settings(row);
-        let is_size_implied = self.sweep.rows[row].agents == agents && !self.terms().is_workflow;
+        let is_team_of_same_size = self.sweep.rows[row].agents == agents && !self.terms().is_workflow;
+        let is_size_implied = is_team_of_same_size || self.compares_only_settings();
         if is_size_implied && !choices.is_empty() { choices.join(", ") } else { self.team(row) }
     }
 

@@ -3,7 +3,7 @@
 use crate::experiment::Curve;
 use crate::experiment::causes::size_that_keeps_up;
 use crate::experiment::sweep::law_fits::CurveVerdict;
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::render::number;
 use crate::report::sweeps::fits;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -22,10 +22,7 @@ pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
             Some(enough) if view.is_overloaded(row) => size_that_keeps_up(view.sweep.rows[row].agents, enough),
             _ => Some(warning.text().to_owned()),
         };
-        lines.extend(text.map(|text| match &view.advice.conditions[..] {
-            [] => text,
-            conditions => format!("With {}: {text}", view.label(row, conditions)),
-        }));
+        lines.extend(text.map(|text| with_conditions(view, row, text)));
     }
     lines.extend(grounds::overload_line(&view.findings.summary));
 
@@ -34,6 +31,21 @@ pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
         lines.push(format!("Tasks escalated per run: {}.", number::mean_count(tasks.mean)));
     }
     lines
+}
+
+/// Returns the warning that the diagnosed team's stream is too short, or that the team cannot keep up with it.
+pub(super) fn of_stream(view: &SweepView<'_>) -> Option<Note> {
+    let (row, diagnosis) = view.findings.diagnosis()?;
+    let text = diagnosis.stream.as_ref()?.text().to_owned();
+    Some(Note::warning("stream", with_conditions(view, row, text)))
+}
+
+/// Names the conditions of a row before a sentence about it, if they vary.
+fn with_conditions(view: &SweepView<'_>, row: usize, sentence: String) -> String {
+    match &view.advice.conditions[..] {
+        [] => sentence,
+        conditions => format!("With {}: {sentence}", view.label(row, conditions)),
+    }
 }
 
 /// Suggests a range of team sizes if only one was run. For an overloaded stream, it starts at a size that keeps up.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::engine::MODEL_VERSION;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::corrections;
-use crate::experiment::sweep::settings_of;
+use crate::experiment::variant::settings_of_row;
 use crate::scenario::library::no_files;
 use crate::scenario::{BuiltIns, ScenarioFile, to_yaml};
 
@@ -80,7 +80,7 @@ impl SweepSource {
         let file = self.scenario()?;
         let mut settings = Vec::new();
         for point_labels in labels {
-            settings.push(settings_of(file, axes, point_labels)?);
+            settings.push(settings_of_row(file, axes, point_labels)?);
         }
         // A `Subject` needs its settings in borrowed form.
         let mut points: Vec<Vec<_>> = Vec::new();

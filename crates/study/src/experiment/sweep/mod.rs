@@ -34,6 +34,7 @@ pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};
 #[doc(hidden)]
 pub use queue_names::QueueNames;
+pub(crate) use stream::load_at;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;

@@ -29,7 +29,7 @@ use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
 use crate::scaling::stats::{paired_ratio, t95};
-use crate::scenario::{Baseline as BaselineChoice, Node};
+use crate::scenario::{Baseline as BaselineChoice, Node, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
@@ -123,6 +123,24 @@ impl StreamState<'_> {
         let correction = self.focus.as_ref()?.correction(&job.scenario.architecture_name, speedup.estimate)?;
         Some(correction.factor)
     }
+}
+
+/// Returns the load on the tightest resource of a workflow or a stream. `scenario` and `row` are those of the `point`.
+pub(crate) fn load_at(
+    file: &ScenarioFile,
+    point: &[(&str, &Node)],
+    scenario: &Scenario,
+    row: &PointResult,
+) -> Option<Load> {
+    let Some(script) = scenario.graph.script() else {
+        return if row.completed > 0 { Subject::of(file, point).stream_load(&row.shares) } else { None };
+    };
+
+    // Requests that a limit turns away form no queue, but their times mislead as much.
+    let load = Load::of(scenario)?;
+    let fails_often = row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
+    let sheds_load = load.utilisation.is_some() && fails_often && !row.fails_by_design(script);
+    Some(Load { is_overloaded: load.is_overloaded || sheds_load, ..load })
 }
 
 impl Sweep<'_> {
@@ -306,22 +324,9 @@ impl Sweep<'_> {
 
         let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
         let has_requests = sums.incidents.requests.has_requests();
-        let load = if self.has_ties && has_requests { self.load_at(point, &job.scenario, &row) } else { None };
+        let load = if self.has_ties && has_requests { load_at(self.file, point, &job.scenario, &row) } else { None };
         row.set_appended(batches, load);
         row
-    }
-
-    /// Returns the load on the tightest resource of a workflow or a stream.
-    fn load_at(&self, point: &[(&str, &Node)], scenario: &Scenario, row: &PointResult) -> Option<Load> {
-        let Some(script) = scenario.graph.script() else {
-            return if row.completed > 0 { Subject::of(self.file, point).stream_load(&row.shares) } else { None };
-        };
-
-        // Requests that a limit turns away form no queue, but their times mislead as much.
-        let load = Load::of(scenario)?;
-        let fails_often = row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
-        let sheds_load = load.utilisation.is_some() && fails_often && !row.fails_by_design(script);
-        Some(Load { is_overloaded: load.is_overloaded || sheds_load, ..load })
     }
 
     /// Returns true if the work at a point grows with the team.

@@ -13,7 +13,7 @@ use crate::experiment::doubts;
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
-use crate::experiment::sweep::settings_of;
+use crate::experiment::variant::settings_of_row;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::WorkflowAnswer;
 use crate::problem::Note;
@@ -305,9 +305,9 @@ fn find_doubts_in_scenario(sweep: &SweepResult, focus: &Focus, advised_row: Opti
     let sweep_runs = 0;
     let is_about_quality = false;
     focus.source.study(unchanged_scenario, sweep_runs, |subject| {
-        let settings_of_row = |row: usize| settings_of(subject.file, &sweep.axes, &sweep.rows[row].axes);
+        let settings_at = |row: usize| settings_of_row(subject.file, &sweep.axes, &sweep.rows[row].axes);
         let row_count = sweep.rows.len();
-        Some(doubts::of_teams(subject.file, (row_count, &settings_of_row), advised_row, is_about_quality))
+        Some(doubts::of_teams(subject.file, (row_count, &settings_at), advised_row, is_about_quality))
     })
 }
 
