@@ -88,6 +88,8 @@ struct PendingDiagnosis {
     agents: u32,
     /// The number of runs that the selection took, which limits the effort of the diagnosis.
     runs: u64,
+    /// The number of runs behind the team's figures.
+    team_runs: u64,
 }
 
 /// What the runs of one variant say about the concurrency of a workflow.
@@ -357,11 +359,15 @@ impl Job {
     /// Copies what the diagnosis of the advised team needs, so that the diagnosis can wait until a format shows it.
     fn prepare_diagnosis(&self, result: &OptimalResult, advised: Option<TeamChoice>) -> Option<PendingDiagnosis> {
         let team = advised?;
+        let is_advised = |other: &&CandidateTeam| {
+            other.agents == team.agents && variant_of_team(&result.question.variants, other) == Some(team.variant)
+        };
         Some(PendingDiagnosis {
             file: self.file.clone(),
             variant: result.question.variants[team.variant].clone(),
             agents: team.agents,
             runs: result.runs() as u64,
+            team_runs: result.teams.iter().find(is_advised)?.runs.len() as u64,
         })
     }
 
@@ -607,7 +613,7 @@ fn diagnose(team: &PendingDiagnosis) -> Option<Diagnosis> {
     let size = Node::from(team.agents);
     let point = team.variant.at(&[(TEAM_SIZE, &size)]);
     let compared: Vec<&str> = point.iter().map(|(path, _)| *path).chain(["architecture"]).collect();
-    DiagnosedTeam { file: &team.file, point: &point, compared: &compared, runs: team.runs }.diagnose()
+    DiagnosedTeam { file: &team.file, point: &point, compared: &compared, runs: team.runs }.diagnose_row(team.team_runs)
 }
 
 fn advised_size(workflow: &WorkflowAnswer) -> Option<u32> {

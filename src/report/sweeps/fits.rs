@@ -137,6 +137,7 @@ fn describe_without_trend(fits: &Fits, terms: Terms) -> String {
             format!("speedup falls; {} {unit}s take {longer} longer than the smallest team", fits.largest)
         }
         Verdict::NoRegime(NoRegime::Scatter { .. }) => format!("the differences between {sizes} may be noise"),
+        _ if fits.largest == 0 => format!("none of the {sizes} has a speedup, so no law can be fitted"),
         _ if terms.is_workflow => format!("no law can be fitted to these {sizes}"),
         other => other.to_string(),
     }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::{Digest, OrderBy, ROUNDING_ERROR, SortedMap, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
-use crate::experiment::requests::{Estimate, Load, RequestFigure};
+use crate::experiment::requests::{Estimate, KnownWork, Load, RequestFigure};
 use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
@@ -121,9 +121,17 @@ struct Baseline<'a> {
 
 impl Baseline<'_> {
     /// Returns the speedup of a point's runs over the same replications of the baseline, if it is finite.
-    fn speedup_of(&self, point: &Reference) -> Option<Interval> {
+    fn speedup_of(&self, point: &Reference, known_work: Option<&KnownWork<'_>>) -> Option<Interval> {
         let time_pairs = point.paired(self.runs).map(|(baseline_time, time)| (baseline_time * self.scale, time));
-        paired_ratio(time_pairs).filter(|speedup| speedup.estimate.is_finite())
+        let speedup = match known_work {
+            // The times get the same correction as the mean time of a request, so the speedup is the ratio of those.
+            Some(work) if time_pairs.clone().count() == point.makespans.len() => {
+                let (baseline_times, times): (Vec<f64>, Vec<f64>) = time_pairs.unzip();
+                paired_ratio(work.correct(&baseline_times).into_iter().zip(work.correct(&times)))
+            }
+            _ => paired_ratio(time_pairs),
+        };
+        speedup.filter(|speedup| speedup.estimate.is_finite())
     }
 
     /// Returns a point's mean tokens divided by the baseline's, if that is finite.
@@ -169,13 +177,15 @@ impl PointResult {
         let samples = &accumulator.reference;
         // `completed` has an entry for every run, whether or not the run completed.
         let runs = samples.completed.len();
-        let work = &samples.work_of_first(runs).unwrap_or(*work);
+        let known_work = accumulator.incidents.requests.known_work(&samples.works);
+        let drawn_work = samples.work_of_first(runs).unwrap_or(*work);
+        let work = &known_work.as_ref().map_or(drawn_work, |known| known.correct_bounds(drawn_work));
 
         let baseline = baseline.map(|(reference, fixed_work)| {
             let baseline_work = reference.work_of_first(runs).unwrap_or(fixed_work);
             Baseline { runs: reference, work: baseline_work, scale: work.amount / baseline_work.amount }
         });
-        let speedup = baseline.as_ref().and_then(|baseline| baseline.speedup_of(samples));
+        let speedup = baseline.as_ref().and_then(|baseline| baseline.speedup_of(samples, known_work.as_ref()));
         let token_multiplier = baseline.as_ref().and_then(|baseline| baseline.token_multiplier_of(samples));
 
         // Gustafson's law takes the serial fraction from the baseline's work, which has not grown with the team.

@@ -141,7 +141,7 @@ fn caption(answer: &WorkflowAnswer, base_row: usize, shown: &[&Suggestion], tota
 }
 
 /// Returns the cells of a change, whose effects are relative to the row `base`.
-fn cells(Suggestion { change, figures, has_unknown_speed }: &Suggestion, base: &WorkflowRow) -> Vec<Cell> {
+fn cells(Suggestion { change, figures, has_unknown_speed, .. }: &Suggestion, base: &WorkflowRow) -> Vec<Cell> {
     let time = if base.has_percentiles { RequestFigures::p95 } else { RequestFigures::mean };
     let typical = if base.rate.is_some() { RequestFigures::p50 } else { RequestFigures::mean };
     let before = &base.figures;
@@ -175,12 +175,12 @@ fn effect_cell(is_comparable: bool, new: Option<f64>, old: Option<f64>) -> Cell 
 }
 
 pub(super) fn to_json(answer: &WorkflowAnswer) -> Value {
-    let Some(Suggestions { row, list, is_sampled }) = &answer.suggestions else { return Value::Null };
+    let Some(Suggestions { row, list, is_sampled, .. }) = &answer.suggestions else { return Value::Null };
     let changes: Value = list.iter().map(|suggestion| suggestion_json(suggestion, &answer.rows[*row])).collect();
     json!({ "row": row, "sampled": is_sampled, "changes": changes })
 }
 
-fn suggestion_json(Suggestion { change, figures, has_unknown_speed }: &Suggestion, base: &WorkflowRow) -> Value {
+fn suggestion_json(Suggestion { change, figures, has_unknown_speed, .. }: &Suggestion, base: &WorkflowRow) -> Value {
     let kind = match change {
         WorkflowChange::Faster { step, .. } => step.key(),
         WorkflowChange::Rounds { .. } => "rounds",

@@ -4,7 +4,6 @@
 //! whether it may be left out when the table is too wide.
 
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::requests::RequestFigure;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
 use crate::report::measured;
@@ -125,24 +124,5 @@ fn marks(answer: &WorkflowAnswer, findings: &Findings) -> Vec<PointMark> {
 /// Explains the marks of the table.
 pub(super) fn legend(answer: &WorkflowAnswer, findings: &Findings, points: &PointFigures<'_>) -> Vec<String> {
     let is_certain = answer.reading.guesses.is_empty() || findings.decision.is_overruled();
-    let mut legend = points.legend(if is_certain { "advised" } else { "best if independent" });
-    legend.extend(describe_sampled_baseline(answer));
-    legend
-}
-
-/// Explains why the speedups are not the ratios of the times shown, if a curve starts with an exact mean. A speedup
-/// compares pairs of simulated runs, whose mean can differ from the exact one.
-fn describe_sampled_baseline(answer: &WorkflowAnswer) -> Option<String> {
-    answer.curves.iter().filter(|(curve, _)| curve.len() > 1).find_map(|(curve, _)| {
-        let row = &answer.rows[curve[0]];
-        let point = &answer.result.rows[curve[0]];
-        if !has_speedup(row) || point.speedup.is_none() {
-            return None;
-        }
-
-        let exact = point.request_figure(RequestFigure::Mean).filter(|mean| mean.is_exact())?;
-        let exact = number::seconds(exact.value);
-        let sampled = number::seconds(point.metric("makespan_s")?.mean);
-        (sampled != exact).then(|| format!("Speedups use the runs' mean of {sampled}, not the exact {exact}."))
-    })
+    points.legend(if is_certain { "advised" } else { "best if independent" })
 }

@@ -171,10 +171,7 @@ impl<'a> SweepAnswer<'a> {
     /// Returns the table of verdicts, and the findings that add to it. Verbose output has all findings.
     pub(crate) fn laws_and_findings(&self, is_verbose: bool) -> (Option<VerdictTable>, Vec<ToldFinding>) {
         let basis = self.findings().verdict_basis();
-        let mut table = basis.and_then(|basis| VerdictTable::new(self.summary(), self.view.terms(), basis));
-        if let (Some(table), Some((row, diagnosis))) = (&mut table, self.findings().diagnosis()) {
-            table.explain_other_saving(self.summary(), row, diagnosis);
-        }
+        let table = basis.and_then(|basis| VerdictTable::new(self.summary(), self.view.terms(), basis));
         let findings = match &table {
             _ if is_verbose => self.told(usize::MAX),
             Some(table) => table.findings(self.finding_words(), &self.findings().found(), self.telling(ON_SCREEN)),

@@ -16,6 +16,7 @@ use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
+use crate::report::wording::causes::label;
 use crate::report::wording::conditions;
 
 /// A printed table shows at most this many team sizes.
@@ -173,8 +174,7 @@ fn table(curve: &ShownCurve, stack: &SpeedupStack) -> Table {
     let causes = causes_of(stack);
     let mut columns = vec![Column::number("agents", "agents"), Column::number("law", serial_law(curve.is_scaled))];
     for cause in &causes {
-        let name = cause.resource.clone().unwrap_or_else(|| cause.kind.key.replace('_', " "));
-        columns.push(Column::number(cause.kind.key, &format!("- {}", one_line(&name))));
+        columns.push(Column::number(cause.kind.key, &format!("- {}", label(cause))));
     }
     columns.push(Column::number("speedup", "= speedup"));
 

@@ -7,13 +7,11 @@ mod content;
 mod one_curve;
 mod words;
 
-use crate::experiment::causes::{Diagnosis, NOTABLE, RemedyGoal};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::Finding;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Detail, Document, TableFit};
-use crate::report::render::number::whole_percent;
 use crate::report::render::table::broken;
 use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
@@ -51,14 +49,6 @@ impl VerdictTable {
         Some(table)
     }
 
-    /// Adds a note if the speedup without the largest loss implies another saving than the `diagnosis` of the same
-    /// `row` finds for the same cause. The diagnosis has its own number of runs, and leaves the baseline unchanged.
-    pub(crate) fn explain_other_saving(&mut self, summary: &SweepSummary, row: usize, diagnosis: &Diagnosis) {
-        if summary.verdicts.are_few() && !diagnosis.has_arrivals && diagnosis.goal() == RemedyGoal::Time {
-            self.notes.extend(describe_other_saving(summary, row, diagnosis));
-        }
-    }
-
     /// Returns the findings that a screen shows below this table.
     pub(crate) fn findings(&self, words: FindingWords<'_>, found: &[Finding], telling: Telling) -> Vec<ToldFinding> {
         let most = telling.most - usize::from(self.loss.is_some());
@@ -78,23 +68,4 @@ impl VerdictTable {
             document.table_note(&notes);
         }
     }
-}
-
-fn describe_other_saving(summary: &SweepSummary, row: usize, diagnosis: &Diagnosis) -> Option<String> {
-    let verdict = summary.verdicts.of_row(row)?;
-    let team = verdict.largest().filter(|team| team.point == row)?;
-    let (cause, freed) = verdict.loss()?;
-    let (_, bottleneck) = diagnosis.main_causes().next()?;
-
-    let saving = bottleneck.effect.time;
-    let difference = (1.0 - team.speedup.estimate / freed - saving.estimate).abs();
-    if bottleneck.cause != *cause || diagnosis.joint.is_some() || difference < NOTABLE {
-        return None;
-    }
-    Some(if saving.half_width.is_finite() && difference <= saving.half_width {
-        let [low, high] = [saving.low(), saving.high()].map(whole_percent);
-        format!("The bottleneck's saving is a separate estimate from {} runs: {low} to {high}.", diagnosis.runs)
-    } else {
-        "For the speedup without a loss, the loss is also removed from the baseline.".to_owned()
-    })
 }

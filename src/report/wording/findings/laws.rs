@@ -157,7 +157,7 @@ pub(super) fn ceiling(words: &FindingWords<'_>, finding: &Finding, ceiling: &Cei
     let row = finding.rows[0];
     let team = limited_team(words, row, ceiling);
     let reached = finding.figure.estimate;
-    let shown = times(reached, ceiling.predicted);
+    let shown = times(reached, lowest_bound(ceiling));
 
     let statement = match bounds_clause(words, ceiling, &team) {
         // A bare speedup above the prediction would seem to contradict the ceiling.
@@ -170,6 +170,12 @@ pub(super) fn ceiling(words: &FindingWords<'_>, finding: &Finding, ceiling: &Cei
     under(&words.summary.curve_settings(row), &format!("{statement}{}", cause_clause(ceiling, reached)))
 }
 
+/// Returns the bound that a speedup is compared with. It has the same precision as in the table of laws.
+fn lowest_bound(ceiling: &Ceiling) -> f64 {
+    let resource = ceiling.resource.as_ref().map(|(_, speedup)| *speedup);
+    resource.or(ceiling.critical_path).unwrap_or(ceiling.predicted)
+}
+
 /// States the law's bound and any tighter one: "Amdahl's law allows 8 agents 4.7x, but the critical path only 3.0x".
 /// The law is left out if it only repeats the number of workers.
 fn bounds_clause(words: &FindingWords<'_>, ceiling: &Ceiling, team: &str) -> Option<String> {
@@ -179,7 +185,7 @@ fn bounds_clause(words: &FindingWords<'_>, ceiling: &Ceiling, team: &str) -> Opt
     let tighter = resource.or_else(|| ceiling.critical_path.map(|speedup| ("the critical path".to_owned(), speedup)));
 
     if let Some((name, speedup)) = tighter {
-        let speedup = times_distinct_from(speedup, ceiling.predicted, ceiling.predicted);
+        let speedup = times_distinct_from(speedup, ceiling.predicted, speedup);
         return Some(if ceiling.has_serial_part {
             format!("{law} allows {}, but {name} only {speedup}", allowance(words, team, &predicted))
         } else {

@@ -2,8 +2,9 @@
 
 use std::fs;
 
-use crate::support::binary::{brooks, screen};
+use crate::support::binary::{brooks, screen, sweep_json};
 use crate::support::files::project;
+use crate::support::json::{assert_near, column, number};
 
 const SEARCHES: &str = "
 workload:
@@ -35,21 +36,66 @@ fn a_workflow_s_page_agrees_with_its_tables() {
     let in_table = percent_after(row, ">-");
     assert!(!in_table.is_empty(), "{row}");
     assert_eq!(percent_after(&page, "<desc>the tool search: "), in_table);
-
-    // One call at a time takes 2 + 6 * 3 + 4 seconds.
-    assert!(page.contains("not the exact 24.0 s."), "{page}");
 }
 
 #[test]
-fn a_saving_with_two_estimates_gets_its_interval() {
+fn a_halved_step_has_one_saving() {
+    let sweep = sweep_json(SEARCHES, "");
+    let row = sweep["suggestions"]["row"].as_u64().unwrap() as usize;
+    let before = column(&sweep, "request_mean_s.mean")[row];
+    let after = number(&sweep["suggestions"]["changes"][0]["time_s"]);
+    assert_eq!(sweep["causes"][0]["tool"], "search");
+    assert_near(&sweep["causes"][0]["time_saved"], 1.0 - after / before, 1e-3);
+}
+
+#[test]
+fn a_workflow_s_speedups_are_the_ratios_of_its_times() {
+    for options in ["-r 1", "-r 5", "-r 200"] {
+        let sweep = sweep_json(SEARCHES, options);
+        let times = column(&sweep, "request_mean_s.mean");
+        // One call at a time takes 2 + 6 * 3 + 4 seconds.
+        assert!((times[0] - 24.0).abs() < 1e-9, "{options}");
+        for (time, speedup) in times.iter().zip(column(&sweep, "speedup.mean")) {
+            assert!((time * speedup - 24.0).abs() < 1e-3, "{options}: {time} s at {speedup}x");
+        }
+    }
+
+    // The longest of 6 searches takes 3 * (1 + 1/2 + ... + 1/6) = 7.35 seconds on average.
+    let sweep = sweep_json(SEARCHES, "-r 1000");
+    assert_near(&sweep["laws"][0]["limit"], 24.0 / 13.35, 0.02);
+    assert_near(&sweep["laws"][0]["limit"], column(&sweep, "speedup.mean")[3], 1e-4);
+}
+
+#[test]
+fn a_time_that_the_drawn_work_cannot_change_is_not_corrected() {
+    let scenario = "
+workload:
+  workflow:
+    - parallel:
+        - { role: write, time: 10s, input: 1000, output: 500 }
+        - { role: check, time: uniform(1s..5s), input: 1000, output: 100 }
+sweep: { agents: [1, 2] }
+";
+    let sweep = sweep_json(scenario, "-r 50");
+    assert_near(&sweep["rows"][1]["request_mean_s.mean"], 10.0, 1e-5);
+    assert_near(&sweep["rows"][1]["speedup.mean"], 1.3, 1e-5);
+}
+
+#[test]
+fn the_bottleneck_saves_what_the_same_runs_save_without_it() {
     let scenario = "
 workload: { amdahl: { tasks: 24, parallel_fraction: 1 } }
-team: { profile: { base: plain, latency: 'lognormal(mean=40s, cv=0.5)', error_rate: 0.05 } }
-sweep: { agents: [1, 4, 16], architecture: [self_claim] }
-replications: 100
+team: { profile: { base: plain, latency: 'lognormal(mean=40s, cv=0.5)', error_rate: 0 } }
+sweep: { agents: [1, 4, 12], architecture: [self_claim] }
 ";
-    let text = screen(scenario, "");
-    assert!(text.contains("The bottleneck's saving is a separate estimate from 32 runs"), "{text}");
+    for runs in [20, 100] {
+        let sweep = sweep_json(scenario, &format!("-r {runs}"));
+        // Without variance, 12 agents take two rounds of 40 seconds.
+        let saving = 1.0 - 80.0 / column(&sweep, "makespan_s.mean")[2];
+        assert_eq!(sweep["causes"][0]["cause"], "variance");
+        assert_near(&sweep["causes"][0]["time_saved"], saving, 1e-3);
+        assert_near(&sweep["laws"][0]["speedup_without_loss"], 12.0, 1e-3);
+    }
 }
 
 #[test]

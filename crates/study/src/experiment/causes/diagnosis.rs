@@ -1,7 +1,7 @@
 //! The result of a study of causes.
 
 use crate::experiment::causes::switches::Cause;
-use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial};
+use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, TrialRun};
 use crate::problem::Note;
 use crate::scenario::NamedStep;
 
@@ -56,6 +56,8 @@ pub struct CauseFinding {
     pub effect: PairedEffect,
     /// At most one for each goal.
     pub remedies: Vec<Remedy>,
+    /// The team's runs without the cause, from the first replication on. The speedup without the cause reuses them.
+    pub(super) runs: Vec<TrialRun>,
 }
 
 /// Two causes that hide each other, and the effect of switching both off.

@@ -8,19 +8,14 @@ use std::sync::Arc;
 use crate::engine::Samplers;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
-use crate::experiment::causes::trial::Trial;
-use crate::experiment::causes::{NOTABLE, TrialRun};
-use crate::experiment::replication::runner;
+use crate::experiment::causes::trial::{MOST_RUNS, Trial};
+use crate::experiment::causes::{Diagnosis, NOTABLE, TrialRun};
 use crate::experiment::work_bounds::PLANNED as MAX_DRAWS;
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
 
 /// The most runs of each variant when the causes are ranked.
 const SCREENING_RUNS: u64 = 12;
-/// A row is repeated with at most this many runs. More would not change a figure that a report shows.
-const MOST_RUNS: u64 = 10_000;
-/// The runs of a variant are divided among the threads in blocks of this size.
-const RUNS_PER_BLOCK: u64 = 16;
 /// A variant must finish this share of its runs for its speedup to count.
 const MIN_FINISHED_SHARE: f64 = 0.9;
 
@@ -89,7 +84,13 @@ impl Pair {
     }
 
     fn times(&self, removed: Option<&Cause>, runs: u64) -> PairedTimes {
-        let [baseline, team] = [&self.baseline, &self.team].map(|side| run_in_blocks(&without(side, removed), runs));
+        self.times_reusing(removed, runs, &[])
+    }
+
+    /// Like `times`, given the first runs of the team without the cause.
+    fn times_reusing(&self, removed: Option<&Cause>, runs: u64, known: &[TrialRun]) -> PairedTimes {
+        let baseline = without(&self.baseline, removed).first_runs(runs, &[]);
+        let team = without(&self.team, removed).first_runs(runs, known);
         let times = baseline.iter().zip(&team).map(|(baseline, team)| {
             (baseline.is_complete && team.is_complete).then_some((self.work_ratio * baseline.time, team.time))
         });
@@ -122,23 +123,30 @@ impl Pair {
     }
 }
 
-fn run_in_blocks(trial: &Trial, runs: u64) -> Vec<TrialRun> {
-    let starts: Vec<u64> = (0..runs.div_ceil(RUNS_PER_BLOCK)).map(|block| block * RUNS_PER_BLOCK).collect();
-    let blocks =
-        runner::map(&starts, |&start| trial.run(start..runs.min(start + RUNS_PER_BLOCK), &Samplers::default()));
-    blocks.concat()
+/// Returns the runs without a cause that a diagnosis has made, if they are also those of a speedup.
+fn diagnosed_runs<'a>(diagnosis: &'a Diagnosis, cause: &Cause) -> &'a [TrialRun] {
+    // A speedup is about the whole job, and a member counts as slow relative to the baseline.
+    if diagnosis.has_arrivals || cause.kind.key == "slow_member" {
+        return &[];
+    }
+    let finding = diagnosis.findings.iter().find(|finding| finding.cause == *cause);
+    finding.map(|finding| finding.runs.as_slice()).unwrap_or_default()
 }
 
 impl KnownTeam<'_> {
     /// Returns the cause whose removal gains most speedup, and the speedup without it. Returns `None` unless the gain
     /// is notable and beyond chance. `others` are teams of the sweep with the same size and architecture. If one of
-    /// them is this team without the cause, its speedup is returned.
-    pub(crate) fn largest_loss(self, others: &[KnownTeam<'_>]) -> Option<(Cause, f64)> {
+    /// them is this team without the cause, its speedup is returned. The team's `diagnosis` supplies the runs that it
+    /// has already made.
+    pub(crate) fn largest_loss(self, others: &[KnownTeam<'_>], diagnosis: Option<&Diagnosis>) -> Option<(Cause, f64)> {
         let pair = Pair::new(self)?;
         let cause = pair.costliest_cause()?;
         let freed = match pair.known_speedup_without(cause, others) {
             Some(speedup) => speedup,
-            None => pair.times(Some(cause), self.runs.min(MOST_RUNS)).speedup()?,
+            None => {
+                let known = diagnosis.map(|diagnosis| diagnosed_runs(diagnosis, cause)).unwrap_or_default();
+                pair.times_reusing(Some(cause), self.runs.min(MOST_RUNS), known).speedup()?
+            }
         };
 
         let gain = freed.estimate - self.speedup.estimate;

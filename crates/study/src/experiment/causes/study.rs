@@ -2,13 +2,15 @@
 //!
 //! Each possible cause is switched off in turn and the same runs are repeated. A few screening runs rank the causes,
 //! and further runs confirm the largest. Remedies against those causes are then simulated in the same two stages.
+//!
+//! If the team is a row of a table, the savings of its main causes are measured on the runs of that row.
 
 use crate::engine::{OrderBy, Samplers};
 use crate::experiment::Variant;
 use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy};
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
-use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
+use crate::experiment::causes::trial::{MOST_RUNS, PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
 use crate::experiment::causes::{remedies, work};
 use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE};
 use crate::workload::Measure;
@@ -39,6 +41,20 @@ const SPLIT_CANDIDATES: usize = 3;
 impl Subject<'_> {
     /// Runs the experiment. Returns `None` if the scenario switches the diagnosis off, or is invalid at this point.
     pub fn diagnose(self) -> Option<Diagnosis> {
+        self.diagnose_row(1)
+    }
+
+    /// Like `diagnose`, for a team that a table shows with the means of its first `row_runs` runs.
+    pub fn diagnose_row(self, row_runs: u64) -> Option<Diagnosis> {
+        self.diagnose_with_steps(row_runs, None)
+    }
+
+    /// Like `diagnose_row`. `halved_steps` has the effect of halving each step of a workflow, if that is already known.
+    pub(crate) fn diagnose_with_steps(
+        self,
+        row_runs: u64,
+        halved_steps: Option<&[(NamedStep, PairedEffect)]>,
+    ) -> Option<Diagnosis> {
         if self.stated_runs() == Some(0) {
             return None;
         }
@@ -46,7 +62,9 @@ impl Subject<'_> {
         let team = self.with(&[])?;
         let mut diagnosis = Diagnosis::new(&team);
         if let Some(study) = CauseStudy::new(self, team) {
-            study.explain(&mut diagnosis);
+            diagnosis.roles = halved_steps.map_or_else(|| study.halve_steps(), <[_]>::to_vec);
+            diagnosis.roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
+            study.explain(&mut diagnosis, row_runs.min(MOST_RUNS));
             self.check_stream(&study.team, &mut diagnosis);
         }
         // The warning of an overload names a size that keeps up. The size of a remedy may still be overloaded.
@@ -154,27 +172,52 @@ impl<'a> CauseStudy<'a> {
     }
 
     /// Fills in the causes of the team's losses, and the remedies against them.
-    fn explain(&self, diagnosis: &mut Diagnosis) {
+    fn explain(&self, diagnosis: &mut Diagnosis, row_runs: u64) {
         diagnosis.runs = self.unchanged_runs.len();
         diagnosis.completed = self.unchanged_runs.iter().filter(|run| run.is_complete).count();
         diagnosis.seconds = mean_time(&self.unchanged_runs).unwrap_or(0.0);
-        diagnosis.roles = self.ranked_roles();
 
         let goal = diagnosis.goal();
-        let suspects = self.ranked_suspects(goal);
+        let mut suspects = self.ranked_suspects(goal);
+        if goal == RemedyGoal::Time && !self.team.has_arrivals {
+            self.measure_on_row(&mut suspects, row_runs);
+        }
         self.explain_failures(&suspects, diagnosis);
         diagnosis.joint = self.joint_cause(&suspects, goal);
 
-        for suspect in &suspects {
+        for suspect in suspects {
             let is_joint = diagnosis.joint.as_ref().is_some_and(|joint| joint.causes.contains(suspect.cause));
             if is_joint || suspect.is_measurable(goal) {
-                let finding =
-                    CauseFinding { cause: suspect.cause.clone(), effect: suspect.effect, remedies: Vec::new() };
-                diagnosis.findings.push(finding);
+                let Suspect { cause, effect, runs, .. } = suspect;
+                diagnosis.findings.push(CauseFinding { cause: cause.clone(), effect, remedies: Vec::new(), runs });
             }
         }
         self.blame_queueing_if_unexplained(diagnosis);
         self.find_remedies(diagnosis);
+    }
+
+    /// Measures the causes that a report names on the first `row_runs` runs, which are those behind the team's time and
+    /// behind its speedup without a cause.
+    fn measure_on_row(&self, suspects: &mut [Suspect<'_>], row_runs: u64) {
+        let is_named = |suspect: &Suspect<'_>| suspect.effect.improves(RemedyGoal::Time, NOTABLE);
+        let named_count = suspects.iter().filter(|suspect| is_named(suspect)).take(TOP_CAUSES).count() as u64;
+        let events = self.unchanged_runs[0].events;
+        if row_runs < 2 || named_count == 0 || !self.subject.can_repeat_row(row_runs, events, 1 + named_count) {
+            return;
+        }
+
+        let unchanged_runs = self.team.first_runs(row_runs, &self.unchanged_runs);
+        let has_more_runs = unchanged_runs.len() >= self.unchanged_runs.len();
+        for suspect in suspects.iter_mut().filter(|suspect| is_named(suspect)).take(TOP_CAUSES) {
+            let runs = suspect.trial.first_runs(row_runs, &suspect.runs);
+            let effect = PairedEffect::between(&unchanged_runs, &runs);
+            // A row with few runs may be too noisy to show a cause that the diagnosis has found.
+            if has_more_runs || effect.improves(RemedyGoal::Time, NOTABLE) {
+                suspect.effect = effect;
+                suspect.runs = runs;
+            }
+        }
+        rank(suspects, RemedyGoal::Time);
     }
 
     /// Records whether removing one cause lets all failed runs finish, or whether no cause makes any difference to
@@ -201,7 +244,7 @@ impl<'a> CauseStudy<'a> {
         let cause = Cause::queueing();
         let effect = self.confirmed_effect(&without(&self.team, [&cause]));
         if effect.improves(RemedyGoal::Time, NOTABLE) {
-            diagnosis.findings.insert(0, CauseFinding { cause, effect, remedies: Vec::new() });
+            diagnosis.findings.insert(0, CauseFinding { cause, effect, remedies: Vec::new(), runs: Vec::new() });
         }
     }
 
@@ -213,16 +256,13 @@ impl<'a> CauseStudy<'a> {
         failed_replications.map(|(replication, _)| replication).take(ENOUGH_FAILURES.max(self.runs as usize))
     }
 
-    fn ranked_roles(&self) -> Vec<(NamedStep, PairedEffect)> {
+    fn halve_steps(&self) -> Vec<(NamedStep, PairedEffect)> {
         // If a workflow that is run only once has no random part, its variants with other times have none either.
         let is_deterministic = self.subject.file.replications() == 1
             && self.unchanged_runs.iter().all(|run| run.time.total_cmp(&self.unchanged_runs[0].time).is_eq());
         let runs = if is_deterministic { 1 } else { CONFIRMING_FACTOR * self.runs };
 
-        let mut roles: Vec<(NamedStep, PairedEffect)> =
-            self.roles.iter().filter_map(|role| Some((role.clone(), self.effect_of_halving(role, runs)?))).collect();
-        roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
-        roles
+        self.roles.iter().filter_map(|role| Some((role.clone(), self.effect_of_halving(role, runs)?))).collect()
     }
 
     /// Measures the effect of halving the time of a role or tool. If `runs` is less than the number of

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::engine::{Samplers, Time};
 use crate::experiment::WorkBounds;
-use crate::experiment::replication::for_each_run;
+use crate::experiment::replication::{for_each_run, runner};
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, Stats};
 use crate::scaling::Interval;
 use crate::scaling::stats::{mean, paired_difference, paired_ratio};
@@ -25,6 +25,10 @@ const MAX_CALLS_PER_TYPICAL_EVENT: u64 = 20;
 const MAX_CALLS_PER_TASK: u64 = 100;
 /// An attempt of a coding agent counts as this many events.
 const EVENTS_PER_ATTEMPT: u32 = 3;
+/// A row is repeated with at most this many runs. More would not change a figure that a report shows.
+pub(super) const MOST_RUNS: u64 = 10_000;
+/// Many runs of a variant are divided among the threads in blocks of this size.
+const RUNS_PER_BLOCK: u64 = 16;
 
 /// A scenario with its rules in editable form.
 #[derive(Clone)]
@@ -235,6 +239,16 @@ impl Trial {
     pub(crate) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<TrialRun> {
         let has_prices = self.has_prices();
         self.measure(replications, samplers, |run| self.summarize_run(run, has_prices))
+    }
+
+    /// Returns the first `count` runs. It takes them from the `known` first runs, and simulates the rest in parallel.
+    pub(super) fn first_runs(&self, count: u64, known: &[TrialRun]) -> Vec<TrialRun> {
+        let mut runs: Vec<TrialRun> = known.iter().copied().take(count as usize).collect();
+        let starts: Vec<u64> = (runs.len() as u64..count).step_by(RUNS_PER_BLOCK as usize).collect();
+        let blocks =
+            runner::map(&starts, |&start| self.run(start..count.min(start + RUNS_PER_BLOCK), &Samplers::default()));
+        runs.extend(blocks.concat());
+        runs
     }
 
     /// Simulates some replications, and applies `read` to the metrics of each.

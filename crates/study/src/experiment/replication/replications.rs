@@ -175,7 +175,8 @@ impl Replications {
     /// Returns a figure of all requests. Returns `None` unless the work is a workflow or a stream, and a run completed.
     #[doc(hidden)]
     pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
-        self.requests().estimate(figure, &Summary::from_sample(&mut self.completed(figure.name()))?)
+        let runs = Summary::from_sample(&mut self.completed(figure.name()))?;
+        self.requests().estimate(figure, &runs, self.all("makespan_s"), &self.works)
     }
 
     /// Number of replications with this ending.

@@ -7,7 +7,7 @@ use crate::experiment::requests::figure::RequestFigure;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
 use crate::spec::{Pacing, ProviderSpec, Rules, Spec};
-use crate::team::{Fallibility, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
+use crate::team::{Fallibility, Latency, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
 use crate::workload::{ExpectedRequest, Script};
 
 /// Returns a figure of a scenario's requests, or `None` if it must be sampled.
@@ -55,13 +55,28 @@ pub(super) fn takes_its_work(spec: &Spec<'_>, expected: &ExpectedRequest) -> boo
     let rules = &spec.rules;
     let concurrency = rules.requests.as_ref().map_or(spec.team.len(), |pool| pool.slots as usize);
     let is_serial = concurrency.min(expected.widest) <= 1;
+    is_serial && is_serial_time_its_work(spec)
+}
 
+/// Returns the mean work of a run that is one request, if that is its exact time at a concurrency of 1.
+pub(super) fn exact_work(spec: &Spec<'_>) -> Option<f64> {
+    let script = spec.graph.script()?;
+    let is_one_request = spec.rules.requests.is_none() && script.requests.len() == 1;
+    // The bounds on a run's work are in the workflow's own seconds only for this latency.
+    let has_own_latency = all_profiles(spec, |profile| profile.latency == Latency::Recorded);
+    let work = script.expected()?.work();
+    (is_one_request && has_own_latency && work.is_finite() && is_serial_time_its_work(spec)).then_some(work)
+}
+
+/// Returns true if a request that runs one step at a time takes the sum of its steps.
+fn is_serial_time_its_work(spec: &Spec<'_>) -> bool {
+    let rules = &spec.rules;
     // One step at a time never waits for a slot, unless there are other requests.
     let has_tool_slots = spec.graph.script().is_some_and(|script| !script.slots.tools.is_empty());
     let waits_for_slots = rules.requests.is_some() && (has_tool_slots || !rules.servers.is_empty());
     let waits_for_limits = !rules.provider.limits.is_empty() || !rules.provider.quotas.is_empty();
 
-    is_serial && !waits_for_slots && !waits_for_limits && runs_each_step_once(spec) && has_stated_times(spec)
+    !waits_for_slots && !waits_for_limits && runs_each_step_once(spec) && has_stated_times(spec)
 }
 
 /// Returns true if every step succeeds at its first attempt, with the tokens that the workflow gives it.

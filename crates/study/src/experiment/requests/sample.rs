@@ -4,9 +4,11 @@
 //! runs have a p95 of 20 minutes, but the true p95 is that of the fast requests.
 
 use crate::engine::{Time, math};
-use crate::experiment::requests::exact::{exact_in, has_equal_runs};
+use crate::experiment::requests::exact::{exact_in, exact_work, has_equal_runs};
 use crate::experiment::requests::figure::{Estimate, RequestFigure};
 use crate::experiment::requests::histogram::{BATCHES, RankedTimes, TimeHistogram};
+use crate::experiment::requests::known_work::KnownWork;
+use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{AddedFigure, Ending, Metrics};
 use crate::scaling::stats::{Welford, t95};
 use crate::scaling::{Proportion, Summary};
@@ -25,6 +27,7 @@ struct Prior {
     is_stream: bool,
     /// The figures that follow from the workflow, in the order of [`RequestFigure::ALL`].
     exact: [Option<f64>; RequestFigure::ALL.len()],
+    exact_work: Option<f64>,
     has_equal_runs: bool,
     /// True if a request can take longer than all requests that were drawn.
     has_random_times: bool,
@@ -54,6 +57,7 @@ impl Prior {
             requests_per_run: script.map_or(tasks.len(), |script| script.requests.len()) as u64,
             is_stream: script.is_none(),
             exact: RequestFigure::ALL.map(|figure| exact_in(spec, figure).filter(|value| value.is_finite())),
+            exact_work: exact_work(spec),
             has_equal_runs: script.is_some() && has_equal_runs(spec),
             has_random_times: script
                 .and_then(Script::expected)
@@ -134,13 +138,36 @@ impl RequestSample {
         self.count
     }
 
-    /// Returns a figure of all requests. `runs` summarises the same figure of each completed run.
-    pub(crate) fn estimate(&self, figure: RequestFigure, runs: &Summary) -> Option<Estimate> {
+    /// Returns true if no request was cut off. The workflow does not say what a limit on the run cuts off.
+    fn ran_as_written(&self) -> bool {
+        self.unfinished_runs == 0 && self.failed == 0
+    }
+
+    /// Returns the exact mean of the `works` that the runs drew, if it is known.
+    pub(crate) fn known_work<'a>(&self, works: &'a [WorkBounds]) -> Option<KnownWork<'a>> {
+        let exact = self.prior.as_deref()?.exact_work?;
+        if self.ran_as_written() && works.len() as u64 == self.runs { KnownWork::new(exact, works) } else { None }
+    }
+
+    /// Returns a figure of all requests. `runs` summarises the same figure of each completed run. `makespans` and
+    /// `works` have the time and the work of each run.
+    pub(crate) fn estimate(
+        &self,
+        figure: RequestFigure,
+        runs: &Summary,
+        makespans: &[f64],
+        works: &[WorkBounds],
+    ) -> Option<Estimate> {
         let prior = self.prior.as_deref().filter(|_| self.count > 0)?;
-        // The workflow does not say what a limit on the run cuts off.
-        let ran_as_written = self.unfinished_runs == 0 && self.failed == 0;
-        if ran_as_written && let Some(value) = prior.exact[figure as usize] {
+        if self.ran_as_written()
+            && let Some(value) = prior.exact[figure as usize]
+        {
             return Some(Estimate::exact(value));
+        }
+        if figure == RequestFigure::Mean
+            && let Some(work) = self.known_work(works)
+        {
+            return Some(Summary::from_sample(&mut work.correct(makespans))?.interval().into());
         }
 
         let estimate = match figure {

@@ -51,6 +51,7 @@ use std::sync::OnceLock;
 
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
+use crate::experiment::causes::Diagnosis;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::stats;
 use best_teams::BestTeams;
@@ -190,9 +191,14 @@ impl SweepSummary {
 
     /// Finds the largest loss of each curve that a report shows, and the causes of Gunther's parameters.
     pub fn study_verdicts(&self) {
+        self.study_verdicts_after(None);
+    }
+
+    /// Like `study_verdicts`, but reuses the runs of a row's diagnosis.
+    pub(crate) fn study_verdicts_after(&self, diagnosed: Option<(usize, &Diagnosis)>) {
         let shown = self.shown_verdicts();
         for verdict in &shown {
-            verdict.study(&self.store, self.runs / shown.len() as u64);
+            verdict.study(&self.store, self.runs / shown.len() as u64, diagnosed);
         }
     }
 

@@ -227,15 +227,16 @@ impl PointAccumulator {
     /// Replaces the mean of each figure of requests, and its interval, by those of all requests together.
     fn pool_requests(&self, summaries: &mut [Option<Summary>]) {
         let requests = &self.incidents.requests;
+        let Reference { makespans, works, .. } = &self.reference;
         for (metric, summary) in METRICS.iter().zip(summaries) {
             let Some(summary) = summary else { continue };
             if let Some(figure) = RequestFigure::named(metric.name)
-                && let Some(estimate) = requests.estimate(figure, summary)
+                && let Some(estimate) = requests.estimate(figure, summary, makespans, works)
             {
                 estimate.store(figure, summary);
             } else if requests.is_of_stream()
                 && is_of_stream_tail(metric.name)
-                && let Some(p95) = requests.estimate(RequestFigure::P95, summary)
+                && let Some(p95) = requests.estimate(RequestFigure::P95, summary, makespans, works)
             {
                 summary.mean = p95.value;
                 summary.half_width = p95.interval().half_width;

@@ -52,11 +52,12 @@ struct StudiedRow {
     row: usize,
     /// The row's value on each axis.
     labels: Vec<String>,
+    runs: u64,
 }
 
 impl StudiedRow {
     fn new(sweep: &SweepResult, row: usize) -> StudiedRow {
-        StudiedRow { row, labels: sweep.rows[row].axes.clone() }
+        StudiedRow { row, labels: sweep.rows[row].axes.clone(), runs: sweep.rows[row].runs as u64 }
     }
 }
 
@@ -119,9 +120,9 @@ impl Findings {
 
         // `answer` already holds its diagnosis, so only the failures and the verdicts are left to study.
         findings.summary.study_failures();
-        findings.summary.study_verdicts();
         findings.row_to_diagnose = answer.focus_row().map(|row| StudiedRow::new(&answer.result, row));
         findings.diagnosis = OnceLock::from(answer.diagnosis.clone());
+        findings.summary.study_verdicts_after(findings.diagnosis());
         Arc::new(findings)
     }
 
@@ -247,11 +248,10 @@ impl Findings {
     }
 
     /// Finds out by further simulations what holds the advised team back. Only the first call does any work.
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
     pub fn study_bottleneck(&self) {
         self.diagnosis.get_or_init(|| {
-            let labels = &self.row_to_diagnose.as_ref()?.labels;
-            self.focus.source.study((&self.axes, labels), self.runs, |team| team.diagnose())
+            let row = self.row_to_diagnose.as_ref()?;
+            self.focus.source.study((&self.axes, &row.labels), self.runs, |team| team.diagnose_row(row.runs))
         });
     }
 
@@ -259,6 +259,7 @@ impl Findings {
     /// The differences are explained for the largest teams only, unless `every_size` is true.
     pub fn study(&self, every_size: bool) {
         self.study_bottleneck();
+        self.summary.study_verdicts_after(self.diagnosis());
         self.summary.study_gaps(every_size);
     }
 

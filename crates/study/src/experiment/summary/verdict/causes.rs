@@ -1,6 +1,6 @@
 //! The part of a verdict that needs further runs: the largest loss, and the causes of Gunther's parameters.
 
-use crate::experiment::causes::{Cause, KnownTeam, Subject, parameter_causes};
+use crate::experiment::causes::{Cause, Diagnosis, KnownTeam, Subject, parameter_causes};
 use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict, VerdictCauses};
 
@@ -18,13 +18,19 @@ pub enum SigmaCause {
 
 impl LawVerdict {
     /// Finds the causes, on the first call only. `runs`, this curve's share of the sweep's runs, limits the effort.
-    pub(in crate::experiment::summary) fn study(&self, store: &PointStore, runs: u64) {
+    /// `diagnosed` is a row of the sweep with its diagnosis.
+    pub(in crate::experiment::summary) fn study(
+        &self,
+        store: &PointStore,
+        runs: u64,
+        diagnosed: Option<(usize, &Diagnosis)>,
+    ) {
         self.causes.get_or_init(|| {
             if !self.has_known_noise {
                 return VerdictCauses::default();
             }
             let [sigma, kappa] = self.find_parameter_causes(store, runs).unwrap_or_default();
-            VerdictCauses { loss: self.find_loss(store, runs), sigma, kappa }
+            VerdictCauses { loss: self.find_loss(store, runs, diagnosed), sigma, kappa }
         });
     }
 
@@ -40,10 +46,11 @@ impl LawVerdict {
         self.causes()?.sigma.clone().map(SigmaCause::Removable)
     }
 
-    fn find_loss(&self, store: &PointStore, runs: u64) -> Option<(Cause, f64)> {
+    fn find_loss(&self, store: &PointStore, runs: u64, diagnosed: Option<(usize, &Diagnosis)>) -> Option<(Cause, f64)> {
         let mut teams = vec![*self.largest()?];
         teams.extend(neighbours(store, teams[0].point));
-        study_teams(store, &teams, runs, |known| known[0].largest_loss(&known[1..]))
+        let diagnosis = diagnosed.filter(|(row, _)| *row == teams[0].point).map(|(_, diagnosis)| diagnosis);
+        study_teams(store, &teams, runs, |known| known[0].largest_loss(&known[1..], diagnosis))
     }
 
     fn find_parameter_causes(&self, store: &PointStore, runs: u64) -> Option<[Option<Cause>; 2]> {

@@ -198,17 +198,22 @@ impl WorkflowAnswer {
         if depends_on_unknown_sharing {
             self.withhold_advice();
         }
-        self.diagnosis = self.diagnose(question.sweep);
         self.suggestions = self.suggest(question);
+        self.diagnosis = self.diagnose(question.sweep);
     }
 
-    /// Studies what holds back the focus row.
-    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    /// Studies what holds back the focus row. If the suggestions are for that row, they say what halving a step saves.
     fn diagnose(&self, sweep: &Sweep<'_>) -> Option<Diagnosis> {
         let result = &self.result;
         let runs_of_sweep = result.rows.iter().map(|row| row.runs as u64).sum();
-        let row = &result.rows[self.focus_row()?];
-        sweep.focus().source.study((&result.axes, &row.axes), runs_of_sweep, |team| team.diagnose())
+        let number = self.focus_row()?;
+        let row = &result.rows[number];
+
+        let suggestions = self.suggestions.as_ref().filter(|suggestions| suggestions.row == number);
+        let halved_steps = suggestions.map(|suggestions| suggestions.halved_steps.as_slice());
+        sweep.focus().source.study((&result.axes, &row.axes), runs_of_sweep, |team| {
+            team.diagnose_with_steps(row.runs as u64, halved_steps)
+        })
     }
 
     /// Tries single changes on the current row. A higher concurrency is among them only if no row's time is in doubt.

@@ -38,7 +38,9 @@ impl<'a> Question<'a> {
 
     /// Simulates a point with some of its values replaced.
     pub(super) fn simulate(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<RequestFigures> {
-        Some(self.figures(&self.scenario(point, settings)?, self.sweep.replications().min(MAX_REPLICATIONS)))
+        let scenario = self.scenario(point, settings)?;
+        let row = self.row(&scenario, self.sweep.replications().min(MAX_REPLICATIONS));
+        Some(RequestFigures::of(&row, requests_in(&scenario)))
     }
 
     /// Returns the number of recorded requests that the replications take in turn. It is 1 under load.
@@ -51,10 +53,10 @@ impl<'a> Question<'a> {
     }
 
     /// Simulates up to `replications` runs. If they repeat the recorded requests, each is repeated equally often.
-    pub(super) fn figures(self, scenario: &Scenario, replications: u64) -> RequestFigures {
+    pub(super) fn row(self, scenario: &Scenario, replications: u64) -> PointResult {
         let recorded = self.recorded_in_turn(scenario);
         let whole_cycles = replications / recorded;
-        RequestFigures::simulate(scenario, if whole_cycles > 0 { whole_cycles * recorded } else { replications })
+        simulate_row(scenario, if whole_cycles > 0 { whole_cycles * recorded } else { replications })
     }
 
     /// Returns the rows of the sweep. If they repeat some recorded requests more often than others, their percentiles
@@ -124,6 +126,11 @@ impl<'a> Question<'a> {
     }
 }
 
+fn simulate_row(scenario: &Scenario, replications: u64) -> PointResult {
+    let runs = Replications::run(scenario, 0..replications, &Samplers::default());
+    PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(scenario))
+}
+
 /// Gives a row the percentiles of other runs.
 fn copy_percentiles(runs: &Replications, row: &mut PointResult) {
     for (metric, summary) in METRICS.iter().zip(&mut row.metrics) {
@@ -153,7 +160,7 @@ impl RequestFigures {
     pub(super) fn of(row: &PointResult, requests: usize) -> RequestFigures {
         let mean = |metric: &str| row.metric(metric).map(|summary| summary.mean);
         let mut times = RANGED.map(mean);
-        // A request alone takes as long as its run, but the mean of requests may be exact.
+        // A request alone takes as long as its run, but the mean of requests may be exact or corrected.
         if requests == 1
             && let Some(time) = row.request_figure(RequestFigure::Mean)
         {
@@ -167,12 +174,7 @@ impl RequestFigures {
     }
 
     pub(super) fn simulate(scenario: &Scenario, replications: u64) -> RequestFigures {
-        RequestFigures::of_runs(scenario, &Replications::run(scenario, 0..replications, &Samplers::default()))
-    }
-
-    fn of_runs(scenario: &Scenario, runs: &Replications) -> RequestFigures {
-        let row = PointResult::from_sample(Vec::new(), "", runs, None, &runs.work_of(scenario));
-        RequestFigures::of(&row, requests_in(scenario))
+        RequestFigures::of(&simulate_row(scenario, replications), requests_in(scenario))
     }
 
     /// Transfers the effect of a change from a small sample to a large one. `self` and `before` are the small sample

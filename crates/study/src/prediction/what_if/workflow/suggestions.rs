@@ -3,9 +3,12 @@
 //! Each change is simulated by itself, and those that help are ranked by their effect.
 
 use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::experiment::PointResult;
+use crate::experiment::causes::PairedEffect;
 use crate::experiment::replication::runner;
 use crate::prediction::what_if::workflow::question::{AxisValues, Question, RequestFigures, requests_in};
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
+use crate::scaling::Interval;
 use crate::scenario::{NamedStep, Node, NodeKind, RecordedRuns, ResolvedWorkflow, TEAM_SIZE, role_key};
 use crate::team::model_name;
 use crate::trace::workflow::{OrderReading, RoundUnit, StepClass, Workflow, role_stem};
@@ -69,6 +72,8 @@ pub struct Suggestion {
     pub figures: RequestFigures,
     /// True if only the cost is predicted, because the recording lacks the speed of the new model.
     pub has_unknown_speed: bool,
+    /// The effect of the change, in the terms of a diagnosis.
+    effect: PairedEffect,
 }
 
 /// The changes that help, best first.
@@ -79,6 +84,8 @@ pub struct Suggestions {
     pub list: Vec<Suggestion>,
     /// True if a smaller sample was simulated, and its relative effects were applied to the row.
     pub is_sampled: bool,
+    /// The effect of halving each step, also of those that are not listed.
+    pub(super) halved_steps: Vec<(NamedStep, PairedEffect)>,
 }
 
 impl Suggestions {
@@ -117,22 +124,71 @@ impl Suggestions {
                 settings.push(("workload.requests.count", Node::from(requests as u32)));
             }
             let scenario = question.scenario(&point, &settings)?;
-            Some(question.figures(&scenario, runs))
+            let result = question.row(&scenario, runs);
+            let figures = RequestFigures::of(&result, requests_in(&scenario));
+            Some(Sample { result, figures })
         };
         let sample = simulate(None)?;
         let suggestions = runner::map(&changes, |change| {
             let simulated = simulate(Some(change))?;
             // Under overload, the row's figures are a poor base for a change that ends the overload.
-            let figures = if row.is_overloaded() { simulated } else { simulated.scaled(&sample, &row.figures) };
+            let figures = if row.is_overloaded() {
+                simulated.figures
+            } else {
+                simulated.figures.scaled(&sample.figures, &row.figures)
+            };
             let (path, value) = change.setting();
             let has_unknown_speed = workflow.leaves_speed_unknown(&path, &value);
-            Some(Suggestion { change: change.clone(), figures, has_unknown_speed })
+            let effect = simulated.effect_against(&sample, row.rate.is_some());
+            Some(Suggestion { change: change.clone(), figures, has_unknown_speed, effect })
         });
+        let suggestions: Vec<Suggestion> = suggestions.into_iter().flatten().collect();
+        let halved_steps = suggestions.iter().filter_map(effect_of_halving).collect();
 
-        let before = if row.is_overloaded() { &sample } else { &row.figures };
-        let list = rank_suggestions(suggestions.into_iter().flatten().collect(), row, before);
+        let before = if row.is_overloaded() { &sample.figures } else { &row.figures };
+        let list = rank_suggestions(suggestions, row, before);
         let is_sampled = requests < row.requests || runs < question.sweep.replications();
-        Some(Suggestions { row: number, list, is_sampled })
+        Some(Suggestions { row: number, list, is_sampled, halved_steps })
+    }
+}
+
+fn effect_of_halving(suggestion: &Suggestion) -> Option<(NamedStep, PairedEffect)> {
+    match &suggestion.change {
+        WorkflowChange::Faster { step, .. } => Some((step.clone(), suggestion.effect)),
+        _ => None,
+    }
+}
+
+/// The runs of a point with one change, or with none.
+struct Sample {
+    result: PointResult,
+    figures: RequestFigures,
+}
+
+impl Sample {
+    /// Returns the gains over the sample `before` the change, without intervals. Under load, the time is the 95th
+    /// percentile.
+    fn effect_against(&self, before: &Sample, has_load: bool) -> PairedEffect {
+        let gain = |estimate: Option<f64>| Interval {
+            estimate: estimate.filter(|estimate| estimate.is_finite()).unwrap_or(0.0),
+            half_width: 0.0,
+        };
+        let saved =
+            |read: fn(&Sample) -> Option<f64>| gain(read(self).zip(read(before)).map(|(new, old)| 1.0 - new / old));
+        let raised = |read: fn(&Sample) -> Option<f64>| gain(read(self).zip(read(before)).map(|(new, old)| new - old));
+
+        let makespan = saved(|sample| sample.figures.mean());
+        PairedEffect {
+            time: if has_load { saved(|sample| sample.figures.p95()) } else { makespan },
+            makespan,
+            cost: saved(|sample| sample.figures.cost.or_else(|| sample.mean("request_tokens"))),
+            quality: raised(|sample| sample.mean("quality")),
+            completion: raised(|sample| Some(sample.result.completed as f64 / sample.result.runs as f64)),
+        }
+    }
+
+    fn mean(&self, metric: &str) -> Option<f64> {
+        Some(self.result.metric(metric)?.mean)
     }
 }
 
