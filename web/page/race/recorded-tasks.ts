@@ -15,18 +15,12 @@ export function inferRecordedTasks(race: Race): void {
 }
 
 function inferTasks(team: Team): void {
-  const edited = new Map(team.steps.map((step) => [step, editedTasks(team, step)]));
   for (const [index, step] of team.steps.entries()) {
-    const tasks = edited.get(step)!;
+    const tasks = editedTasks(team, step);
     if (tasks.length === 0) continue;
 
-    // The recording calls a call rework if it only edited existing files. If another agent was writing all of them at the
-    // same time, the call was a duplicate.
     const spans = team.lanes[step.agent]!.filter((span) => span.step === index);
-    const rework = spans.filter((span) => span.class === 'wrong');
-    const rivals = team.steps.filter((other) => other.agent !== step.agent && other.start < step.end && step.start < other.end);
-    const isDuplicate = rework.length > 0 && tasks.every((task) => rivals.some((rival) => edited.get(rival)!.includes(task)));
-    if (isDuplicate) for (const span of rework) span.class = span.name = 'duplicated';
+    const isDuplicate = spans.some((span) => span.class === 'duplicated');
 
     // In a run that failed, a written file may never have passed its tests.
     const isCompletion = team.ending === 'completed' && spans.some((span) => span.class === 'useful');

@@ -6,7 +6,7 @@
 //! A verdict is a task event that says how an attempt ended: completed, rejected, claim lost, and so on.
 
 use crate::engine::Time;
-use crate::record::entry::{Entry, Step, StepKind, TaskEvent, TaskEventKind};
+use crate::record::entry::{Entry, Step, StepKind, TaskEvent, TaskEventKind, Write};
 use crate::record::log::Log;
 use crate::record::spans::class::{ClassTimes, SpanClass};
 use crate::workload::TaskId;
@@ -54,9 +54,13 @@ pub struct StepOutcome {
 /// Returns the outcome of each of [`Log::steps`].
 #[doc(hidden)]
 pub fn step_outcomes(log: &Log) -> Vec<StepOutcome> {
+    let has_unnamed_tasks =
+        log.entries.iter().any(|entry| matches!(entry, Entry::Task(event) if event.task == TaskId::MAX));
+
     let mut classifier = StepClassifier::default();
     for entry in &log.entries {
         match entry {
+            Entry::Write(write) if has_unnamed_tasks => classifier.writes.push(*write),
             Entry::Task(event) => classifier.note_task_event(event),
             // Verdicts from before the start of a step are not about that step.
             Entry::Start(start) => classifier.verdicts.retain(|event| event.agent != start.agent),
@@ -75,6 +79,9 @@ struct StepClassifier {
     verdicts: Vec<TaskEvent>,
     /// The history of each task, at the task's index + 1. Index 0 is for events without a task.
     tasks: Vec<TaskHistory>,
+    /// The writes so far, if the log is a recording whose events name no tasks. Only files then show who did the same
+    /// work.
+    writes: Vec<Write>,
     steps: Vec<EndedStep>,
     reopenings: Vec<Reopening>,
 }
@@ -171,7 +178,11 @@ impl StepClassifier {
         let mut work = Time::ZERO;
         if matches!(step.kind, StepKind::Work | StepKind::Tool) {
             work = step.spent.work;
-            add_rework(&mut times, step.spent.rework, &verdicts);
+            if step.spent.rework > Time::ZERO && self.repeats_concurrent_writes(step) {
+                times.add(SpanClass::Duplicated, step.spent.rework);
+            } else {
+                add_rework(&mut times, step.spent.rework, &verdicts);
+            }
         }
 
         if work > Time::ZERO {
@@ -181,6 +192,13 @@ impl StepClassifier {
         let is_refused = verdicts.iter().any(|event| event.kind == TaskEventKind::Conflicted);
         let conflict = if is_refused { ConflictEffect::Refused } else { ConflictEffect::Adapted };
         self.steps.push(EndedStep { work, outcome: StepOutcome { times, is_lost_unnoticed: false, conflict } });
+    }
+
+    /// Returns true if a step wrote files, and other agents wrote all of them while the step ran.
+    fn repeats_concurrent_writes(&self, step: &Step) -> bool {
+        let concurrent = self.writes.iter().rev().take_while(|write| write.at > step.start);
+        let (own, others): (Vec<&Write>, Vec<&Write>) = concurrent.partition(|write| write.agent == step.agent);
+        !own.is_empty() && own.iter().all(|write| others.iter().any(|other| other.artifact == write.artifact))
     }
 
     /// Records the step as a contributor to the tasks that it completed, or else to the task that it worked on.
