@@ -39,6 +39,7 @@ impl TraceFormat {
     pub(super) fn write_simulated(&self, scenario: &Scenario, run: &RunFacts, log: &Log) -> String {
         let trace = || {
             let mut trace = Trace::of_run(run, log);
+            trace.restore_failed_calls(scenario);
             let spec = Spec::of(scenario);
             if spec.has_tool_loops() {
                 trace.warn_of_tool_loops();

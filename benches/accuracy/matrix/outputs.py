@@ -93,9 +93,10 @@ def figures_of_run(t: Trial) -> None:
         "run --timeline",
         f"{title!r}, not {seconds} s",
     )
-    calls = [s for s in lines(t, "t.steps.jsonl") if s.get("gen_ai.operation.name") == "chat"]
+    billed = [s for s in lines(t, "t.steps.jsonl") if s.get("gen_ai.operation.name") in ("chat", "x.api_error")]
+    calls = [s for s in billed if s["gen_ai.operation.name"] == "chat"]
     exported = {
-        name: sum(s.get(f"gen_ai.usage.{name}", 0) for s in calls) for name in ("input_tokens", "output_tokens")
+        name: sum(s.get(f"gen_ai.usage.{name}", 0) for s in billed) for name in ("input_tokens", "output_tokens")
     }
     t.same(
         "complete",
@@ -104,6 +105,16 @@ def figures_of_run(t: Trial) -> None:
         {k: plain["metrics"][k] for k in exported},
         "run --trace-out",
     )
+    if len(billed) > len(calls) and plain["metrics"]["cost"]:
+        read = t.json("analyze", "t.steps.jsonl")["groups"][0]
+        names = ("cost", "llm_calls", "input_tokens")
+        t.same(
+            "round trip",
+            "read again, the figures are the same",
+            {k: (read.get(k) or {}).get("mean") for k in names},
+            {k: plain["metrics"][k] for k in names},
+            "a trace with a failed call",
+        )
     head = lines(t, "t.steps.jsonl")[0]
     strangers = {s["gen_ai.agent.name"] for s in calls} - {agent["gen_ai.agent.name"] for agent in head["agents"]}
     t.check("complete", "a trace lists the agents of its calls", not strangers, "", f"not listed: {sorted(strangers)}")

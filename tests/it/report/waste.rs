@@ -186,6 +186,47 @@ fn timeline_shows_failed_workflow_call_as_waste_before_retry() {
 }
 
 #[test]
+fn exported_run_of_a_recording_keeps_its_failed_call() {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("calls.csv"), RETRIED).expect("the log");
+    let json = |line: &str| brooks(&format!("{line} --format json")).within(&folder).run().json();
+    // 7,000 input tokens at $2 a million, including those of the failed call, and 3,500 output tokens at $8.
+    let cost = 0.042;
+
+    for (trace, flags) in [("t.steps.jsonl", ""), ("t.otlp.jsonl", ""), ("slots.steps.jsonl", "-a preassigned")] {
+        let run = json(&format!("run calls.csv -n 4 {flags} --trace-out {trace}"));
+        let analysis = json(&format!("analyze {trace}"));
+        for (name, expected) in [("llm_calls", 4.0), ("input_tokens", 7000.0), ("lost_s", 20.0), ("cost", cost)] {
+            let simulated = run["metrics"][name].as_f64().or(run["time_budget"][name].as_f64()).expect(name);
+            let read = analysis["groups"][0][name]["mean"].as_f64().expect(name);
+            assert!((simulated - expected).abs() < 1e-9, "{trace}: {name} is {simulated} in the run");
+            assert!((read - expected).abs() < 1e-9, "{trace}: {name} is read as {read}");
+        }
+
+        let text = std::fs::read_to_string(folder.path().join(trace)).expect("the trace");
+        assert_eq!(text.lines().filter(|line| line.contains("x.api_error")).count(), 1, "{trace}");
+    }
+}
+
+#[test]
+fn timeline_of_a_recording_tells_duplicates_from_fixes() {
+    // Bo writes the same file as Ann at the same time. His second call rewrites it when nobody else does.
+    const TRACE: &str = r#"{"record":"header","schema":"brooks.trace","version":"1.0","trace":"t","source":{"format":"test"},"barrier":"round","agents":[{"gen_ai.agent.name":"ann"},{"gen_ai.agent.name":"bo"}]}
+{"record":"step","id":"a","gen_ai.operation.name":"chat","gen_ai.agent.name":"ann","start_us":0,"end_us":10000000,"round":1,"task.events":[{"event":"complete"}],"files.write":[{"path":"a.py"}],"class":"work"}
+{"record":"step","id":"b","gen_ai.operation.name":"chat","gen_ai.agent.name":"bo","start_us":0,"end_us":12000000,"round":1,"files.write":[{"path":"a.py"}],"class":"rework"}
+{"record":"step","id":"c","gen_ai.operation.name":"chat","gen_ai.agent.name":"bo","start_us":12000000,"end_us":20000000,"round":2,"files.write":[{"path":"a.py"}],"class":"rework"}
+"#;
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("t.steps.jsonl"), TRACE).expect("the trace");
+
+    brooks("replay t.steps.jsonl --timeline t.svg").within(&folder).run().done();
+    let svg = std::fs::read_to_string(folder.path().join("t.svg")).expect("the picture");
+
+    assert!(svg.contains("0 s to 12.0 s (wasted: duplicated)"), "{svg}");
+    assert!(svg.contains("12.0 s to 20.0 s (wasted: wrong)"), "{svg}");
+}
+
+#[test]
 fn race_picture_counts_calls_that_are_billed_twice() {
     let line =
         "compare notes.yaml --set consistency=crdt --between duplicate_spawn=0,duplicate_spawn=1 -r 2 --timeline";

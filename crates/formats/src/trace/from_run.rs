@@ -22,7 +22,12 @@ use crate::trace::run_files;
 use crate::trace::run_steps::{self, RunStep};
 use crate::trace::run_times::{self, RunTimes};
 use crate::trace::stated::StatedUsage;
+use crate::trace::summary::API_ERROR;
 use crate::trace::vocabulary::CALL_KINDS;
+use crate::workload::{Script, ScriptStep};
+
+/// The `error.type` of a simulated failed call. OpenTelemetry uses this value if the kind of error is unknown.
+const UNKNOWN_ERROR: &str = "_OTHER";
 
 /// Facts about a simulated run that its log does not contain.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -145,13 +150,30 @@ impl Trace {
         self.header.add_warning("a simulated coding agent's calls for one task are one step, and count as one call");
     }
 
+    /// Turns the steps that repeat the failed calls of a recording into failed calls again. The log of a run of
+    /// `scenario` does not tell them from tools.
+    #[doc(hidden)]
+    pub fn restore_failed_calls(&mut self, scenario: &Scenario) {
+        let Some(script) = scenario.graph.script() else { return };
+        for step in &mut self.steps {
+            // A step of a request that has already failed is skipped. It has neither time nor tokens.
+            let is_skipped = step.start == step.end && step.usage.input == Some(0);
+            let is_failed_call = script_step_of(script, step).is_some_and(|scripted| scripted.is_failed_call);
+            if is_failed_call && !is_skipped {
+                step.operation = Operation::of(API_ERROR, &mut self.names);
+                step.class = Some(Class::Wait);
+                step.more_mut().error = Some(self.names.add(UNKNOWN_ERROR));
+            }
+        }
+    }
+
     /// States the cost of each call in a run of `scenario`, whose calls have prices but may name no model.
     #[doc(hidden)]
     pub fn state_costs(&mut self, scenario: &Scenario) {
         let team_prices = scenario.team_prices();
-        for call in self.steps.iter_mut().filter(|step| step.is_call()) {
+        for call in self.steps.iter_mut().filter(|step| step.is_call() || step.is_failed_attempt()) {
             let prices = if let Some(script) = scenario.graph.script() {
-                let Some(step) = call.task.and_then(|task| script.steps.get(task.index())) else { continue };
+                let Some(step) = script_step_of(script, call) else { continue };
                 let [input, cache_write, cached_input, output] = step.prices;
                 Prices { input, cache_write, cached_input, output }
             } else {
@@ -161,6 +183,14 @@ impl Trace {
             StatedUsage { cost, total: None, reasoning: None }.store_in_call(call);
         }
     }
+}
+
+/// Returns the step of a workflow that a simulated step ran. On the lane of a slot, a step that is not a call names its
+/// task only in its completion.
+fn script_step_of<'a>(script: &'a Script, step: &model::TraceStep) -> Option<&'a ScriptStep> {
+    let completion = step.events.iter().find(|note| note.event == TaskNoteKind::Complete && note.agent.is_none());
+    let task = step.task.or_else(|| completion?.task)?;
+    script.steps.get(task.index())
 }
 
 /// Adds the totals of a run to the header of its trace.

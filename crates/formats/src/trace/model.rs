@@ -357,6 +357,11 @@ impl TraceStep {
         matches!(self.operation, Operation::Chat | Operation::Plan) && !self.is_cut()
     }
 
+    /// Returns true for an attempt at a call that failed without a reply. Its tokens are billed, if it has any.
+    pub(crate) fn is_failed_attempt(&self) -> bool {
+        matches!(self.operation, Operation::Other(_)) && self.more().error.is_some()
+    }
+
     /// Returns the latency of a call in seconds. If none is recorded, it is the duration of the step without the time
     /// spent in queues and services.
     pub fn latency_s(&self) -> f64 {

@@ -138,7 +138,7 @@ impl StatedRest {
         let mut rest = StatedRest::default();
         let mut prices = SortedMap::new();
 
-        for call in steps.filter(|step| step.is_call()) {
+        for call in steps.filter(|step| step.is_call() || step.is_failed_attempt()) {
             let model = trace.model_of(call).unwrap_or_default();
             let model_prices = prices.entry(model).or_insert_with(|| price(model));
             let nonzero_tokens = call.tokens().filter(|tokens| tokens.input() + tokens.output > 0);
@@ -155,7 +155,7 @@ impl StatedRest {
             if let Some(amount) = stated_cost(&call.more().extra) {
                 rest.amount += amount;
                 rest.calls += 1;
-            } else if is_answered {
+            } else if is_answered && call.is_call() {
                 rest.unknown += 1;
             }
         }

@@ -1,7 +1,7 @@
 //! Decides whether a recording is a workflow, or a coding agent's log, a task board or a simulation.
 
 use crate::engine::SortedSet;
-use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::model::{Operation, Trace};
 
 /// Formats in which frameworks are recorded.
 const FORMATS: [&str; 3] = ["otlp", "observations", "adk"];
@@ -24,11 +24,7 @@ const EDITORS: [&str; 7] = [
 pub fn is_workflow(trace: &Trace) -> bool {
     is_of_application(trace)
         && !shows_coding(trace)
-        && trace.steps.iter().any(|step| step.is_call() || is_failed_attempt(step))
-}
-
-fn is_failed_attempt(step: &TraceStep) -> bool {
-    matches!(step.operation, Operation::Other(_)) && step.more().error.is_some()
+        && trace.steps.iter().any(|step| step.is_call() || step.is_failed_attempt())
 }
 
 /// Returns true for the spans of another program, and for a table of an application's calls.

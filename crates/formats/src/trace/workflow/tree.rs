@@ -510,9 +510,7 @@ impl TreeBuilder<'_> {
         let role = stored_role.unwrap_or_else(|| agent(trace, recorded));
         let step = self.workflow_step(source, role);
 
-        // Importers turn a call that failed without a reply into a step with an error and the operation `Other`.
-        let is_failed_attempt = step.failed && matches!(recorded.operation, Operation::Other(_));
-        let has_call = step.is_call || is_failed_attempt;
+        let has_call = step.is_call || recorded.is_failed_attempt();
         let index = self.steps.len();
         let mut node = SpanNode {
             opened: step.start,
@@ -550,9 +548,8 @@ impl TreeBuilder<'_> {
         let is_call = recorded.is_call();
         let is_tool = recorded.operation == Operation::ExecuteTool;
         let tool = is_tool.then(|| recorded.more().tool.map_or("tool", |tool| trace.name(tool)));
-        let is_attempt = matches!(recorded.operation, Operation::Other(_)) && recorded.more().error.is_some();
         let has_tokens = recorded.usage.input.is_some_and(|tokens| tokens > 0);
-        let is_billed_attempt = is_attempt && has_tokens && !trace.header.has_former_rules();
+        let is_billed_attempt = recorded.is_failed_attempt() && has_tokens && !trace.header.has_former_rules();
         let model = if is_call || is_billed_attempt { trace.model_of(recorded) } else { None };
 
         WorkflowStep {
