@@ -391,6 +391,12 @@ impl Report for Answer<'_> {
         document["doubts"] = self.doubts().iter().map(Note::doubt_json).collect();
         document["assumed"] = self.assumed_json();
 
+        // A sweep and a comparison have this warning under `answer`.
+        if self.advice.sweep().is_none()
+            && let Some(warning) = self.advice.stream_warning()
+        {
+            document["stream_warning"] = warning.text().into();
+        }
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
         }

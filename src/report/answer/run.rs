@@ -72,6 +72,10 @@ impl Advice for RunAdvice<'_> {
         lines
     }
 
+    fn stream_warning(&self) -> Option<Note> {
+        self.diagnosed.stream_warning()
+    }
+
     fn notes(&self, audience: Audience) -> Vec<String> {
         let mut notes = self.workflow.notes(audience);
         let Some(workflow) = self.workflow.shown() else { return notes };

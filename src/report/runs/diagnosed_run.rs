@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
+use crate::problem::Note;
 use crate::record::{ClassTimes, RunLanes};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::render::table::TERMINAL_WIDTH;
@@ -35,6 +36,10 @@ impl<'a> DiagnosedRun<'a> {
     /// Returns the bottleneck and the remedies that helped, one per line.
     pub fn causes(&self) -> Vec<String> {
         self.diagnosis.as_ref().map(causes::lines).unwrap_or_default()
+    }
+
+    pub(crate) fn stream_warning(&self) -> Option<Note> {
+        self.diagnosis.as_ref()?.stream.clone()
     }
 
     /// Returns text for a terminal.
