@@ -58,7 +58,9 @@ fn compare_groups(console: &Console, args: &AnalyzeArgs, sized: &SizedRuns, term
     };
 
     if let Some(path) = &args.page.html {
-        console.write_html(path, report.page_in(terms).footer(&report::footer_without_seed(&command())).to_html())?;
+        let mut page = report.page_in(terms);
+        page.footer(&report::footer_without_seed(&command()));
+        console.write_html(path, page)?;
     }
     console.emit_with_footer(&Analysis { report: &report, terms }, None, None)
 }

@@ -253,7 +253,7 @@ impl Console {
         }
         self.print_notes_beside_csv(answer);
         self.print_waiting_notes();
-        page.map_or(Ok(()), |path| self.write_html(path, answer.html(&Provenance::default(), self.verbose)))
+        page.map_or(Ok(()), |path| self.write_html(path, answer.page(&Provenance::default(), self.verbose)))
     }
 
     /// Like [`emit_with_footer`](Self::emit_with_footer), and also lists the default settings that the results depend
@@ -304,12 +304,12 @@ impl Console {
     }
 
     pub(super) fn write_page(&self, path: &Path, report: &dyn Report) -> CommandResult {
-        self.write_html(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html())
+        self.write_html(path, report.document(Detail::PAGE.verbose(self.verbose)))
     }
 
     /// Writes a page, with the notes of the command at its end.
-    pub(super) fn write_html(&self, path: &Path, page: String) -> CommandResult {
-        self.write(path, notes::add_to_page(page, &self.notes()).as_bytes())
+    pub(super) fn write_html(&self, path: &Path, mut page: Document) -> CommandResult {
+        self.write(path, page.notes(&self.notes()).to_html().as_bytes())
     }
 
     fn print_report(&self, report: &dyn Report) {

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use crate::architecture::{self, ArchitectureLabel};
 use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, PriceArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
-use crate::cli::{recorded_sizes, regular_file};
+use crate::cli::{recorded_sizes, regular_file, sweep};
 use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
-use crate::experiment::load_test;
 use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves};
+use crate::experiment::{load_test, swept_curves};
 use crate::problem::{Note, Problem, plural};
 use crate::report;
 use crate::report::fit::{FitAnswer, FitReport};
@@ -26,14 +26,16 @@ use crate::table::{SourceFile, inner_extension};
 /// Default seed of the bootstrap.
 const SEED: u64 = 42;
 
+/// The file with the rows of a sweep, in its folder.
+const SWEEP_TABLE: &str = "sweep.csv";
+
 /// A curve needs this many team sizes for a law to be fitted.
 const MIN_SIZES: usize = 3;
 
 pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     let laws = find_laws(&args.law)?;
-    let table_of_sweep = args.table.join("sweep.csv");
-    if table_of_sweep.is_file() {
-        return fit_table(console, args, laws, &table(&table_of_sweep)?, &chosen_columns(args));
+    if args.table.join(SWEEP_TABLE).is_file() {
+        return fit_sweep(console, args, laws);
     }
     if args.table.is_dir() {
         let load_tests = load_tests_in(console, &args.table)?;
@@ -60,6 +62,22 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
         return fit_load_test(console, args, &[file]);
     }
     fit_table(console, args, laws, &file, &chosen_columns(args))
+}
+
+/// Fits the laws to the curves of a sweep's folder, as the sweep judges them. With options that choose columns or
+/// weights, or if the sweep has no such curves, its rows are read like any other table.
+fn fit_sweep(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) -> CommandResult {
+    let names_columns = args.x.is_some() || args.y.is_some() || args.kind.is_some() || !args.by.is_empty();
+    let changes_weights = args.weight.is_some() || args.error.is_some() || args.robust;
+    if !names_columns && !changes_weights && sweep::PlanFile::read(&args.table)?.is_some_and(|plan| plan.complete) {
+        let result = sweep::gather(&args.table)?.result;
+        if swept_curves::has_curves(&result) {
+            let options = study_options(console, args, laws, result.curves().len());
+            let fitted = swept_curves::fit(&args.table.display().to_string(), &result, &options)?;
+            return print_fit(console, args, fitted, options.seed);
+        }
+    }
+    fit_table(console, args, laws, &table(&args.table.join(SWEEP_TABLE))?, &chosen_columns(args))
 }
 
 /// Fits the scaling laws to the duration of recorded runs as a function of their team size or concurrency.
@@ -120,7 +138,6 @@ fn fit_table(
     file: &SourceFile,
     columns: &Columns,
 ) -> CommandResult {
-    let seed = console.seed.unwrap_or(SEED);
     let measured_table = MeasuredTable::read(file, columns).map_err(|error| ambiguity_error(file, error))?;
     if let Some(growth) = growth::fit(file, columns, &measured_table.amounts)? {
         return print_growth(console, args, &growth);
@@ -136,14 +153,16 @@ fn fit_table(
         console.tell(Note::new("lead-counted", text));
     }
 
-    // If the user has named the laws, each of them is a candidate for the verdict. With `--law all`, the curve is
-    // judged as in a sweep, where some laws are candidates only under conditions.
-    let are_laws_named = !args.law.iter().any(|name| name.trim() == "all");
-    let resamples = bootstrap_resamples(console, args, &measured_table);
-    let options = StudyOptions { laws, judge_all: are_laws_named, seed, resamples };
+    let samples = measured_table.measurements.curves.iter();
+    let fittable_curves = samples.filter(|(_, sample)| sample.points.len() >= MIN_SIZES).count();
+    let options = study_options(console, args, laws, fittable_curves);
+    let fitted = measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
+    print_fit(console, args, fitted, options.seed)
+}
 
-    let FittedTable { measured, layout } =
-        measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
+/// Prints the fitted curves, and writes the requested picture and page.
+fn print_fit(console: &Console, args: &FitArgs, fitted: FittedTable, seed: u64) -> CommandResult {
+    let FittedTable { measured, layout } = fitted;
     let MeasuredCurves { x, y, curves, .. } = measured;
     for note in &layout.notes {
         console.tell(note.clone());
@@ -169,14 +188,17 @@ fn has_curve_with_lead(table: &MeasuredTable) -> bool {
     entries.any(|entry| entry.default_spec().has_lead)
 }
 
-/// Returns the number of resamples for the interval of a peak. Bootstrapping takes most of the time, so it is skipped
-/// for an overview of several curves, which does not show the interval.
-fn bootstrap_resamples(console: &Console, args: &FitArgs, table: &MeasuredTable) -> u32 {
+/// Returns the options for fitting this many curves.
+fn study_options(console: &Console, args: &FitArgs, laws: Vec<&'static Law>, curves: usize) -> StudyOptions {
+    // If the user has named the laws, each of them is a candidate for the verdict. With `--law all`, the curve is
+    // judged as in a sweep, where some laws are candidates only under conditions.
+    let are_laws_named = !args.law.iter().any(|name| name.trim() == "all");
+
+    // Bootstrapping the interval of a peak takes most of the time, and an overview of several curves does not show it.
     let is_for_screen = console.is_prose() && console.detail().is_screen();
-    let fittable_curves =
-        table.measurements.curves.iter().filter(|(_, sample)| sample.points.len() >= MIN_SIZES).count();
-    let is_overview = is_for_screen && fittable_curves > 1 && args.page.html.is_none();
-    if is_overview { 0 } else { args.resamples }
+    let is_overview = is_for_screen && curves > 1 && args.page.html.is_none();
+    let resamples = if is_overview { 0 } else { args.resamples };
+    StudyOptions { laws, judge_all: are_laws_named, seed: console.seed.unwrap_or(SEED), resamples }
 }
 
 /// Returns the two times of a table that holds only the time of one agent and the time of one team, if both are usable.
@@ -220,7 +242,8 @@ fn write_picture_and_page(console: &Console, args: &FitArgs, answer: &FitAnswer<
 
     if let Some(path) = &args.page.html {
         let mut page = answer.page(&title, picture.clone());
-        console.write_html(path, page.footer(&report::footer(seed, &repeat(seed))).to_html())?;
+        page.footer(&report::footer(seed, &repeat(seed)));
+        console.write_html(path, page)?;
     }
     if let (Some(path), Some(picture)) = (&args.svg, &picture) {
         console.write(path, picture.as_bytes())?;

@@ -411,7 +411,7 @@ fn forecast_scenario(
 fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, command: &str) -> CommandResult {
     if let Some(path) = &args.page.html {
         let footer = report::footer(forecast.scenario().seed(), command);
-        console.write_html(path, render::to_html(forecast, &footer))?;
+        console.write_html(path, render::page(forecast, &footer))?;
     }
     if let Some(path) = &args.schedule {
         console.write(path, render::to_schedule(forecast).as_bytes())?;

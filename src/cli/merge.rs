@@ -55,7 +55,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         Format::Json => console.print_json(&stored_model::to_json(answer.json(), &plan.head(), plan.model_version)),
         _ => sweep::show(console, &answer)?,
     }
-    console.write_html(&page, answer.html(&sweep::stored_origin(&plan), console.verbose))?;
+    console.write_html(&page, answer.page(&sweep::stored_origin(&plan), console.verbose))?;
     total.check_complete(args.require_complete)
 }
 

@@ -77,7 +77,7 @@ fn replay_as_recorded(console: &Console, args: &ReplayArgs) -> CommandResult {
         console.write(path, picture.as_bytes())?;
     }
     if let Some(path) = &args.page.html {
-        console.write_html(path, report.to_page(picture, &command()).to_html())?;
+        console.write_html(path, report.to_page(picture, &command()))?;
     }
     if let (Some(run), Some(path), Some(format)) = (&only_run, &args.trace_out, &export_format) {
         console.write(path, format.write_recorded(&run.trace, &run.log).as_bytes())?;

@@ -12,7 +12,7 @@ use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep::{self, stored_notes, stored_origin, stored_scenario};
 use crate::commands::Answer;
 use crate::problem::Note;
-use crate::report::document::{Report, TableReport, WithFooter, notes};
+use crate::report::document::{Report, TableReport, WithFooter};
 use crate::report::footer;
 use crate::report::sweep_page::{Provenance, SweepReport, endings, missing as missing_points_warning};
 
@@ -37,7 +37,7 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     console.tell_later(stored_notes::read(&args.folder).unwrap_or_else(|| answer.notes()));
 
     let is_verbose = false;
-    let page = notes::add_to_page(answer.html(&origin, is_verbose), &console.notes());
+    let page = answer.page(&origin, is_verbose).notes(&console.notes()).to_html();
     if is_stdout {
         console.print(&page);
     } else {

@@ -24,7 +24,6 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, notes};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::measured::{advice, errors, figure};
-use crate::report::render::html::insert_section;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -240,7 +239,7 @@ impl<'a> Answer<'a> {
         let command = Some(self.command.clone()).filter(|command| !command.is_empty());
         let origin = Provenance { brooks: VERSION.to_owned(), points, command, ..Provenance::default() };
         let is_verbose = false;
-        notes::add_to_page(self.html(&origin, is_verbose), &self.notes())
+        self.page(&origin, is_verbose).notes(&self.notes()).to_html()
     }
 
     /// Returns what `--format json` prints.
@@ -301,11 +300,11 @@ impl<'a> Answer<'a> {
         self.advice.sweep()
     }
 
-    pub(crate) fn html(&self, origin: &Provenance, is_verbose: bool) -> String {
+    pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         self.study_for_text();
-        let mut page = self.advice.html(origin, is_verbose);
+        let mut page = self.advice.page(origin, is_verbose);
         if let Some((sweep, measured)) = self.comparison_to_add() {
-            insert_section(&mut page, &figure::section(sweep, measured));
+            page.open_sections_with(figure::section(sweep, measured));
         }
         assumptions::add_to_page(&mut page, self.assumptions());
         page

@@ -90,6 +90,11 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
 
     // The paper's answer has no curves beside the laws, but its points are those of any sweep.
     let has_points = curves.is_some() || answer.measured_json().is_some();
+    let points_table = match &curves {
+        Some(curves) => report.points_of(curves),
+        None if has_points => report.points(),
+        None => String::new(),
+    };
     let (warnings, remarks): (Vec<Note>, Vec<Note>) = answer.notes().into_iter().partition(Note::is_warning);
     let mut notes = match &curves {
         Some(curves) => [curves.notes_beside_findings(), Vec::from_iter(answer.assumed_line())].concat(),
@@ -115,7 +120,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "chart": main_stack.or(outline.pictures.first().map(|(_, chart)| chart)),
         "table": outline.tables.first().map(|(_, results)| table(results)),
         "pictures": (question.details && has_points).then(|| report.pictures()),
-        "points": if has_points { report.points() } else { String::new() },
+        "points": points_table,
         "replications": replications,
         "wanted": wanted,
         "runs": result.rows.iter().map(|row| row.runs).sum::<usize>(),

@@ -78,9 +78,9 @@ pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, outp
     }
     let plan = PlanFile::new(sweep, question.focus(sweep), &job.input.files_read(), None, Shard::WHOLE);
     let origin = Provenance { in_folder: output.is_some(), ..stored_origin(&plan) };
-    let html = report.html(&origin, console.verbose);
+    let document = report.page(&origin, console.verbose);
     for path in pages {
-        console.write_html(path, html.clone())?;
+        console.write_html(path, document.clone())?;
     }
     Ok(())
 }

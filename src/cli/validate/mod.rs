@@ -225,7 +225,7 @@ fn print(console: &Console, args: &ValidateArgs, report: &ValidateReport<'_>) ->
     let seed = report.validation.plan.seed;
     let footer = report::footer(seed, &repeat(seed));
     if let Some(path) = &args.page.html {
-        console.write_html(path, validate_page::to_html(report, &footer))?;
+        console.write_html(path, validate_page::page(report, &footer))?;
     }
     console.emit_with_footer(report, Some(seed), None)
 }

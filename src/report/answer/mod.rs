@@ -12,7 +12,7 @@ mod workflow;
 
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Report};
+use crate::report::document::{Detail, Document, Report};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, missing};
 
@@ -91,9 +91,11 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
-    /// Returns a self-contained page.
-    fn html(&self, origin: &Provenance, is_verbose: bool) -> String {
+    /// Returns the content of a page.
+    fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let missing_points_warning = self.sweep().map(|answer| missing(answer.sweep(), origin)).unwrap_or_default();
-        self.document(Detail::PAGE.verbose(is_verbose)).warn_first(&missing_points_warning).to_html()
+        let mut page = self.document(Detail::PAGE.verbose(is_verbose));
+        page.warn_first(&missing_points_warning);
+        page
     }
 }

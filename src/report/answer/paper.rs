@@ -110,11 +110,12 @@ impl Advice for PaperAdvice {
         Some(paper_figures::speedups(&self.paper))
     }
 
-    fn html(&self, origin: &Provenance, _: bool) -> String {
+    fn page(&self, origin: &Provenance, _: bool) -> Document {
         let mut page = self.document(Detail::PAGE);
         if let Some(command) = &origin.command {
             page.footer(&footer(self.teams.result.seed, command));
         }
-        page.warn_first(&sweep_page::missing(&self.teams.result, origin)).to_html()
+        page.warn_first(&sweep_page::missing(&self.teams.result, origin));
+        page
     }
 }

@@ -96,7 +96,7 @@ impl Advice for RunAdvice<'_> {
         self.timeline.as_ref().map(Timeline::to_svg)
     }
 
-    fn html(&self, _: &Provenance, _: bool) -> String {
+    fn page(&self, _: &Provenance, _: bool) -> Document {
         let timeline = self.timeline.as_ref().map(Timeline::to_html).unwrap_or_default();
         let mut pictures = vec![("Timeline".to_owned(), timeline)];
         let mut page = if let Some(workflow) = self.workflow.shown() {
@@ -106,6 +106,6 @@ impl Advice for RunAdvice<'_> {
             self.diagnosed.document(Detail::PAGE)
         };
         page.extend_opening(&sentences(&self.doubts));
-        page.illustrated(&pictures).to_html()
+        page.illustrated(&pictures)
     }
 }

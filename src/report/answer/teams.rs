@@ -89,13 +89,13 @@ impl Advice for TeamsAdvice {
         answer.speedup_chart()
     }
 
-    fn html(&self, origin: &Provenance, _: bool) -> String {
+    fn page(&self, origin: &Provenance, _: bool) -> Document {
         let mut answer = self.answer();
         let measured = MeasuredHeadline::new(&self.result, &self.findings);
         if !measured.is_empty() {
             let headline = measured.around(answer.headline());
             answer = answer.with_headline(headline);
         }
-        SweepReport { sweep: &self.result, origin: origin.clone() }.html_of(&answer)
+        SweepReport { sweep: &self.result, origin: origin.clone() }.page_of(&answer)
     }
 }

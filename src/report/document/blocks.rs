@@ -47,6 +47,8 @@ pub(super) struct Markup {
     /// The heading of a picture, as plain text. It is empty for markup that has its own frame.
     pub(super) heading: String,
     pub(super) html: String,
+    /// True if a page shows it under a heading, even if that is part of `html`.
+    pub(super) is_section: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,7 +92,7 @@ impl Document {
         self.max_width = Some(columns);
     }
 
-    fn push(&mut self, block: Block) -> &mut Document {
+    pub(super) fn push(&mut self, block: Block) -> &mut Document {
         self.blocks.push(block);
         self
     }
@@ -167,6 +169,15 @@ impl Document {
     /// Adds all blocks of another document.
     pub(crate) fn append(&mut self, other: Document) -> &mut Document {
         self.blocks.extend(other.blocks);
+        self
+    }
+
+    /// Puts all blocks of another document before the first heading of a page.
+    pub(crate) fn open_sections_with(&mut self, section: Document) -> &mut Document {
+        let is_section =
+            |block: &Block| matches!(block, Block::Heading(_) | Block::Figure(Markup { is_section: true, .. }));
+        let start = self.blocks.iter().position(is_section).unwrap_or(self.blocks.len());
+        self.blocks.splice(start..start, section.blocks);
         self
     }
 
@@ -258,7 +269,7 @@ impl Document {
         if picture.is_empty() {
             return self;
         }
-        self.push(Block::Figure(Markup { heading: heading.to_owned(), html: picture.to_owned() }))
+        self.push(Block::Figure(Markup { heading: heading.to_owned(), html: picture.to_owned(), is_section: true }))
     }
 
     /// Creates a document of one piece of [markup](Self::markup).
@@ -270,7 +281,11 @@ impl Document {
 
     /// Adds HTML that the chart code has drawn and escaped, unless it is empty. Only a page shows it.
     pub(crate) fn markup(&mut self, html: String) -> &mut Document {
-        if html.is_empty() { self } else { self.push(Block::Figure(Markup { heading: String::new(), html })) }
+        if html.is_empty() {
+            self
+        } else {
+            self.push(Block::Figure(Markup { heading: String::new(), html, is_section: false }))
+        }
     }
 
     /// Adds text in a fixed-width font: a character plot, a transcript or a file.

@@ -37,8 +37,8 @@ impl Document {
                     body.write_str(&html::region(table, section, false))
                 }
                 Block::Table { table, caption, .. } => body.write_str(&html::table(table, caption)),
-                Block::Figure(Markup { heading, html }) if heading.is_empty() => writeln!(body, "{html}"),
-                Block::Figure(Markup { heading, html }) => {
+                Block::Figure(Markup { heading, html, .. }) if heading.is_empty() => writeln!(body, "{html}"),
+                Block::Figure(Markup { heading, html, .. }) => {
                     writeln!(body, "<h2>{}</h2>\n<figure>{html}</figure>", escaped(heading))
                 }
                 Block::Verbatim(text) => {

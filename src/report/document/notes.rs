@@ -5,8 +5,6 @@ use serde_json::Value;
 use crate::engine::OrderBy;
 use crate::problem::{Note, one_line, plural};
 use crate::report::document::blocks::Document;
-use crate::report::render::html::append_section;
-use crate::report::render::xml::escaped;
 
 const HEADING: &str = "Notes";
 /// A folder of logs can have a note for each file, so a document shows only this many. Warnings come first.
@@ -17,19 +15,6 @@ impl Document {
     pub(crate) fn notes(&mut self, notes: &[Note]) -> &mut Document {
         if notes.is_empty() { self } else { self.heading(HEADING).list("", &lines(notes)) }
     }
-}
-
-pub(crate) fn add_to_page(mut page: String, notes: &[Note]) -> String {
-    if !notes.is_empty() {
-        append_section(&mut page, &list_section(HEADING, &lines(notes)));
-    }
-    page
-}
-
-/// Returns a heading and a list as HTML.
-pub(in crate::report) fn list_section(heading: &str, lines: &[String]) -> String {
-    let items: String = lines.iter().map(|line| ["<li>", &escaped(line), "</li>\n"].concat()).collect();
-    format!("<h2>{heading}</h2>\n<ul>\n{items}</ul>\n")
 }
 
 /// Adds the notes to a JSON object, or to each object of a JSON array.

@@ -22,7 +22,7 @@ impl Document {
                 Block::Table { table, caption, .. } => {
                     page.tables.push((if caption.is_empty() { section.clone() } else { caption }, table));
                 }
-                Block::Figure(Markup { heading, html }) => page.pictures.push((heading, html)),
+                Block::Figure(Markup { heading, html, .. }) => page.pictures.push((heading, html)),
                 Block::Gap => {}
             }
         }

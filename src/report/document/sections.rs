@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::report::document::blocks::Document;
+use crate::report::document::blocks::{Block, Document, Markup};
 use crate::report::document::report::Detail;
 use crate::report::render::xml::escaped;
 
@@ -51,11 +51,8 @@ impl Document {
             section.heading.clone_into(&mut section.body.title);
             let body = section.body.to_fragment();
             let body = if section.is_folded { folded("Show", &body) } else { body };
-            self.markup(format!(
-                "<section id=\"{}\">\n<h2>{}</h2>\n{body}</section>",
-                section.anchor(),
-                section.heading
-            ));
+            let html = format!("<section id=\"{}\">\n<h2>{}</h2>\n{body}</section>", section.anchor(), section.heading);
+            self.push(Block::Figure(Markup { heading: String::new(), html, is_section: true }));
         }
         self
     }

@@ -149,5 +149,11 @@ fn other_tasks_json(forecast: &Forecast) -> Option<Value> {
 
 /// Returns a self-contained page that ends with `footer`.
 pub fn to_html(forecast: &Forecast, footer: &str) -> String {
-    document(forecast, Detail::PAGE).footer(footer).to_html()
+    page(forecast, footer).to_html()
+}
+
+pub(crate) fn page(forecast: &Forecast, footer: &str) -> Document {
+    let mut page = document(forecast, Detail::PAGE);
+    page.footer(footer);
+    page
 }

@@ -7,7 +7,7 @@ mod handover;
 mod reason;
 mod words;
 
-pub(crate) use documents::ForecastReport;
+pub(crate) use documents::{ForecastReport, page};
 pub use documents::{to_html, to_json, to_markdown, to_text};
 pub use figures::{charts, full_table, short_table};
 pub(crate) use handover::to_schedule;

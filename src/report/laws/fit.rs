@@ -86,10 +86,11 @@ impl FitReport {
     }
 
     /// Builds a table with one row per team size.
-    fn points_table(&self, study: &Study) -> Table {
+    fn points_table(&self, curve: &CurveView<'_>) -> Table {
+        let study = curve.study;
         let best = study.best();
         let mut table = Table::new(vec![
-            Column::number("agents", "n"),
+            Column::number("agents", if curve.omits_lead() { "agents" } else { "n" }),
             Column::number("measurements", "runs"),
             Column::number("measured", &self.y),
             Column::number("fitted", "fitted"),
@@ -107,8 +108,9 @@ impl FitReport {
             let serial_fraction = karp_flatt_at(study, point.n);
             let residual = fitted_value.filter(|&value| value > 0.0).map(|value| group.mean / value - 1.0);
             let speedup = point.x / study.one;
+            let agents = curve.agents(point.n);
             table.push(vec![
-                Cell::number(point.n, plain(point.n)),
+                Cell::number(agents, plain(agents)),
                 Cell::count(group.runs as u64),
                 number_cell(group.mean),
                 Cell::optional(fitted_value, number_cell),
@@ -290,7 +292,7 @@ impl FitAnswer<'_> {
     /// Returns the JSON of one curve, with its points and predictions.
     fn curve_json(&self, curve: &CurveView<'_>) -> Map<String, Value> {
         let mut figures = study_json(curve, &self.fit.words());
-        figures.insert("points".to_owned(), self.fit.points_table(curve.study).to_json());
+        figures.insert("points".to_owned(), self.fit.points_table(curve).to_json());
         if !self.fit.predict.is_empty() {
             let predicted = fit_predict::to_json(curve.study, self.predicted_sizes(curve));
             let note = self.prediction_note(std::slice::from_ref(curve));
@@ -359,7 +361,7 @@ impl FitAnswer<'_> {
         let shows_all_laws = !detail.is_screen() || study.laws.len() <= SCREEN_LAWS;
         let parameters = parameter_table(study, shows_all_laws);
         let predictions = self.prediction_table(curve);
-        let mut points = self.fit.points_table(study);
+        let mut points = self.fit.points_table(curve);
         drop_empty_note_column(&mut points);
 
         // The measurements get the rows of the screen that the verdict and the other tables leave free.
@@ -386,7 +388,7 @@ impl FitAnswer<'_> {
     fn combined_points_table(&self, curves: &[CurveView<'_>]) -> Table {
         let Some(first_curve) = curves.first() else { return Table::default() };
         // All curves have the same columns.
-        let first_points = self.fit.points_table(first_curve.study);
+        let first_points = self.fit.points_table(first_curve);
         let mut columns =
             [&[Column::text("curve", "curve")], first_points.columns(), &[Column::text("law", "law")]].concat();
         // Without repetitions the number of runs comes last, so that the other columns keep their places.
@@ -397,7 +399,7 @@ impl FitAnswer<'_> {
 
         let mut table = Table::new(columns);
         for curve in curves {
-            for row in self.fit.points_table(curve.study).rows() {
+            for row in self.fit.points_table(curve).rows() {
                 let mut cells = vec![Cell::text(curve.label)];
                 cells.extend_from_slice(row);
                 cells.push(Cell::text(curve.law().unwrap_or_default()));
@@ -443,7 +445,7 @@ impl Report for FitAnswer<'_> {
     fn csv(&self) -> String {
         let curves = self.curves();
         let table = match &curves[..] {
-            [only] => self.fit.points_table(only.study),
+            [only] => self.fit.points_table(only),
             _ => self.combined_points_table(&curves),
         };
         without_escapes(&table.to_csv())

@@ -35,6 +35,16 @@ impl CurveView<'_> {
         }
     }
 
+    /// Returns true if the sizes of the study count only the workers of teams with a lead.
+    pub(super) fn omits_lead(&self) -> bool {
+        self.context.is_some_and(|context| context.omits_lead)
+    }
+
+    /// Returns the number of agents at a size of the study.
+    pub(super) fn agents(&self, size: f64) -> f64 {
+        if self.omits_lead() { size + 1.0 } else { size }
+    }
+
     /// Returns a sentence on why the verdict is withheld, if the measurements of the curve cannot be compared.
     pub(super) fn withheld(&self) -> Option<&'static str> {
         let context = self.context?;
@@ -188,13 +198,19 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         let fitted = if curve.law().is_some() { study.follows() } else { None };
         // Only the presence of warnings matters, so they need no column name.
         let is_doubted = !curve.warnings("").is_empty();
+        let fastest = study.fastest_point();
+        let (speedup, baseline_size) = if curve.omits_lead() {
+            (fastest.x / study.one, Some(1.0))
+        } else {
+            (study.gain(), study.sample.points.first().map(|first| first.n))
+        };
         let mut row = vec![
             Cell::text(curve.name()),
             Cell::text(curve.class()),
             Cell::optional(fitted, |fitted| Cell::text(LawEvidence::new(study, fitted, is_doubted).level().name())),
-            size_cell(curve.study.fastest_point().n),
-            Cell::shown(Some(curve.study.gain()), number::significant),
-            Cell::optional(study.sample.points.first(), |first| size_cell(first.n)),
+            size_cell(curve.agents(fastest.n)),
+            Cell::shown(Some(speedup), number::significant),
+            Cell::optional(baseline_size, size_cell),
         ];
 
         let predicting_law = if curve.is_predictable(has_named_laws) { study.best() } else { None };

@@ -28,14 +28,14 @@ pub(crate) fn to_svg(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
 }
 
 /// Returns the section of a page on the measurements.
-pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> String {
+pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> Document {
     let mut section = Document::default();
     section.heading("Measured and simulated").paragraphs(errors::sentences(sweep, measured));
     if !measured.figures.is_empty() {
         section.markup(format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured), PANEL_COLUMNS)));
         section.captioned_table(errors::CAPTION, errors::table(measured), TableFit::Whole);
     }
-    section.to_fragment()
+    section
 }
 
 /// Draws a figure for a page, in one column on a phone.

@@ -19,6 +19,10 @@ const SCATTER_KEY: &str = "On the dashed line, simulated and recorded means are 
 
 /// Returns the page.
 pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
+    page(report, footer).to_html()
+}
+
+pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
     let mut page = Document::titled("Simulated teams against recorded ones");
     page.headline([report.verdict()])
         .captioned_table("Figures", report.shown(), TableFit::Whole)
@@ -35,7 +39,8 @@ pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
     }
 
     page.heading("Cells").captioned_table("One row for each scored cell", cells(report.validation), TableFit::Whole);
-    page.footer(footer).to_html()
+    page.footer(footer);
+    page
 }
 
 /// Builds a table with one row per scored cell.

@@ -42,18 +42,6 @@ pub(crate) fn page(title: &str, body: &str) -> String {
     )
 }
 
-/// Puts a section before the other sections of a page.
-pub(crate) fn insert_section(page: &mut String, section: &str) {
-    let place = page.find("<h2").or_else(|| page.rfind("</body>")).unwrap_or(page.len());
-    page.insert_str(place, section);
-}
-
-/// Puts a section after all others of a page.
-pub(crate) fn append_section(page: &mut String, section: &str) {
-    let place = page.rfind("</body>").unwrap_or(page.len());
-    page.insert_str(place, section);
-}
-
 /// Returns a table under its caption. It scrolls if the page is narrower.
 pub(crate) fn table(table: &Table, caption: &str) -> String {
     region(table, caption, true)

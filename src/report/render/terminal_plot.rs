@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, SweepResult};
 use crate::report::render::canvas::{COLORS, Canvas, MARKS, painted};
 
@@ -38,9 +39,10 @@ pub fn to_text(sweep: &SweepResult, color: bool) -> String {
     let top = speedups.map(|speedup| speedup.estimate).fold(1.0, f64::max) * SWEEP_HEADROOM;
     let mut plot = SpeedupPlot::new(smallest, largest, top);
 
+    let is_scaled = false;
     for curve in &curves {
         for row in curve.rows.iter().filter(|row| row.over_one_agent) {
-            plot.mark(row.agents, row.laws.amdahl, '·', None);
+            plot.mark(row.agents, predicted_speedup(row, is_scaled), '·', None);
         }
     }
     for (index, curve) in curves.iter().enumerate() {

@@ -5,6 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::experiment::Curve;
+use crate::experiment::advice::Focus;
 use crate::experiment::result::evenly;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::one_line;
@@ -12,7 +13,7 @@ use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
-use crate::report::sweeps::sweep_table::{speedup_title, wide_table};
+use crate::report::sweeps::sweep_table::{narrow_table, speedup_title, wide_table};
 use crate::report::sweeps::{fits, sweep_page, sweep_summary};
 use crate::report::wording::advice::above_amdahl;
 use crate::report::{footer, runs::token_parts};
@@ -76,9 +77,7 @@ fn add_details(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail
     } else {
         "brackets are 95 % confidence intervals of the mean"
     };
-    let mut closing = vec![sweep_page::endings(sweep) + "."];
-    closing.extend(answer.caveats_of_full_tables());
-    document.paragraphs(answer.tested_assumptions()).paragraphs([closing.join(" ")]);
+    document.paragraphs(answer.tested_assumptions()).paragraphs([sweep_page::endings(sweep) + "."]);
     document.line(format!("Speedup is over {}; {intervals}.", sweep.baseline));
 }
 
@@ -112,7 +111,9 @@ fn add_curve(document: &mut Document, answer: &SweepAnswer<'_>, curve: &Curve<'_
     let sweep = answer.sweep();
     let is_scaled = sweep.is_scaled(curve.rows[0]);
     let has_quantiles = detail.is_terminal() && is_wide(detail);
-    let mut table = if has_quantiles { wide_table(curve, is_scaled) } else { table(curve, is_scaled) };
+    let focus = &answer.findings().focus;
+    let mut table =
+        if has_quantiles { wide_table(curve, is_scaled, focus) } else { narrow_table(curve, is_scaled, focus) };
     table.set_title("speedup", speedup_title(&sweep.baseline));
 
     let sizes = curve.rows.len();
@@ -126,14 +127,14 @@ fn add_curve(document: &mut Document, answer: &SweepAnswer<'_>, curve: &Curve<'_
         omission = Some(format!("{max_sizes} of {sizes} team sizes; --wide prints all"));
     }
 
-    document.headline(curve_headline(curve, is_scaled)).gap();
+    document.headline(curve_headline(curve, is_scaled, focus)).gap();
     document.table(table, TableFit::Drop(IMPORTANT.to_vec())).lines(omission).gap();
 }
 
 /// Returns the name and verdict of a curve, followed by remarks on the tokens of its largest team and on the law.
-fn curve_headline(curve: &Curve<'_>, is_scaled: bool) -> Vec<String> {
+fn curve_headline(curve: &Curve<'_>, is_scaled: bool, focus: &Focus) -> Vec<String> {
     let mut lines = vec![one_line(curve.name()).into_owned()];
-    if curve.rows.len() > 2 {
+    if curve.rows.len() > 2 && curve.rows.iter().all(|row| focus.overload(row).is_none()) {
         let _ = write!(lines[0], ": {}", fits::verdict_text(&CurveVerdict::new(curve, is_scaled), true));
     }
     if is_scaled {

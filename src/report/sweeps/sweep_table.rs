@@ -2,7 +2,8 @@
 //!
 //! A curve is a set of points that differ only in the team size. A row is *reliable* if nearly all its runs complete.
 
-use crate::experiment::advice::is_reliable;
+use crate::experiment::advice::{Focus, is_reliable};
+use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, PointResult, Spend};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
@@ -59,14 +60,19 @@ fn lowest_row<'a>(curve: &Curve<'a>, figure: impl Fn(&PointResult) -> Option<f64
 /// Builds a table with one row per team size, without quantiles and without columns that hold no information. `scaled`
 /// is true if the work grows with the team.
 pub fn table(curve: &Curve<'_>, scaled: bool) -> Table {
-    let mut table = wide_table(curve, scaled);
+    narrow_table(curve, scaled, &Focus::default())
+}
+
+/// Like [`table`]. A team that `focus` knows to be overloaded gets no times and no speedup.
+pub(in crate::report) fn narrow_table(curve: &Curve<'_>, scaled: bool, focus: &Focus) -> Table {
+    let mut table = wide_table(curve, scaled, focus);
     // Drop the quantiles, whose keys look like `cost.p50`.
     table.retain(|column, _| !column.key.contains(".p"));
     table
 }
 
 /// Builds the table with the quantiles of time and cost.
-pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
+pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool, focus: &Focus) -> Table {
     let kinds = incidents::frequent(curve.rows.iter().copied());
     let mut columns = vec![
         Column::number("agents", "n"),
@@ -100,7 +106,7 @@ pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
     let fastest_size = fastest(curve).map(|row| row.agents);
     let cheapest_size = cheapest(curve).map(|row| row.agents);
     for row in &curve.rows {
-        let mut row_cells = cells(row, fastest_size == Some(row.agents), cheapest_size == Some(row.agents));
+        let mut row_cells = cells(row, focus, fastest_size == Some(row.agents), cheapest_size == Some(row.agents));
         row_cells.splice(incidents_position..incidents_position, incidents::cells(&kinds, row));
         table.push(row_cells);
     }
@@ -141,15 +147,27 @@ fn good_if(is_best: bool) -> Tint {
 }
 
 /// Returns the cells of one row of the `wide_table`, without the incidents.
-fn cells(row: &PointResult, is_fastest: bool, is_cheapest: bool) -> Vec<Cell> {
+fn cells(row: &PointResult, focus: &Focus, is_fastest: bool, is_cheapest: bool) -> Vec<Cell> {
     let mean_cell = |name: &str, show: fn(f64) -> String| mean(row, name, show);
     let completed = Cell::text(format!("{}/{}", row.completed, row.runs));
+    let [amdahl, gustafson] = [false, true].map(|is_scaled| Cell::speedup(Some(predicted_speedup(row, is_scaled))));
+    let [time, speedup, time_p50, time_p90] = if focus.overload(row).is_some() {
+        [Cell { shown: "overloaded".to_owned(), ..Cell::none() }, Cell::none(), Cell::none(), Cell::none()]
+    } else {
+        [
+            makespan(row).tinted(good_if(is_fastest)),
+            Cell::interval(row.speedup, number::interval_speedup),
+            quantile(row, "makespan_s", |summary| summary.p50, number::seconds),
+            quantile(row, "makespan_s", |summary| summary.p90, number::seconds),
+        ]
+    };
+
     vec![
         Cell::count(u64::from(row.agents)),
-        makespan(row).tinted(good_if(is_fastest)),
-        Cell::interval(row.speedup, number::interval_speedup),
-        Cell::speedup(Some(row.laws.amdahl)),
-        Cell::speedup(Some(row.laws.gustafson)),
+        time,
+        speedup,
+        amdahl,
+        gustafson,
         Cell::speedup(Some(row.laws.work_span)),
         mean_cell("llm_calls", number::mean_count),
         tokens(row),
@@ -164,8 +182,8 @@ fn cells(row: &PointResult, is_fastest: bool, is_cheapest: bool) -> Vec<Cell> {
         mean_cell("quota_wait_s", number::seconds),
         completed.tinted(if row.completed < row.runs { Tint::Bad } else { Tint::Plain }),
         Cell::optional(limit_in_short(row), Cell::text),
-        quantile(row, "makespan_s", |summary| summary.p50, number::seconds),
-        quantile(row, "makespan_s", |summary| summary.p90, number::seconds),
+        time_p50,
+        time_p90,
         quantile(row, "cost", |summary| summary.p50, number::money),
         quantile(row, "cost", |summary| summary.p90, number::money),
     ]

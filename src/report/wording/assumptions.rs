@@ -8,9 +8,7 @@ use serde_json::Value;
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
 use crate::problem::listed;
 use crate::problem::{Note, one_line, plural};
-use crate::report::document::notes::list_section;
 use crate::report::document::{Detail, Document, Report};
-use crate::report::render::html::append_section;
 use crate::report::render::number;
 
 /// A screen names at most this many assumptions.
@@ -88,9 +86,9 @@ pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: D
     }
 }
 
-pub(crate) fn add_to_page(page: &mut String, assumptions: &[Assumption]) {
+pub(crate) fn add_to_page(page: &mut Document, assumptions: &[Assumption]) {
     if !assumptions.is_empty() {
-        append_section(page, &list_section("Assumed", &with_effects(assumptions)));
+        page.heading("Assumed").list("", &with_effects(assumptions));
     }
 }
 

@@ -231,14 +231,17 @@ impl CurveFitter<'_> {
             expected: String::new(),
         })?;
 
-        // If no law fits, the throughput of one agent (`one`) can only be estimated from the smallest team.
-        if study.follows().is_none()
-            && let Some(smallest_team) = study.sample.points.first()
-        {
-            let team_throughput = smallest_team.x;
-            study.one = team_throughput / smallest_team.n;
-        }
+        scale_from_smallest_team(&mut study);
         Ok(study)
+    }
+}
+
+/// If no law fits, the throughput of one agent can only be estimated from the smallest team.
+pub(super) fn scale_from_smallest_team(study: &mut Study) {
+    if study.follows().is_none()
+        && let Some(smallest_team) = study.sample.points.first()
+    {
+        study.one = smallest_team.x / smallest_team.n;
     }
 }
 

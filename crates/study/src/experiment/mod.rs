@@ -63,6 +63,8 @@ mod spend;
 #[doc(hidden)]
 pub mod summary;
 pub mod sweep;
+#[doc(hidden)]
+pub mod swept_curves;
 pub mod time_shares;
 pub mod variant;
 pub mod work_bounds;

@@ -2,6 +2,7 @@
 
 use crate::engine::SortedSet;
 use crate::experiment::PointResult;
+use crate::experiment::sweep::law_fits::{has_lead, predicted_speedup};
 use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
@@ -111,8 +112,10 @@ fn law_line(view: &SweepView<'_>, curve: &[usize]) -> Option<FigureLine> {
     }
 
     let is_scaled = view.sweep.is_scaled(last);
-    let law = |row: &PointResult| if is_scaled { row.laws.gustafson } else { row.laws.amdahl };
-    let label = format!("{}'s law {}", serial_law(is_scaled), times(law(last), law(last)));
+    let law = |row: &PointResult| predicted_speedup(row, is_scaled);
+    let is_mixed = has_lead(last) && !view.sweep.rows.iter().all(has_lead);
+    let team = if is_mixed { " with a lead" } else { "" };
+    let label = format!("{}'s law{team} {}", serial_law(is_scaled), times(law(last), law(last)));
     let points = curve.iter().filter_map(|&row| Some((view.x(row)?, law(&view.sweep.rows[row])))).collect();
     Some(FigureLine::new(label, Stroke::Dashed, points))
 }

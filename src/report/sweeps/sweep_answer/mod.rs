@@ -373,21 +373,6 @@ impl<'a> SweepAnswer<'a> {
         lines
     }
 
-    /// Says how the full tables of the points differ from the table of the screen.
-    pub(crate) fn caveats_of_full_tables(&self) -> Vec<String> {
-        let sweep = self.view.sweep;
-        let shows_amdahl = sweep.rows.iter().any(|row| row.over_one_agent && !sweep.is_scaled(row));
-
-        let mut caveats = Vec::new();
-        if shows_amdahl && self.summary().verdicts.curves.iter().any(|verdict| verdict.has_lead) {
-            caveats.push("In the full tables, Amdahl counts a lead as a worker.".to_owned());
-        }
-        if sweep.rows.iter().filter_map(PointResult::load).any(|load| load.is_overloaded) {
-            caveats.push("The full tables time the whole job, even under overload.".to_owned());
-        }
-        caveats
-    }
-
     /// Lists the assumptions against which the advice was tested.
     pub(crate) fn tested_assumptions(&self) -> Option<String> {
         grounds::tested(self.summary())

@@ -143,9 +143,9 @@ impl<'a> SweepView<'a> {
         self.findings.focus.overload(&self.sweep.rows[row]).is_some()
     }
 
-    /// Returns the mean of the metric in question. An overloaded row has no time.
+    /// Returns the mean of the metric in question. An overloaded row has no time and no speedup.
     pub(super) fn value(&self, index: usize) -> Option<Interval> {
-        if self.is_overloaded(index) && self.metric.ends_with("_s") {
+        if self.is_overloaded(index) && (self.metric.ends_with("_s") || self.metric == "speedup") {
             return None;
         }
 

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use crate::engine::Digest;
 use crate::experiment::SweepResult;
+use crate::experiment::advice::Focus;
 use crate::experiment::scenario_notes::unmodelled_effect;
 use crate::report::VERSION;
 use crate::report::answer::data;
@@ -87,7 +88,13 @@ impl SweepReport<'_> {
 
     /// Returns the table of the points, as a part of an HTML page.
     pub fn points(&self) -> String {
-        points::points(self.sweep).to_fragment()
+        points::points(self.sweep, &Focus::default()).to_fragment()
+    }
+
+    /// Like [`points`](Self::points), and marks the teams that `answer` knows to be overloaded.
+    #[doc(hidden)]
+    pub fn points_of(&self, answer: &SweepAnswer<'_>) -> String {
+        points::points(self.sweep, &answer.findings().focus).to_fragment()
     }
 
     /// Returns a digest of all runs of all points.
@@ -100,13 +107,14 @@ impl SweepReport<'_> {
     }
 
     /// Returns the page, given the answer to the sweep.
-    pub(crate) fn html_of(&self, answer: &SweepAnswer<'_>) -> String {
+    pub(crate) fn page_of(&self, answer: &SweepAnswer<'_>) -> Document {
         let mut page = Document::titled(&self.sweep.scenario);
         page.markup(shares::patterns()).paragraphs(&self.sweep.question).warning(&missing(self.sweep, &self.origin));
         add_answer(&mut page, answer);
 
         let sections = self.sections(answer);
-        page.line(endings(self.sweep)).contents(&sections).sections(sections, Detail::PAGE).to_html()
+        page.line(endings(self.sweep)).contents(&sections).sections(sections, Detail::PAGE);
+        page
     }
 
     /// Returns the sections that follow the answer. A large sweep gets no detailed pictures, and folds its long parts.
@@ -119,8 +127,7 @@ impl SweepReport<'_> {
             sections.push(Section::open("Details", answer.detail_pictures()));
         }
 
-        let mut points_table = points::points(self.sweep);
-        points_table.paragraphs(answer.caveats_of_full_tables());
+        let points_table = points::points(self.sweep, &answer.findings().focus);
         let mut assumptions = Document::default();
         assumptions.list("", &words::list_assumptions(self.sweep, &self.origin));
         sections.extend([

@@ -3,6 +3,7 @@
 //! A facet is a set of points that differ only in their architecture and along one numeric axis.
 
 use crate::engine::OrderBy;
+use crate::experiment::advice::Focus;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::prediction::answer::Findings;
@@ -96,9 +97,9 @@ fn rows_to_show(sweep: &SweepResult) -> (Vec<&PointResult>, bool) {
 
 /// Builds a table with one row per point: axes, figures, endings and digest. With more than [`MOST_ROWS`] points, only
 /// the fastest are listed, as the caption says.
-pub(super) fn points(sweep: &SweepResult) -> Document {
+pub(super) fn points(sweep: &SweepResult, focus: &Focus) -> Document {
     let (rows, has_all_points) = rows_to_show(sweep);
-    let figures = sweep_table::table(&Curve { label: String::new(), rows: rows.clone() }, sweep.scaled);
+    let figures = sweep_table::narrow_table(&Curve { label: String::new(), rows: rows.clone() }, sweep.scaled, focus);
 
     // The team size is among the figures, and the architecture has a column of its own.
     let mut axes = Vec::new();
@@ -151,7 +152,6 @@ fn with_page_title(sweep: &SweepResult, column: &Column) -> Column {
     let title = match column.key.as_str() {
         "agents" => "agents",
         "speedup" => sweep_table::speedup_title(&sweep.baseline),
-        "amdahl_share" => "share of Amdahl",
         "llm_calls" => "LLM calls",
         _ => &column.title,
     };

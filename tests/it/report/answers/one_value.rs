@@ -118,12 +118,12 @@ fn a_figure_says_that_measurements_contradict_it() {
 }
 
 #[test]
-fn fit_says_that_it_counts_a_lead() {
+fn fit_of_a_table_says_that_it_counts_a_lead() {
     let folder = project(&[("job.yaml", EQUAL_TASKS)]);
     for (architecture, has_lead) in [("self_claim", false), ("lead_dynamic", true)] {
         let run = |line: &str| brooks(line).within(&folder).run();
         run(&format!("sweep job.yaml -a preassigned,{architecture} -o {architecture}")).done();
-        let notes = run(&format!("fit {architecture} --resamples 0")).stderr;
+        let notes = run(&format!("fit {architecture}/sweep.csv --resamples 0")).stderr;
         assert_eq!(notes.contains("these sizes include a lead"), has_lead, "{notes}");
     }
 }
@@ -135,22 +135,4 @@ fn fit_does_not_deny_that_gunther_s_law_is_close() {
     let text = brooks("fit rates.csv --resamples 0").within(&folder).run().done();
     assert!(text.starts_with("follows no law: Gunther's law (USL) is within a factor of 1.0"), "{text}");
     assert!(!text.contains("the best fit"), "{text}");
-}
-
-const STREAM: &str = "
-workload: { stream: { tasks: 30, interarrival: 10s } }
-team: { profile: { base: plain, latency: 25s, error_rate: 0 } }
-sweep: { agents: [2, 3], architecture: [self_claim] }
-replications: 2
-";
-
-#[test]
-fn the_full_tables_say_how_they_differ_from_the_screen() {
-    let caveats = |scenario: &str, options: &str| {
-        let text = screen(scenario, options);
-        ["Amdahl counts a lead as a worker", "even under overload"].map(|caveat| text.contains(caveat))
-    };
-    assert_eq!(caveats(EQUAL_TASKS, "-v"), [false, false]);
-    assert_eq!(caveats(EQUAL_TASKS, "-v -a lead_dynamic"), [true, false]);
-    assert_eq!(caveats(STREAM, "-v"), [false, true]);
 }

@@ -71,6 +71,8 @@ pub struct CurveContext {
     pub work: MeasuredWork,
     /// True if the time never falls, and is taken as that of a fixed job only because nothing shows growing work.
     pub is_fixed_by_default: bool,
+    /// True if every team has one more member than its size says: a lead, who does no tasks.
+    pub omits_lead: bool,
     /// The indices of the curve's rows in the arranged table, including those that are not fitted.
     pub rows: Vec<usize>,
 }

@@ -170,7 +170,8 @@ fn favoured_law(trend: Trend, contest: &ShapeContest, sizes: &MeasuredSizes) -> 
 }
 
 /// Converts the sizes of teams with a lead to numbers of workers. A single agent has no lead, so its point is dropped.
-pub(crate) fn by_workers(points: &[Point]) -> Vec<Point> {
+#[doc(hidden)]
+pub fn by_workers(points: &[Point]) -> Vec<Point> {
     points.iter().filter(|point| point.n >= 2.0).map(|point| Point { n: point.n - 1.0, ..*point }).collect()
 }
 

@@ -5,7 +5,7 @@ use crate::experiment::batches::WeighedFigure;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
 use crate::experiment::summary::points::{PointStore, by_size};
 use crate::experiment::summary::verdict::{GuntherPrediction, Verdicts};
-use crate::experiment::sweep::law_fits::{TimeScatter, judge, sample_of};
+use crate::experiment::sweep::law_fits::{TimeScatter, judge};
 use crate::scaling::bounds;
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement};
 use crate::scaling::shapes::trend::Trend;
@@ -60,11 +60,10 @@ impl CurveRecord {
         let largest = &sizes[sizes.len() - 1];
         let largest_point = &store.points[last_point];
 
-        let sample = sample_of(sizes.iter().map(|size| (size.agents, size.speedup.estimate, size.scatter)));
-        let speedups: Vec<(u32, f64)> = sizes.iter().map(|size| (size.agents, size.speedup.estimate)).collect();
+        let speedups: Vec<_> = sizes.iter().map(|size| (size.agents, size.speedup.estimate, size.scatter)).collect();
         let noise = |one: usize, other: usize| store.noise([groups[one][0], groups[other][0]], WeighedFigure::Time);
-        let Judgement { shape, trend, fit, is_close, .. } =
-            judge(&sample, CurveKind { may_grow: largest_point.is_scaled, has_lead }, &speedups, &noise);
+        let (_, Judgement { shape, trend, fit, is_close, .. }) =
+            judge(&speedups, CurveKind { may_grow: largest_point.is_scaled, has_lead }, &noise);
 
         // Streams and sampled points have no verdict.
         let verdict = verdicts.of_row(last_point);

@@ -41,8 +41,7 @@ impl LawGap {
         let stored = &store.points[point];
         let (Some(speedup), Some(predicted)) = (stored.speedup, stored.predicted) else { return None };
 
-        // The values of a sampled condition are pooled into ranges such as `2 to 4`. The lower end stands for a range.
-        let label = |axis: usize| store.value(point, axis).split(" to ").next().unwrap_or_default().to_owned();
+        let label = |axis: usize| store.axes[axis].settable_values[store.level(point, axis)].clone();
         Some(LawGap {
             point: Some(point),
             source: store.source.clone(),

@@ -10,13 +10,12 @@ use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
-use crate::experiment::sweep::law_fits::{TimeScatter, has_lead, measured_speedup, ratio_noise};
-use crate::scaling::{Interval, Proportion, amdahl, gustafson};
+use crate::experiment::sweep::law_fits::{MIN_FINISHED_SHARE, TimeScatter, has_lead};
+use crate::experiment::sweep::law_fits::{measured_speedup, predicted_speedup, ratio_noise};
+use crate::scaling::{Interval, Proportion};
 
 /// Number of ranges into which the values of a sampled condition are divided.
 const RANGES: usize = 3;
-/// A point whose runs finish less often is not compared with a law, since its mean covers only the lucky runs.
-const MIN_FINISHED_SHARE: f64 = 0.9;
 /// To find out whether single runs are deterministic, this many points are tried.
 const DETERMINISM_PROBES: usize = 3;
 
@@ -48,6 +47,8 @@ pub(super) struct StoredAxis {
     pub(super) role: AxisRole,
     /// The values by level, ascending if they are numbers. Filled by [`PointStore::arrange`].
     pub(super) values: Vec<String>,
+    /// By level, a value that the scenario accepts. For a range, this is its lower end.
+    pub(super) settable_values: Vec<String>,
     /// Maps each value to its provisional level, which numbers the values in order of appearance.
     /// `PointStore::arrange` empties this map.
     levels: SortedMap<String, u32>,
@@ -63,7 +64,7 @@ impl StoredAxis {
             _ => AxisRole::Condition,
         };
         let name = axis_name(paths, index).to_owned();
-        StoredAxis { name, role, values: Vec::new(), levels: SortedMap::new() }
+        StoredAxis { name, role, values: Vec::new(), settable_values: Vec::new(), levels: SortedMap::new() }
     }
 
     /// Returns the level of `value` in order of appearance. A new value gets the next level.
@@ -98,10 +99,13 @@ impl StoredAxis {
             for value in range {
                 new_levels[value.old_level as usize] = self.values.len() as u32;
             }
-            self.values.push(match range {
-                [first, .., last] => format!("{} to {}", round_label(&first.text), round_label(&last.text)),
-                _ => range[0].text.clone(),
-            });
+            if let [first, .., last] = range {
+                self.values.push(format!("{} to {}", round_label(&first.text), round_label(&last.text)));
+                self.settable_values.push(round_label(&first.text));
+            } else {
+                self.values.push(range[0].text.clone());
+                self.settable_values.push(range[0].text.clone());
+            }
         }
         new_levels
     }
@@ -208,18 +212,17 @@ impl PointStore {
         }
 
         let is_scaled = is_scaled_at(&self.paths, &row.axes).unwrap_or(self.is_scaled);
-        let has_lead = has_lead(row);
-        let law_speedup = predicted_speedup(row, is_scaled, has_lead);
+        let law_speedup = predicted_speedup(row, is_scaled);
         let law_applies = row.over_one_agent && law_speedup.is_finite();
         let time = row.metric("makespan_s").map_or(f64::NAN, |time| time.mean);
         let alone_s = row.speedup.map_or(f64::NAN, |speedup| speedup.estimate * time);
         self.points.push(StoredPoint {
             agents: row.agents,
             is_scaled,
-            has_lead,
+            has_lead: has_lead(row),
             speedup: measured_speedup(row),
             predicted: law_applies.then_some(law_speedup),
-            law_without_lead: predicted_speedup(row, is_scaled, false),
+            law_without_lead: if is_scaled { row.laws.gustafson } else { row.laws.amdahl },
             runs: row.runs as u32,
             completed: row.completed as u32,
             digest: row.digest.value(),
@@ -353,24 +356,6 @@ impl PointStore {
         let mut sorted = points.to_vec();
         sorted.order_by(|&a, &b| key(a).cmp(key(b)));
         sorted.chunk_by(|&a, &b| key(a).eq(key(b))).map(<[usize]>::to_vec).collect()
-    }
-}
-
-/// Returns the speedup that the serial share of the task graph allows. A lead does no tasks, so it does not count.
-fn predicted_speedup(row: &PointResult, is_scaled: bool, has_lead: bool) -> f64 {
-    let n = f64::from(row.agents);
-    let has_workers_under_lead = has_lead && row.agents > 1;
-    if !has_workers_under_lead {
-        return if is_scaled { row.laws.gustafson } else { row.laws.amdahl };
-    }
-
-    let workers = n - 1.0;
-    if is_scaled {
-        // The workers share the work that was scaled for the whole team.
-        let serial = gustafson::serial_fraction(row.laws.gustafson, n);
-        row.laws.gustafson / (serial + (1.0 - serial) * n / workers)
-    } else {
-        amdahl::speedup(amdahl::parallel_fraction(row.laws.amdahl, n), workers)
     }
 }
 

@@ -8,12 +8,15 @@ use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT};
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::stats::t95;
-use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, fit, law};
+use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, amdahl, fit, gustafson, law};
 
 /// The laws for work of fixed size.
 const FIXED_WORK_LAWS: &[&str] = &["amdahl", "usl"];
 /// The laws for work that grows with the team.
 const SCALED_WORK_LAWS: &[&str] = &["gustafson"];
+
+/// A point whose runs finish less often is not compared with a law, since its mean covers only the lucky runs.
+pub(crate) const MIN_FINISHED_SHARE: f64 = 0.9;
 
 /// Relative uncertainty assumed for a speedup from a single run.
 const SINGLE_RUN_UNCERTAINTY: f64 = 0.07;
@@ -46,6 +49,9 @@ impl Fits {
         CurveVerdict::new(curve, scaled).fits
     }
 }
+
+/// A team size, its speedup, and the scatter behind that speedup.
+pub(crate) type SizeSpeedup = (u32, f64, TimeScatter);
 
 /// The scatter of the times behind a speedup.
 #[derive(Clone, Copy, Debug, Default)]
@@ -82,34 +88,33 @@ pub(crate) fn ratio_noise(teams: [(TimeScatter, Option<BatchMeans>); 2], figure:
 /// Judges the curve of a sweep. A plateau may start only at a size that no larger team beats by much, even allowing for
 /// noise.
 ///
-/// `sizes` are the team sizes with their speedups, ascending. `noise` takes two indices into `sizes`, and returns the
-/// [`ratio_noise`] between those teams.
+/// The `sizes` are ascending. `noise` takes two indices into them, and returns the [`ratio_noise`] between those teams.
 pub(crate) fn judge(
-    sample: &Sample,
+    sizes: &[SizeSpeedup],
     kind: CurveKind,
-    sizes: &[(u32, f64)],
     noise: &dyn Fn(usize, usize) -> f64,
-) -> Judgement {
-    let mut judgement = Judgement::new(sample, kind);
-    let Some(Trend::Plateau { from, level, slower }) = judgement.trend else { return judgement };
+) -> (Sample, Judgement) {
+    let sample = sample_of(sizes.iter().copied());
+    let mut judgement = Judgement::new(&sample, kind);
+    let Some(Trend::Plateau { from, level, slower }) = judgement.trend else { return (sample, judgement) };
 
     if let Some(agents) = confirmed_plateau_start(sizes, from, noise) {
         judgement.trend = Some(Trend::Plateau { from: agents.into(), level, slower });
     } else {
-        let fastest = sizes.iter().max_by(|(_, a), (_, b)| a.total_cmp(b));
-        judgement.trend = Some(Trend::Rising { to: fastest.map_or(from, |(agents, _)| f64::from(*agents)) });
+        let fastest = sizes.iter().max_by(|(_, a, _), (_, b, _)| a.total_cmp(b));
+        judgement.trend = Some(Trend::Rising { to: fastest.map_or(from, |(agents, _, _)| f64::from(*agents)) });
         judgement.shape = CurveShape::Bends;
     }
-    judgement
+    (sample, judgement)
 }
 
 /// Returns the smallest team of at least `min_agents` over which no larger team gains much. The largest team cannot
 /// start a plateau.
-fn confirmed_plateau_start(sizes: &[(u32, f64)], min_agents: f64, noise: &dyn Fn(usize, usize) -> f64) -> Option<u32> {
+fn confirmed_plateau_start(sizes: &[SizeSpeedup], min_agents: f64, noise: &dyn Fn(usize, usize) -> f64) -> Option<u32> {
     let (_largest, candidates) = sizes.split_last()?;
-    for (start, &(agents, speedup)) in candidates.iter().enumerate() {
+    for (start, &(agents, speedup, _)) in candidates.iter().enumerate() {
         let gains_little = |later: usize| {
-            let (_, later_speedup) = sizes[later];
+            let (_, later_speedup, _) = sizes[later];
             let ratio = later_speedup / speedup;
             ratio - 1.0 <= MAX_MEAN_PLATEAU_GAIN
                 && ratio * (1.0 + noise(later, start)) - 1.0 <= MAX_POSSIBLE_PLATEAU_GAIN
@@ -122,7 +127,7 @@ fn confirmed_plateau_start(sizes: &[(u32, f64)], min_agents: f64, noise: &dyn Fn
 }
 
 /// Returns the speedups of some team sizes as times relative to the baseline, which is how `fit` and `check` see them.
-pub(crate) fn sample_of(speedups: impl Iterator<Item = (u32, f64, TimeScatter)>) -> Sample {
+pub(crate) fn sample_of(speedups: impl Iterator<Item = SizeSpeedup>) -> Sample {
     let known = speedups.filter(|(_, speedup, _)| *speedup > 0.0);
     let groups = known.map(|(agents, speedup, scatter)| SizeGroup {
         n: f64::from(agents),
@@ -134,8 +139,28 @@ pub(crate) fn sample_of(speedups: impl Iterator<Item = (u32, f64, TimeScatter)>)
     Sample::from_groups(MeasurementKind::Time, groups.collect())
 }
 
+/// Returns the speedup that the serial share of the task graph allows. A lead does no tasks, so it does not count.
+#[doc(hidden)]
+pub fn predicted_speedup(row: &PointResult, is_scaled: bool) -> f64 {
+    let n = f64::from(row.agents);
+    let has_workers_under_lead = has_lead(row) && row.agents > 1;
+    if !has_workers_under_lead {
+        return if is_scaled { row.laws.gustafson } else { row.laws.amdahl };
+    }
+
+    let workers = n - 1.0;
+    if is_scaled {
+        // The workers share the work that was scaled for the whole team.
+        let serial = gustafson::serial_fraction(row.laws.gustafson, n);
+        row.laws.gustafson / (serial + (1.0 - serial) * n / workers)
+    } else {
+        amdahl::speedup(amdahl::parallel_fraction(row.laws.amdahl, n), workers)
+    }
+}
+
 /// True if the architecture of a point has a lead that does no tasks.
-pub(crate) fn has_lead(row: &PointResult) -> bool {
+#[doc(hidden)]
+pub fn has_lead(row: &PointResult) -> bool {
     is_led(&row.architecture)
 }
 
@@ -157,21 +182,22 @@ pub struct CurveVerdict {
     pub over_one_agent: bool,
     /// The speedup that the critical path allows, if the highest speedup of the curve is close to it.
     pub reached_bound: Option<f64>,
+    /// The times that were judged, relative to the baseline.
+    pub(crate) sample: Sample,
 }
 
 impl CurveVerdict {
     pub fn new(curve: &Curve<'_>, scaled: bool) -> CurveVerdict {
         let rows: Vec<&PointResult> =
             curve.rows.iter().copied().filter(|row| measured_speedup(row).is_some()).collect();
-        let sample =
-            sample_of(rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate, TimeScatter::new(row)))));
         let has_lead = rows.last().is_some_and(|row| has_lead(row));
-        let sizes: Vec<(u32, f64)> = rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate))).collect();
+        let sizes: Vec<SizeSpeedup> =
+            rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate, TimeScatter::new(row)))).collect();
         let noise = |one: usize, other: usize| {
             let teams = [rows[one], rows[other]].map(|row| (TimeScatter::new(row), row.batch_means()));
             ratio_noise(teams, WeighedFigure::Time)
         };
-        let judgement = judge(&sample, CurveKind { may_grow: scaled, has_lead }, &sizes, &noise);
+        let (sample, judgement) = judge(&sizes, CurveKind { may_grow: scaled, has_lead }, &noise);
 
         let fits = fit_laws(&sample, &judgement, scaled);
         let largest = rows.last().map_or(0, |row| row.agents);
@@ -183,6 +209,7 @@ impl CurveVerdict {
             overhead_grows: !is_overhead_harmless && overhead_grows(&rows, scaled),
             over_one_agent: rows.iter().all(|row| row.over_one_agent),
             reached_bound: rows.last().and_then(|row| reached_work_span_bound(row, &sample)),
+            sample,
         }
     }
 }
