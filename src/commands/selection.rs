@@ -367,7 +367,7 @@ impl Job {
             variant: result.question.variants[team.variant].clone(),
             agents: team.agents,
             runs: result.runs() as u64,
-            team_runs: result.teams.iter().find(is_advised)?.runs.len() as u64,
+            team_runs: result.teams.iter().find(is_advised)?.runs.row()?.runs as u64,
         })
     }
 

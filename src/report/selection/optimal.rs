@@ -17,8 +17,6 @@ use crate::report::{listed, selection::refused, wording::outcome, wording::team_
 use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Variances};
 
-/// The headline names at most this many teams that tie with the advised one.
-const MOST_TIES: usize = 3;
 /// A suggested number of replications is rounded up to a multiple of this.
 const REPLICATION_STEP: u64 = 1000;
 
@@ -129,7 +127,9 @@ fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
     let is_only_about_time = answer.question.objective == Objective::Time && answer.question.deadline.is_none();
     let decision = if is_only_about_time { answer.decision() } else { None };
     let ties = match &decision {
-        Some(decision) if team.agents > 1 => ties_clause(answer, &decision.ties),
+        Some(decision) if team.agents > 1 => {
+            outcome::ties_clause(&decision.ties, |index| short_organisation(answer, &answer.teams[index]))
+        }
         _ => String::new(),
     };
 
@@ -153,13 +153,6 @@ fn advised_team_name(answer: &OptimalResult, team: &CandidateTeam, index: usize)
     let needs_organisation = team.agents > 1 || team.mix.is_some() || single_agent_needs_name(answer, index);
     let organisation = if needs_organisation { short_organisation(answer, team) } else { String::new() };
     team_names::in_words(team.agents, &organisation)
-}
-
-/// Returns a clause such as `; it ties with preassigned`, or an empty string if `tied_indices` is empty.
-fn ties_clause(answer: &OptimalResult, tied_indices: &[usize]) -> String {
-    let names: Vec<String> =
-        tied_indices.iter().take(MOST_TIES).map(|&index| short_organisation(answer, &answer.teams[index])).collect();
-    if names.is_empty() { String::new() } else { format!("; it ties with {}", listed(&names)) }
 }
 
 /// Returns a note if the figures of some team have been corrected.

@@ -190,6 +190,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
         columns.push(Column::number(&format!("{}.mean", time.name()), &format!("{} [95 %]", time_name(time))));
     }
     columns.push(Column::number("response_p95_s.mean", "p95"));
+    columns.push(Column::number("request_mean_s.mean", "mean response time"));
 
     let mut table = Table::new(columns);
     for team in teams {
@@ -198,6 +199,8 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
             cells.push(mean_cell(answer, team, Objective::Time));
         }
         cells.push(Cell::shown(answer.outcome(team).and_then(|outcome| outcome.response_p95), number::seconds));
+        let request_mean = team.runs.row().and_then(|row| row.request_figure(RequestFigure::Mean));
+        cells.push(Cell::shown(request_mean.map(|mean| mean.value), number::seconds));
         table.push(cells);
     }
 
@@ -205,6 +208,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
     let has_deadline = answer.question.deadline.is_some();
     table.retain(|column, cells| match column.key.as_str() {
         "response_p95_s.mean" => latency == Some(TimeMetric::Response),
+        "request_mean_s.mean" => latency != Some(TimeMetric::Response) && cells.iter().any(|cell| !cell.raw.is_empty()),
         "on_time" => has_deadline,
         "completed" => !all_complete,
         // The quality is shown only if it is below 1 for some team.

@@ -4,12 +4,15 @@
 //! percentile of the time of requests. `TeamOutcome::judged` returns that kind and the statistics of that time.
 
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
+use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::wording::terms::time_name;
 
 /// With fewer runs than this, the range from the 10th to the 90th percentile is too rough to be called "8 in 10 runs".
 pub(in crate::report) const RUNS_FOR_RANGE: usize = 10;
+/// A headline names at most this many teams that tie with the advised one.
+const MOST_TIES: usize = 3;
 
 /// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
@@ -33,6 +36,15 @@ pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
         (TimeMetric::RequestP95, None) => " for all requests",
     };
     format!("{}{time_label} and {cost}{scope}{quality}", number::seconds(time.mean))
+}
+
+/// Returns "; it ties with A and B" for the `tied` teams, or an empty string if there are none.
+pub(in crate::report) fn ties_clause(tied: &[usize], name: impl Fn(usize) -> String) -> String {
+    let mut names: Vec<String> = tied.iter().copied().take(MOST_TIES).map(name).collect();
+    if tied.len() > MOST_TIES {
+        names.push(format!("{} more", tied.len() - MOST_TIES));
+    }
+    if names.is_empty() { String::new() } else { format!("; it ties with {}", listed(&names)) }
 }
 
 /// Returns true if [`figures`] includes the quality, which it does unless that rounds to 100 %.

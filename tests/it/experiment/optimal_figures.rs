@@ -75,14 +75,23 @@ fn stream_has_the_pooled_p95_and_the_cost_of_a_task() {
 
 #[test]
 fn headline_has_the_time_of_json_although_the_selection_takes_more_runs() {
-    for scenario in [JOB, WORKFLOW] {
-        let answer = assert_advised_team_matches_sweep(scenario, "", &["makespan_s"]);
+    for (scenario, metric) in [(JOB, "makespan_s"), (WORKFLOW, "request_mean_s")] {
+        let answer = assert_advised_team_matches_sweep(scenario, "", &["makespan_s", metric]);
 
         let team = &answer["advised"];
         assert!(number(&team["simulated_runs"]) > number(&team["runs"]), "{team}");
-        let time = format!("{:.1} s", number(&team["makespan_s"]["mean"]));
+        let time = format!("{:.1} s", number(&team[metric]["mean"]));
         assert!(answer["verdict"].to_string().contains(&time), "{time}: {}", answer["verdict"]);
     }
+}
+
+#[test]
+fn comparison_of_workflow_settings_uses_the_exact_mean() {
+    let between = "roles.search.time_factor=1,roles.search.time_factor=2";
+    let text = ask(WORKFLOW, &format!("optimal - -n 1 --between {between}")).done();
+
+    // Two searches of 5 s, or of 10 s, run one after the other.
+    assert!(text.contains(": 10.0 s and ") && text.contains(" 20.0 s "), "{text}");
 }
 
 #[test]

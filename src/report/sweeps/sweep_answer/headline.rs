@@ -15,7 +15,7 @@ use crate::report::{listed, wording::conditions, wording::outcome, wording::stre
 use crate::scenario::ScenarioFile;
 use crate::spec::Spec;
 
-/// A sentence names at most this many tied teams, or this many kinds of team.
+/// A sentence names at most this many kinds of team.
 const MOST_NAMED: usize = 3;
 /// The number of runs that a warning suggests for a point with fewer runs than this.
 const SUGGESTED_RUNS: usize = 100;
@@ -210,11 +210,7 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
 fn ties_clause(view: &SweepView<'_>, tied: &[usize]) -> String {
     let Some(&first) = tied.first() else { return String::new() };
     let agents = view.sweep.rows[first].agents;
-    let mut names: Vec<String> = tied.iter().take(MOST_NAMED).map(|&row| view.team_beside(row, agents)).collect();
-    if tied.len() > MOST_NAMED {
-        names.push(format!("{} more", tied.len() - MOST_NAMED));
-    }
-    format!("; it ties with {}", listed(&names))
+    outcome::ties_clause(tied, |row| view.team_beside(row, agents))
 }
 
 /// Names the reliable point with the highest quality, unless the advised point shows the same figure.

@@ -224,9 +224,11 @@ pub fn optimal_with_rows(
     progress: OptimalProgress<'_>,
     sweep_runs: u64,
 ) -> Result<(OptimalResult, Vec<PointResult>), Problems> {
+    let is_workflow = file.workflow().is_some();
     let time = time_metric(file, &question, deadline_of);
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
-    let mut teams: Vec<CandidateTeam> = admitted.iter().map(|team| new_candidate(team, &question, time)).collect();
+    let mut teams: Vec<CandidateTeam> =
+        admitted.iter().map(|team| new_candidate(team, &question, time, is_workflow)).collect();
     let scenarios: Vec<Scenario> = admitted.into_iter().map(|team| team.scenario).collect();
 
     let width = scenarios.first().and_then(work_bounds::width);
@@ -234,7 +236,6 @@ pub fn optimal_with_rows(
     let price_of_second = question.pays.second();
     let advice_samples = vec![Replications::default(); teams.len()];
     let mut team_runner = TeamRunner { scenarios: &scenarios, advice_samples, has_prices, price_of_second, progress };
-    let is_workflow = file.workflow().is_some();
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
@@ -352,9 +353,15 @@ fn baseline_times(baseline: &Scenario, replications: u64) -> Runs {
 }
 
 /// Returns a candidate that has no runs yet, and that will be judged by `time`.
-fn new_candidate(team: &AdmittedTeam, question: &OptimalQuestion, time: TimeMetric) -> CandidateTeam {
+fn new_candidate(
+    team: &AdmittedTeam,
+    question: &OptimalQuestion,
+    time: TimeMetric,
+    is_workflow: bool,
+) -> CandidateTeam {
     let mut runs = Runs::default();
     runs.time = time;
+    runs.is_one_request = is_workflow && time == TimeMetric::Makespan;
     CandidateTeam {
         agents: question.variants[team.variant].agents().unwrap_or(question.sizes[team.size]),
         architecture: question.variants[team.variant].label.clone(),

@@ -187,7 +187,10 @@ impl OptimalResult {
     /// Returns a team's figures over the runs behind the advice: the pilot, and more if the decision was close.
     #[doc(hidden)]
     pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
-        let outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.as_tried_team(team).is_eligible)?;
+        let mut outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.as_tried_team(team).is_eligible)?;
+        if team.runs.is_one_request {
+            outcome.time = team.runs.figure(Objective::Time)?;
+        }
         Some(outcome.corrected(team.runs.correction))
     }
 

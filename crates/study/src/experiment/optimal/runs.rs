@@ -4,6 +4,7 @@
 
 use crate::experiment::advice::{Correction, TimeMetric};
 use crate::experiment::batches::BatchSums;
+use crate::experiment::requests::RequestFigure;
 use crate::experiment::{PointResult, Replications};
 use crate::record::Ending;
 use crate::scaling::stats::{Summary, paired_difference};
@@ -52,6 +53,8 @@ pub struct Runs {
     completed: Vec<bool>,
     /// The time that [`Objective::Time`] measures.
     pub(crate) time: TimeMetric,
+    /// True if each run is one request of a workflow.
+    pub(super) is_one_request: bool,
     /// The replications behind the advice and all reported figures, as the row of a sweep. They are the pilot, and more
     /// if the advice is a close call.
     pub(super) row: Option<Box<PointResult>>,
@@ -113,8 +116,10 @@ impl Runs {
     #[doc(hidden)]
     pub fn figure(&self, objective: Objective) -> Option<Summary> {
         if objective == Objective::Time {
-            // The row pools the requests of all runs, which the column cannot do.
-            return self.row()?.metric(self.time.name()).copied();
+            // Unlike the column, the row pools the requests of all runs, and uses what is known exactly about their mean.
+            let row = self.row()?;
+            let is_request_time = self.is_one_request && row.has_requests();
+            return row.metric(if is_request_time { RequestFigure::Mean.name() } else { self.time.name() }).copied();
         }
         self.summary_of_completed(self.column(objective).get(..self.advice_run_count())?)
     }
