@@ -6,7 +6,7 @@ use crate::architecture::TeachingProtocol;
 use crate::commands::answer::Answer;
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
-use crate::experiment::advice::Focus;
+use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::causes::Subject;
 use crate::experiment::{LoggedRun, doubts, solo_baseline};
 use crate::prediction::what_if::WorkflowAnswer;
@@ -203,7 +203,9 @@ impl Job {
 
         // For a workflow, people get the workflow's report instead of the run's.
         let shows_run_report = audiences.contains(&Audience::People) && workflow.shown().is_none();
-        let needs_diagnosis = shows_run_report || audiences.contains(&Audience::Json);
+        // Every format has the warning on a stream, which is part of the diagnosis.
+        let is_stream = terms.time == TimeMetric::Response;
+        let needs_diagnosis = shows_run_report || is_stream || audiences.contains(&Audience::Json);
         let diagnosis = if needs_diagnosis { Subject::of(file, &[]).diagnose() } else { None };
 
         let title = self.timeline_title(&run.scenario, terms);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::advice::{TimeMetric, is_reliable};
+use crate::experiment::advice::{TimeMetric, is_reliable, ties_in_time};
 use crate::experiment::compare::{ArchitectureResult, Comparison};
 use crate::experiment::requests::RequestFigure;
 use crate::experiment::summary::ranking::loses_to_one_agent;
@@ -104,11 +104,13 @@ pub(crate) fn fastest(comparison: &Comparison, terms: Terms) -> String {
 
     let tied_architectures: Vec<&str> = others
         .iter()
-        .filter(|entry| entry.is_as_fast() && is_reliable(&entry.row))
+        .filter(|entry| is_reliable(&entry.row))
+        // The rows of the library's `compare` have no batch means.
+        .filter(|entry| ties_in_time(&entry.row, &winner.row, terms.time).unwrap_or_else(|| entry.is_as_fast()))
         .map(|entry| entry.row.architecture.as_str())
         .collect();
     if !tied_architectures.is_empty() {
-        return format!("{opening}; it is not measurably faster than {}", listed(&tied_architectures));
+        return format!("{opening}; it is not clearly faster than {}", listed(&tied_architectures));
     }
     match others.first() {
         Some(runner_up) => {

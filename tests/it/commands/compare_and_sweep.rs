@@ -47,6 +47,14 @@ fn compare_reports_the_ties_of_a_sweep() {
 }
 
 #[test]
+fn compare_calls_no_team_slower_that_its_headline_calls_a_tie() {
+    // Two rounds take 20 s, 20.2 s and 22 s. Only the second is within 2 % of the first.
+    let screen = ask(EQUAL_TASKS, "compare - --between latency=10s,latency=10.1s,latency=11s").done();
+    assert!(screen.contains("it ties with latency=10.1s.\n"), "{screen}");
+    assert!(screen.contains("it is not clearly faster than latency=10.1s\n"), "{screen}");
+}
+
+#[test]
 fn compare_advises_the_workers_that_a_sweep_advises() {
     let compare = "compare - --between requests.slots=2,requests.slots=8,requests.slots=3";
     let without_footer = |line: &str| ask(POOL, line).done().split("seed 1").next().unwrap().to_owned();
@@ -77,7 +85,7 @@ fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
     let headline = swept["answer"]["headline"][0].as_str().unwrap();
     let cost = headline.split(' ').find(|word| word.starts_with('$')).unwrap();
 
-    let screen = ask(SHORT_STREAM, "compare -").done();
+    let screen = ask(SHORT_STREAM, "compare - -a self_claim").done();
     assert!(screen.replace('\n', " ").contains(warning), "{screen}");
     assert!(screen.lines().any(|line| line.starts_with("  ") && line.contains(cost)), "{cost}: {screen}");
 
@@ -88,7 +96,7 @@ fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
 #[test]
 fn slow_formats_for_programs_have_the_warning_of_a_short_stream() {
     for command in ["sweep", "compare", "optimal", "run"] {
-        let stderr = ask(SHORT_STREAM, &format!("{command} - --format csv")).exits(0).stderr;
+        let stderr = ask(SHORT_STREAM, &format!("{command} - -a self_claim --format csv")).exits(0).stderr;
         assert_eq!(stderr.matches("warning: Runs of 30 tasks are too short").count(), 1, "{command}: {stderr}");
     }
     assert!(ask(SHORT_STREAM, "optimal - --format json").json()["stream_warning"].is_string());

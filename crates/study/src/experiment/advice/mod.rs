@@ -30,6 +30,8 @@ pub(crate) use race::TeamRace;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 #[doc(hidden)]
 pub use rule::{FastestAmong, QUALITY_TOLERANCE};
+#[doc(hidden)]
+pub use ties::ties_in_time;
 pub(crate) use ties::{Contender, TeamDecision, goal_for};
 
 /// A team that was tried.

@@ -4,6 +4,8 @@
 //! on the same random numbers, so their batch means can be compared in pairs. Advice is settled when the noise leaves
 //! no room for a clearly better team.
 
+use crate::experiment::PointResult;
+use crate::experiment::advice::policy::TimeMetric;
 use crate::experiment::advice::rule::{
     AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, of_good_quality,
 };
@@ -156,6 +158,17 @@ impl TeamDecision {
         let ties = self.ties.iter().map(|&team| indices[team]).collect();
         TeamDecision { choice: self.choice.reindexed(indices), ties, ..self }
     }
+}
+
+/// Returns true if `row` is fast enough to tie with `fastest`, whatever they cost. Returns `None` if either row lacks
+/// that time or its batch means.
+#[doc(hidden)]
+pub fn ties_in_time(row: &PointResult, fastest: &PointResult, time: TimeMetric) -> Option<bool> {
+    let [team, fastest] = [row, fastest].map(|row| {
+        let seconds = row.metric(time.name())?.mean;
+        Some(Contender::new(Candidate::new(row.agents, seconds, seconds, 0.0), Some(row.batch_means()?)))
+    });
+    Some(!team?.is_surely_worse(&fastest?, Time, INDIFFERENCE))
 }
 
 /// Returns the goal of a sweep. If the work grows with the team (`is_scaled`), only the fastest team is fast enough.
