@@ -28,9 +28,8 @@ pub fn has_curves(sweep: &SweepResult) -> bool {
 /// Returns the reason of every curve if none can be fitted.
 pub fn fit(folder: &str, sweep: &SweepResult, options: &StudyOptions) -> Result<FittedTable, Problems> {
     let swept = sweep.curves();
-    // The sweep judges speedups. They are not the ratios of `makespan_s` if the job grows, or for a workflow, whose
-    // speedups are corrected for the work that its runs drew.
-    let fits_speedups = sweep.rows.iter().any(|row| sweep.is_scaled(row) || row.has_requests());
+    // The times of a job that grows cannot be compared with each other.
+    let fits_speedups = sweep.rows.iter().any(|row| sweep.is_scaled(row));
 
     let mut curves = Vec::new();
     let mut contexts = Vec::new();

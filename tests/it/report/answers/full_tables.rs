@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::support::binary::{brooks, screen};
+use crate::support::binary::brooks;
 use crate::support::files::project;
 
 /// With n agents, n - 1 workers share the tasks evenly.
@@ -49,13 +49,12 @@ fn amdahl_bound_counts_only_workers_except_in_csv() {
 
 #[test]
 fn overloaded_team_has_no_time_or_speedup() {
-    let text = screen(STREAM, "-v");
+    let folder = project(&[("job.yaml", STREAM)]);
+    let text = brooks("sweep job.yaml -v -o out").within(&folder).run().done();
     let [overloaded, stable] = [2, 3].map(|agents| last_row(&text, agents));
     assert!(overloaded.contains("overloaded") && !overloaded.contains('['), "{text}");
     assert!(stable.contains("x ["), "{text}");
 
-    let folder = project(&[("job.yaml", STREAM)]);
-    brooks("sweep job.yaml -o out").within(&folder).run().done();
     let page = fs::read_to_string(folder.path().join("out/report.html")).unwrap();
     let (_, points) = page.split_once("id=\"points\"").expect("a table of points");
     assert_eq!(points.matches(">overloaded<").count(), 1);
