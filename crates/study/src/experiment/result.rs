@@ -121,7 +121,7 @@ struct Baseline<'a> {
 
 impl Baseline<'_> {
     /// Returns the speedup of a point's runs over the same replications of the baseline, if it is finite.
-    fn speedup_of(&self, point: &Reference, known_work: Option<&KnownWork<'_>>) -> Option<Interval> {
+    fn speedup_of(&self, point: &Reference, known_work: Option<&KnownWork>) -> Option<Interval> {
         let time_pairs = point.paired(self.runs).map(|(baseline_time, time)| (baseline_time * self.scale, time));
         let speedup = match known_work {
             // The times get the same correction as the mean time of a request, so the speedup is the ratio of those.
@@ -179,7 +179,7 @@ impl PointResult {
         let runs = samples.completed.len();
         let known_work = accumulator.incidents.requests.known_work(&samples.works);
         let drawn_work = samples.work_of_first(runs).unwrap_or(*work);
-        let work = &known_work.as_ref().map_or(drawn_work, |known| known.correct_bounds(drawn_work));
+        let work = &known_work.as_ref().map_or(drawn_work, |known| drawn_work.corrected(known, &samples.works));
 
         let baseline = baseline.map(|(reference, fixed_work)| {
             let baseline_work = reference.work_of_first(runs).unwrap_or(fixed_work);

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use crate::experiment::requests::{KnownWork, exact_work};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::{Latency, Profile, Role};
@@ -55,6 +56,12 @@ impl WorkBounds {
     pub fn expected(scenario: &Scenario) -> WorkBounds {
         let works: Vec<WorkBounds> = planned(scenario).map(|scenario| WorkBounds::new(&scenario)).collect();
         WorkBounds::mean(&works).unwrap_or_else(|| WorkBounds::new(scenario))
+    }
+
+    /// Corrects the mean bounds of some `runs` by their `known` work.
+    pub(crate) fn corrected(self, known: &KnownWork, runs: &[WorkBounds]) -> WorkBounds {
+        let spans: Vec<f64> = runs.iter().map(|run| run.span).collect();
+        WorkBounds { work: known.exact, span: known.exact * known.share_of(&spans), ..self }
     }
 
     /// Averages over replications; `None` if `works` is empty.
@@ -116,17 +123,24 @@ impl SerialShare {
         let most_graphs = PLANNED.div_ceil(requests_per_graph as u64);
         let graph_count = if source.is_some() { replications.min(most_graphs) } else { 1 };
 
-        let mut serial = 0.0;
-        let mut work = 0.0;
+        let mut serial_parts = Vec::new();
+        let mut works = Vec::new();
         for replication in 0..graph_count {
             if let Some(source) = source {
                 source.redraw(spec.seed, replication, &mut graph);
             }
             let weight = TaskWeight::of_graph(&spec, &graph).weigher();
-            serial += serial_tasks(&graph).into_iter().map(|id| weight(&graph[id])).sum::<f64>();
-            work += total_weight(&graph, weight);
+            serial_parts.push(serial_tasks(&graph).into_iter().map(|id| weight(&graph[id])).sum::<f64>());
+            works.push(total_weight(&graph, weight));
         }
 
+        let serial: f64 = serial_parts.iter().sum();
+        let work: f64 = works.iter().sum();
+        // The speedups that the law bounds get the same correction.
+        let exact = if source.is_some() { exact_work(&spec) } else { None };
+        if let Some(known) = exact.and_then(|exact| KnownWork::new(exact, works)) {
+            return SerialShare { parallel_fraction: (1.0 - known.share_of(&serial_parts)).clamp(0.0, 1.0) };
+        }
         SerialShare { parallel_fraction: ((work - serial) / work).max(0.0) }
     }
 

@@ -20,7 +20,7 @@ use crate::report::wording::causes::label;
 use crate::report::wording::conditions;
 
 /// A printed table shows at most this many team sizes.
-const MOST_ROWS: usize = 8;
+const MOST_SIZES: usize = 8;
 
 /// Formats a part of a stack. It gets two decimals if the `law` gives a speedup below 2, or if the part is below about
 /// 0.1. Otherwise it gets one decimal.
@@ -170,28 +170,32 @@ fn cell(value: f64) -> Cell {
     Cell::number(value, format!("{value:.2}").replace("-0.00", "0.00"))
 }
 
+/// Builds a table with a column for each team size, and a row for the law, for each cause and for the speedup.
 fn table(curve: &ShownCurve, stack: &SpeedupStack) -> Table {
-    let causes = causes_of(stack);
-    let mut columns = vec![Column::number("agents", "agents"), Column::number("law", serial_law(curve.is_scaled))];
-    for cause in &causes {
-        columns.push(Column::number(cause.kind.key, &format!("- {}", label(cause))));
-    }
-    columns.push(Column::number("speedup", "= speedup"));
-
-    let mut table = Table::new(columns);
     let teams: Vec<&StackSize> = stack.sizes.iter().filter(|size| size.agents > 1).collect();
-    for size in evenly(teams.len(), MOST_ROWS).into_iter().map(|index| teams[index]) {
-        let mut cells = vec![Cell::count(u64::from(size.agents)), cell(size.law)];
-        for cause in &causes {
-            let part = part_of(size, cause);
-            let mut share = cell(part);
-            if !size.can_be_won_back(cause, part) {
-                share.shown.insert(0, '†');
-            }
-            cells.push(share);
-        }
-        cells.push(cell(size.speedup));
-        table.push(cells);
+    let sizes: Vec<&StackSize> = evenly(teams.len(), MOST_SIZES).into_iter().map(|index| teams[index]).collect();
+
+    let mut columns = vec![Column::text("part", "agents")];
+    columns.extend(sizes.iter().map(|size| size.agents.to_string()).map(|agents| Column::number(&agents, &agents)));
+    let mut table = Table::new(columns);
+
+    table.push(row(serial_law(curve.is_scaled), sizes.iter().map(|size| cell(size.law))));
+    for cause in causes_of(stack) {
+        table.push(row(&format!("- {}", label(cause)), sizes.iter().map(|size| part_cell(size, cause))));
     }
+    table.push(row("= speedup", sizes.iter().map(|size| cell(size.speedup))));
     table
+}
+
+fn row(title: &str, cells: impl Iterator<Item = Cell>) -> Vec<Cell> {
+    std::iter::once(Cell::text(title)).chain(cells).collect()
+}
+
+fn part_cell(size: &StackSize, cause: &Cause) -> Cell {
+    let part = part_of(size, cause);
+    let mut share = cell(part);
+    if !size.can_be_won_back(cause, part) {
+        share.shown.insert(0, '†');
+    }
+    share
 }

@@ -67,6 +67,26 @@ fn a_workflow_s_speedups_are_the_ratios_of_its_times() {
 }
 
 #[test]
+fn a_rare_step_that_is_drawn_too_often_distorts_neither_times_nor_laws() {
+    let scenario = "
+workload:
+  workflow:
+    - { role: search, items: 8, time: exponential(mean=3s), input: 100, output: 10 }
+    - { role: approve, probability: 0.02, time: 5m }
+sweep: { agents: [1, 2, 4, 8] }
+";
+    // The longest of 8 searches takes 8.15 seconds on average, and the approval adds 6 seconds to the mean.
+    let sweep = sweep_json(scenario, "-r 100 --seed 3");
+    assert_near(&sweep["rows"][3]["request_mean_s.mean"], 14.15, 0.1);
+    assert_near(&sweep["laws"][0]["serial_share"], 6.0 / 30.0, 0.2);
+
+    let folder = project(&[("job.yaml", scenario)]);
+    brooks("sweep job.yaml -r 100 --seed 3 -o out").within(&folder).run().done();
+    let notes = brooks("fit out/points.csv --resamples 0").within(&folder).run().exits(0).stderr;
+    assert!(!notes.contains("grows with the team"), "{notes}");
+}
+
+#[test]
 fn a_time_that_the_drawn_work_cannot_change_is_not_corrected() {
     let scenario = "
 workload:
@@ -90,11 +110,11 @@ sweep: { agents: [1, 4, 12], architecture: [self_claim] }
 ";
     for runs in [20, 100] {
         let sweep = sweep_json(scenario, &format!("-r {runs}"));
-        // Without variance, 12 agents take two rounds of 40 seconds.
-        let saving = 1.0 - 80.0 / column(&sweep, "makespan_s.mean")[2];
+        let steady = sweep_json(scenario, &format!("-r {runs} --latency 40s"));
+        let saving = 1.0 - column(&steady, "makespan_s.mean")[2] / column(&sweep, "makespan_s.mean")[2];
         assert_eq!(sweep["causes"][0]["cause"], "variance");
         assert_near(&sweep["causes"][0]["time_saved"], saving, 1e-3);
-        assert_near(&sweep["laws"][0]["speedup_without_loss"], 12.0, 1e-3);
+        assert_near(&sweep["laws"][0]["speedup_without_loss"], column(&steady, "speedup.mean")[2], 1e-6);
     }
 }
 

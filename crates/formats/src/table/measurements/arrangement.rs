@@ -366,7 +366,9 @@ fn check_fixed_work(
         return;
     }
 
-    // A row's time multiplied by its speedup is the time of its baseline.
+    // A row's time multiplied by its speedup is the time of its baseline. A workflow's time is that of its request.
+    let request_times = read(request_time);
+    let times = if request_times.iter().flatten().any(|&time| time > 0.0) { request_times } else { times };
     let rows = read("agents").into_iter().zip(times).zip(read(speedup));
     let baselines: Vec<(f64, f64)> = rows.filter_map(|((size, time), gain)| Some((size?, time? * gain?))).collect();
     let smallest = baselines.iter().map(|(size, _)| *size).fold(f64::INFINITY, f64::min);

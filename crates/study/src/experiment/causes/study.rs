@@ -3,7 +3,7 @@
 //! Each possible cause is switched off in turn and the same runs are repeated. A few screening runs rank the causes,
 //! and further runs confirm the largest. Remedies against those causes are then simulated in the same two stages.
 //!
-//! If the team is a row of a table, the savings of its main causes are measured on the runs of that row.
+//! If the team is a row of a curve, the savings of its main causes are measured on the runs of that row.
 
 use crate::engine::{OrderBy, Samplers};
 use crate::experiment::Variant;
@@ -37,6 +37,8 @@ const TOLERANCE: f64 = 0.02;
 const GOOD_ENOUGH: f64 = 0.7;
 /// The critical tasks that are tried for splitting.
 const SPLIT_CANDIDATES: usize = 3;
+/// A command with fewer rows has no table of laws, and repeating its row would take most of its time.
+const ROWS_OF_A_CURVE: u64 = 3;
 
 impl Subject<'_> {
     /// Runs the experiment. Returns `None` if the scenario switches the diagnosis off, or is invalid at this point.
@@ -200,9 +202,8 @@ impl<'a> CauseStudy<'a> {
     /// behind its speedup without a cause.
     fn measure_on_row(&self, suspects: &mut [Suspect<'_>], row_runs: u64) {
         let is_named = |suspect: &Suspect<'_>| suspect.effect.improves(RemedyGoal::Time, NOTABLE);
-        let named_count = suspects.iter().filter(|suspect| is_named(suspect)).take(TOP_CAUSES).count() as u64;
-        let events = self.unchanged_runs[0].events;
-        if row_runs < 2 || named_count == 0 || !self.subject.can_repeat_row(row_runs, events, 1 + named_count) {
+        let has_curve = self.subject.runs >= ROWS_OF_A_CURVE * row_runs;
+        if row_runs < 2 || !has_curve || !suspects.iter().any(is_named) {
             return;
         }
 

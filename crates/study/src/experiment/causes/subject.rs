@@ -25,8 +25,6 @@ const BASE_BUDGET_EVENTS: u64 = 600_000;
 const COMMAND_RUNS_PER_DIAGNOSIS_RUN: u64 = 32;
 /// A study of several teams may add one run for this many runs of the command.
 const COMMAND_RUNS_PER_SPARE_RUN: u64 = 16;
-/// A command with this many rows can have a table of laws, which repeats rows whatever they cost.
-const ROWS_OF_A_CURVE: u64 = 3;
 
 /// To find the mean size of a random job, task graphs are drawn until they have about this many tasks in all.
 const DRAWN_TASKS: u64 = 20_000;
@@ -129,11 +127,6 @@ impl<'a> Subject<'a> {
     /// Returns the number of runs that a study of several teams may add to a sweep.
     pub(super) fn spare_runs(&self, events_per_run: u64) -> u64 {
         self.budget_in_runs(events_per_run, COMMAND_RUNS_PER_SPARE_RUN)
-    }
-
-    /// Returns true if the `row_runs` runs of the team's row may be repeated for each of the `variants`.
-    pub(super) fn can_repeat_row(&self, row_runs: u64, events_per_run: u64, variants: u64) -> bool {
-        self.runs >= ROWS_OF_A_CURVE * row_runs || self.spare_runs(events_per_run) >= variants * row_runs
     }
 
     /// Returns the runs that fit into the base budget or into a share of the command's runs, whichever are more.

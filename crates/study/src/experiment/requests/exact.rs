@@ -59,7 +59,7 @@ pub(super) fn takes_its_work(spec: &Spec<'_>, expected: &ExpectedRequest) -> boo
 }
 
 /// Returns the mean work of a run that is one request, if that is its exact time at a concurrency of 1.
-pub(super) fn exact_work(spec: &Spec<'_>) -> Option<f64> {
+pub(crate) fn exact_work(spec: &Spec<'_>) -> Option<f64> {
     let script = spec.graph.script()?;
     let is_one_request = spec.rules.requests.is_none() && script.requests.len() == 1;
     // The bounds on a run's work are in the workflow's own seconds only for this latency.

@@ -5,7 +5,6 @@
 //! 13.5 s becomes 13.1 s. This is the method of control variates. It puts the exact time at a concurrency of 1, the
 //! other times, the speedups and their limit on one basis.
 
-use crate::experiment::work_bounds::WorkBounds;
 use crate::scaling::stats::{Welford, t95};
 
 /// A regression needs this many runs.
@@ -15,46 +14,43 @@ const FEWEST_FOR_REGRESSION: usize = 10;
 const MOST_HALF_WIDTHS: f64 = 2.0;
 
 /// The work that each run drew, and the exact mean of that work.
-pub(crate) struct KnownWork<'a> {
-    exact: f64,
-    runs: &'a [WorkBounds],
-    drawn: Welford,
+pub(crate) struct KnownWork {
+    pub(crate) exact: f64,
+    works: Vec<f64>,
 }
 
-impl<'a> KnownWork<'a> {
+impl KnownWork {
     /// Returns `None` unless the runs drew some work.
-    pub(super) fn new(exact: f64, runs: &'a [WorkBounds]) -> Option<KnownWork<'a>> {
-        let drawn: Welford = runs.iter().map(|run| run.work).collect();
-        (!runs.is_empty() && drawn.mean() > 0.0).then_some(KnownWork { exact, runs, drawn })
+    pub(crate) fn new(exact: f64, works: Vec<f64>) -> Option<KnownWork> {
+        works.iter().any(|&work| work > 0.0).then_some(KnownWork { exact, works })
     }
 
     /// Returns the time of each run, less the part that is due to its having more than the exact mean work.
     pub(crate) fn correct(&self, times: &[f64]) -> Vec<f64> {
         let slope = self.seconds_per_work(times);
-        times.iter().zip(self.runs).map(|(time, run)| time - slope * (run.work - self.exact)).collect()
+        times.iter().zip(&self.works).map(|(time, work)| time - slope * (work - self.exact)).collect()
     }
 
-    /// Returns the `sampled` bounds with the exact work and the corrected critical path.
-    pub(crate) fn correct_bounds(&self, sampled: WorkBounds) -> WorkBounds {
-        let spans: Vec<f64> = self.runs.iter().map(|run| run.span).collect();
-        let spans: Welford = self.correct(&spans).into_iter().collect();
-        WorkBounds { work: self.exact, span: spans.mean(), ..sampled }
+    /// Returns the corrected mean of the `times` as a share of the exact work.
+    pub(crate) fn share_of(&self, times: &[f64]) -> f64 {
+        self.correct(times).iter().sum::<f64>() / times.len() as f64 / self.exact
     }
 
     /// Returns the time that a second of work adds. Without a regression, the time is proportional to the work.
     fn seconds_per_work(&self, times: &[f64]) -> f64 {
         let mean_time = times.iter().sum::<f64>() / times.len() as f64;
-        let mean_work = self.drawn.mean();
-        let reach = MOST_HALF_WIDTHS * self.drawn.half_width(t95(self.runs.len()));
+        let drawn: Welford = self.works.iter().copied().collect();
+        let mean_work = drawn.mean();
+        let reach = MOST_HALF_WIDTHS * drawn.half_width(t95(drawn.n()));
         let is_typical = (mean_work - self.exact).abs() < reach;
-        if self.runs.len() < FEWEST_FOR_REGRESSION || !is_typical {
+        if drawn.n() < FEWEST_FOR_REGRESSION || !is_typical {
             return mean_time / mean_work;
         }
 
         let mut products = 0.0;
         let mut squares = 0.0;
-        for (time, run) in times.iter().zip(self.runs) {
-            let deviation = run.work - mean_work;
+        for (time, work) in times.iter().zip(&self.works) {
+            let deviation = work - mean_work;
             products += deviation * (time - mean_time);
             squares += deviation * deviation;
         }

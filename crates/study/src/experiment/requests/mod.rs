@@ -21,6 +21,7 @@ mod sample;
 mod step_use;
 
 pub use demand::{Bottleneck, Demand, LimitUse, PoolTime};
+pub(crate) use exact::exact_work;
 pub use exact::{exact, needed_runs, undersampled_step};
 pub use figure::{Estimate, RequestFigure};
 pub use histogram::BATCHES;

@@ -144,9 +144,12 @@ impl RequestSample {
     }
 
     /// Returns the exact mean of the `works` that the runs drew, if it is known.
-    pub(crate) fn known_work<'a>(&self, works: &'a [WorkBounds]) -> Option<KnownWork<'a>> {
+    pub(crate) fn known_work(&self, works: &[WorkBounds]) -> Option<KnownWork> {
         let exact = self.prior.as_deref()?.exact_work?;
-        if self.ran_as_written() && works.len() as u64 == self.runs { KnownWork::new(exact, works) } else { None }
+        if !self.ran_as_written() || works.len() as u64 != self.runs {
+            return None;
+        }
+        KnownWork::new(exact, works.iter().map(|run| run.work).collect())
     }
 
     /// Returns a figure of all requests. `runs` summarises the same figure of each completed run. `makespans` and
