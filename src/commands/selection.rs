@@ -155,7 +155,7 @@ impl Job {
         let mut focus = self.simulated_focus(replications);
         focus.subject = self.subject_for_variants(variants);
         let comparisons = compare::compare_by(Some(&focus), file, variants, sizes, replications, on_progress)?;
-        let result = self.comparisons_as_sweep(&comparisons);
+        let mut result = self.comparisons_as_sweep(&comparisons);
 
         let (answer, shows_workflow) =
             if let Some(answer) = self.workflow_over_slots(variants, &result.rows, replications)? {
@@ -164,11 +164,14 @@ impl Job {
                 let outcome = self.workflow_under_first_variant(variants, &result.rows, replications)?;
                 (outcome.answer, outcome.has_default_variants)
             };
-        let findings = comparison_findings(&result, &focus, answer.as_ref(), shows_workflow);
         let mut workflow = self.workflow_view(answer, shows_workflow, &focus);
         if !shows_workflow {
             self.add_doubts_of_later_variants(&mut workflow, variants, &result.rows, replications, &focus)?;
+            let shown: Vec<Comparison> = comparisons.iter().map(|comparison| comparison.as_shown(&focus)).collect();
+            result = self.comparisons_as_sweep(&shown);
         }
+        let answer = workflow.advice.as_ref().map(|advice| &advice.report.answer);
+        let findings = comparison_findings(&result, &focus, answer, shows_workflow);
 
         let grounds = self.comparison_grounds(variants, &result.rows, &findings, replications);
         let report = CompareReport {

@@ -123,8 +123,6 @@ impl CompareReport {
         if compare::shows_requests(&self.comparisons, terms) {
             let noun = if terms.is_workflow { "request" } else { "task" };
             notes.push(format!("Calls, tokens and cost are those of one {noun}."));
-        } else if terms.is_workflow {
-            notes.push("All figures are sampled; sweep --axis gives the exact figures of a request.".to_owned());
         }
         notes.extend(self.other_sizes_hint());
         notes.extend(self.refusal_notes());
@@ -158,7 +156,9 @@ impl Report for CompareReport {
         let answer = self.answer();
         let terms = self.terms();
         let single_size = if detail.is_screen() { self.size_to_show(answer.advised()) } else { None };
-        let shown = single_size.map_or(&self.comparisons[..], std::slice::from_ref);
+        let selected = single_size.map_or(&self.comparisons[..], std::slice::from_ref);
+        let shown: Vec<Comparison> =
+            selected.iter().map(|comparison| comparison.as_shown(&self.findings.focus)).collect();
         let ranked: Vec<Comparison> =
             shown.iter().filter_map(|comparison| self.without_overloaded(comparison)).collect();
         let verdict_for_size = if detail.is_verbose { compare::verdict_in_terms } else { compare::fastest };
@@ -181,7 +181,7 @@ impl Report for CompareReport {
             document.heading("Figures");
         }
 
-        document.table(self.table(shown, terms, None), TableFit::Drop(compare::important(&self.comparisons))).gap();
+        document.table(self.table(&shown, terms, None), TableFit::Drop(compare::important(&self.comparisons))).gap();
         let remarks = [answer.warnings(), answer.losses()].concat();
         if !remarks.is_empty() {
             document.lines(remarks).gap();

@@ -79,6 +79,18 @@ fn compare_gives_the_figures_of_one_request_for_any_setting_under_load() {
 }
 
 #[test]
+fn compare_gives_the_exact_mean_of_a_request_without_load() {
+    let chain = "
+workload: { workflow: [{ role: plan, time: 2s }, { role: answer, time: exponential(mean=20s) }] }
+replications: 20
+diagnosis: { runs: 0 }
+";
+    let screen = ask(chain, "compare - --between roles.answer.time_factor=1,roles.answer.time_factor=0.5").done();
+    assert!(screen.starts_with("Use roles.answer.time_factor=0.5: 12.0 s"), "{screen}");
+    assert!(screen.contains("slower by 10.0 s") && screen.contains(" 22.0 s"), "{screen}");
+}
+
+#[test]
 fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
     let swept = ask(SHORT_STREAM, "sweep - --format json").json();
     let warning = swept["answer"]["stream_warning"].as_str().expect("a warning");

@@ -11,11 +11,13 @@ use crate::experiment::named_architecture;
 use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::RequestFigure;
 use crate::experiment::result::PointResult;
 use crate::experiment::sweep::{baseline_settings, load_at, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
+use crate::record::METRICS;
 use crate::scaling::Variances;
 use crate::scaling::precision::Precision;
 use crate::scaling::stats::{Interval, paired_difference};
@@ -36,6 +38,37 @@ pub struct Comparison {
     pub refused: Vec<RefusedTeam>,
     /// How much common random numbers reduce the noise: the summed variances of the differences from the fastest time.
     pub noise: Variances,
+}
+
+impl Comparison {
+    /// Returns the comparison as people see it. If each run is one request of a workflow, its time and cost are the
+    /// figures of a request, which use what is known exactly about their means.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn as_shown(&self, focus: &Focus) -> Comparison {
+        let mut shown = self.clone();
+        if !focus.subject.is_workflow() || focus.time() != TimeMetric::Makespan {
+            return shown;
+        }
+
+        let mut fastest_time = None;
+        for ArchitectureResult { row, slower_by, .. } in &mut shown.entries {
+            let Some(time) = row.request_figure(RequestFigure::Mean) else { continue };
+            replace_metric(row, "makespan_s", RequestFigure::Mean);
+            replace_metric(row, "cost", RequestFigure::Cost);
+            let fastest = *fastest_time.get_or_insert(time.value);
+            if let Some(difference) = slower_by {
+                difference.estimate = time.value - fastest;
+            }
+        }
+        shown
+    }
+}
+
+fn replace_metric(row: &mut PointResult, name: &str, figure: RequestFigure) {
+    if let Some(index) = METRICS.iter().position(|metric| metric.name == name) {
+        row.metrics[index] = row.metric(figure.name()).copied();
+    }
 }
 
 /// One architecture at one team size.
