@@ -109,10 +109,12 @@ fn compare_command_reports_that_the_cheaper_design_has_a_higher_p95() {
 
 #[test]
 fn sweep_with_random_paths_warns_of_imprecise_means() {
-    // The mean of steps that overlap is sampled, while that of a chain is exact.
-    let overlapping = "workload: { workflow: [{ parallel: [{ role: small, time: 1s, input: 1060 }, \
+    // The mean of steps that overlap is sampled, while that of a chain is exact. Here most of the work is in the small
+    // steps, so the exact work says little about the time.
+    let overlapping = "workload: { workflow: [{ parallel: [\
+        { role: small, items: 30, probability: 0.5, time: 1s, input: 1060 }, \
         { role: large, probability: 0.3, time: 4s }] }] }";
-    let sweep = |runs: u32| brooks(&format!("sweep - -n 2 -r {runs}")).stdin(overlapping.as_bytes()).run().done();
+    let sweep = |runs: u32| brooks(&format!("sweep - -n 31 -r {runs}")).stdin(overlapping.as_bytes()).run().done();
 
     assert!(sweep(100).contains("With 100 runs, a mean time of"));
     assert!(!sweep(4000).contains("may be"));
