@@ -81,7 +81,7 @@ fn compare_gives_the_figures_of_one_request_for_any_setting_under_load() {
 #[test]
 fn compare_gives_the_exact_mean_of_a_request_without_load() {
     let chain = "
-workload: { workflow: [{ role: plan, time: 2s }, { role: answer, time: exponential(mean=20s) }] }
+workload: { workflow: [{ role: plan, time: 2s }, { role: answer, time: exponential(mean=20s), output: 100 }] }
 replications: 20
 diagnosis: { runs: 0 }
 ";
