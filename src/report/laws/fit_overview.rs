@@ -45,6 +45,12 @@ impl CurveView<'_> {
         if self.omits_lead() { size + 1.0 } else { size }
     }
 
+    /// Returns the speedup of the fastest size. It is over one agent for a team with a lead, and else over the smallest
+    /// size.
+    pub(super) fn gain(&self) -> f64 {
+        if self.omits_lead() { self.study.fastest_point().x / self.study.one } else { self.study.gain() }
+    }
+
     /// Returns a sentence on why the verdict is withheld, if the measurements of the curve cannot be compared.
     pub(super) fn withheld(&self) -> Option<&'static str> {
         let context = self.context?;
@@ -199,17 +205,14 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         // Only the presence of warnings matters, so they need no column name.
         let is_doubted = !curve.warnings("").is_empty();
         let fastest = study.fastest_point();
-        let (speedup, baseline_size) = if curve.omits_lead() {
-            (fastest.x / study.one, Some(1.0))
-        } else {
-            (study.gain(), study.sample.points.first().map(|first| first.n))
-        };
+        let baseline_size =
+            if curve.omits_lead() { Some(1.0) } else { study.sample.points.first().map(|first| first.n) };
         let mut row = vec![
             Cell::text(curve.name()),
             Cell::text(curve.class()),
             Cell::optional(fitted, |fitted| Cell::text(LawEvidence::new(study, fitted, is_doubted).level().name())),
             size_cell(curve.agents(fastest.n)),
-            Cell::shown(Some(speedup), number::significant),
+            Cell::shown(Some(curve.gain()), number::significant),
             Cell::optional(baseline_size, size_cell),
         ];
 

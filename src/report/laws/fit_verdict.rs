@@ -65,13 +65,17 @@ impl VerdictWords<'_> {
 
     /// Names the fastest measured size, if it is notably faster than the smallest size.
     fn fastest_size_in_words(&self, curve: &CurveView<'_>) -> Option<String> {
-        let gain = curve.study.gain();
-        let size = self.size_in_words(curve.study.fastest_point().n as u64);
-        let gain_text = number::significant(gain);
-        curve
-            .study
-            .has_notable_gain()
-            .then(|| format!("fastest measured: {size}, {gain_text} times as fast as the smallest size"))
+        if !curve.study.has_notable_gain() {
+            return None;
+        }
+
+        let fastest = curve.agents(curve.study.fastest_point().n) as u64;
+        let (size, baseline) = if curve.omits_lead() {
+            (format!("{} agents", number::count(fastest)), "one agent")
+        } else {
+            (self.size_in_words(fastest), "the smallest size")
+        };
+        Some(format!("fastest measured: {size}, {} times as fast as {baseline}", number::significant(curve.gain())))
     }
 
     /// Describes the shape of a curve that follows no law.

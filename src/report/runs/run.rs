@@ -16,6 +16,7 @@ use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 use crate::report::render::wrap::wrapped;
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::reached_limit::{ReachedLimit, certain_failure};
+use crate::report::wording::advice::baseline_name;
 use crate::report::wording::incidents;
 use crate::report::wording::time_uses::{limits_of_run, where_time_went};
 use crate::report::{footer, json_interval, json_number, preamble, runs::token_parts};
@@ -251,7 +252,7 @@ impl RunReport {
         }
 
         let baseline_cost = match self.completed_alone() {
-            Some(alone) => format!("; one agent {}", number::money(alone.cost)),
+            Some(alone) => format!("; {} {}", baseline_name(alone.agents <= 1), number::money(alone.cost)),
             None => String::new(),
         };
         format!("{tokens} ({}{baseline_cost})", number::money(self.run.cost))

@@ -35,12 +35,19 @@ impl RunReport {
             let max_speedup = number::precise_speedup(self.work.work / self.work.span);
             return format!("{opening}; the critical path allows a team at most {max_speedup}");
         }
-        if let Some(speedup) = self.speedup() {
-            return format!("{opening}: in this run, {}", against(speedup, NO_INTERVAL, &self.laws()));
-        }
 
-        let has_baseline_failed = self.alone.as_ref().is_some_and(|alone| alone.ending != Ending::Completed);
-        if has_baseline_failed { format!("{opening}; one agent alone does not finish") } else { opening }
+        let Some(baseline) = &self.alone else { return opening };
+        let is_team = baseline.agents > 1;
+        match self.speedup() {
+            // The critical path bounds only the speedup over one agent.
+            Some(speedup) if is_team => {
+                format!("{opening}: in this run, speedup {} over the baseline", number::precise_speedup(speedup))
+            }
+            Some(speedup) => format!("{opening}: in this run, {}", against(speedup, NO_INTERVAL, &self.laws())),
+            None if baseline.ending == Ending::Completed => opening,
+            None if is_team => format!("{opening}; the baseline does not finish"),
+            None => format!("{opening}; one agent alone does not finish"),
+        }
     }
 
     /// Returns the size of the team, and its protocol if there are several agents: `4 agents, self_claim`.

@@ -3,6 +3,7 @@
 use crate::experiment::PointResult;
 use crate::record::Metrics;
 use crate::report::render::number;
+use crate::report::wording::advice::baseline_name;
 
 /// Input tokens by part: reading, briefing, messages, history.
 pub(in crate::report) type TokenParts = [f64; 4];
@@ -35,15 +36,15 @@ pub(in crate::report) fn of_point(row: &PointResult) -> Option<String> {
         return None;
     }
     let multiplier = row.token_multiplier?;
-    let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
     let mean = |name: &str| row.metric(name).map_or(0.0, |summary| summary.mean);
-    Some(line(multiplier, baseline, PARTS.map(|(_, metric)| mean(metric))))
+    Some(line(multiplier, baseline_name(row.over_one_agent), PARTS.map(|(_, metric)| mean(metric))))
 }
 
-/// Compares a run with that of one agent alone. Returns `None` if that agent uses no tokens.
+/// Compares a run with that of its baseline. Returns `None` if the baseline uses no tokens.
 pub(in crate::report) fn of_run(run: &Metrics, alone: &Metrics) -> Option<String> {
     let parts = [run.reading_tokens, run.briefing_tokens, run.message_tokens, run.history_tokens];
-    multiplier(run, alone).map(|multiplier| line(multiplier, "one agent", parts.map(|tokens| tokens as f64)))
+    let baseline = baseline_name(alone.agents <= 1);
+    multiplier(run, alone).map(|multiplier| line(multiplier, baseline, parts.map(|tokens| tokens as f64)))
 }
 
 /// Tokens of a run over those of one agent alone.

@@ -169,7 +169,7 @@ fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) 
         clauses.push("without counting the lead".to_owned());
     }
     if let Some(limit) = judgement.limit() {
-        clauses.push(format!("with a limit of {limit:.1}"));
+        clauses.push(format!("with a fitted limit of {limit:.1}"));
     }
     if !judgement.is_close {
         if judgement.shape == CurveShape::Steps {

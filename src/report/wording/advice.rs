@@ -168,6 +168,11 @@ fn quality_clause(quality: f64, others: impl Iterator<Item = f64>) -> String {
     if shown == number::percent(1.0) { String::new() } else { format!(", quality {shown}") }
 }
 
+/// Names what a speedup or a cost is compared with.
+pub(in crate::report) fn baseline_name(is_one_agent: bool) -> &'static str {
+    if is_one_agent { "one agent" } else { "the baseline" }
+}
+
 /// Compares a speedup with the work-span bound: "speedup 3.10x of at most 4.00x". The interval of the speedup is shown
 /// if its half-width is finite.
 pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> String {

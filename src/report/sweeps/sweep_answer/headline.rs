@@ -10,7 +10,7 @@ use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_answer::{effect, stream};
-use crate::report::wording::advice::nothing_completed;
+use crate::report::wording::advice::{baseline_name, nothing_completed};
 use crate::report::{listed, wording::conditions, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
 use crate::spec::Spec;
@@ -92,7 +92,7 @@ fn unsettled_warning(view: &SweepView<'_>) -> Option<String> {
 /// as much as one agent."
 pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> String {
     let row = &view.sweep.rows[advised];
-    let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
+    let baseline = baseline_name(row.over_one_agent);
     let rate = match row.speedup {
         Some(speedup) if row.agents > 1 => format!(": {:.1} times as much as {baseline}", speedup.estimate),
         _ => String::new(),

@@ -13,6 +13,7 @@ const ON_STREAMS: &str =
     "The laws of Amdahl, Gustafson and Gunther predict the time of a whole job, not response times.";
 const ON_SAMPLES: &str = "Sampled points form no curves, so the laws of Amdahl, Gustafson and Gunther were not tested; \
                           --design grid tests them.";
+const FEW_FINISHED_RUNS: &str = "too few runs finish";
 
 /// Returns a line for each law; empty without curves.
 pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
@@ -44,6 +45,7 @@ fn serial_law_line(summary: &SweepSummary, is_scaled: bool) -> String {
 
     let how = match part {
         Some(part) if part.laws.is_empty() => "it needs three team sizes",
+        Some(part) if has_law_but_few_finished_runs(summary, part) => FEW_FINISHED_RUNS,
         Some(_) => "the baseline is a team, not one agent; add --set baseline=self",
         None if is_scaled && !summary.can_scale => "this work cannot grow",
         None => "add --axis scaling=fixed,scaled",
@@ -51,11 +53,21 @@ fn serial_law_line(summary: &SweepSummary, is_scaled: bool) -> String {
     format!("{law}'s law was not tested: {how}.")
 }
 
+/// Returns true if some curve has one agent as its baseline, but has no test of the serial law. Its teams then finish
+/// too rarely.
+fn has_law_but_few_finished_runs(summary: &SweepSummary, part: &WorkSummary) -> bool {
+    let has_unfinished_runs = summary.completed < summary.runs;
+    let mut untested = part.records().filter(|(_, record)| record.serial.is_none());
+    has_unfinished_runs && untested.any(|(_, record)| summary.law_at(record.last_point).is_some())
+}
+
 fn gunther_line(summary: &SweepSummary) -> String {
     let records = summary.parts.iter().flat_map(WorkSummary::records);
     let tests: Vec<LawTest> = records.filter_map(|(_, record)| Some(record.gunther?.test)).collect();
     if tests.is_empty() {
-        return "Gunther's law was not tested: add sizes, such as -n 1..12.".to_owned();
+        let is_unfinished = summary.parts.iter().any(|part| has_law_but_few_finished_runs(summary, part));
+        let how = if is_unfinished { FEW_FINISHED_RUNS } else { "add sizes, such as -n 1..12" };
+        return format!("Gunther's law was not tested: {how}.");
     }
 
     let untested = summary.law_rows().map(|row| row.curves).sum::<usize>() - tests.len();

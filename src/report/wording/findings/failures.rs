@@ -38,7 +38,7 @@ pub(super) fn failure(words: &FindingWords<'_>, finding: &Finding) -> String {
     let need = if let Some(limit) = limit
         && let Some(needed) = limit.needed
     {
-        format!("; they would need {}", amount(limit, needed))
+        format!("; they would need roughly {}", amount(limit, needed))
     } else {
         String::new()
     };
@@ -63,7 +63,7 @@ pub(super) fn no_baseline(words: &FindingWords<'_>, finding: &Finding, law: Seri
         0.0 => format!("{alone} never finishes, so there is no speedup to compare with {law}'s law."),
         share => format!(
             "{alone} finishes only {} of its runs, too few to compare the speedups with {law}'s law.",
-            number::whole_percent(share)
+            number::percent_of(share)
         ),
     };
     under(&words.summary.conditions(finding.rows[0]), &clause)

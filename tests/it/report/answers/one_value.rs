@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::support::binary::{brooks, screen, sweep_json};
+use crate::support::binary::{brooks, sweep_json};
 use crate::support::files::project;
 use crate::support::json::{assert_near, column, number};
 
@@ -155,4 +155,56 @@ fn fit_does_not_deny_that_gunther_s_law_is_close() {
     let text = brooks("fit rates.csv --resamples 0").within(&folder).run().done();
     assert!(text.starts_with("follows no law: Gunther's law (USL) is within a factor of 1.0"), "{text}");
     assert!(!text.contains("the best fit"), "{text}");
+}
+
+#[test]
+fn a_run_does_not_take_a_baseline_of_two_agents_for_one() {
+    let scenario =
+        format!("{EQUAL_TASKS}prices: {{ input: 3, output: 15 }}\nbaseline: {{ agents: 2, architecture: self_claim }}");
+    let folder = project(&[("job.yaml", &scenario)]);
+    let text = brooks("run job.yaml -n 8").within(&folder).run().done();
+    // Two agents take four rounds, and eight take one.
+    assert!(text.contains("speedup 4.00x over the baseline"), "{text}");
+    assert!(text.contains("; the baseline $") && text.contains(" x the baseline"), "{text}");
+    assert!(!text.contains("one agent") && !text.contains("at most"), "{text}");
+}
+
+#[test]
+fn runs_that_rarely_finish_are_not_taken_for_another_baseline_or_for_growing_work() {
+    let scenario = "
+workload: { amdahl: { tasks: 8, parallel_fraction: 1 } }
+team: { profile: { latency: exponential(mean=60s) } }
+limits: { time: 4m }
+sweep: { agents: [1, 2, 4, 8], architecture: [self_claim] }
+replications: 200
+";
+    let folder = project(&[("job.yaml", scenario)]);
+    let text = brooks("sweep job.yaml -v -o out").within(&folder).run().done();
+    assert!(text.contains("Amdahl's law was not tested: too few runs finish."), "{text}");
+    assert!(text.contains("Gunther's law was not tested: too few runs finish."), "{text}");
+
+    let fitted = brooks("fit out/points.csv").within(&folder).run().exits(0);
+    assert!(!fitted.stderr.contains("grows with the team"), "{}", fitted.stderr);
+    assert!(fitted.stdout.contains("(--y): time_s"), "{}", fitted.stdout);
+}
+
+#[test]
+fn fit_gives_a_team_with_a_lead_one_fastest_size() {
+    let scenario = "
+workload:
+  tasks:
+    - { id: a, time: 10s }
+    - { id: b, time: 30s, depends_on: [a] }
+    - { id: c, time: 20s, depends_on: [a] }
+    - { id: d, time: 4s, depends_on: [a] }
+    - { id: e, time: 10s, depends_on: [b, c, d] }
+team: { profile: { latency: { task: 10s, idle: 2s } } }
+sweep: { agents: [1, 2, 3, 4], architecture: [self_claim, lead_dynamic] }
+replications: 3
+";
+    let folder = project(&[("job.yaml", scenario)]);
+    brooks("sweep job.yaml -o out").within(&folder).run().done();
+    let text = brooks("fit out -v").within(&folder).run().done();
+    // One agent takes 74 s. A lead and two workers take the critical path of 50 s and three assignments of 2 s.
+    assert!(text.contains("fastest measured: 3 agents, 1.32 times as fast as one agent"), "{text}");
 }

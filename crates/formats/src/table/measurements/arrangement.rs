@@ -307,10 +307,15 @@ fn read_numbers(file: &SourceFile, titles: &[String], title: &str) -> Vec<Option
     survey.columns.into_iter().flat_map(|column| column.numbers).collect()
 }
 
+/// Returns the share of finished runs in each row of a sweep. The list is empty if the table does not count runs.
+fn finished_shares(file: &SourceFile, titles: &[String]) -> Vec<Option<f64>> {
+    let counts = read_numbers(file, titles, "completed").into_iter().zip(read_numbers(file, titles, "runs"));
+    counts.map(|(completed, runs)| Some(completed? / runs?)).collect()
+}
+
 /// Warns of the rows of a sweep that the sweep itself leaves out of its laws.
 fn warn_of_doubtful_rows(file: &SourceFile, titles: &[String], import: &mut ImportContext) {
-    let counts = read_numbers(file, titles, "completed").into_iter().zip(read_numbers(file, titles, "runs"));
-    let shares = counts.filter_map(|(completed, runs)| Some(completed? / runs?));
+    let shares = finished_shares(file, titles).into_iter().flatten();
     // A row without any finished run has no figures, and is skipped with a warning of its own.
     let unfinished = shares.filter(|&share| share > 0.0 && share < MIN_FINISHED_SHARE).count();
     if unfinished > 0 {
@@ -369,9 +374,15 @@ fn check_fixed_work(
     // A row's time multiplied by its speedup is the time of its baseline. A workflow's time is that of its request.
     let request_times = read(request_time);
     let times = if request_times.iter().flatten().any(|&time| time > 0.0) { request_times } else { times };
-    let rows = read("agents").into_iter().zip(times).zip(read(speedup));
+    let sizes = read("agents");
+    let rows = sizes.iter().copied().zip(times).zip(read(speedup));
     let baselines: Vec<(f64, f64)> = rows.filter_map(|((size, time), gain)| Some((size?, time? * gain?))).collect();
-    let smallest = baselines.iter().map(|(size, _)| *size).fold(f64::INFINITY, f64::min);
+
+    // A team that finishes rarely has only its short runs, so the others are not compared with it.
+    let rows = sizes.iter().zip(finished_shares(file, titles));
+    let finishing_sizes = rows.filter_map(|(size, share)| size.filter(|_| share >= Some(MIN_FINISHED_SHARE)));
+    let smallest_size = baselines.iter().map(|(size, _)| *size).fold(f64::INFINITY, f64::min);
+    let smallest = finishing_sizes.reduce(f64::min).unwrap_or(smallest_size).max(smallest_size);
     let longest = baselines.iter().filter(|(size, _)| *size <= smallest).map(|(_, time)| *time).fold(0.0, f64::max);
     if wanted.kind.is_none() && baselines.iter().any(|(_, time)| *time > GROWN_WORK * longest) {
         wanted.y = Some(speedup.to_owned());

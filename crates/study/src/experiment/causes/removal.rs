@@ -141,13 +141,10 @@ impl KnownTeam<'_> {
     pub(crate) fn largest_loss(self, others: &[KnownTeam<'_>], diagnosis: Option<&Diagnosis>) -> Option<(Cause, f64)> {
         let pair = Pair::new(self)?;
         let cause = pair.costliest_cause()?;
-        let freed = match pair.known_speedup_without(cause, others) {
-            Some(speedup) => speedup,
-            None => {
-                let known = diagnosis.map(|diagnosis| diagnosed_runs(diagnosis, cause)).unwrap_or_default();
-                pair.times_reusing(Some(cause), self.runs.min(MOST_RUNS), known).speedup()?
-            }
-        };
+        let freed = pair.known_speedup_without(cause, others).or_else(|| {
+            let known = diagnosis.map(|diagnosis| diagnosed_runs(diagnosis, cause)).unwrap_or_default();
+            pair.times_reusing(Some(cause), self.runs.min(MOST_RUNS), known).speedup()
+        })?;
 
         let gain = freed.estimate - self.speedup.estimate;
         if gain < NOTABLE * self.speedup.estimate {
