@@ -16,7 +16,6 @@ use crate::experiment::optimal::{
 };
 use crate::experiment::scenario_notes::Question;
 use crate::experiment::variant::Variant;
-use crate::problem::Note;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::scenario::{Node, ScenarioFile};
 
@@ -69,23 +68,19 @@ fn search_team(
     question.deadline = question.deadline.or(response_limit);
     let deadline_of = if response_limit.is_some() { DeadlineOf::Task } else { DeadlineOf::Run };
     let replications = args.reps.unwrap_or_else(|| file.replications());
-
-    // The other axes of a workflow, such as the size of a pool, are usually what its sweep advises on.
     let fixed_axes = input::fixed_axes(file, &question.variants, "team.agents");
-    let (fixed_axes_note, workflow_warning) =
-        if file.workflow().is_some() { (None, fixed_axes.as_deref().map(unsearched_axes)) } else { (fixed_axes, None) };
 
     let progress = Progress::new(console, 0);
     let add_expected_runs = |runs| progress.expect(runs);
     let add_finished_runs = |runs| progress.add(runs);
-    let Selected { answer, end, runs } = threads::on_threads(args.threads, || {
+    let Selected { answer, end, runs, unsearched_axes } = threads::on_threads(args.threads, || {
         let callbacks = OptimalProgress { ahead: &add_expected_runs, done: &add_finished_runs };
-        job.optimal(question, deadline_of, replications, fixed_axes_note, callbacks)
+        job.optimal(question, deadline_of, replications, fixed_axes, callbacks)
     })??;
     let elapsed_s = progress.finish().as_secs_f64();
     console.verbose(&format!("{runs} runs in {elapsed_s:.2} s"));
 
-    console.tell_later(workflow_warning);
+    console.tell_later(unsearched_axes);
     console.tell_later(file.unused_measurements("brooks optimal"));
     queue_scenario_notes(console, input, args);
     console.emit_answer(&answer, args.page.html.as_deref())?;
@@ -97,15 +92,6 @@ fn search_team(
     }
 
     check_team_chosen(end, args)
-}
-
-/// Warns that the search does not vary some axes of a workflow. `fixed_axes` names them and their values.
-fn unsearched_axes(fixed_axes: &str) -> Note {
-    let text = format!(
-        "brooks optimal chooses how many steps of a request run at once, and {fixed_axes}; use brooks sweep to choose \
-         among their values"
-    );
-    Note::warning("fixed_axes", text)
 }
 
 /// Fails unless the search chose a team.

@@ -59,6 +59,8 @@ pub(crate) struct Selected<'a> {
     pub(crate) end: SelectionEnd,
     /// The number of runs that the selection took.
     pub(crate) runs: usize,
+    /// The warning that some axes of a workflow kept one value.
+    pub(crate) unsearched_axes: Option<Note>,
 }
 
 /// How the selection of the best team ended.
@@ -272,8 +274,8 @@ impl Job {
         Grounds::of_variants(&self.file, variants, advised, (largest_variant, largest_size), total_runs)
     }
 
-    /// Selects the best team. `sweep_runs` is the number of runs that a sweep would give each team. `fixed_axes_note` is
-    /// the note on the axes that are not varied.
+    /// Selects the best team. `sweep_runs` is the number of runs that a sweep would give each team. `fixed_axes` names
+    /// the axes that are not varied.
     ///
     /// The *selected* team is the winner of the statistical selection. The *advised* team is the one that the report
     /// recommends. They can differ, because the policy may prefer one agent or refuse to advise.
@@ -282,7 +284,7 @@ impl Job {
         question: OptimalQuestion,
         deadline_of: DeadlineOf,
         sweep_runs: u64,
-        fixed_axes_note: Option<String>,
+        fixed_axes: Option<String>,
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
         let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
@@ -302,6 +304,12 @@ impl Job {
         let pending = if needs_diagnosis { self.prepare_diagnosis(&result, advised_choice) } else { None };
         let diagnose_on_demand = move || pending.as_ref().and_then(diagnose);
 
+        // The other axes of a workflow, such as the size of a pool, are usually what its sweep advises on.
+        let (fixed, unsearched_axes) = match self.file.workflow() {
+            Some(_) => (None, fixed_axes.as_deref().map(unsearched_axes_warning)),
+            None => (fixed_axes, None),
+        };
+
         let report = OptimalReport {
             doubts,
             advised: advised_index,
@@ -310,14 +318,14 @@ impl Job {
             terms: Terms { is_workflow: self.subject.is_workflow(), time: result.time() },
             workflow: self.workflow_view(workflow, shows_workflow, &self.simulated_focus(replications)),
             result,
-            fixed: fixed_axes_note,
+            fixed,
             scenario: self.file.name().to_owned(),
             seed: self.file.seed(),
             command: self.command.clone(),
         };
         let end = selection_end(&report, selected_index.is_some());
         let answer = Answer::new(report, &self.command).with_refusal_for(subject).with_grounds(grounds);
-        Ok(Selected { answer, end, runs })
+        Ok(Selected { answer, end, runs, unsearched_axes })
     }
 
     /// Decides which team to advise, given the selected team, and whether to show the report on a workflow.
@@ -667,4 +675,13 @@ fn speedups(result: &OptimalResult) -> impl Iterator<Item = f64> {
         let team_time = mean_time(team)?;
         Some(solo_time / team_time)
     })
+}
+
+/// Warns that the search does not vary some axes of a workflow. `fixed_axes` names them and their values.
+fn unsearched_axes_warning(fixed_axes: &str) -> Note {
+    let text = format!(
+        "brooks optimal chooses how many steps of a request run at once, and {fixed_axes}; use brooks sweep to choose \
+         among their values"
+    );
+    Note::warning("fixed_axes", text)
 }

@@ -159,10 +159,14 @@ fn fit_does_not_deny_that_gunther_s_law_is_close() {
 
 #[test]
 fn a_run_does_not_take_a_baseline_of_two_agents_for_one() {
-    let scenario =
-        format!("{EQUAL_TASKS}prices: {{ input: 3, output: 15 }}\nbaseline: {{ agents: 2, architecture: self_claim }}");
-    let folder = project(&[("job.yaml", &scenario)]);
-    let text = brooks("run job.yaml -n 8").within(&folder).run().done();
+    let scenario = "
+workload: { amdahl: { tasks: 8, parallel_fraction: 1 } }
+team: { profile: { latency: 30s } }
+prices: { input: 3, output: 15 }
+baseline: { agents: 2, architecture: self_claim }
+";
+    let folder = project(&[("job.yaml", scenario)]);
+    let text = brooks("run job.yaml -n 8 -a self_claim").within(&folder).run().done();
     // Two agents take four rounds, and eight take one.
     assert!(text.contains("speedup 4.00x over the baseline"), "{text}");
     assert!(text.contains("; the baseline $") && text.contains(" x the baseline"), "{text}");
