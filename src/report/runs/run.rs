@@ -597,9 +597,9 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
     #[test]
     fn verdict_states_the_speedup_how_the_run_ended_and_the_team_size() {
         let mut report = report();
-        report.alone = Some(Metrics { makespan: Time::from_secs(98.6), ..report.run });
+        report.alone = Some(Metrics { agents: 1, makespan: Time::from_secs(98.6), ..report.run });
         assert!(report.verdict().ends_with(": in this run, speedup 0.88x of at most 4.00x"), "{}", report.verdict());
-        report.alone = Some(Metrics { makespan: Time::from_secs(504.0), ..report.run });
+        report.alone = Some(Metrics { agents: 1, makespan: Time::from_secs(504.0), ..report.run });
         assert!(
             report.verdict().ends_with("speedup 4.50x, above the bound of 4.00x for agents as fast as the baseline")
         );
