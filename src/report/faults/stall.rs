@@ -1,8 +1,7 @@
 //! What is left when a protocol stalls: the open tasks, their dead workers, and what the survivors wait for.
 
-use std::collections::BTreeSet;
-
 use crate::architecture::{TeachingProtocol, WAITS_FOR};
+use crate::engine::SortedSet;
 use crate::problem::plural;
 use crate::record::{Facts, Log, Observer, TaskEvent, TaskEventKind};
 use crate::report::listed;
@@ -14,7 +13,7 @@ use crate::workload::TaskId;
 const MAX_NAMED: usize = 5;
 
 /// Tracks the tasks that are not done while a log is replayed.
-struct OpenTasks(BTreeSet<TaskId>);
+struct OpenTasks(SortedSet<TaskId>);
 
 impl Observer for OpenTasks {
     fn task(&mut self, event: &TaskEvent) {
@@ -26,7 +25,7 @@ impl Observer for OpenTasks {
     }
 }
 
-fn open_tasks(scenario: &Scenario, log: &Log) -> BTreeSet<TaskId> {
+fn open_tasks(scenario: &Scenario, log: &Log) -> SortedSet<TaskId> {
     let mut open = OpenTasks(TaskId::all(scenario.graph.len()).collect());
     log.replay(&mut open);
     open.0
@@ -66,7 +65,7 @@ fn stranded_tasks(scenario: &Scenario, log: &Log) -> Option<String> {
     let protocol = TeachingProtocol::named(&scenario.architecture_name)?;
 
     let mut tasks = Vec::new();
-    let mut workers = BTreeSet::new();
+    let mut workers = SortedSet::new();
     for task in open_tasks(scenario, log) {
         let worker = protocol.worker(task, scenario.team.len() as u32)?;
         if log.gone().contains(&worker) {

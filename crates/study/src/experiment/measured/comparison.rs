@@ -220,7 +220,7 @@ impl MeasuredComparison {
         rates.order_by_key(|&(row, _)| sweep.rows[row].agents);
 
         // For each curve, its smallest team and the speedup that a rate of 1 stands for.
-        let mut baselines: BTreeMap<Vec<&String>, (usize, f64)> = BTreeMap::new();
+        let mut baselines: SortedMap<Vec<&String>, (usize, f64)> = SortedMap::new();
         for (row, rate) in rates {
             let Some(simulated_speedup) = simulated(&sweep.rows[row], SPEEDUP) else { continue };
             if rate > 0.0 {
@@ -306,7 +306,7 @@ impl MeasuredComparison {
         let without_architecture = |row: usize| conditions(sweep, row, Some("architecture"));
 
         // Each single agent is listed under its conditions both with and without the architecture.
-        let mut by_conditions = BTreeMap::new();
+        let mut by_conditions = SortedMap::new();
         for &row in self.rows.keys().filter(|&&row| sweep.rows[row].agents == 1) {
             by_conditions.entry(with_architecture(row)).or_insert(row);
             by_conditions.entry(without_architecture(row)).or_insert(row);

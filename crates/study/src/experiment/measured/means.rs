@@ -24,7 +24,7 @@ const ENOUGH_PIECES: usize = 4;
 const MAX_MIX_FACTOR: f64 = 1.1;
 
 /// The rows of the table, by their labels on the axes.
-pub(super) type RowsByPoint = BTreeMap<Vec<String>, Vec<usize>>;
+pub(super) type RowsByPoint = SortedMap<Vec<String>, Vec<usize>>;
 
 /// The runs behind the means of one point.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

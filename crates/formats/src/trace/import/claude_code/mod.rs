@@ -9,9 +9,7 @@ mod lazy_json;
 mod line;
 mod log;
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::table::json::{parse_lines, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::claude_code::lazy_json::Index;
@@ -129,7 +127,7 @@ fn session_path(path: &str) -> &str {
 /// content of such a file names its session.
 fn units(paths: &[String]) -> Vec<ImportUnit> {
     let beside = paths.iter().filter(|path| file_kind(path) == FileKind::SubagentBeside);
-    let shared_folders: BTreeSet<&str> = beside.map(|path| folder(path)).collect();
+    let shared_folders: SortedSet<&str> = beside.map(|path| folder(path)).collect();
 
     let mut units = units_by_key(paths, |path| {
         let session = session_path(path);
@@ -174,8 +172,8 @@ fn group_by_session(mut transcripts: Vec<&SourceFile>) -> Vec<SessionFiles<'_>> 
     put_main_files_first(&mut transcripts);
 
     let mut sessions: Vec<SessionFiles<'_>> = Vec::new();
-    let mut by_path: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut by_id: BTreeMap<String, usize> = BTreeMap::new();
+    let mut by_path: SortedMap<&str, usize> = SortedMap::new();
+    let mut by_id: SortedMap<String, usize> = SortedMap::new();
     for file in transcripts {
         let id = session_id(file).unwrap_or_else(|| stem(session_path(&file.path)).to_owned());
         let path = session_path(&file.path);
@@ -217,7 +215,7 @@ fn join_related_sessions(sessions: Vec<SessionFiles<'_>>) -> Vec<SessionFiles<'_
 
     let marks_by_session: Vec<Vec<u64>> =
         sessions.iter().map(|session| session.files.iter().copied().flat_map(marks_of_file).collect()).collect();
-    let mut joined: BTreeMap<usize, SessionFiles<'_>> = BTreeMap::new();
+    let mut joined: SortedMap<usize, SessionFiles<'_>> = SortedMap::new();
     for (SessionFiles { id, files }, first_related) in sessions.into_iter().zip(connected(&marks_by_session)) {
         let first = joined.entry(first_related).or_insert_with(|| SessionFiles { id, files: Vec::new() });
         first.files.extend(files);
