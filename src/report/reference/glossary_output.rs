@@ -80,7 +80,7 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
         "Place of a team in a selection: best, alike, worse, incomplete, late, dear or twin.",
         &["optimal", "alike", "dear", "twin"],
     ),
-    ("best", "Team that a selection chose.", &["standing"]),
+    ("best", "Team that a selection chose by its objective alone. The advice may be another.", &["standing", "advice"]),
     ("alike", "Not shown to be worse than the best by more than the indifference zone.", &["standing"]),
     ("worse", "Shown to be worse: than the best team, or than the stored baseline.", &["standing", "check"]),
     ("better", "Shown to be better than the stored baseline.", &["check"]),

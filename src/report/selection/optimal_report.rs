@@ -122,10 +122,10 @@ impl OptimalReport {
 
     /// Lists the teams with their intervals, in at most `width` characters. The method first says what was left out.
     fn long_body(&self, width: usize) -> Body {
-        let (mut table, hidden_teams) = optimal_table::short(&self.result);
-        // The response time ranks right after the two columns that name the team.
+        let (mut table, hidden_teams) = optimal_table::short_with(&self.result, self.team());
+        // The advice and the response time rank right after the two columns that name the team.
         let mut important = optimal_table::IMPORTANT.to_vec();
-        important.insert(2, "response_s.mean");
+        important.splice(2..2, ["advice", "response_s.mean"]);
 
         let mut method = Vec::new();
         if let Some(note) = table.fit(width, &important) {
@@ -176,7 +176,7 @@ impl Report for OptimalReport {
     }
 
     fn csv(&self) -> String {
-        optimal_table::full(&self.result).to_csv()
+        optimal_table::full_with(&self.result, self.team()).to_csv()
     }
 }
 

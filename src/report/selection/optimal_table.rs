@@ -69,14 +69,18 @@ fn standing(team: &CandidateTeam) -> &'static str {
 /// Builds the table of the best team, the teams that are as good, the advised team and the front, with the best first.
 /// Also returns the number of teams that are not shown.
 pub fn short(answer: &OptimalResult) -> (Table, usize) {
-    let advised = answer.advised().map(|(_, team)| team);
+    short_with(answer, answer.advised().map(|(_, team)| team))
+}
+
+/// Builds the `short` table, given the advised team.
+pub(super) fn short_with(answer: &OptimalResult, advised: Option<&CandidateTeam>) -> (Table, usize) {
     let mut shown = ranked_teams(answer);
     shown.retain(|team| {
         team.on_front
             || matches!(team.standing, TeamStanding::Best | TeamStanding::Alike)
             || advised.is_some_and(|advised| std::ptr::eq(advised, *team))
     });
-    (table(answer, &shown), answer.teams.len() - shown.len())
+    (table(answer, &shown, advised), answer.teams.len() - shown.len())
 }
 
 /// Names a team's organisation, leaving out parameters that are not needed to tell it from the other candidates.
@@ -139,7 +143,12 @@ fn next_smaller(answer: &OptimalResult, team: usize) -> Option<usize> {
 
 /// Builds the table of all teams.
 pub fn full(answer: &OptimalResult) -> Table {
-    table(answer, &ranked_teams(answer))
+    full_with(answer, answer.advised().map(|(_, team)| team))
+}
+
+/// Builds the `full` table, given the advised team.
+pub(super) fn full_with(answer: &OptimalResult, advised: Option<&CandidateTeam>) -> Table {
+    table(answer, &ranked_teams(answer), advised)
 }
 
 /// Returns the team's mean for the objective, negated if necessary so that lower is better.
@@ -167,7 +176,7 @@ fn ranked_teams(answer: &OptimalResult) -> Vec<&CandidateTeam> {
 }
 
 /// Builds a table of `teams` with their intervals, without the columns that would say nothing.
-fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
+fn table(answer: &OptimalResult, teams: &[&CandidateTeam], advised: Option<&CandidateTeam>) -> Table {
     // If the teams are judged by another time than the makespan, that time gets a column of its own.
     let latency = if answer.time() == TimeMetric::Makespan { None } else { Some(answer.time()) };
     let cost_key = if answer.has_prices { "cost" } else { "tokens" };
@@ -191,6 +200,11 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
     }
     columns.push(Column::number("response_p95_s.mean", "p95"));
     columns.push(Column::number("request_mean_s.mean", "mean response time"));
+    columns.push(Column::text("advice", "advice"));
+
+    // The standing goes by the objective alone, so the best team need not be the advised one.
+    let ruled_out = answer.rule_choice().and_then(|choice| answer.team(choice.lower_quality?));
+    let remarks = [(advised, "advised"), (ruled_out, "lower quality")];
 
     let mut table = Table::new(columns);
     for team in teams {
@@ -201,6 +215,8 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
         cells.push(Cell::shown(answer.outcome(team).and_then(|outcome| outcome.response_p95), number::seconds));
         let request_mean = team.runs.row().and_then(|row| row.request_figure(RequestFigure::Mean));
         cells.push(Cell::shown(request_mean.map(|mean| mean.value), number::seconds));
+        let remark = remarks.iter().find(|(other, _)| other.is_some_and(|other| std::ptr::eq(other, *team)));
+        cells.push(Cell::text(remark.map_or("", |(_, remark)| remark)));
         table.push(cells);
     }
 

@@ -118,3 +118,25 @@ fn warns_that_swept_slots_are_not_searched() {
 fn scaled_work_is_referred_to_the_advice_of_a_sweep() {
     ask("", "optimal gustafson").fails(2, "most work per hour");
 }
+
+/// One answer is right in 80 % of the tasks. A vote of three is right in 0.8³ + 3 * 0.8² * 0.2 = 89.6 %, but is slower.
+const VOTES: &str = "
+workload: { tasks: 10, size: 1000 tokens }
+team: { profile: { latency: 30s, error_rate: 0.2, detection: 0 } }
+sweep: { agents: [5], architecture: [self_claim, independent] }
+replications: 100
+diagnosis: { runs: 0 }
+";
+
+#[test]
+fn full_table_marks_the_advice_if_quality_rules_out_the_fastest_team() {
+    let csv = ask(VOTES, "optimal - --format csv").exits(0).stdout;
+    let text = ask(VOTES, "optimal - -v").exits(0).stdout;
+
+    assert!(csv.lines().next().is_some_and(|header| header.ends_with(",advice")), "{csv}");
+    for (architecture, advice) in [("self_claim", "lower quality"), ("independent", "advised")] {
+        for output in [&csv, &text] {
+            assert!(output.lines().any(|line| line.contains(architecture) && line.ends_with(advice)), "{output}");
+        }
+    }
+}
