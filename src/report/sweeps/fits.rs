@@ -60,7 +60,11 @@ fn verdict_in(verdict: &CurveVerdict, with_intervals: bool, terms: Terms) -> Str
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so larger teams may be slower" } else { "" };
 
-    describe_trend(verdict, trend, &law, warning, terms)
+    let description = describe_trend(verdict, trend, &law, warning, terms);
+    match &verdict.unfinished {
+        Some(doubt) if verdict.judgement.fit.is_some() => format!("{description}; but {doubt}"),
+        _ => description,
+    }
 }
 
 /// Describes `trend`, followed by the clause on the `law` and by the `warning` where they add something.

@@ -4,7 +4,7 @@
 use crate::experiment::measured_curves::{FittedTable, MeasuredCurves, TableLayout, TableProblem};
 use crate::experiment::measured_curves::{scale_from_smallest_team, table_problems};
 use crate::experiment::result::{Curve, PointResult, SweepResult, is_agents};
-use crate::experiment::sweep::law_fits::{CurveVerdict, MIN_FINISHED_SHARE, has_lead, measured_speedup};
+use crate::experiment::sweep::law_fits::{CurveVerdict, has_lead, measured_speedup};
 use crate::problem::{Note, Problems, plural};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{Judgement, by_workers};
@@ -86,7 +86,7 @@ fn fit_curve(
         ));
     }
 
-    let CurveVerdict { judgement, sample: relative_times, .. } = CurveVerdict::new(curve, is_scaled);
+    let CurveVerdict { judgement, sample: relative_times, unfinished, .. } = CurveVerdict::new(curve, is_scaled);
     let mut sample = if fits_speedups { as_speedups(relative_times, is_scaled) } else { times(&rows) };
     let one_agent = sample.one().or_else(|| baseline_throughput(rows[0], &sample));
 
@@ -107,7 +107,7 @@ fn fit_curve(
         scale_from_smallest_team(&mut study);
     }
 
-    let doubts = Vec::from_iter(unfinished_runs(curve));
+    let doubts = Vec::from_iter(unfinished);
     Ok((study, CurveContext { name: curve.name().to_owned(), doubts, omits_lead, ..CurveContext::default() }))
 }
 
@@ -160,17 +160,4 @@ fn omit_lead(sample: &mut Sample) {
     for group in &mut sample.groups {
         group.n -= 1.0;
     }
-}
-
-/// Warns of the teams of a curve that finish too rarely for their means to be trusted.
-fn unfinished_runs(curve: &Curve<'_>) -> Option<String> {
-    let failing = || curve.rows.iter().filter(|row| (row.completed as f64) < MIN_FINISHED_SHARE * row.runs as f64);
-    let worst = failing().min_by_key(|row| row.completed)?;
-    Some(format!(
-        "at {}, fewer than 9 in 10 runs finished ({} of {} with {}); the fit covers only finished runs, so it may mislead",
-        plural(failing().count(), "team size"),
-        worst.completed,
-        worst.runs,
-        plural(worst.agents, "agent")
-    ))
 }

@@ -98,3 +98,34 @@ fn fit_of_a_folder_names_no_law_if_the_baseline_never_finishes() {
     run("sweep job.yaml -o out").done();
     run("fit out").fails(2, "finished runs of both");
 }
+
+/// One agent needs eight minutes on average, and finishes within the limit in about 5 % of its runs.
+const CUT_SHORT: &str = "
+workload: { tasks: 8 }
+team: { profile: { latency: exponential(mean=60s) } }
+limits: { time: 4m }
+sweep: { agents: [1, 2, 4, 8], architecture: [self_claim] }
+replications: 200
+diagnosis: { runs: 0 }
+";
+
+#[test]
+fn a_law_that_is_fitted_to_the_few_finished_runs_has_a_warning_everywhere() {
+    let folder = project(&[("job.yaml", CUT_SHORT)]);
+
+    for command in ["sweep job.yaml -v -o saved", "sweep job.yaml --format json", "fit saved"] {
+        let text = brooks(command).within(&folder).run().exits(0).stdout;
+        let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains("the fit covers only finished runs, so it may mislead"), "{command}: {text}");
+    }
+}
+
+#[test]
+fn best_team_of_a_page_has_the_bound_of_its_workers() {
+    let folder = project(&[("job.yaml", LED_TEAMS)]);
+
+    brooks("sweep job.yaml --axis team.profile.tokens.system=0,100 --html page.html").within(&folder).run().exits(0);
+
+    let page = fs::read_to_string(folder.path().join("page.html")).unwrap();
+    assert!(page.contains("8.00x") && !page.contains("9.00x"), "{page}");
+}

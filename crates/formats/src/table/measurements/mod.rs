@@ -30,6 +30,10 @@ pub use model::{MeasuredRow, Measurements};
 use reader::CurveReader;
 pub(super) use rows::ValidRow;
 
+/// A team must finish this share of its runs for its speedup to count. Otherwise its mean covers only the lucky runs.
+#[doc(hidden)]
+pub const MIN_FINISHED_SHARE: f64 = 0.9;
+
 impl Measurements {
     /// Reads a table.
     ///

@@ -13,11 +13,10 @@ use crate::experiment::causes::{Diagnosis, NOTABLE, TrialRun};
 use crate::experiment::work_bounds::PLANNED as MAX_DRAWS;
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
+use crate::table::measurements::MIN_FINISHED_SHARE;
 
 /// The most runs of each variant when the causes are ranked.
 const SCREENING_RUNS: u64 = 12;
-/// A variant must finish this share of its runs for its speedup to count.
-const MIN_FINISHED_SHARE: f64 = 0.9;
 
 /// A team with the figures that the sweep has for it.
 #[derive(Clone, Copy)]

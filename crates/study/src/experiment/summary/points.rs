@@ -10,9 +10,10 @@ use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
-use crate::experiment::sweep::law_fits::{MIN_FINISHED_SHARE, TimeScatter, has_lead};
+use crate::experiment::sweep::law_fits::{TimeScatter, has_lead};
 use crate::experiment::sweep::law_fits::{measured_speedup, predicted_speedup, ratio_noise};
 use crate::scaling::{Interval, Proportion};
+use crate::table::measurements::MIN_FINISHED_SHARE;
 
 /// Number of ranges into which the values of a sampled condition are divided.
 const RANGES: usize = 3;

@@ -4,19 +4,18 @@
 use crate::architecture::{ArchitectureLabel, protocol};
 use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::result::{Curve, PointResult};
+use crate::problem::plural;
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT};
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::stats::t95;
 use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, amdahl, fit, gustafson, law};
+use crate::table::measurements::MIN_FINISHED_SHARE;
 
 /// The laws for work of fixed size.
 const FIXED_WORK_LAWS: &[&str] = &["amdahl", "usl"];
 /// The laws for work that grows with the team.
 const SCALED_WORK_LAWS: &[&str] = &["gustafson"];
-
-/// A point whose runs finish less often is not compared with a law, since its mean covers only the lucky runs.
-pub(crate) const MIN_FINISHED_SHARE: f64 = 0.9;
 
 /// Relative uncertainty assumed for a speedup from a single run.
 const SINGLE_RUN_UNCERTAINTY: f64 = 0.07;
@@ -182,6 +181,8 @@ pub struct CurveVerdict {
     pub over_one_agent: bool,
     /// The speedup that the critical path allows, if the highest speedup of the curve is close to it.
     pub reached_bound: Option<f64>,
+    /// A warning if some teams finish too rarely for their means to be trusted.
+    pub unfinished: Option<String>,
     /// The times that were judged, relative to the baseline.
     pub(crate) sample: Sample,
 }
@@ -209,9 +210,23 @@ impl CurveVerdict {
             overhead_grows: !is_overhead_harmless && overhead_grows(&rows, scaled),
             over_one_agent: rows.iter().all(|row| row.over_one_agent),
             reached_bound: rows.last().and_then(|row| reached_work_span_bound(row, &sample)),
+            unfinished: unfinished_runs(curve),
             sample,
         }
     }
+}
+
+/// Warns of the teams of a curve that finish too rarely for their means to be trusted.
+fn unfinished_runs(curve: &Curve<'_>) -> Option<String> {
+    let failing = || curve.rows.iter().filter(|row| (row.completed as f64) < MIN_FINISHED_SHARE * row.runs as f64);
+    let worst = failing().min_by_key(|row| row.completed)?;
+    Some(format!(
+        "at {}, fewer than 9 in 10 runs finished ({} of {} with {}); the fit covers only finished runs, so it may mislead",
+        plural(failing().count(), "team size"),
+        worst.completed,
+        worst.runs,
+        plural(worst.agents, "agent")
+    ))
 }
 
 /// Fits the usual laws for this kind of work, and also the law that the judgement names.
