@@ -1,5 +1,5 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools semver test python playground book web lint acceptance langgraph baselines
+run := readme install-tools semver test python playground book web small-scores lint acceptance langgraph baselines
 release := optimised samples small-module fuzz-briefly install instructions library semver-planted frameworks full-scores mutants
 
 .PHONY: run release $(run) $(release)
@@ -7,12 +7,12 @@ run: $(run)
 release: $(release)
 
 test playground lint python book web acceptance: install-tools
-python web acceptance langgraph baselines: readme
+python web small-scores acceptance langgraph baselines: readme
 web: playground book
 # Ray gives up if its nodes start slowly, as they can beside a browser.
 python: web
 # The cases have a time limit, so they run alone.
-acceptance: python lint langgraph baselines
+acceptance: python small-scores lint langgraph baselines
 small-module install instructions frameworks full-scores: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
@@ -21,7 +21,9 @@ install: samples mutants
 test: readme
 python: test
 playground book: semver
-lint acceptance langgraph baselines: web
+langgraph baselines: web
+# The Python tests leave a core free.
+small-scores lint: web test
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
 semver-planted: library

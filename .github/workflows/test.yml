@@ -43,7 +43,7 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/readme
-      - run: .ci/scores target/debug/brooks
+      - run: .ci/small-scores
       - run: .ci/lint
       - run: .ci/semver
       - run: .ci/python --ignore tests/test_ray_cut_off.py
