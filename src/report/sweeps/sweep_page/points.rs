@@ -5,7 +5,6 @@
 use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::result::{is_agents, short};
-use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::report::document::{Document, TableFit};
@@ -80,7 +79,7 @@ fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout, facet:
     let counts = words::Counts::of(facet.iter().map(|&row| &sweep.rows[row]));
     cells.push(Cell::count(facet.len() as u64));
     cells.extend([counts.runs, counts.completed, counts.stalled, counts.timed_out].map(Cell::count));
-    cells.push(Cell::speedup(best.map(|row| predicted_speedup(row, false))));
+    cells.push(Cell::speedup(best.map(|row| row.laws.amdahl)));
     cells
 }
 

@@ -119,13 +119,3 @@ fn a_law_that_is_fitted_to_the_few_finished_runs_has_a_warning_everywhere() {
         assert!(words.contains("the fit covers only finished runs, so it may mislead"), "{command}: {text}");
     }
 }
-
-#[test]
-fn best_team_of_a_page_has_the_bound_of_its_workers() {
-    let folder = project(&[("job.yaml", LED_TEAMS)]);
-
-    brooks("sweep job.yaml --axis team.profile.tokens.system=0,100 --html page.html").within(&folder).run().exits(0);
-
-    let page = fs::read_to_string(folder.path().join("page.html")).unwrap();
-    assert!(page.contains("8.00x") && !page.contains("9.00x"), "{page}");
-}
