@@ -227,6 +227,17 @@ def optimal_agrees(t: Trial) -> None:
         )
 
 
+def suggested_settings(screen: str, given: list[str]) -> list[list[str]]:
+    """Returns the settings of each suggestion on a screen. Consecutive ones may be valid only together."""
+    setting = r"--set\s+('[^']+'|[^\s']+=\S+)"
+    groups = set()
+    for suggestion in re.finditer(rf"(?:{setting}\s*)+", screen.split("repeat:")[0]):
+        words = [s.strip("'") if s.startswith("'") else s.rstrip(".,:;)") for s in re.findall(setting, suggestion[0])]
+        # Capitals mark a placeholder, such as FILE.
+        groups.add(tuple(word for word in words if word not in given and not re.search("[A-Z]{3}", word)))
+    return [list(group) for group in sorted(groups) if group]
+
+
 @probe(WRITTEN | RECORDED | {"plan", "pilot"}, 0.7)
 def screen_repeats(t: Trial) -> None:
     """The screen has the figures of JSON, and each command or setting that it prints works."""
@@ -261,15 +272,9 @@ def screen_repeats(t: Trial) -> None:
             again.split("repeat:")[0] == screen.split("repeat:")[0],
             "another screen",
         )
-    settings = re.findall(r"--set\s+('[^']+'|[^\s']+=\S+)", screen.split("repeat:")[0])
-    settings = sorted(
-        {s.strip("'") if s.startswith("'") else s.rstrip(".,:;)") for s in settings if not re.search("[A-Z]{3}", s)}
-        - set(t.input.flags)
-    )
     remedies = [c["remedy"]["set"] for c in answer.get("causes") or [] if c.get("remedy")]
-    for group in remedies[:2] + [
-        [s] for s in t.rng.sample(settings, min(2, len(settings))) if not any(s in r for r in remedies)
-    ]:
+    others = [group for group in suggested_settings(screen, t.input.flags) if group not in remedies]
+    for group in remedies[:2] + t.rng.sample(others, min(2, len(others))):
         t.run(
             "sweep",
             t.input.path,
