@@ -331,6 +331,9 @@ def random_setting(rng: random.Random, keys: dict[str, Json]) -> str | None:
         )
     else:
         return None
+    # This key names an agent, and only the first exists in every team.
+    if path == "network.board.with":
+        value = 0
     return f"{path}={json.dumps(value)}"
 
 

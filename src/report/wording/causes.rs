@@ -25,6 +25,8 @@ const RUNNERS_UP: usize = 2;
 const MOST_ROLES: usize = 4;
 /// A picture has at most this many bars.
 const MOST_BARS: usize = 8;
+/// If all bars are below this share, their axis needs fractions of a percent.
+const SMALL_BAR: f64 = 0.05;
 /// The highest value that a hint suggests for `diagnosis.runs`.
 const MOST_SUGGESTED_RUNS: usize = 1000;
 
@@ -440,6 +442,26 @@ fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)>) -> Optio
     bars.order_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
     let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
-    let axis = ChartAxis::new("", number::percent);
+    let is_small = bars.iter().all(|bar| bar.value.estimate.abs() < SMALL_BAR);
+    let axis = ChartAxis::new("", if is_small { small_percent } else { number::percent });
     BarChart { title: title.to_owned(), subtitle, axis, bars, is_narrow: true }.to_svg(false)
+}
+
+/// Formats a share to a hundredth of a percent at most.
+fn small_percent(share: f64) -> String {
+    number::percent_of((share * 10_000.0).round() / 10_000.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn small_savings_have_an_axis_in_fractions_of_a_percent() {
+        let saving = Interval { estimate: 0.008, half_width: 0.012 };
+
+        let svg = bars("Time saved", [("lookup".to_owned(), saving)].into_iter()).expect("a chart");
+
+        assert!(svg.contains(">0.8 %<") && svg.contains(">1.5 %<") && !svg.contains("-0 %"), "{svg}");
+    }
 }

@@ -67,6 +67,13 @@ fn slow_compare_gives_an_overloaded_team_no_time_and_no_size_that_is_still_too_s
 }
 
 #[test]
+fn slow_the_search_for_enough_agents_ends_at_a_thousand() {
+    // These arrivals keep 60,000 agents busy.
+    let screen = text("run", "--set workload.stream.interarrival=1ms");
+    assert!(screen.contains("Even 1000 agents would not keep up."), "{screen}");
+}
+
+#[test]
 fn slow_a_sweep_says_when_more_agents_would_not_keep_up() {
     let screen = text("sweep", "-n 8 --set servers=[{\"slots\":4}]");
     assert!(screen.contains("agents would not keep up."), "{screen}");

@@ -58,6 +58,8 @@ const LIGHT_LOAD: f64 = 0.75;
 /// A stream is compared with one that is this many times as long. If the budget does not allow that, a quarter of this
 /// factor is used.
 const STEADY_FACTOR: usize = 16;
+/// The search for a size that keeps up ends at this many agents, because the test of a larger team can take minutes.
+const LARGEST_SEARCHED_TEAM: u32 = 1000;
 /// Most smaller teams that are tried if no larger one keeps up.
 const SMALLER_SIZES: usize = 5;
 /// A stream is too short if it understates the steady response time by at least this share.
@@ -219,7 +221,9 @@ impl Subject<'_> {
         let guess = (workers * load * (1.0 - CLEAR_EXCESS)).ceil() as u32 + leads;
 
         let mut largest_tried = agents;
-        for size in larger_sizes(agents, guess) {
+        // A team that is already large may still be doubled.
+        let limit = LARGEST_SEARCHED_TEAM.max(2 * agents);
+        for size in larger_sizes(agents, guess.min(limit)).into_iter().filter(|&size| size <= limit) {
             let Some(new_load) = self.load_at(size) else { break };
             if new_load < 1.0 {
                 return Some(Ok(size));
