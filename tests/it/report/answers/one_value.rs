@@ -212,3 +212,17 @@ replications: 3
     // One agent takes 74 s. A lead and two workers take the critical path of 50 s and three assignments of 2 s.
     assert!(text.contains("fastest measured: 3 agents, 1.32 times as fast as one agent"), "{text}");
 }
+
+#[test]
+fn slow_a_single_row_is_not_repeated_for_its_causes_however_many_runs_it_has() {
+    let job = "workload: { tasks: 2 }\nteam: { profile: { latency: exponential(mean=10s), error_rate: 0.3 } }";
+    let causes = |runs: u32| {
+        let line = format!("sweep - -n 2 -a self_claim -r {runs} --format json");
+        brooks(&line).stdin(job.as_bytes()).run().json()["causes"].clone()
+    };
+
+    let of_fewer_runs = causes(20_000);
+
+    assert!(of_fewer_runs.as_array().is_some_and(|causes| !causes.is_empty()), "{of_fewer_runs}");
+    assert_eq!(causes(30_000), of_fewer_runs);
+}

@@ -66,7 +66,7 @@ impl Subject<'_> {
         if let Some(study) = CauseStudy::new(self, team) {
             diagnosis.roles = halved_steps.map_or_else(|| study.halve_steps(), <[_]>::to_vec);
             diagnosis.roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
-            study.explain(&mut diagnosis, row_runs.min(MOST_RUNS));
+            study.explain(&mut diagnosis, row_runs);
             self.check_stream(&study.team, &mut diagnosis);
         }
         // The warning of an overload names a size that keeps up. The size of a remedy may still be overloaded.
@@ -207,6 +207,7 @@ impl<'a> CauseStudy<'a> {
             return;
         }
 
+        let row_runs = row_runs.min(MOST_RUNS);
         let unchanged_runs = self.team.first_runs(row_runs, &self.unchanged_runs);
         let has_more_runs = unchanged_runs.len() >= self.unchanged_runs.len();
         for suspect in suspects.iter_mut().filter(|suspect| is_named(suspect)).take(TOP_CAUSES) {
