@@ -23,16 +23,14 @@ pub(crate) use crate::table::measurement_plan::Suggestion;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::Survey;
 use crate::table::{format, team_runs};
+#[doc(hidden)]
+pub use arrangement::MIN_FINISHED_SHARE;
 use arrangement::{ArrangedTable, ColumnScope};
 #[doc(hidden)]
 pub use model::{CurveContext, MeasuredTable, MeasuredWork, Unread};
 pub use model::{MeasuredRow, Measurements};
 use reader::CurveReader;
 pub(super) use rows::ValidRow;
-
-/// A team must finish this share of its runs for its speedup to count. Otherwise its mean covers only the lucky runs.
-#[doc(hidden)]
-pub const MIN_FINISHED_SHARE: f64 = 0.9;
 
 impl Measurements {
     /// Reads a table.
