@@ -1,18 +1,18 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools semver test python playground book web small-scores lint acceptance langgraph baselines
-release := optimised samples small-module fuzz-briefly install instructions library semver-planted frameworks full-scores mutants
+run := readme install-tools semver test python playground book web lint small-scores data-scores langgraph baselines acceptance
+release := optimised full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
 
 .PHONY: run release $(run) $(release)
 run: $(run)
 release: $(release)
 
-test playground lint python book web acceptance: install-tools
-python web small-scores acceptance langgraph baselines: readme
+test playground lint python book web data-scores acceptance: install-tools
+python web small-scores data-scores acceptance langgraph baselines: readme
 web: playground book
 # Ray gives up if its nodes start slowly, as they can beside a browser.
 python: web
 # The cases have a time limit, so they run alone.
-acceptance: python small-scores lint langgraph baselines
+acceptance: python small-scores data-scores lint langgraph baselines
 small-module install instructions frameworks full-scores: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
@@ -22,8 +22,8 @@ test: readme
 python: test
 playground book: semver
 langgraph baselines: web
-# The Python tests leave a core free.
-small-scores lint: web test
+# The Python tests leave a core free, and often both.
+lint small-scores data-scores: web test
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
 semver-planted: library

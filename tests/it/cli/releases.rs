@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -75,7 +75,7 @@ type Inputs = (String, Vec<Vec<u8>>);
 /// Runs a command among the fixtures of a release. Most releases recorded the same commands on the same files, so a
 /// result is reused unless the command reads stored results or writes a file.
 fn run_once(line: &str, folder: &Path) -> Arc<Ran> {
-    static RESULTS: Mutex<BTreeMap<Inputs, Arc<Ran>>> = Mutex::new(BTreeMap::new());
+    static RESULTS: Mutex<BTreeMap<Inputs, Arc<OnceLock<Arc<Ran>>>>> = Mutex::new(BTreeMap::new());
 
     let run = || Arc::new(brooks(line).within(folder).run());
     if line.split(' ').any(|word| ["check", "-o"].contains(&word) || folder.join(word).is_dir()) {
@@ -83,10 +83,9 @@ fn run_once(line: &str, folder: &Path) -> Arc<Ran> {
     }
 
     let inputs = (line.to_owned(), line.split(' ').filter_map(|word| fs::read(folder.join(word)).ok()).collect());
-    let known = RESULTS.lock().unwrap().get(&inputs).cloned();
-    let ran = known.unwrap_or_else(run);
-    RESULTS.lock().unwrap().insert(inputs, Arc::clone(&ran));
-    ran
+    // The tests of two releases reach a command at the same time, and the second waits for the first.
+    let result = Arc::clone(RESULTS.lock().unwrap().entry(inputs).or_default());
+    Arc::clone(result.get_or_init(run))
 }
 
 fn assert_interface_remains(release: &str, keeps_column_order: bool) {
