@@ -216,6 +216,26 @@ fn merge_preserves_the_tables_of_workflow_sweeps_from_model_version_9() {
 }
 
 #[test]
+fn fit_keeps_the_pooled_keys_for_the_points_and_the_runs_of_a_sweep() {
+    let folder = TempDir::new().unwrap();
+    let scenario = "workload: { amdahl: { tasks: 12, parallel_fraction: 0.75 } }\n\
+                    sweep: { agents: [1, 2, 3, 4], architecture: [self_claim, preassigned] }";
+    fs::write(folder.path().join("job.yaml"), scenario).unwrap();
+    brooks("sweep job.yaml -r 3 -o out --per-run csv").within(&folder).run().done();
+
+    for (file, measurements) in [("points", 8), ("runs", 24)] {
+        let output = brooks(&format!("fit out/{file}.csv --resamples 0 --format json")).within(&folder).run().done();
+        let fit: Value = serde_json::from_str(&output).unwrap();
+
+        assert_eq!(fit["curves"].as_array().unwrap().len(), 2, "{file}");
+        assert_eq!(fit["measurements"], measurements, "{file}");
+        for key in ["kind", "laws", "peak_agents", "limit", "karp_flatt", "verdict", "warnings", "points"] {
+            assert!(fit.get(key).is_some(), "{file}: {key}");
+        }
+    }
+}
+
+#[test]
 fn slow_a_baseline_from_model_version_8_passes_on_unchanged_inputs() {
     let folder = fixtures("63aad375");
     let names =

@@ -206,7 +206,7 @@ fn wait_causes_and_metrics_round_trip_through_trace() {
     for (right, wrong, expected) in [
         ("\"cause\":\"lead\"", "\"cause\":\"boredom\"", "x.waits"),
         ("\"resource\":\"review\",\"start_us\":60", "\"resource\":\"nobody\",\"start_us\":60", "x.services"),
-        ("\"agent\":\"ann\"", "\"agent\":\"cy\"", "x.waits"),
+        ("\"agent\":\"ann\"", "\"agent\":\"cy\"", "x.waits: the agent \"cy\" is unknown"),
     ] {
         let damaged = text.replace(right, wrong);
         assert_ne!(damaged, text, "{right}");

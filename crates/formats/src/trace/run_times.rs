@@ -43,6 +43,9 @@ const QUOTA: &str = "quota";
 const WAITS_FORM: &str = "a list of waits, each with cause, start_us and end_us, and in a queue its resource";
 /// Expected form of [`SERVICES`], for errors.
 const SERVICES_FORM: &str = "a list of services, each with resource, start_us, end_us and held";
+/// What is expected of the agent of a wait or a service in the header, for errors.
+const LISTED_AGENT: &str = "one of the header's agents. If brooks 0.8.0 or earlier exported this run of a workflow with \
+                            overlapping requests, the trace is incomplete; export the run again";
 
 /// Returns the name under which the cause of a wait is stored.
 pub(super) fn cause_name(wait: &Wait, stalls: &QuotaStalls) -> &'static str {
@@ -187,7 +190,15 @@ pub(super) fn named_agent(value: &Value, names: &[&str]) -> Option<AgentId> {
 }
 
 /// Reports the malformed waits and services of a header.
-pub(super) fn check_header(header: &Extra, names: &[&str], bad: impl FnMut(&str, String, &str)) {
+pub(super) fn check_header(header: &Extra, names: &[&str], mut bad: impl FnMut(&str, String, &str)) {
+    for key in [WAITS, SERVICES] {
+        let entries = header.get(key).and_then(Value::as_array).into_iter().flatten();
+        let mut agents = entries.filter_map(|entry| entry.get("agent")?.as_str());
+        if let Some(unknown) = agents.find(|name| !names.contains(name)) {
+            return bad(key, format!("the agent {unknown:?} is unknown"), LISTED_AGENT);
+        }
+    }
+
     check(header, &|value| named_agent(value, names), &resources(header), bad);
 }
 

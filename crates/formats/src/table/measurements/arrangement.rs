@@ -66,6 +66,9 @@ pub(in crate::table) struct ArrangedTable<'a> {
     /// The titles of the original columns that `series` tells apart.
     pub(in crate::table) sources: Vec<String>,
     pub(super) is_sweep: bool,
+    /// True for a sweep's `runs.csv` and `points.csv`. Released JSON has their pooled fit, like that of any table that
+    /// was split into curves.
+    pub(super) counts_as_split: bool,
     /// The number of problems with rows, which were skipped. Reading goes on despite them, to find all problems in one
     /// pass.
     pub(super) invalid_rows: usize,
@@ -126,6 +129,7 @@ impl<'a> ArrangedTable<'a> {
             series: None,
             sources: Vec::new(),
             is_sweep,
+            counts_as_split: matches!(producer, Producer::SweepRuns | Producer::SweepPoints) && wanted.by.is_empty(),
             invalid_rows: import.problems.list().len(),
         };
         table.keep_benchmark_results(original, wanted, import);

@@ -110,6 +110,7 @@ pub(super) fn read_curves(
 ) -> Option<(MeasuredTable, Vec<Option<ValidRow>>)> {
     let reader = CurveReader::new(&table.file, plan, wanted, table.preamble.scaling(), import)?;
     let rows = reader.parse_rows(import);
-    let curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
+    let mut curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
+    curves.is_split |= table.counts_as_split;
     Some((curves, rows))
 }
