@@ -20,7 +20,10 @@ pub(crate) struct WorkflowAdvice {
 
 impl WorkflowAdvice {
     fn answer(&self) -> SweepAnswer<'_> {
-        SweepAnswer::of(&self.report.answer.result, &self.findings).with_headline(self.headline())
+        let workflow = &self.report.answer;
+        let mut answer = SweepAnswer::of(&workflow.result, &self.findings).with_headline(self.headline());
+        answer.advised_slots = workflow.slots.advice.iter().filter_map(|advice| advice.advised).collect();
+        answer
     }
 }
 

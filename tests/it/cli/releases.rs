@@ -199,6 +199,23 @@ fn unedited_workflows_are_identical_to_their_baselines_from_model_version_9() {
 }
 
 #[test]
+fn the_check_of_an_edited_workflow_keeps_the_released_figures() {
+    let folder = TempDir::new().unwrap();
+    let write = |input: u32| {
+        let step = format!("{{ role: answer, time: 4s, input: {input}, output: 100 }}");
+        fs::write(folder.path().join("app.yaml"), format!("workload: {{ workflow: [{step}] }}")).unwrap();
+    };
+    write(1000);
+    brooks("baseline record app.yaml -r 20 -o app.json").within(&folder).run().done();
+    write(1001);
+
+    let rows = brooks("check app.json --format csv").within(&folder).run().done();
+
+    let figures: Vec<&str> = rows.lines().skip(1).filter_map(|row| row.split(',').nth(2)).collect();
+    assert!(figures.starts_with(&["makespan_s", "quality", "completed", "input_tokens", "output_tokens"]), "{rows}");
+}
+
+#[test]
 fn merge_preserves_the_tables_of_workflow_sweeps_from_model_version_9() {
     let folder = fixtures("58d864ca");
 

@@ -49,11 +49,13 @@ pub struct SweepAnswer<'a> {
     view: SweepView<'a>,
     /// A headline that replaces the default headline. The sweep of a workflow has its own, for example.
     custom_headline: Option<Vec<String>>,
+    /// For each condition of a workflow's sweep, the row with the advised number of shared slots.
+    pub(crate) advised_slots: Vec<usize>,
 }
 
 impl<'a> SweepAnswer<'a> {
     pub(crate) fn of(sweep: &'a SweepResult, findings: &Arc<Findings>) -> SweepAnswer<'a> {
-        SweepAnswer { view: SweepView::new(sweep, findings), custom_headline: None }
+        SweepAnswer { view: SweepView::new(sweep, findings), custom_headline: None, advised_slots: Vec::new() }
     }
 
     /// Builds the answer from the rows alone, without the extra runs that diagnose a team.

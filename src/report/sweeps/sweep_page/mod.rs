@@ -58,7 +58,7 @@ impl SweepReport<'_> {
 
     /// Builds a table with the best team under each combination of the other settings.
     pub(crate) fn table_of(&self, answer: &SweepAnswer<'_>) -> Table {
-        points::facets(self.sweep, answer.findings(), &Layout::of(self.sweep))
+        points::facets(self.sweep, answer, &Layout::of(self.sweep))
     }
 
     pub(crate) fn json_of(&self, answer: &SweepAnswer<'_>, verdict: &[String]) -> Value {

@@ -6,10 +6,10 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
-use crate::prediction::answer::Findings;
 use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::{Layout, value};
 use crate::report::sweeps::sweep_page::words;
 use crate::report::sweeps::sweep_table;
@@ -20,7 +20,7 @@ pub(super) const MOST_ROWS: usize = 1_000;
 pub(super) const FASTEST: usize = 250;
 
 /// Builds the table of the best team of every facet.
-pub(super) fn facets(sweep: &SweepResult, findings: &Findings, layout: &Layout) -> Table {
+pub(super) fn facets(sweep: &SweepResult, answer: &SweepAnswer<'_>, layout: &Layout) -> Table {
     let others = layout.others.iter().filter_map(|&index| sweep.axes.get(index));
     let mut columns: Vec<Column> = others.map(|path| Column::text(path, short(path))).collect();
     columns.extend([Column::text("architecture", "best architecture"), Column::number("agents", "agents")]);
@@ -41,7 +41,7 @@ pub(super) fn facets(sweep: &SweepResult, findings: &Findings, layout: &Layout) 
 
     let mut table = Table::new(columns);
     for facet in &layout.facets {
-        table.push(facet_cells(sweep, findings, layout, facet));
+        table.push(facet_cells(sweep, answer, layout, facet));
     }
 
     let scaled = sweep.scaled;
@@ -59,8 +59,11 @@ fn is_nonzero(raw: &str) -> bool {
 }
 
 /// Returns the row of one facet: its values on the axes, the figures of its best team, and the counts of its runs.
-fn facet_cells(sweep: &SweepResult, findings: &Findings, layout: &Layout, facet: &[usize]) -> Vec<Cell> {
-    let best = words::team_to_show(sweep, findings, facet);
+fn facet_cells(sweep: &SweepResult, answer: &SweepAnswer<'_>, layout: &Layout, facet: &[usize]) -> Vec<Cell> {
+    let best = match facet.iter().find(|row| answer.advised_slots.contains(row)) {
+        Some(&row) => Some(&sweep.rows[row]),
+        None => words::team_to_show(sweep, answer.findings(), facet),
+    };
     let mut cells: Vec<Cell> =
         layout.others.iter().map(|&axis| Cell::text(value(&sweep.rows[facet[0]], axis))).collect();
     cells.push(Cell::optional(best, |row| Cell::text(sweep.architecture(row))));

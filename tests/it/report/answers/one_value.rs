@@ -226,3 +226,17 @@ fn slow_a_single_row_is_not_repeated_for_its_causes_however_many_runs_it_has() {
     assert!(of_fewer_runs.as_array().is_some_and(|causes| !causes.is_empty()), "{of_fewer_runs}");
     assert_eq!(causes(30_000), of_fewer_runs);
 }
+
+#[test]
+fn the_best_row_of_a_report_has_the_advised_number_of_workers() {
+    // Requests of 9 s arrive every 2 s, so 4 workers are overloaded, 5 have a queue, and 9 are as good as 40.
+    let pool = "workload:\n  workflow: [{ role: answer, time: 9s, input: 100, output: 100 }]\n  \
+                requests: { count: 100, interarrival: exponential(mean=2s) }\nsweep: { requests.slots: [4, 5, 9, 40] }";
+    let folder = project(&[("pool.yaml", pool)]);
+
+    let screen = brooks("sweep pool.yaml -r 10 -o out").within(&folder).run().done();
+    let report = brooks("report out --format json").within(&folder).run().done();
+
+    assert!(screen.starts_with("Use 9 workers"), "{screen}");
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&report).unwrap()["best"][0]["at"], 9);
+}

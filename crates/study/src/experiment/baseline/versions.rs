@@ -157,7 +157,7 @@ impl Versions {
     }
 
     /// Adds the mean, the p95 and the success of a request to the held figures. Each takes the tolerance of the held
-    /// figures that it resembles, and replaces those that say less about a request.
+    /// figures that it resembles.
     fn with_request_figures(&self, held: &[Held]) -> Vec<Held> {
         let widest_tolerance = |metrics: &[&str]| {
             let tolerances = held.iter().filter(|held| metrics.contains(&held.metric)).map(|held| held.tolerance);
@@ -174,11 +174,8 @@ impl Versions {
         if held.iter().all(|held| held.metric != p95) {
             all.push(Held { metric: p95, tolerance: widest_tolerance(&["makespan_s"]) });
         }
-        let success_tolerance = widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]);
-        all.push(Held { metric: success, tolerance: success_tolerance });
+        all.push(Held { metric: success, tolerance: widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]) });
 
-        // The success includes the quality, which is kept only for a stricter tolerance of its own.
-        all.retain(|held| held.metric != "quality" || held.tolerance < success_tolerance);
         // If requests arrive over time, the makespan is mostly the time until the last one arrives.
         if self.has_load() && self.scenarios.iter().any(has_arrivals) {
             all.retain(|held| held.metric != "makespan_s");
