@@ -309,6 +309,8 @@ struct ScenarioChange {
     changed_part: String,
     /// Descriptions of the edited settings. Empty if they are unknown, or if only the recording changed.
     edits: Vec<String>,
+    /// True if the tasks come from a plan, which the older model of the baseline may have read differently.
+    may_be_new_reading: bool,
 }
 
 impl ScenarioChange {
@@ -322,7 +324,8 @@ impl ScenarioChange {
 
         let has_new_recording = job.steps.is_some();
         if has_new_recording && !job.has_edited_settings() {
-            return Some(ScenarioChange { changed_part: "the recording".to_owned(), edits: Vec::new() });
+            let changed_part = "the recording".to_owned();
+            return Some(ScenarioChange { changed_part, edits: Vec::new(), may_be_new_reading: false });
         }
 
         let edits = stored.details.changed_settings(&job.now.details);
@@ -335,12 +338,22 @@ impl ScenarioChange {
         } else {
             describe_changed_parts(&recorded.identity, &identity, &edits)
         };
-        Some(ScenarioChange { changed_part, edits })
+        let has_other_tasks = job.now.file.plan().is_some() && identity.work != recorded.identity.work;
+        Some(ScenarioChange {
+            changed_part,
+            edits,
+            may_be_new_reading: has_other_tasks && stored.older_model.is_some(),
+        })
     }
 
-    /// Returns a colon and the first few edits, to end a sentence. Returns an empty text if there are no edits.
+    /// Returns the end of a sentence on the change: its other possible cause, and the first few edits, if there are any.
     fn edits_suffix(&self) -> String {
-        if self.edits.is_empty() { String::new() } else { format!(": {}", first_few(&self.edits)) }
+        let other_cause = if self.may_be_new_reading { ", or brooks now reads the plan differently" } else { "" };
+        if self.edits.is_empty() {
+            other_cause.to_owned()
+        } else {
+            format!("{other_cause}: {}", first_few(&self.edits))
+        }
     }
 
     /// Describes the change, as in "the team changed since the baseline was recorded". For the baseline of an older

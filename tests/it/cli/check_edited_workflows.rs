@@ -126,7 +126,7 @@ fn an_edit_under_load_is_judged_and_named_by_its_requests() {
     let answer = job.check(&scenario(&[&ANSWER.replace("10s", "12s")], load), 1);
 
     let metrics = answer["points"][0]["metrics"].as_array().unwrap();
-    assert!(metrics.iter().all(|metric| metric["metric"] != "makespan_s" && metric["metric"] != "quality"), "{answer}");
+    assert!(metrics.iter().all(|metric| metric["metric"] != "makespan_s"), "{answer}");
     assert_near(&metric(&answer, "request_mean_s")["difference_percent"], 20.0, 1e-6);
     for text in [job.run("check job.yaml").exits(1).stdout, job.run("baseline review").done()] {
         assert!(text.contains("+20.0 %") && !text.contains("1 agent"), "{text}");

@@ -162,3 +162,24 @@ sweep: { agents: [1] }
         assert_eq!(run(&folder, "report out").exits(0).stderr.contains("are left out"), is_concerned);
     }
 }
+
+#[test]
+fn other_tasks_in_a_plan_may_come_from_a_new_reading_only_if_the_baseline_is_older() {
+    const NEW_READING: &str = "or brooks now reads the plan differently";
+    let folder = TempDir::new().unwrap();
+    let write_plan = |after: &str| {
+        let plan = format!(
+            "- [ ] api: Serve it (10 min)\n- [ ] docs: Describe it (after: api; 5 min)\n- [ ] page: Draw it (after: {after}; 10 min)\n"
+        );
+        fs::write(folder.path().join("job.md"), plan).unwrap();
+    };
+    write_plan("docs");
+    run(&folder, "baseline record job.md -n 2 -r 5").done();
+    write_plan("api");
+
+    let refusal = run(&folder, "check --refuse-changes").exits(2).stderr;
+    assert!(refusal.contains("depends_on") && !refusal.contains(NEW_READING), "{refusal}");
+
+    age_baseline(&folder, 9);
+    run(&folder, "check --refuse-changes").fails(2, NEW_READING);
+}
