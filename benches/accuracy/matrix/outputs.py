@@ -122,7 +122,8 @@ def figures_of_run(t: Trial) -> None:
         t.same(
             "complete",
             "a trace has every call of its run",
-            {"calls": len(calls)},
+            # A call that the end of the run cuts off is billed, but is no reply.
+            {"calls": sum(not s.get("x.cut") for s in calls)},
             {"calls": plain["metrics"]["llm_calls"]},
         )
     lasting = sum(s["end_us"] - s["start_us"] > seconds * 1e6 / 200 for s in calls)

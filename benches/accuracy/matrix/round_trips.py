@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import statistics
 
@@ -24,6 +25,14 @@ from probes import (
     totals,
     two_sizes,
 )
+
+
+def counts_hung_calls(scenario: Json) -> bool:
+    """True if hung requests count as calls. In a trace, they are part of the step that repeats them."""
+    scenario = scenario or {}
+    steps = json.dumps(scenario.get("workload", {}).get("workflow", []))
+    handles_failures = any(f'"{key}":' in steps for key in ("timeout", "first_of", "hedge", "fallback"))
+    return handles_failures and bool(scenario.get("api_errors", {}).get("timeout_rate"))
 
 
 @probe(SCENARIOS | {"plan"}, 0.7)
@@ -76,6 +85,16 @@ def trace_of_run(t: Trial) -> None:
             # The trace has lanes for roles or requests. It leaves out idle slots, and the steps that a run skips.
             shared = tuple(name for name in shared if name not in ("attempts", "response_s"))
             budget = {part: seconds for part, seconds in budget.items() if part != "waiting_s"}
+        if counts_hung_calls(t.input.scenario):
+            shared = tuple(name for name in shared if name != "llm_calls")
+            lacking = figures["llm_calls"] - group["llm_calls"]["mean"]
+            t.check(
+                "round trip",
+                "a trace lacks only calls that failed",
+                0 <= lacking <= figures["failed_calls"],
+                "analyze",
+                f"it lacks {lacking}, and {figures['failed_calls']} failed",
+            )
         t.same(
             "round trip",
             "read again, the figures are the same",
