@@ -566,7 +566,8 @@ def one_p95(t: Trial) -> None:
         t.check(
             "agrees",
             "commands agree on a p95",
-            shows(screen, stated),
+            # The screen has no time for an overload, because that depends on the length of the run.
+            shows(screen, stated) or (bool(row["overloaded"]) and screen.startswith("Overload")),
             "screen and JSON of sweep",
             f"{stated} s is missing from {' '.join(screen.split())[:150]}",
         )

@@ -157,6 +157,28 @@ servers: [{ slots: 1 }]
 }
 
 #[test]
+fn the_trace_of_a_workflow_with_failed_requests_has_its_quality_and_takes_no_step_for_a_request() {
+    let job = "
+workload:
+  requests: { count: 6, interarrival: 1s }
+  workflow:
+    - { role: draft, time: 10s, input: 100, output: 10 }
+    - { role: edit, time: 5s, input: 100, output: 10 }
+rate_limits: [{ requests_per_minute: 6, burst: 2 }]
+retry: { attempts: 1 }
+";
+    let folder = project(&[("job.yaml", job)]);
+    let run = brooks("run job.yaml --trace-out t.steps.jsonl --format json").within(&folder).run().json();
+    assert!(run["metrics"]["failed_requests"].as_f64() > Some(0.0), "{run}");
+
+    let analysis = brooks("analyze t.steps.jsonl --format json").within(&folder).run().json();
+
+    let group = &analysis["groups"][0];
+    assert_eq!(group["quality"]["mean"].as_f64(), run["metrics"]["quality"].as_f64());
+    assert_eq!(group["request_calls"]["mean"], 0.0);
+}
+
+#[test]
 fn plan_and_diff_do_not_take_the_requests_of_a_load_for_a_team() {
     let job = "
 workload:

@@ -17,7 +17,7 @@ pub(crate) use self_time::self_times;
 
 use crate::engine::{SortedSet, Time};
 use crate::problem::one_line;
-use crate::record::{AddedIncident, AgentFacts, Ending, Facts, Incident, IncidentKind, Observer, Stats, TaskFacts};
+use crate::record::{AgentFacts, Ending, Facts, Observer, Stats, TaskFacts, WorkflowTotals};
 use crate::team::Prices;
 use crate::trace::RunFacts;
 use crate::trace::model::{TaskNoteKind, Trace};
@@ -57,6 +57,11 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
         };
         pending.emit_before(Time::MAX, &mut observers);
         effects::emit_final_waits_and_services(trace, &mut observers);
+        if trace.has_workflow_lanes() {
+            // The tasks are steps of requests, which the statistics must not take for the requests of a stream.
+            let ((stats, _), _) = &mut observers;
+            stats.workflow(&WorkflowTotals::default());
+        }
         observers.end(ending(trace), replay.replayed);
     }
 
@@ -73,20 +78,16 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay
 }
 
-/// Returns the share of the tasks that count for the quality. A workflow that answered all its requests did not need
-/// the others: lost races, unused fallbacks and the joins between them.
+/// Returns the share of the tasks that count for the quality. As in a simulated workflow, those without an answer
+/// do not: lost races, unused fallbacks, the joins between them, and the steps that a failed request did not finish.
 fn needed_share(trace: &Trace) -> f64 {
-    if !trace.has_workflow_lanes() || ending(trace) != Ending::Completed || trace.incidents().iter().any(is_failure) {
+    if !trace.has_workflow_lanes() || ending(trace) != Ending::Completed {
         return 1.0;
     }
     let notes = trace.steps.iter().flat_map(|step| &step.events);
     let completed: SortedSet<TaskId> =
         notes.filter(|note| note.event == TaskNoteKind::Complete).filter_map(|note| note.task).collect();
     if completed.is_empty() { 1.0 } else { completed.len() as f64 / trace.header.tasks.len().max(1) as f64 }
-}
-
-fn is_failure(incident: &Incident) -> bool {
-    incident.kind == IncidentKind::RetriesExhausted || AddedIncident::of(incident) == Some(AddedIncident::RequestFailed)
 }
 
 /// Returns the ending of the recorded run: completed, unless it has another outcome.
