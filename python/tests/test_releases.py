@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
-RELEASES = ["3cb26da", "bcbf2db", "39cf432", "bcd8bce", "46eaba39", "361973a5", "ad496efb", "63aad375", "58d864ca"]
+RELEASES = sorted(folder.name for folder in (ROOT / "tests/releases").iterdir() if (folder / "python.txt").is_file())
 RELEASED = sorted(
     {
         line
