@@ -6,9 +6,9 @@ use std::path::Path;
 
 use clap::{Arg, ArgMatches, Command};
 
-use crate::cli::console::{Console, Failure, shell_word};
+use crate::cli::input::regular_file;
 use crate::cli::input::{Input, InputKind};
-use crate::cli::regular_file;
+use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::accepted::{COMMANDS, Kind, kinds_of};
 use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems};

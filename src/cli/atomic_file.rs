@@ -8,7 +8,8 @@ use std::fs::File;
 use std::io::{BufWriter, Error, ErrorKind, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
 
-use crate::cli::{interrupt, regular_file};
+use crate::cli::input::regular_file;
+use crate::cli::terminal::interrupt;
 
 /// Part of the name of every temporary file.
 pub(super) const UNFINISHED: &str = ".tmp-";

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use crate::cli::args::{PriceArgs, TraceArgs};
-use crate::cli::console::{Console, Failure};
+use crate::cli::input::prices::Billing;
 use crate::cli::input::{self, Input, InputKind};
-use crate::cli::prices::Billing;
-use crate::cli::{regular_file, traces};
+use crate::cli::input::{regular_file, traces};
+use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::Job;
 use crate::plan::ReadOptions;
 use crate::problem::{Note, Problems};

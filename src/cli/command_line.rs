@@ -5,10 +5,15 @@ use std::path::PathBuf;
 use clap::{CommandFactory, Parser};
 
 use crate::cli::args::{self, Global};
-use crate::cli::forecast::ForecastArgs;
-use crate::cli::{
-    accepted, agent_flags, baseline, check, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep,
-};
+use crate::cli::choosing::{compare, diff, optimal};
+use crate::cli::input::agent_flags;
+use crate::cli::planning::forecast::ForecastArgs;
+use crate::cli::planning::plan;
+use crate::cli::recordings::replay;
+use crate::cli::regressions::{baseline, check};
+use crate::cli::scaling::sweep;
+use crate::cli::teaching::{explore, lesson, run};
+use crate::cli::{accepted, help};
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]

@@ -1,6 +1,6 @@
 //! Exit codes, listed in docs/library.md.
 
-use crate::cli::console::Failure;
+use crate::cli::terminal::console::Failure;
 
 pub(super) const SUCCESS: u8 = 0;
 pub(super) const FINDING: u8 = 1;
@@ -8,7 +8,7 @@ pub(super) const USAGE: u8 = 2;
 pub(super) const INCOMPLETE: u8 = 3;
 pub(super) const INCONCLUSIVE: u8 = 4;
 pub(super) const IO: u8 = 5;
-pub(super) const INTERRUPTED: u8 = crate::cli::interrupt::EXIT_CODE;
+pub(super) const INTERRUPTED: u8 = crate::cli::terminal::interrupt::EXIT_CODE;
 
 /// Returns the exit code of a failure.
 pub(super) fn from_failure(failure: &Failure) -> u8 {

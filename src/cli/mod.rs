@@ -1,75 +1,44 @@
-//! The command line, with a module for most subcommands. This is layer 12 of the library, and the only layer that uses
-//! files, the environment, the clock and the terminal.
+//! The command line, with the commands grouped as in the help. This is layer 12 of the library, and the only layer
+//! that uses files, the environment, the clock and the terminal.
 
 mod accepted;
-mod agent_flags;
-mod analyze;
-mod anomalies;
 pub mod args;
-mod arguments;
 mod atomic_file;
-mod baseline;
-mod baseline_input;
 mod bindings;
-mod calibrate;
-mod calibrate_summary;
-mod check;
+mod choosing;
 mod command_line;
-mod compare;
-mod compare_designs;
-mod compare_timeline;
-mod console;
-mod diagram;
-mod diff;
-mod examples;
 mod exit_code;
-mod explain;
-mod explore;
-mod fit;
-mod forecast;
-mod git_history;
 mod help;
-mod idle_settings;
-mod import;
-mod infer_p;
 mod input;
-mod interrupt;
-mod lesson;
-mod list;
-mod load;
-mod merge;
-mod new;
-mod note_log;
-mod optimal;
 mod pages;
-mod plan;
-mod prices;
-mod progress;
-mod recorded_sizes;
-mod recording;
-mod regular_file;
-mod replay;
-mod report;
-mod run;
-mod safe_output;
-mod step;
-mod sweep;
+mod planning;
+mod recordings;
+mod regressions;
+mod scaling;
+mod stored;
+mod teaching;
+mod terminal;
 mod threads;
-mod trace_format;
-mod traces;
-mod validate;
 
 use std::process::ExitCode;
 
 use clap::{ArgMatches, FromArgMatches};
 
+use crate::cli::choosing::{compare, diff, optimal};
 use crate::cli::command_line::{AnyCommand, CommandLine};
-use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::input::agent_flags;
+use crate::cli::planning::{forecast, plan};
+use crate::cli::recordings::{analyze, calibrate, import, replay, validate};
+use crate::cli::regressions::{baseline, check};
+use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
+use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::{arguments, console, interrupt};
 
 pub use bindings::recorded_runs;
 #[doc(hidden)]
 pub use bindings::{mapped_runs, replayed};
-pub use forecast::forecast_with;
+pub use planning::forecast::forecast_with;
 
 #[doc(hidden)]
 pub use crate::compat::paths::cli::*;

@@ -5,7 +5,7 @@ use std::path::Path;
 use clap_complete::Shell;
 
 use crate::cli::command_line;
-use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::scenario;
 
 pub(super) fn schema(console: &Console) -> CommandResult {

@@ -1,7 +1,7 @@
 //! Thread pools, and the number of replications for a precision.
 
-use crate::cli::console::{Console, Failure};
-use crate::cli::progress::Progress;
+use crate::cli::terminal::console::{Console, Failure};
+use crate::cli::terminal::progress::Progress;
 use crate::problem::Problems;
 use crate::report::render::number;
 use crate::scaling::Precision;

@@ -1,8 +1,8 @@
 //! Applies the command line's changes to a scenario: settings, axes to sweep, and variants to compare.
 
 use crate::architecture;
-use crate::cli::agent_flags;
-use crate::cli::console::Failure;
+use crate::cli::input::agent_flags;
+use crate::cli::terminal::console::Failure;
 use crate::commands::{Changes, default_variants};
 use crate::experiment::compare;
 use crate::experiment::result::is_agents;

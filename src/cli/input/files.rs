@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use crate::cli::console::Failure;
-use crate::cli::{examples, regular_file};
+use crate::cli::input::{examples, regular_file};
+use crate::cli::terminal::console::Failure;
 use crate::engine::SortedMap;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::scenario::library::Files;

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use crate::cli::traces::{self, Disk};
+use crate::cli::input::traces::{self, Disk};
 use crate::commands::InputKind;
 
 impl InputKind {

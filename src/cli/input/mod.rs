@@ -7,20 +7,27 @@
 //!
 //! A *session* is a recording of a coding session or a task board, as opposed to a recording of a workflow.
 
+pub(super) mod agent_flags;
 mod changes;
+pub(super) mod examples;
 mod files;
 mod flags;
+pub(super) mod idle_settings;
 mod kind;
 mod plan_flags;
+pub(super) mod prices;
+pub(super) mod recorded_sizes;
+pub(super) mod recording;
+pub(super) mod regular_file;
+pub(super) mod traces;
 
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
 use crate::architecture::Registry;
 use crate::cli::args::{PriceArgs, ScenarioArgs, TraceArgs};
-use crate::cli::console::{Console, Failure, repeat_without};
-use crate::cli::recording::Recording;
-use crate::cli::{agent_flags, traces};
+use crate::cli::input::recording::Recording;
+use crate::cli::terminal::console::{Console, Failure, repeat_without};
 pub(super) use crate::commands::InputKind;
 use crate::commands::Job;
 use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};

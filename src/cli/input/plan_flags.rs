@@ -3,7 +3,7 @@
 use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use crate::cli::console::Console;
+use crate::cli::terminal::console::Console;
 use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
 use crate::problem::Note;
 use crate::scenario::ScenarioFile;

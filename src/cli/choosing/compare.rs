@@ -1,0 +1,98 @@
+//! `brooks compare`: architectures, or any settings, with common random numbers.
+
+use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
+use crate::cli::choosing::compare_designs;
+use crate::cli::choosing::compare_timeline::{TimelineOption, entrants};
+use crate::cli::input::idle_settings;
+use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::progress::Progress;
+use crate::cli::threads;
+use crate::commands::{Changes, Job};
+use crate::experiment::compare;
+use crate::experiment::result::is_agents;
+use crate::experiment::scenario_notes::Question;
+use crate::scenario::{Node, TEAM_SIZE};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct CompareCommand {
+    #[command(flatten)]
+    args: CompareArgs,
+    /// More scenario files or recordings, to compare with the first in one table
+    #[arg(value_name = "OTHER")]
+    others: Vec<String>,
+    #[command(flatten)]
+    input_flags: InputFlags,
+    #[command(flatten)]
+    prices: PriceArgs,
+    #[command(flatten)]
+    timeline: TimelineOption,
+}
+
+pub(in crate::cli) fn compare(console: &Console, command: &CompareCommand) -> CommandResult {
+    let CompareCommand { args, others, input_flags, prices, timeline } = command;
+    if !others.is_empty() {
+        return compare_designs::compare(console, args, others, input_flags, prices, timeline);
+    }
+
+    let input = Input::open_priced(&args.scenario.scenario, &input_flags.options(), prices)?;
+    let job_with = |scenario_args: &ScenarioArgs| -> Result<Job, Failure> {
+        let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
+        Ok(input.job(file))
+    };
+    let job = job_with(&args.scenario)?;
+    job.refuse_pilot("compare")?;
+    let file = job.scenario();
+    let variants = input::variants(file, &args.architectures, args.between.as_deref())?;
+    let sizes = team_sizes(&job, args)?;
+    if let Some(fixed) = input::fixed_axes(file, &variants, TEAM_SIZE) {
+        console.note(&fixed);
+    }
+
+    let replications = match args.precision {
+        Some(relative) => threads::precise(console, args.threads, relative, args.max_reps, |precision, done| {
+            compare::replications(file, &variants, &sizes, precision, done)
+        })?,
+        None => args.reps.unwrap_or_else(|| file.replications()),
+    };
+    let points = (variants.len() * sizes.len()) as u64;
+    // Each team is simulated along with the baseline team that its speedup is measured against.
+    let total_runs = 2 * points * replications;
+    let progress = Progress::new(console, total_runs);
+    let are_sizes_given = args.scenario.agents.is_some();
+    let answer = threads::on_threads(args.threads, || {
+        job.compare((&variants, &sizes), are_sizes_given, replications, &|runs| progress.add(runs))
+    })??;
+    let took = progress.finish();
+    console.verbose(&format!("{total_runs} runs in {:.2} s", took.as_secs_f64()));
+
+    timeline.write(console, &job.picture_title(file.name()), || entrants(file, &variants, &sizes), replications)?;
+    if job.is_recording() {
+        timeline.tell_simulated(console);
+    }
+
+    // To find a `--set` that has no effect, `idle_settings` sets up the comparison again without it.
+    let question_with = |scenario_args: &ScenarioArgs| {
+        let job = job_with(scenario_args)?;
+        let variants = input::variants(job.scenario(), &args.architectures, args.between.as_deref())?;
+        Ok(Question::of_teams(job.scenario(), &variants, &team_sizes(&job, args)?))
+    };
+    console.tell_later(file.unused_measurements("brooks compare"));
+    console.tell_later(idle_settings::notes(&args.scenario, &question_with, None));
+    console.emit_answer(&answer, args.page.html.as_deref())
+}
+
+/// Returns the team sizes to compare.
+fn team_sizes(job: &Job, args: &CompareArgs) -> Result<Vec<Node>, Failure> {
+    if let Some(agents) = &args.scenario.agents {
+        return Ok(job.with(&Changes::default().axis("agents", agents))?.swept_sizes().to_vec());
+    }
+    let is_size_set = args.scenario.set.iter().any(|setting| sets_team_size(setting));
+    Ok(job.sizes_to_compare(is_size_set, args.between.is_some())?)
+}
+
+/// Returns true if the `PATH=VALUE` of a `--set` sets the team size.
+fn sets_team_size(setting: &str) -> bool {
+    let path = setting.split_once('=').map_or(setting, |(path, _value)| path);
+    is_agents(path.trim())
+}

@@ -1,0 +1,8 @@
+//! The commands that choose between teams.
+
+pub(super) mod compare;
+pub(super) mod compare_designs;
+pub(super) mod compare_timeline;
+pub(super) mod diff;
+pub(super) mod load;
+pub(super) mod optimal;

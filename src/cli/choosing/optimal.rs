@@ -1,0 +1,315 @@
+//! `brooks optimal`: searches for the best team, and reports the probability that the choice is right.
+
+use crate::cli::args::{Goal, OptimalArgs, PriceArgs, ScenarioArgs};
+use crate::cli::choosing::load::{self, WithLoad};
+use crate::cli::input::idle_settings;
+use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::progress::Progress;
+use crate::cli::threads;
+use crate::commands::{Job, Selected, SelectionEnd};
+use crate::engine::SECONDS_PER_HOUR;
+use crate::experiment::mixed_teams;
+use crate::experiment::optimal::{
+    DeadlineOf, FIRST as MIN_SELECTION_RUNS, LEAST_PILOT as MIN_INITIAL_RUNS, MOST_TEAMS as MAX_TEAMS, Objective,
+    OptimalProgress, OptimalQuestion, Pays, default_pilot, is_stream,
+};
+use crate::experiment::scenario_notes::Question;
+use crate::experiment::variant::Variant;
+use crate::problem::quantity::{duration, money, money_per_hour, size};
+use crate::scenario::{Node, ScenarioFile};
+
+/// Default maximum team size.
+const DEFAULT_MAX_AGENTS: u32 = 8;
+
+/// The lowest value that `--confidence` accepts.
+const MIN_CONFIDENCE: f64 = 0.5;
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct OptimalCommand {
+    #[command(flatten)]
+    args: WithLoad,
+    /// For a stream: maximum time from the arrival of a task to its completion, for the share --on-time of the tasks
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["deadline", "value_of_time"])]
+    response_time: Option<String>,
+    #[command(flatten)]
+    input_flags: InputFlags,
+    #[command(flatten)]
+    prices: PriceArgs,
+}
+
+pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> CommandResult {
+    let OptimalCommand { args: WithLoad { args, is_load }, response_time, input_flags, prices } = command;
+    let input = Input::open_priced(&args.scenario.scenario, &input_flags.options(), prices)?;
+    let file = input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?;
+    let job = input.job(file);
+    // A pilot, which is a table of sampled answers, has no teams to choose from.
+    job.refuse_pilot("optimal")?;
+
+    // `--response-time` is validated for every objective, although the search for a load does not use it.
+    let response_limit = response_time.as_deref().map(|text| parse_response_limit(job.scenario(), text)).transpose()?;
+    if *is_load {
+        search_capacity(console, &input, args)
+    } else {
+        search_team(console, &input, &job, args, response_limit)
+    }
+}
+
+/// Searches for the best team, and prints the answer. `response_limit` is the value of `--response-time` in seconds.
+fn search_team(
+    console: &Console,
+    input: &Input,
+    job: &Job,
+    args: &OptimalArgs,
+    response_limit: Option<f64>,
+) -> CommandResult {
+    let file = job.scenario();
+    let mut question = build_question(file, args)?;
+    question.deadline = question.deadline.or(response_limit);
+    let deadline_of = if response_limit.is_some() { DeadlineOf::Task } else { DeadlineOf::Run };
+    let replications = args.reps.unwrap_or_else(|| file.replications());
+    let fixed_axes = input::fixed_axes(file, &question.variants, "team.agents");
+
+    let progress = Progress::new(console, 0);
+    let add_expected_runs = |runs| progress.expect(runs);
+    let add_finished_runs = |runs| progress.add(runs);
+    let Selected { answer, end, runs, unsearched_axes } = threads::on_threads(args.threads, || {
+        let callbacks = OptimalProgress { ahead: &add_expected_runs, done: &add_finished_runs };
+        job.optimal(question, deadline_of, replications, fixed_axes, callbacks)
+    })??;
+    let elapsed_s = progress.finish().as_secs_f64();
+    console.verbose(&format!("{runs} runs in {elapsed_s:.2} s"));
+
+    console.tell_later(unsearched_axes);
+    console.tell_later(file.unused_measurements("brooks optimal"));
+    queue_scenario_notes(console, input, args);
+    console.emit_answer(&answer, args.page.html.as_deref())?;
+    if let Some(path) = &args.svg {
+        match answer.chart() {
+            Some(picture) => console.write(path, picture.as_bytes())?,
+            None => console.status("no chart written: no team completes"),
+        }
+    }
+
+    check_team_chosen(end, args)
+}
+
+/// Fails unless the search chose a team.
+fn check_team_chosen(end: SelectionEnd, args: &OptimalArgs) -> CommandResult {
+    match end {
+        SelectionEnd::Chosen => Ok(()),
+        SelectionEnd::NoTeamQualifies(why) => Err(Failure::Finding(why)),
+        SelectionEnd::NoTeamQualifiesYet(why) => Err(Failure::Inconclusive(why)),
+        SelectionEnd::RanOut => {
+            let message = format!("--max-reps {}: too few runs for the confidence of the choice", args.max_reps);
+            Err(Failure::Inconclusive(message))
+        }
+    }
+}
+
+/// Searches for the highest load that a workflow carries.
+fn search_capacity(console: &Console, input: &Input, args: &OptimalArgs) -> CommandResult {
+    if let Some(flag) = load::unused_flag(args) {
+        return Err(Failure::Usage(format!("{flag} does not apply to --objective load")));
+    }
+    let file = input.scenario(console, &args.scenario)?;
+    let job = input.job(input::with_axes(file, &args.scenario.set, args.scenario.agents.as_deref(), None)?);
+    if args.scenario.agents.is_some() && job.swept_sizes().len() > 1 {
+        return Err(Failure::Usage("--agents: expected one concurrency with --objective load".to_owned()));
+    }
+
+    let deadline = parse_deadline(args)?;
+    let (answer, is_found) = threads::on_threads(args.threads, || job.capacity(deadline))??;
+    console.tell_later(job.scenario().unused_measurements("brooks optimal"));
+    console.emit_answer(&answer, args.page.html.as_deref())?;
+    if is_found { Ok(()) } else { Err(Failure::Finding(answer.headline().concat())) }
+}
+
+fn parse_deadline(args: &OptimalArgs) -> Result<Option<f64>, Failure> {
+    args.deadline.as_deref().map(|text| parse_limit("--deadline", text, &duration, "45s or 19m")).transpose()
+}
+
+fn parse_response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
+    if !is_stream(file) {
+        let message = "--response-time needs tasks that arrive over time (workload.stream); --deadline limits the time of a \
+                       whole job, or of a workflow's requests";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+    parse_limit("--response-time", text, &duration, "45s or 2m")
+}
+
+/// Queues notes on which settings make no difference to any of the teams, and the other notes on the scenario.
+fn queue_scenario_notes(console: &Console, input: &Input, args: &OptimalArgs) {
+    let question_for = |scenario_args: &ScenarioArgs| {
+        let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
+        let sizes = team_sizes(&file, args)?;
+        let size_nodes: Vec<Node> = sizes.iter().map(|&size| size.into()).collect();
+        Ok(Question::of_teams(&file, &candidate_variants(&file, args, &sizes)?, &size_nodes))
+    };
+    console.tell_later(idle_settings::notes(&args.scenario, &question_for, None));
+}
+
+/// Checks the arguments, and returns the teams, the objective and the limits of the search.
+fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQuestion, Failure> {
+    if file.is_scaled() {
+        let message = "the work of this scenario grows with the team (scaling: scaled), but brooks optimal compares teams on \
+                       the same work; brooks sweep advises the team that does the most work per hour";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+
+    let sizes = team_sizes(file, args)?;
+    let variants = candidate_variants(file, args, &sizes)?;
+    // A mix already determines the size of its team.
+    let teams = if args.mix.is_some() { variants.len() } else { sizes.len() * variants.len() };
+    if teams > MAX_TEAMS {
+        return Err(Failure::Usage(format!(
+            "{teams} teams ({} sizes, {} architectures); expected at most {MAX_TEAMS}: narrow them with --agents 1,2,4,8,16 or --architectures",
+            sizes.len(),
+            variants.len()
+        )));
+    }
+    if args.confidence < MIN_CONFIDENCE {
+        return Err(Failure::Usage("--confidence: expected at least 50%".to_owned()));
+    }
+
+    let has_prices = file.scenario()?.has_prices();
+    let deadline = parse_deadline(args)?;
+    let budget = args.budget.as_deref().map(|text| parse_budget(text, has_prices)).transpose()?;
+    let pays = payoff_rule(args, has_prices)?;
+    let initial_runs = initial_run_count(file, args, deadline.is_some())?;
+    let has_price_of_time = matches!(pays, Pays::Worth(_));
+    let objective = match args.objective {
+        Goal::Time if has_price_of_time => Objective::CostWithTime,
+        Goal::Time => Objective::Time,
+        Goal::Cost => Objective::Cost,
+        Goal::Quality => Objective::Quality,
+    };
+
+    Ok(OptimalQuestion {
+        objective,
+        variants,
+        sizes,
+        indifference_zone: args.indifference,
+        confidence: args.confidence,
+        deadline,
+        on_time: args.on_time,
+        budget,
+        pays,
+        pilot: initial_runs,
+        most: args.max_reps,
+    })
+}
+
+/// Returns the variants of the scenario to search among. With `--mix`, each is expanded into the mixes of two profiles.
+fn candidate_variants(file: &ScenarioFile, args: &OptimalArgs, sizes: &[u32]) -> Result<Vec<Variant>, Failure> {
+    let has_no_selection = args.architectures.is_empty() && args.between.is_none();
+    let variants = match file.axes().iter().find(|axis| axis.path == "architecture") {
+        // If the scenario sweeps a single architecture, search only that one, rather than all architectures.
+        Some(axis) if has_no_selection && axis.values.len() == 1 => {
+            axis.values.iter().cloned().map(Variant::of_architecture).collect()
+        }
+        _ => input::variants(file, &args.architectures, args.between.as_deref())?,
+    };
+
+    let Some(mix) = &args.mix else { return Ok(variants) };
+    Ok(mixed_teams::mixes(&variants, sizes, parse_mix(mix)?)?)
+}
+
+/// Splits the value of `--mix` into the names of its two profiles.
+fn parse_mix(mix: &str) -> Result<[&str; 2], Failure> {
+    let profiles: Vec<&str> = mix.split(',').map(str::trim).collect();
+    match profiles[..] {
+        [first, second] if !first.is_empty() && !second.is_empty() => Ok([first, second]),
+        _ => Err(Failure::Usage(format!("--mix {mix}: expected two profiles, such as strong,quick"))),
+    }
+}
+
+/// Returns the rule that decides whether a larger team pays off. By default, it must be faster by the share
+/// `--indifference`. With `--value-of-time`, it must be cheaper once every second is priced.
+fn payoff_rule(args: &OptimalArgs, has_prices: bool) -> Result<Pays, Failure> {
+    let Some(text) = &args.value_of_time else { return Ok(Pays::Share(args.indifference)) };
+    if !has_prices {
+        let message = "--value-of-time: the scenario has no prices; expected prices, such as --set prices.output=15";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+    let per_hour = parse_limit("--value-of-time", text, &money_per_hour, "60usd/h")?;
+    Ok(Pays::Worth(per_hour / SECONDS_PER_HOUR))
+}
+
+/// Returns the number of initial runs that every team gets before the selection starts.
+fn initial_run_count(file: &ScenarioFile, args: &OptimalArgs, has_deadline: bool) -> Result<u64, Failure> {
+    if args.reps.is_some_and(|reps| reps < MIN_INITIAL_RUNS) {
+        let message = format!("--reps: expected at least {MIN_INITIAL_RUNS}, to estimate which teams complete");
+        return Err(Failure::Usage(message));
+    }
+    let initial_runs = args.reps.unwrap_or_else(|| default_pilot(file, has_deadline));
+    let min_total_runs = initial_runs + MIN_SELECTION_RUNS;
+    if args.max_reps < min_total_runs {
+        let message = format!(
+            "--max-reps {}: expected at least {min_total_runs}, {initial_runs} before the choice and \
+         {MIN_SELECTION_RUNS} for it",
+            args.max_reps
+        );
+        return Err(Failure::Usage(message));
+    }
+    Ok(initial_runs)
+}
+
+/// Returns the distinct team sizes in ascending order.
+fn team_sizes(file: &ScenarioFile, args: &OptimalArgs) -> Result<Vec<u32>, Failure> {
+    let mut sizes = if let Some(agents) = &args.scenario.agents {
+        let swept = input::with_axis(file, "--agents", "agents", agents)?;
+        sizes_on_axis(&swept)
+            .ok_or_else(|| Failure::Usage(format!("--agents {agents}: expected team sizes, such as 1..8 or 1,2,4")))?
+    } else if let Some(max_agents) = args.max_agents {
+        (1..=max_agents).collect()
+    } else {
+        sizes_on_axis(file).unwrap_or_else(|| (1..=DEFAULT_MAX_AGENTS).collect())
+    };
+    sizes.sort_unstable();
+    sizes.dedup();
+    Ok(sizes)
+}
+
+fn sizes_on_axis(file: &ScenarioFile) -> Option<Vec<u32>> {
+    let axis = file.axes().iter().find(|axis| axis.label == "agents")?;
+    axis.values.iter().map(|value| u32::try_from(value.whole()?).ok()).collect()
+}
+
+/// Parses a quantity with a unit, such as a time or an amount of money, or says why the text is invalid.
+type Parser<'a> = &'a dyn Fn(&str) -> Result<f64, String>;
+
+/// Parses a limit above 0.
+fn parse_limit(flag: &str, text: &str, parse: Parser<'_>, example: &str) -> Result<f64, Failure> {
+    let why = match parse(text) {
+        Ok(value) if value > 0.0 => return Ok(value),
+        Ok(_) => "not above 0".to_owned(),
+        Err(why) => why,
+    };
+    Err(Failure::Usage(format!("{flag} {text}: {why}; expected a value such as {example}")))
+}
+
+/// Parses `--budget`, which is in dollars if the scenario has prices, and otherwise in tokens.
+fn parse_budget(text: &str, has_prices: bool) -> Result<f64, Failure> {
+    if has_prices {
+        let is_tokens = text.contains("tok");
+        if is_tokens {
+            return Err(Failure::Usage(format!(
+                "--budget {text}: this scenario has prices; expected dollars, such as 0.50usd"
+            )));
+        }
+        return parse_limit("--budget", text, &money, "0.50usd");
+    }
+
+    if is_dollars(text) {
+        return Err(Failure::Usage(format!(
+            "--budget {text}: this scenario has no prices; expected tokens, such as '200k tokens', or prices: --set prices.output=15"
+        )));
+    }
+    parse_limit("--budget", text, &size, "'200k tokens'")
+}
+
+/// True for an amount with the sign or the name of the dollar.
+fn is_dollars(text: &str) -> bool {
+    text.contains('$') || text.to_ascii_lowercase().contains("usd")
+}

@@ -1,0 +1,40 @@
+//! Finds the `--set` options that have no effect ("idle" settings), and collects the other notes on a scenario.
+//!
+//! A `Question` stands for the runs that a command simulates. A setting is idle if they are the same without it.
+
+use crate::cli::args::ScenarioArgs;
+use crate::cli::input::agent_flags;
+use crate::cli::terminal::console::Failure;
+use crate::experiment::scenario_notes::{NO_EFFECT, Question, changes_runs};
+use crate::problem::Note;
+
+/// Builds the command's `Question` for the given scenario and settings.
+type Ask<'a> = &'a dyn Fn(&ScenarioArgs) -> Result<Question, Failure>;
+
+/// Returns a note for each `--set` that changes no run, and then the notes on the scenario. If the command shows only
+/// one run, `replication` is the number of that run.
+pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Option<u64>) -> Vec<Note> {
+    let Ok(question) = ask(args) else { return Vec::new() };
+
+    let mut notes = Vec::new();
+    for index in 0..args.set.len() {
+        let mut others = args.clone();
+        let setting = others.set.remove(index);
+        // Without this setting, the others may be invalid.
+        if changes_runs(&question.path_of(&setting))
+            && let Ok(without) = ask(&others)
+        {
+            notes.extend(question.idle_setting(&without, &setting, replication).map(|note| {
+                let Some(flag) = agent_flags::as_typed(&setting) else { return note };
+                Note::new(NO_EFFECT, format!("{flag} changes none of the runs")).with_key(question.path_of(&setting))
+            }));
+        }
+    }
+
+    // If a network setting already has a note, the general note on the network would only repeat it.
+    let has_idle_network = notes.iter().filter_map(Note::key).any(|key| key.starts_with("network"));
+    let is_repeated = |note: &Note| has_idle_network && note.code() == NO_EFFECT && note.key() == Some("network");
+    let scenario_notes = question.notes_besides(&notes);
+    notes.extend(scenario_notes.into_iter().filter(|note| !is_repeated(note)));
+    notes
+}

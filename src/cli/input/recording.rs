@@ -1,0 +1,120 @@
+//! Turns a recorded run into a scenario, so that it can take the place of one, as in `brooks sweep session.jsonl`.
+
+use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::input::prices::Billing;
+use crate::cli::input::traces;
+use crate::cli::terminal::console::{Console, Failure};
+use crate::prediction::what_if::{self, RunPicker};
+use crate::problem::Note;
+use crate::report::recordings::reproduction::reproduction_note;
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::Files;
+use crate::trace::read::ImportCaller;
+use crate::trace::{ReadingRules, Trace};
+
+/// The scenario of a recorded run, with what the user should know about it.
+pub(in crate::cli) struct Recording {
+    /// The scenario that was inferred from the recording, with the recorded session if there is one.
+    pub(in crate::cli) scenario: what_if::Recording,
+    import_notes: Vec<Note>,
+    /// A suggested value for `--columns`, if the importer found no tokens or no model in the calls.
+    draft: Option<String>,
+    billing: Billing,
+}
+
+impl Recording {
+    pub(in crate::cli) fn read(args: &TraceArgs, prices: &PriceArgs, files: Files) -> Result<Recording, Failure> {
+        Recording::read_with(args, prices, files, RunPicker::default(), ReadingRules::Current, &mut |_| ())
+    }
+
+    /// Reads a recording into `runs`, and passes each of its runs to `visit` first.
+    pub(in crate::cli) fn read_with(
+        args: &TraceArgs,
+        prices: &PriceArgs,
+        files: Files,
+        mut runs: RunPicker,
+        rules: ReadingRules,
+        visit: &mut dyn FnMut(&mut Trace),
+    ) -> Result<Recording, Failure> {
+        let intake = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
+            visit(&mut trace);
+            runs.add(trace);
+            Ok(())
+        })?;
+        runs.add_removed(&intake.removed);
+
+        let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+        let mut recording = Recording::of(&name, runs, prices, files)
+            .map_err(|failure| with_suggested_columns(failure, intake.draft.as_ref()))?;
+
+        recording.draft = intake.draft;
+        recording.import_notes = intake.notes;
+        Ok(recording)
+    }
+
+    /// Bills the runs that `runs` has picked, and builds their scenario. `files` reads any further files that the
+    /// scenario names.
+    pub(in crate::cli) fn of(
+        name: &str,
+        runs: RunPicker,
+        prices: &PriceArgs,
+        files: Files,
+    ) -> Result<Recording, Failure> {
+        let mut billing = Billing::new(prices)?;
+        // The bills themselves are not needed. Billing records the calls, from which the notes on prices are made.
+        for trace in runs.picked() {
+            billing.bill(trace);
+        }
+        let user_prices = if prices.prices.is_some() { Some(&*billing.table) } else { None };
+        let mut scenario = runs.recording(name, user_prices)?;
+        scenario.file = scenario.file.with_more_files(files);
+        Ok(Recording { scenario, import_notes: Vec::new(), draft: None, billing })
+    }
+
+    /// Adapts the hints in the notes to a command that lacks the options of `brooks import`.
+    pub(in crate::cli) fn with_import_hints(mut self) -> Recording {
+        self.import_notes =
+            self.import_notes.into_iter().map(|note| ImportCaller::WithoutOptions.hint_note(note)).collect();
+        self
+    }
+
+    /// Returns what [`print_notes`](Self::print_notes) prints, without the source of the prices and the draft.
+    pub(in crate::cli) fn notes(&self) -> Vec<Note> {
+        [self.import_notes.clone(), self.billing.caveats(), self.scenario_notes(&self.scenario.file)].concat()
+    }
+
+    fn scenario_notes(&self, changed_scenario: &ScenarioFile) -> Vec<Note> {
+        let mut notes = self.scenario.notes.clone();
+        if let Some(session) = &self.scenario.session
+            && let Some(reproduction) = session.reproduction_in(changed_scenario)
+        {
+            notes.push(reproduction_note(session, &reproduction));
+        }
+        notes
+    }
+
+    pub(in crate::cli) fn print_notes(&self, console: &Console) {
+        self.print_notes_under(console, &self.scenario.file);
+    }
+
+    /// Prints the notes. `changed_scenario` is the scenario with the user's changes. The note on how well the
+    /// simulation reproduces a recorded session refers to the architectures of that scenario.
+    pub(in crate::cli) fn print_notes_under(&self, console: &Console, changed_scenario: &ScenarioFile) {
+        traces::print_notes(console, &self.import_notes);
+        if let Some(draft) = &self.draft {
+            console.status(draft);
+        }
+        self.billing.print_notes(console);
+        for note in self.scenario_notes(changed_scenario) {
+            console.tell(note);
+        }
+    }
+}
+
+/// Adds a suggested value for `--columns`, if there is one, to an error about the contents of a recording.
+fn with_suggested_columns(failure: Failure, suggestion: Option<&String>) -> Failure {
+    match (failure, suggestion) {
+        (Failure::Problems(problems), Some(suggestion)) => problems.with_details(suggestion.clone()).into(),
+        (failure, _) => failure,
+    }
+}

@@ -1,0 +1,200 @@
+//! Reads recorded runs (*traces*) from the disk. It wraps `trace::read` with threads, a progress bar and printed notes.
+
+mod disk;
+mod notes;
+pub(in crate::cli) mod pilot;
+mod selection;
+
+use std::path::Path;
+
+use rayon::prelude::*;
+
+use crate::cli::args::{Format, TraceArgs};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::progress::Progress;
+use crate::experiment::sweep::fingerprint::sha256;
+use crate::problem::Note;
+use crate::trace::import::{self, IMPORTERS, Importer};
+use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, TraceInput};
+use crate::trace::{ReadingRules, Trace};
+
+pub(in crate::cli) use disk::Disk;
+pub(in crate::cli) use notes::print as print_notes;
+use selection::RunSelection;
+pub(in crate::cli) use selection::split;
+
+/// Bytes of logs that are imported in parallel before their traces are passed on. This bounds the memory in use.
+const BATCH_BYTES: u64 = 128 << 20;
+
+/// What a command needs of the traces, beyond the user's options.
+#[derive(Clone, Copy)]
+struct Needs {
+    /// True if the traces must list their source files with checksums.
+    checksums: bool,
+    rules: ReadingRules,
+}
+
+/// Reads all traces of the files and folders, or the one that `FILE#..` selects, and passes them to `take` one by one.
+///
+/// # Errors
+///
+/// Reports the problems of all files together after the last file, unless `--skip-bad` skips them. An error of `take`
+/// ends the reading at once.
+pub(in crate::cli) fn each(
+    console: &Console,
+    args: &TraceArgs,
+    mut take: impl FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    each_by_rules(console, args, ReadingRules::Current, &mut take)
+}
+
+/// Like [`each`], by the rules of a baseline.
+pub(in crate::cli) fn each_by_rules(
+    console: &Console,
+    args: &TraceArgs,
+    rules: ReadingRules,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    read_selected(console, args, Needs { checksums: args.output.is_some(), rules }, take)
+}
+
+/// Like [`each`], but the caller decides whether the traces list their source files with checksums.
+pub(in crate::cli) fn read_all(
+    console: &Console,
+    args: &TraceArgs,
+    with_checksums: bool,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    read_selected(console, args, Needs { checksums: with_checksums, rules: ReadingRules::Current }, take)
+}
+
+fn read_selected(
+    console: &Console,
+    args: &TraceArgs,
+    needs: Needs,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    // A run can be selected only if there is a single input.
+    let [argument] = &args.traces[..] else { return read_files(console, args, needs, take) };
+    let (path, selector) = split(argument);
+    let Some(wanted) = selector else { return read_files(console, args, needs, take) };
+
+    let name = path.display().to_string();
+    let mut selection = RunSelection::new(wanted);
+    let whole = TraceArgs { traces: vec![path], ..args.clone() };
+    let intake = read_files(console, &whole, needs, &mut |trace| {
+        selection.add(trace);
+        Ok(())
+    })?;
+    take(selection.finish(&name)?)?;
+    Ok(intake)
+}
+
+/// Reads every trace of the inputs, passes each to `take`, and prints the notes of the import.
+fn read_files(
+    console: &Console,
+    args: &TraceArgs,
+    needs: Needs,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    if args.traces.iter().any(|path| path == Path::new("-")) {
+        let message = "-: recorded runs are not read from stdin, because their format is inferred from both ends of a \
+                       file; pass a file";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+
+    let disk = args.output.as_deref().map(Disk::with_output).unwrap_or_default();
+    let options = import_options(console, args, &disk, needs)?;
+    let inputs = read::discover(&disk, &args.traces, &options)?;
+
+    let progress = Progress::by_files(console, inputs.files.iter().map(|input| input.paths().len() as u64).sum());
+    let mut collector = Collector::new(&inputs, args.skip_bad);
+    // Foreign formats are imported in parallel. Native files are skipped here, and read one by one below.
+    let import = |input: &TraceInput| {
+        let TraceInput::Foreign(importer, unit) = input else { return None };
+        let imported = read::import(&disk, importer, unit, &options);
+        progress.add(unit.paths.len() as u64);
+        Some(imported)
+    };
+    for batch in batches(&disk, &inputs.files) {
+        let imported: Vec<_> = batch.par_iter().with_max_len(1).map(import).collect();
+        for (input, imported) in batch.iter().zip(imported) {
+            if let Some(imported) = imported {
+                for trace in collector.admit_imported(imported?) {
+                    take(trace)?;
+                }
+            } else if let TraceInput::Native(path) = input {
+                for trace in read::native_runs(&disk, path)?.filter_map(|trace| collector.admit(trace)) {
+                    take(trace)?;
+                }
+                progress.add(1);
+            }
+        }
+    }
+    progress.finish();
+
+    let intake = collector.finish()?;
+    print_intake(console, &intake);
+    Ok(intake)
+}
+
+fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs) -> Result<ImportOptions, Failure> {
+    let columns = args.columns.as_deref().map(|value| read::columns(disk, value)).transpose()?;
+    let importer = match args.from.as_deref() {
+        None | Some("auto") => None,
+        Some(name) => Some(importer(name)?),
+    };
+    Ok(ImportOptions {
+        columns: columns.unwrap_or_default(),
+        importer,
+        decimal: args.decimal.map(Into::into),
+        checksum: needs.checksums.then_some(sha256 as fn(&[u8]) -> String),
+        is_verbose: console.verbose,
+        rules: needs.rules,
+    })
+}
+
+/// Prints the skipped files and the notes of an import.
+fn print_intake(console: &Console, intake: &Intake) {
+    // The warning about skipped rows is replaced by a longer list of their problems.
+    let (damage, notes): (Vec<Note>, Vec<Note>) =
+        intake.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);
+    console.record(damage);
+    if !intake.skipped.is_empty() {
+        let lists_all = console.verbose || console.format == Format::Json;
+        let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
+        console.status(&format!("skipped as invalid:\n{problems}"));
+    }
+    notes::print(console, &notes);
+    if let Some(draft) = &intake.draft {
+        console.status(draft);
+    }
+}
+
+/// Splits the inputs into batches of at most [`BATCH_BYTES`], or of one larger input.
+fn batches<'a>(disk: &'a Disk, mut inputs: &'a [TraceInput]) -> impl Iterator<Item = &'a [TraceInput]> {
+    std::iter::from_fn(move || {
+        let mut bytes = 0;
+        let mut fitting = 0;
+        for input in inputs {
+            bytes += read::unpacked_size(disk, input.paths());
+            if bytes > BATCH_BYTES {
+                break;
+            }
+            fitting += 1;
+        }
+
+        // A batch has at least one input, so the split fails only when no input is left.
+        let (batch, rest) = inputs.split_at_checked(fitting.max(1))?;
+        inputs = rest;
+        Some(batch)
+    })
+}
+
+/// Returns the importer that `--from` names.
+fn importer(name: &str) -> Result<&'static Importer, Failure> {
+    import::find(name).ok_or_else(|| {
+        let known: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
+        Failure::Usage(format!("{name}: unknown importer; expected auto or one of {}", known.join(", ")))
+    })
+}

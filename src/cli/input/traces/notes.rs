@@ -1,0 +1,69 @@
+//! Prints the notes of an import. Similar notes are grouped, so that the notes on a thousand logs fit on a screen.
+
+use crate::cli::terminal::console::Console;
+use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::problem::{Note, one_line, plural};
+use crate::trace::read::STORED_WARNING;
+
+/// The maximum number of lines with notes, unless `--verbose` is given. One more line counts the hidden notes.
+const MAX_LINES: usize = 8;
+/// Codes that notes of different kinds share.
+const BROAD_CODES: [&str; 3] = ["import", "pilot", "prices"];
+
+/// One printed line: a note, and the number of further notes of the same kind.
+struct Line<'a> {
+    note: &'a Note,
+    similar: usize,
+}
+
+/// Prints warnings first. If there are many notes, those of the same kind share a line.
+pub(in crate::cli) fn print(console: &Console, notes: &[Note]) {
+    let mut seen = SortedSet::new();
+    let mut notes: Vec<Note> = notes.iter().filter(|note| seen.insert(note.line())).cloned().collect();
+    console.record(notes.iter().cloned());
+    notes.order_by_key(|note| !note.is_warning());
+
+    let shows_all = console.verbose || notes.len() <= MAX_LINES;
+    let lines = if shows_all { group_by(&notes, Note::line) } else { group_by(&notes, kind) };
+    let shown_count = if shows_all { lines.len() } else { lines.len().min(MAX_LINES) };
+    let (shown, hidden) = lines.split_at(shown_count);
+
+    for &Line { note, similar } in shown {
+        let more = if similar > 0 { format!(" (and {similar} similar; -v lists all)") } else { String::new() };
+        console.status(&format!("{}{more}", one_line(&note.to_string())));
+    }
+    let hidden_notes: usize = hidden.iter().map(|line| line.similar + 1).sum();
+    if hidden_notes > 0 {
+        console.status(&format!("note: and {}; -v lists all", plural(hidden_notes, "more note")));
+    }
+}
+
+/// Merges the notes with the same level and the same `key` into one line each, in order of first appearance.
+fn group_by(notes: &[Note], key: fn(&Note) -> String) -> Vec<Line<'_>> {
+    let mut lines: Vec<Line<'_>> = Vec::new();
+    let mut line_indices = SortedMap::new();
+    for note in notes {
+        let index = *line_indices.entry((note.level(), key(note))).or_insert(lines.len());
+        match lines.get_mut(index) {
+            Some(line) => line.similar += 1,
+            None => lines.push(Line { note, similar: 0 }),
+        }
+    }
+    lines
+}
+
+/// Returns what similar notes have in common.
+fn kind(note: &Note) -> String {
+    match note.code() {
+        STORED_WARNING => stored_warning_kind(note.text()),
+        code if BROAD_CODES.contains(&code) => note.text().to_owned(),
+        code => code.to_owned(),
+    }
+}
+
+/// Returns a warning of a trace without its subject, its numbers and its plural endings. The released trace format
+/// stores these warnings only as text, so there is no code to compare.
+fn stored_warning_kind(warning: &str) -> String {
+    let message = warning.split_once(": ").map_or(warning, |(_, message)| message);
+    message.split(|c: char| !c.is_alphabetic()).map(|word| word.trim_end_matches('s')).collect()
+}

@@ -1,0 +1,188 @@
+//! `brooks calibrate`: a profile learned from the logs of coding agents, or from recordings of small teams.
+
+pub(in crate::cli) mod sessions;
+
+use std::path::Path;
+
+use clap::ArgMatches;
+use clap::parser::ValueSource;
+
+use crate::cli::args::{CalibrateArgs, CalibrateMethod};
+use crate::cli::input::traces;
+use crate::cli::recordings::calibrate_summary;
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
+use crate::cli::threads::on_threads;
+use crate::engine::Time;
+use crate::prediction::calibration::tool_loop::LoggedSession;
+use crate::prediction::calibration::{Options, calibrate_demonstrations};
+use crate::prediction::cross_validation;
+use crate::prediction::validation::Case;
+use crate::problem::{plural, quantity};
+use crate::report;
+use crate::report::calibrate::CalibrateReport;
+use crate::scenario::MAX_BYTES;
+use crate::scenario::learned_profile::SamplingMethod;
+use crate::table::timestamp;
+
+/// The team sizes that are learned from without `--agents`.
+const DEFAULT_SIZES: std::ops::RangeInclusive<u32> = 1..=1;
+pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMatches) -> CommandResult {
+    if args.summary {
+        return calibrate_summary::calibrate(console, args);
+    }
+
+    let options = calibration_options(args)?;
+    let name = args.output.file_stem().map_or("calibrated".into(), |name| name.to_string_lossy());
+    let origin = describe_origin(args);
+    let Recordings { mut logs, cases } = read_recordings(console, args, is_method_given(matches))?;
+
+    // A profile describes one kind of agent, so the more frequent kind of recording decides.
+    let usable_cases = cases.iter().filter(|case| case.demonstration.is_ok()).count();
+    if logs.count() > 0 && logs.count() >= usable_cases {
+        if options.agents != Some(DEFAULT_SIZES) || args.no_correction {
+            console.note("--agents and --no-correction do not apply to the logs of coding agents");
+        }
+        logs.leave_out("not of a coding agent", cases.len());
+        return sessions::write(console, args, &logs, &name, &origin);
+    }
+    if logs.count() > 0 {
+        console
+            .note(&format!("left out: {} of coding agents; calibrate on them separately", plural(logs.count(), "log")));
+    }
+
+    write_team_profile(console, args, cases, &options, &name, &origin)
+}
+
+/// Learns a profile from recordings of teams, cross-validates it, writes it and reports on it.
+fn write_team_profile(
+    console: &Console,
+    args: &CalibrateArgs,
+    cases: Vec<Case>,
+    options: &Options,
+    name: &str,
+    origin: &str,
+) -> CommandResult {
+    let demonstrations = cases.iter().map(|case| case.demonstration.as_ref().map_err(|&unusable| unusable));
+    let mut calibration = calibrate_demonstrations(demonstrations, options)?;
+    calibration.date = calibration.date.or_else(date_of_build);
+    // Check the size first, so that no time is spent on cross-validating a profile that is too large.
+    fits(&args.output, &calibration.to_yaml(name, origin))?;
+    on_threads(None, || cross_validation::assess(cases, options, &mut calibration))?;
+
+    let text = calibration.to_yaml(name, origin);
+    fits(&args.output, &text)?;
+    console.write(&args.output, text.as_bytes())?;
+    let file = args.output.display().to_string();
+    console.emit_with_footer(&CalibrateReport { calibration: &calibration, file: &file }, None, None)
+}
+
+fn calibration_options(args: &CalibrateArgs) -> Result<Options, Failure> {
+    Ok(Options {
+        method: match args.method {
+            CalibrateMethod::Parametric => SamplingMethod::Parametric,
+            CalibrateMethod::Resampled => SamplingMethod::Resampled,
+        },
+        agents: Some(parse_size_range(&args.agents)?),
+        model: args.model.clone(),
+        is_corrected: !args.no_correction,
+    })
+}
+
+/// Returns the `origin` of the profile: the source of the recordings, the version of brooks, and the command.
+fn describe_origin(args: &CalibrateArgs) -> String {
+    let command = command();
+    let sources: Vec<String> = args.traces.traces.iter().map(|path| path.display().to_string()).collect();
+    let source = args.source.clone().unwrap_or_else(|| format!("recorded runs in {}", sources.join(", ")));
+    format!("{source}; by brooks {}: {command}", report::VERSION)
+}
+
+/// Returns true if the user typed `--method`. The option has a default, so only clap knows.
+fn is_method_given(matches: &ArgMatches) -> bool {
+    let source = matches.subcommand().and_then(|(_, arguments)| arguments.value_source("method"));
+    source == Some(ValueSource::CommandLine)
+}
+
+/// The recordings to learn from, divided by kind.
+struct Recordings {
+    /// The logs of coding agents.
+    logs: sessions::Logs,
+    /// All other recordings, one case per run. The `demonstration` of a case is the data that calibration learns from,
+    /// or the reason why the run cannot be used.
+    cases: Vec<Case>,
+}
+
+/// Reads the recordings. With `--method`, the logs of coding agents are treated like any other recording.
+fn read_recordings(console: &Console, args: &CalibrateArgs, has_method: bool) -> Result<Recordings, Failure> {
+    let mut cases = Vec::new();
+    let mut logs = sessions::Logs::default();
+    let mut method_hides_tools = false;
+    let mut has_only_requests = true;
+    traces::each(console, &args.traces, |trace| {
+        has_only_requests &= trace.header.is_application() && trace.header.tasks.is_empty();
+        let is_tool_loop = LoggedSession::is_tool_loop(&trace);
+        if is_tool_loop && !has_method {
+            logs.add(&trace, args.model.as_deref());
+        } else {
+            method_hides_tools |= is_tool_loop;
+            cases.push(Case::from_trace(&trace));
+        }
+        Ok(())
+    })?;
+
+    if has_only_requests && logs.count() == 0 && !cases.is_empty() {
+        return Err(requests_have_no_profile(args));
+    }
+    if method_hides_tools {
+        console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
+    }
+    Ok(Recordings { logs, cases })
+}
+
+/// Returns the error for the log of an application, which is simulated as it is.
+fn requests_have_no_profile(args: &CalibrateArgs) -> Failure {
+    let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    Failure::Usage(format!(
+        "{name}: this is a log of an application's calls, and calibrate learns only from coding agents and from teams \
+         with a task list. No profile is needed to simulate these calls: brooks sweep {}",
+        shell_word(&name)
+    ))
+}
+
+/// Returns the day of `SOURCE_DATE_EPOCH` (reproducible builds), or `None` if it is not set. The clock is not read, so
+/// the same recordings give the same file.
+fn date_of_build() -> Option<String> {
+    let seconds: u64 = std::env::var("SOURCE_DATE_EPOCH").ok()?.trim().parse().ok()?;
+    let build_time = Time::from_us(seconds.checked_mul(1_000_000)?);
+    timestamp::rfc3339(build_time).split_once('T').map(|(day, _)| day.to_owned())
+}
+
+/// Returns an error unless the profile `text` fits within the size that scenarios can read.
+pub(in crate::cli) fn fits(path: &Path, text: &str) -> CommandResult {
+    if text.len() <= MAX_BYTES {
+        return Ok(());
+    }
+    let kept_percent = MAX_BYTES * 100 / text.len();
+    Err(Failure::Usage(format!(
+        "{}: a profile of {} bytes; expected at most {MAX_BYTES}: leave out {} % of the calls (a part of the recordings, other \
+         models with --model, larger teams with --agents), or use --method parametric, which stores none",
+        path.display(),
+        text.len(),
+        100 - kept_percent
+    )))
+}
+
+/// Parses team sizes: 1 or 1..4.
+fn parse_size_range(text: &str) -> Result<std::ops::RangeInclusive<u32>, Failure> {
+    let range = match quantity::range_ends(text) {
+        Some((first, last)) => parse_size(first).zip(parse_size(last)),
+        None => parse_size(text).map(|size| (size, size)),
+    };
+    match range {
+        Some((first, last)) if first <= last => Ok(first..=last),
+        _ => Err(Failure::Usage(format!("--agents {text}: expected a team size such as 1, or a range such as 1..3"))),
+    }
+}
+
+fn parse_size(text: &str) -> Option<u32> {
+    text.trim().parse().ok().filter(|size| *size > 0)
+}

@@ -1,0 +1,9 @@
+//! The commands that read real runs.
+
+pub(super) mod analyze;
+pub(super) mod calibrate;
+pub(super) mod calibrate_summary;
+pub(super) mod import;
+pub(super) mod replay;
+pub(super) mod trace_format;
+pub(super) mod validate;

@@ -1,0 +1,433 @@
+//! Reads the input of `baseline record` and `check`: a scenario, a plan, or a recording of real runs.
+//!
+//! To be comparable, the input must be read as it was when its baseline was recorded. The baseline therefore supplies
+//! the import options and built-in profiles. A baseline of brooks 0.5 lacks some kinds of cost, such as embeddings and
+//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it. A baseline of brooks 0.8
+//! or earlier also needs the former [`ReadingRules`].
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::input::recording::Recording;
+use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
+use crate::cli::input::{agent_flags, prices, regular_file, traces};
+use crate::cli::terminal::console::{Console, Failure};
+use crate::commands::accepted::Kind;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
+use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
+use crate::prediction::what_if::RunPicker;
+use crate::problem::Note;
+use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
+use crate::team::prices::ModelPrices;
+use crate::trace::ledger::Ledger;
+use crate::trace::read::ApplicationRuns;
+use crate::trace::workflow::RequestRecord;
+use crate::trace::{ReadingMark, ReadingRules, Trace, native};
+
+/// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
+const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
+
+/// The input of `baseline record` or `check`, before the command line's overrides are applied.
+pub(in crate::cli) struct BaselineInput {
+    /// The scenario, without the changes of the command line.
+    file: ScenarioFile,
+    /// `None` unless the argument itself is a recording.
+    recording: Option<Recording>,
+    /// All requests of the recording, also the failed ones.
+    requests: Vec<RequestRecord>,
+    /// The file of `--prices`, if there are recorded calls to apply it to.
+    prices: Option<(PathBuf, PriceFile)>,
+    /// The options of the importers that were used.
+    import: BTreeMap<String, String>,
+    /// True if reducing the recording for an older baseline has dropped any costs.
+    pub(in crate::cli) is_reduced: bool,
+    pub(in crate::cli) reading: InputReading,
+}
+
+/// The rules by which the recording of an input was read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::cli) enum InputReading {
+    /// Today's rules. This also stands for an input without a recording.
+    Current,
+    /// The rules of an older baseline, which give the same steps as today's.
+    Former,
+    /// The rules of an older baseline, which give other steps than today's.
+    FormerAndDifferent,
+}
+
+impl InputReading {
+    fn of_former(former: ReadingMark, current: Option<ReadingMark>) -> InputReading {
+        if current == Some(former) { InputReading::Former } else { InputReading::FormerAndDifferent }
+    }
+}
+
+/// A scenario that is ready to be recorded or checked.
+pub(in crate::cli) struct Prepared {
+    /// The scenario with `-a`, `-n` and `--set` applied.
+    pub(in crate::cli) file: ScenarioFile,
+    /// The scenario as written in its file, without `-a`, `-n` and `--set`. It is `None` if none of these options was
+    /// given, or if the input is a recording.
+    pub(in crate::cli) written: Option<ScenarioFile>,
+    pub(in crate::cli) details: BaselineDetails,
+    /// The seed that a new baseline gets without `--seed`.
+    pub(in crate::cli) default_seed: u64,
+    recording: Option<Recording>,
+    /// The prices of `--prices`, if there are recorded calls to apply them to.
+    price_table: Option<PriceFile>,
+}
+
+/// Collects the requests of a recording from its traces.
+struct RequestCollector {
+    runs: ApplicationRuns,
+    /// True if each trace must be reduced to match an older baseline.
+    must_reduce: bool,
+    /// True if reducing a trace has dropped any costs.
+    has_dropped_costs: bool,
+}
+
+impl RequestCollector {
+    /// Returns an empty collector for a comparison with `stored`, or for a new baseline.
+    fn new(stored: Option<&StoredBaseline>) -> RequestCollector {
+        let must_reduce = stored.is_some_and(StoredBaseline::is_up_to_0_5);
+        RequestCollector { runs: ApplicationRuns::default(), must_reduce, has_dropped_costs: false }
+    }
+
+    /// Adds a trace, after reducing it in place if necessary.
+    fn add(&mut self, trace: &mut Trace) {
+        if self.must_reduce {
+            let had_newer_costs = RequestRecord::drop_newer_billing(trace);
+            self.has_dropped_costs |= had_newer_costs;
+        }
+        self.runs.add(trace);
+    }
+
+    fn into_requests(self) -> Vec<RequestRecord> {
+        let (_, requests) = self.runs.finish().unwrap_or_default();
+        requests
+    }
+}
+
+impl BaselineInput {
+    /// Reads an argument for comparison with `stored`, or for a new baseline. `flags` override the stored ones.
+    pub(in crate::cli) fn read(
+        name: &str,
+        prices: Option<&Path>,
+        flags: &RecordingFlags,
+        stored: Option<&StoredBaseline>,
+    ) -> Result<BaselineInput, Failure> {
+        let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
+        import.extend(flags.to_stored());
+        let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
+        let has_import_options = !import.is_empty();
+        let built_ins = built_ins_of(stored)?;
+        let recording_args = args_if_recording(name, &options, has_import_options);
+
+        let rules = stored.map_or(ReadingRules::Current, |stored| ReadingRules::for_model(stored.model()));
+        let mut collector = RequestCollector::new(stored);
+        let (file, recording, reading) = if let Some(mut args) = recording_args {
+            if !has_import_options {
+                keep_reading_as_team(&mut args, stored);
+            }
+            let reading = choose_reading(&args, rules);
+            let rules = if reading == InputReading::Current { ReadingRules::Current } else { rules };
+            let recording = read_recording(&args, prices, &built_ins, rules, &mut collector)?;
+            (recording.scenario.with_sizes()?, Some(recording), reading)
+        } else {
+            let (file, reading) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
+            (collect_requests(file, &mut collector)?, None, reading)
+        };
+
+        let file = file.with_built_ins(&built_ins)?;
+        let is_reduced = collector.has_dropped_costs;
+        // Only the recording of an application, whose steps are in the scenario, is compared request by request.
+        let requests = if file.has_recorded_steps() { collector.into_requests() } else { Vec::new() };
+        let has_recorded_calls = recording.is_some() || file.has_recorded_steps();
+        let prices = match prices {
+            Some(path) if has_recorded_calls => Some((path.to_owned(), prices::table(Some(path))?.into_owned())),
+            _ => None,
+        };
+        Ok(BaselineInput { file, recording, requests, prices, import, is_reduced, reading })
+    }
+
+    /// Returns the name of the scenario.
+    pub(in crate::cli) fn name(&self) -> &str {
+        self.file.name()
+    }
+
+    /// Returns true if the scenario asserts anything. `within_amdahl: false` does not count as an assertion.
+    pub(in crate::cli) fn has_claims(&self) -> bool {
+        self.file.asserts().any(|(kind, value)| {
+            let is_switched_off = kind == "within_amdahl" && value.to_string() != "true";
+            !is_switched_off
+        })
+    }
+
+    /// Applies the overrides in `source` (`-a`, `-n` and `--set`). If `seed` is given, it replaces the scenario's seed.
+    pub(in crate::cli) fn prepare(self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
+        let ScenarioSource { agents, architecture, set, .. } = source;
+        let default_seed = self.file.seed();
+        // The seed needs setting only if it differs from the scenario's, or if a `--set` may change the scenario's.
+        let seed = seed.filter(|seed| *seed != default_seed || !set.is_empty());
+        let written = if source.has_overrides() && self.recording.is_none() {
+            let (no_settings, no_flags) = (&[], &[]);
+            Some(input::with_settings(self.file.clone(), no_settings, no_flags, seed)?)
+        } else {
+            None
+        };
+
+        agent_flags::check_not_overridden(&self.file, self.file.axes())?;
+        let file = input::with_settings(self.file, set, &[], seed)?;
+        let mut file = input::with_axes(file, set, agents.as_deref(), architecture.as_deref())?;
+
+        let (prices_path, price_table) = self.prices.unzip();
+        let mut details = BaselineDetails::new(&file, self.requests);
+        details.add_terms(&file, written.as_ref());
+        if let Some(terms) = &mut details.contract {
+            if self.recording.is_some() {
+                terms.files.set_mapping(&traces::Disk::default(), self.import.get("--columns").map(String::as_str));
+            }
+            if let Some(path) = &prices_path {
+                let bytes = regular_file::open(path).and_then(regular_file::read_all);
+                let bytes = bytes.map_err(|error| Failure::Io { path: path.clone(), error })?;
+                terms.files.add("the file of --prices", &bytes);
+            }
+        }
+        details.import = self.import;
+        details.prices = prices_path.map(|path| path.display().to_string());
+
+        // A recording was already read with `--prices`. A scenario gets the prices of the models that it uses.
+        if let Some(table) = &price_table
+            && self.recording.is_none()
+        {
+            file = with_prices_of_called_models(&file, table, &details.requests)?;
+        }
+
+        details.built_in = UsedBuiltIns::new(&file);
+        // `--prices` replaces the built-in prices. Without it, the baseline also stores the built-in values that the
+        // written scenario and the recording use.
+        if price_table.is_none() {
+            if let Some(written) = &written {
+                details.built_in.add(written);
+            }
+            if let Some(recording) = &self.recording {
+                add_session_models(&mut details.built_in, recording, &file);
+            }
+        }
+        Ok(Prepared { file, written, details, default_seed, recording: self.recording, price_table })
+    }
+}
+
+impl Prepared {
+    /// Returns true if the input is a recording, whose scenario is derived by brooks rather than written by the user.
+    pub(in crate::cli) fn is_recording(&self) -> bool {
+        self.recording.is_some()
+    }
+
+    /// Returns the ledger of the recorded session or requests, if there are any.
+    pub(in crate::cli) fn ledger(&self) -> Option<Ledger> {
+        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+        session.map(|session| session.ledger.clone()).or_else(|| self.file.ledger())
+    }
+
+    /// Prints the notes on the plan or the recording.
+    pub(in crate::cli) fn describe(&self, console: &Console) {
+        input::describe_plan(console, &self.file);
+        if Kind::if_pilot(&self.file).is_some() {
+            let text =
+                "a baseline simulates a pilot table as a team: -n is the number of agents, and agreement.of the votes";
+            console.tell(Note::warning("pilot", text));
+        }
+        match &self.recording {
+            Some(recording) => recording.print_notes(console),
+            None => traces::print_notes(console, &self.file.recording_notes()),
+        }
+    }
+}
+
+/// Returns the importer's arguments if the input is a recording. If there are importer options, any input other than a
+/// scenario or a plan counts as a recording.
+fn args_if_recording(name: &str, options: &InputOptions, has_import_options: bool) -> Option<TraceArgs> {
+    let is_declared_recording =
+        has_import_options && !matches!(InputKind::of(name), InputKind::Scenario | InputKind::Plan);
+    if is_declared_recording || input::is_recording(name) { Some(options.trace_args(name)) } else { None }
+}
+
+/// Returns the scenario with the prices that `table` lists for the models that `requests` call.
+fn with_prices_of_called_models(
+    file: &ScenarioFile,
+    table: &PriceFile,
+    requests: &[RequestRecord],
+) -> Result<ScenarioFile, Failure> {
+    let models: BTreeSet<&str> = requests.iter().flat_map(RequestRecord::models).collect();
+    Ok(file.with(&[("workload.prices".to_owned(), table.excerpt(models.into_iter()))])?)
+}
+
+/// Makes the importer read a table of requests as the log of a team, if the baseline was recorded that way.
+///
+/// Up to brooks 0.5, every table was read as the log of a team. Such a baseline is recognized by having no requests.
+fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
+    let baseline_lacks_requests = stored.is_some_and(|stored| stored.details.requests.is_empty());
+    if baseline_lacks_requests && is_read_as_application(args) {
+        args.columns = Some("as=team".to_owned());
+    }
+}
+
+/// Compares today's reading of a recording with that by `rules`. A recording that `rules` refuse cannot be the one of
+/// the baseline, and is read by today's rules.
+fn choose_reading(args: &TraceArgs, rules: ReadingRules) -> InputReading {
+    let mark_by = |rules| {
+        let mut mark = ReadingMark::default();
+        let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |trace| {
+            mark.add(&trace);
+            Ok(())
+        });
+        outcome.is_ok().then_some(mark)
+    };
+    if rules.is_current() {
+        return InputReading::Current;
+    }
+    match mark_by(rules) {
+        Some(former) => InputReading::of_former(former, mark_by(ReadingRules::Current)),
+        None => InputReading::Current,
+    }
+}
+
+/// Like [`choose_reading`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
+/// with that reading.
+fn read_by_rules(name: &str, file: ScenarioFile, rules: ReadingRules) -> Result<(ScenarioFile, InputReading), Failure> {
+    let path = Path::new(name);
+    if rules.is_current() || !file.has_recorded_steps() || !path.is_file() {
+        return Ok((file, InputReading::Current));
+    }
+    let bytes = regular_file::open(path).and_then(regular_file::read_all);
+    let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+    let Ok(former) = file.read_again(&bytes, rules) else { return Ok((file, InputReading::Current)) };
+
+    let mark_of = |file: &ScenarioFile| {
+        let mut mark = ReadingMark::default();
+        for trace in recorded_traces(file) {
+            mark.add(trace);
+        }
+        mark
+    };
+    let reading = InputReading::of_former(mark_of(&former), Some(mark_of(&file)));
+    Ok((former, reading))
+}
+
+/// Reads an argument that is itself a recording, and passes its traces to `collector`.
+fn read_recording(
+    args: &TraceArgs,
+    prices: Option<&Path>,
+    built_ins: &BuiltIns,
+    rules: ReadingRules,
+    collector: &mut RequestCollector,
+) -> Result<Recording, Failure> {
+    let prices = PriceArgs { prices: prices.map(Path::to_owned) };
+    let picker = RunPicker::for_baseline(built_ins.clone());
+    // There is no scenario file, so file names are relative to the working directory.
+    let files = input::files(PathBuf::new(), "");
+    Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))
+}
+
+/// If a scenario names a recording as its workflow, passes the traces to `collector`, which may reduce them.
+fn collect_requests(file: ScenarioFile, collector: &mut RequestCollector) -> Result<ScenarioFile, Failure> {
+    let mut traces = recorded_traces(&file).to_vec();
+    for trace in &mut traces {
+        collector.add(trace);
+    }
+    if collector.has_dropped_costs { with_reduced_traces(&file, &traces) } else { Ok(file) }
+}
+
+/// Makes a scenario use `traces` as its workflow, instead of the recording on disk.
+fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<ScenarioFile, Failure> {
+    let bytes: Vec<u8> = traces.iter().map(native::write).collect::<String>().into_bytes();
+    let read_file =
+        move |name: &str| if name == REDUCED_RECORDING { Ok(bytes.clone()) } else { Err("no such file".to_owned()) };
+    let file = file.with_more_files(Arc::new(read_file));
+    Ok(file.with(&[("workload.workflow".to_owned(), REDUCED_RECORDING.to_owned())])?)
+}
+
+/// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
+/// built-in prices of the models that it called to `used`.
+fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
+    let Some(session) = &recording.scenario.session else { return };
+    let models: BTreeSet<_> = session.trace.steps.iter().filter_map(|step| session.trace.model_of(step)).collect();
+    for model in models {
+        used.add_model(file.built_ins(), model);
+    }
+}
+
+/// Returns the built-in profiles and prices that `stored` was recorded with. Without a baseline, returns today's.
+pub(in crate::cli) fn built_ins_of(stored: Option<&StoredBaseline>) -> Result<BuiltIns, Failure> {
+    match stored {
+        Some(stored) => Ok(stored.details.built_in.restored(stored.model())?),
+        None => Ok(BuiltIns::default()),
+    }
+}
+
+/// Returns true if the importer reads any run of a recording as the log of an application.
+fn is_read_as_application(args: &TraceArgs) -> bool {
+    let mut is_application = false;
+    // Errors are reported when the recording is read.
+    let _ = traces::each(&Console::silent(), args, |trace| {
+        is_application |= trace.header.is_application();
+        Ok(())
+    });
+    is_application
+}
+
+/// Returns the runs of the recording that a scenario names as its workflow.
+fn recorded_traces(file: &ScenarioFile) -> &[Trace] {
+    file.recording().map_or(&[], |runs| &runs.traces[..])
+}
+
+/// Compares two recordings under the prices and tolerances of their scenario, if it is known. The tolerances in
+/// `overrides` take precedence over the scenario's.
+pub(in crate::cli) fn compare(
+    scenario: Option<&Prepared>,
+    recordings: [&[RequestRecord]; 2],
+    overrides: &[(String, f64)],
+) -> RequestComparison {
+    let mut tolerances = Vec::new();
+    if let Some(scenario) = scenario {
+        tolerances.extend(scenario.file.tolerances().map(|(metric, share)| (metric.to_owned(), share)));
+    }
+    tolerances.extend_from_slice(overrides);
+    compare_under(scenario, recordings, &Tolerances(tolerances))
+}
+
+/// Like [`compare`], but ignores the scenario's tolerances and uses only `tolerances`.
+pub(in crate::cli) fn compare_under(
+    scenario: Option<&Prepared>,
+    recordings: [&[RequestRecord]; 2],
+    tolerances: &Tolerances,
+) -> RequestComparison {
+    let file = scenario.map(|scenario| &scenario.file);
+    let uniform_prices = file.and_then(prices_for_all_models);
+
+    // Unless the scenario sets one price for all models, use `--prices`, `workload.prices` or the built-in table.
+    let workload_table = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
+    let given_table = scenario.and_then(|scenario| scenario.price_table.as_ref());
+    let table = given_table.or(workload_table.as_ref()).unwrap_or(PriceFile::built_in());
+
+    let prices_of = |model: &str| uniform_prices.clone().or_else(|| prices_in(table, model));
+    compare_resent(recordings, &prices_of, tolerances)
+}
+
+/// Returns the prices that the scenario's key `prices` sets for all models, if the key is there and the scenario is
+/// valid.
+fn prices_for_all_models(file: &ScenarioFile) -> Option<ModelPrices> {
+    let has_prices = file.root().key("prices").is_some();
+    if !has_prices {
+        return None;
+    }
+    let scenario = file.scenario().ok()?;
+    Some(ModelPrices::from(scenario.prices))
+}
+
+pub(in crate::cli) fn prices_in(table: &PriceFile, model: &str) -> Option<ModelPrices> {
+    table.find(model).map(|found| found.prices.clone())
+}

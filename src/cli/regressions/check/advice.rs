@@ -1,0 +1,225 @@
+//! Advises the user what to do after a check: accept a change, or record more runs.
+//!
+//! After a failed check, the new results are written to a "pending" file beside the baseline. `brooks baseline review`
+//! shows that file, and `brooks baseline accept` makes it the baseline.
+
+use std::path::Path;
+
+use super::job::CheckJob;
+use crate::cli::args::CheckArgs;
+use crate::cli::input::RecordingFlags;
+use crate::cli::regressions::baseline::{pending_path, read};
+use crate::cli::regressions::baseline_input::{BaselineInput, InputReading};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
+use crate::cli::threads::on_threads;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{self, BaselineDetails, CheckVerdict, Grid, Overall, file, usual_replications};
+use crate::problem::plural;
+use crate::report::VERSION;
+use crate::report::checks::findings;
+use crate::report::checks::result::CheckResult;
+use crate::scenario::library::is_former_version;
+
+/// If a baseline has too few runs, the advice is to record at least this many times as many.
+const MIN_RUNS_GROWTH: u64 = 2;
+/// Returns true in CI, where only requested files are written.
+fn is_ci() -> bool {
+    std::env::var_os("CI").is_some_and(|value| value == "true" || value == "1")
+}
+
+/// Writes the new results beside the baseline if the check failed, or removes such a pending file if it is out of date.
+/// Adds advice on how to accept the change.
+pub(super) fn update_pending(
+    console: &Console,
+    args: &CheckArgs,
+    job: &CheckJob,
+    result: &mut CheckResult,
+) -> CommandResult {
+    let overall = result.of_baseline(args.strict);
+    let Some((path, stored)) = &job.baseline else { return Ok(()) };
+    let Some(checked) = &result.checked else { return Ok(()) };
+
+    let advice = if overall == Overall::Fail {
+        Some(handle_failed_check(console, args, job, path, &stored.recorded, checked)?)
+    } else {
+        // The results supersede a pending file only if the check used the baseline's seed.
+        let has_recorded_seed = checked.shared;
+        if has_recorded_seed && !is_ci() {
+            remove_pending(console, &pending_path(path))?;
+        }
+        if overall == Overall::Pass && is_worth_updating(job, checked) {
+            let record = job.record_command(runs_to_record(job, &stored.recorded));
+            Some(format!("to update the baseline: {record}"))
+        } else {
+            None
+        }
+    };
+    if let Some(advice) = advice {
+        result.advice.push(advice);
+    }
+    Ok(())
+}
+
+/// Writes the pending file beside the baseline at `path`, where that is possible. Returns advice on the next step.
+fn handle_failed_check(
+    console: &Console,
+    args: &CheckArgs,
+    job: &CheckJob,
+    path: &Path,
+    recorded: &baseline::RecordedBaseline,
+    checked: &baseline::Checked,
+) -> Result<String, Failure> {
+    let name = shell_word(&path.display().to_string());
+    // The results can replace the baseline only if the check used the baseline's seed.
+    let has_recorded_seed = checked.shared;
+    if !has_recorded_seed {
+        return Ok(format!("to compare run by run, use the recorded seed: brooks check {name}"));
+    }
+
+    let runs = runs_to_record(job, recorded);
+    if is_ci() {
+        let record = job.record_command(runs);
+        return Ok(format!("if the change is intended, run this and commit the result: {record}"));
+    }
+
+    let contents = render_pending_baseline(args, job, recorded, checked, runs)?;
+    console.write(&pending_path(path), contents.as_bytes())?;
+    Ok(format!("to see the changes: brooks baseline review {name}; to keep them: brooks baseline accept {name}"))
+}
+
+/// Returns the runs per point of a new baseline: as many as before. For a recording it returns `None`, because the
+/// number of requests determines the number of runs.
+fn runs_to_record(job: &CheckJob, recorded: &baseline::RecordedBaseline) -> Option<u64> {
+    job.now.details.requests.is_empty().then_some(recorded.replications)
+}
+
+/// Returns true if a check that passed has found the scenario or its results to differ from the baseline, using the
+/// baseline's seed and enough runs.
+fn is_worth_updating(job: &CheckJob, checked: &baseline::Checked) -> bool {
+    let has_recorded_seed = checked.shared;
+    let needs_more_runs = checked.enough.is_some();
+    let differs_from_baseline = job.counterparts.is_some()
+        || !job.term_changes.is_empty()
+        || checked.points.iter().any(|point| matches!(point.verdict, CheckVerdict::Equivalent | CheckVerdict::Better));
+    has_recorded_seed && !needs_more_runs && differs_from_baseline
+}
+
+/// Returns the contents of the pending file: a baseline of the scenario as it is now.
+///
+/// `runs` is the number of runs per point, or `None` for the usual number. The runs of the check are reused if they
+/// cover exactly the points and runs of the new baseline. Otherwise the scenario is simulated again.
+fn render_pending_baseline(
+    args: &CheckArgs,
+    job: &CheckJob,
+    recorded: &baseline::RecordedBaseline,
+    checked: &baseline::Checked,
+    runs: Option<u64>,
+) -> Result<String, Failure> {
+    let mut source = recorded.source.clone();
+    if is_former_version(&job.source.scenario, &source.scenario) {
+        source.scenario.clone_from(&job.source.scenario);
+    }
+
+    // If the input was read to match the old baseline, read it again, as later checks of the new baseline will.
+    let is_read_as_before = job.is_reduced || job.reading != InputReading::Current;
+    let unreduced = if is_read_as_before {
+        let prices = job.now.details.prices.as_deref().map(Path::new);
+        let flags = RecordingFlags::from_stored(&job.now.details.import);
+        let input = BaselineInput::read(&job.source.scenario, prices, &flags, None)?;
+        Some(input.prepare(&job.source, Some(recorded.seed))?)
+    } else {
+        None
+    };
+    let now = unreduced.as_ref().unwrap_or(&job.now);
+
+    // If the check ran another file than the baseline's source, `review` and `accept` need to know which one.
+    let checked_path = (source.scenario != job.source.scenario).then(|| job.source.scenario.clone());
+    let runs = runs.unwrap_or_else(|| usual_replications(&now.file));
+    let can_reuse_runs = job.counterparts.is_none() && !is_read_as_before && runs == recorded.replications;
+    let new_baseline = if can_reuse_runs {
+        baseline::from_samples(&now.file, &job.grid, source, runs, VERSION, &checked.samples)
+    } else {
+        let grid = Grid::new(&now.file)?;
+        on_threads(args.threads, || baseline::record(&now.file, &grid, source, runs, VERSION, &|_| ()))?
+    };
+
+    let details = BaselineDetails { checked: checked_path, ..now.details.clone() };
+    Ok(file::write_with(&new_baseline, &details))
+}
+
+/// Removes the pending file of an earlier failed check, if there is one.
+fn remove_pending(console: &Console, path: &Path) -> CommandResult {
+    if read(path)?.is_some() {
+        std::fs::remove_file(path).map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+        console.status(&format!("removed {}: it is out of date", path.display()));
+    }
+    Ok(())
+}
+
+/// Adds warnings and advice on what to record, if the baseline lacks the data to decide the check.
+pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
+    let Some((_, stored)) = &job.baseline else { return };
+    let name = result.scenario.clone();
+    let requests = &job.now.details.requests;
+
+    if !job.missing_key_metrics.is_empty() {
+        result.warn(format!(
+            "{name}: the baseline lacks {}, so slower answers can pass. Record it again: {}",
+            job.missing_key_metrics.join(" and "),
+            job.record_command(None)
+        ));
+    }
+    if let Some(missing) = job.steps.as_ref().and_then(findings::missing_requests) {
+        result.warn(format!("{name}: {missing}. If the run stopped early, its failure is not in the recording"));
+    }
+
+    advise_if_undecided(job, stored, result);
+
+    let failed = requests.iter().filter(|request| request.failed).count();
+    if failed > 0 && stored.details.requests.is_empty() {
+        let all = plural(requests.len(), "request");
+        result.warn(format!(
+            "{name}: {failed} of {all} failed. The baseline holds no failures to compare; record it again"
+        ));
+    }
+}
+
+/// If the comparison with the baseline was undecided, says what to record so that the next check can decide.
+fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+    let name = result.scenario.clone();
+    if result.is_excused() {
+        let version = &stored.recorded.brooks;
+        result.warn(format!(
+            "{name}: undecided, but the exit code stays 0 for a baseline of brooks {version}. Record it again: {}",
+            job.record_command(None)
+        ));
+        return;
+    }
+
+    let strict = false;
+    let is_inconclusive = result.of_baseline(strict) == Overall::Inconclusive;
+    if is_inconclusive && let Some(steps) = &job.steps {
+        let advice = if result.has_unjudged_settings && steps.overall() == Overall::Pass {
+            "the effect of the scenario's change cannot be told from that of the new recording; change one at a time"
+                .to_owned()
+        } else {
+            findings::advice(steps)
+        };
+        result.warn(format!("{name}: {advice}"));
+        return;
+    }
+
+    // If the check lacked runs to decide, it has estimated how many would be enough.
+    let Some(needed_runs) = result.checked.as_ref().and_then(|checked| checked.enough) else { return };
+    let only_baseline_lacks_requests = stored.details.requests.is_empty() && !job.now.details.requests.is_empty();
+    if only_baseline_lacks_requests {
+        result.warn(format!(
+            "{name}: to decide, record the baseline again from 50 or more requests: {}",
+            job.record_command(None)
+        ));
+    } else if is_inconclusive {
+        let needed_runs = needed_runs.max(MIN_RUNS_GROWTH * stored.recorded.replications);
+        let record = job.record_command(Some(needed_runs));
+        result.advice.push(format!("the baseline has too few runs to decide; record about {needed_runs}: {record}"));
+    }
+}

@@ -1,0 +1,51 @@
+//! Reports what the runs of a check may have missed about the edit of a handwritten workflow.
+
+use super::job::CheckJob;
+use crate::cli::regressions::baseline::overload_warning;
+use crate::experiment::baseline::{EditDoubt, Overall};
+use crate::problem::one_line;
+use crate::report::checks::result::CheckResult;
+use crate::report::render::number;
+use crate::scenario::RareStep;
+
+/// Adds each doubt to the result, with advice on how to remove it. Also warns of an overload.
+pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut CheckResult) {
+    let name = result.scenario.clone();
+    if let Some(warning) = overload_warning(&job.now.file, &job.grid) {
+        result.annotate(format!("{name}: {warning}"));
+    }
+
+    let mut lacks_recorded_version = false;
+    for doubt in doubts {
+        let reservation = match doubt {
+            EditDoubt::RareInBothVersions(step) => {
+                let runs = step.wanted_runs;
+                let record = job.record_command(None);
+                result.advice.push(format!("{name}: to decide, use --max-reps {runs}; to accept the edit: {record}"));
+                Some(format!("the runs {}", draws_of(step)))
+            }
+            EditDoubt::RareInBaseline(step) => Some(format!("the recorded runs {}", draws_of(step))),
+            EditDoubt::NeverDrawn => Some("the recorded runs never reach the edit".to_owned()),
+            EditDoubt::OnlyRecordedRuns => None,
+        };
+        result.omissions.extend(reservation.map(|text| (Overall::Inconclusive, text)));
+        lacks_recorded_version |= !matches!(doubt, EditDoubt::RareInBothVersions(_));
+    }
+
+    if lacks_recorded_version {
+        result.skip("the p95 and the success of all requests", "the recorded version cannot be simulated again");
+        result.warn(format!(
+            "{name}: the recorded version cannot be simulated again, so the edit was compared only with the recorded \
+             runs. Record again before the edit: {}",
+            job.record_command(None)
+        ));
+    }
+}
+
+fn draws_of(step: &RareStep) -> String {
+    let role = one_line(&step.role);
+    if step.draws < 1.0 {
+        return format!("are unlikely to take the step {role} even once");
+    }
+    format!("take the step {role} only about {} times", number::count(step.draws.round() as u64))
+}

@@ -1,0 +1,149 @@
+//! The flags of a check, and a scenario to check.
+//!
+//! Each scenario becomes a [`CheckJob`]. The modules of `check` use these terms:
+//!
+//! - The *curve* of a scenario is its simulated results at the points of its sweep.
+//! - Its *claims* are its assertions. Its assertions and tolerances together are its *terms*, or its *contract*.
+//! - A *recording* of an application holds requests, which consist of *steps* such as model calls. Two different
+//!   recordings are compared step by step. That comparison then decides the check, and the curve is only shown.
+//! - The *model* of a baseline is the version of brooks's simulation model, not a language model.
+
+use std::path::{Path, PathBuf};
+
+use super::claims::Claims;
+use crate::cli::args::{CheckArgs, PriceArgs};
+use crate::cli::input::RecordingFlags;
+use crate::cli::regressions::baseline::{file_name, import_options, record_command};
+use crate::cli::regressions::baseline_input::{InputReading, Prepared};
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::requests::RequestComparison;
+use crate::experiment::baseline::{
+    self, Grid, OverriddenEdits, ScenarioSource, SweepEdits, TermChange, usual_replications,
+};
+use crate::report::checks::result::Skipped;
+use crate::scenario::ScenarioFile;
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct CheckCommand {
+    #[command(flatten)]
+    pub(super) args: CheckArgs,
+    /// Exit with code 2 if the scenario has been edited since its baseline, instead of comparing
+    #[arg(long, conflicts_with = "despite_changes")]
+    pub(super) refuse_changes: bool,
+    /// Exit with code 0 if all changes are improvements
+    #[arg(long, conflicts_with = "strict")]
+    pub(super) allow_better: bool,
+    /// Exit with code 0 instead of 4 if the check is inconclusive
+    #[arg(long, conflicts_with = "strict")]
+    pub(super) allow_inconclusive: bool,
+    #[command(flatten)]
+    pub(super) prices: PriceArgs,
+    #[command(flatten)]
+    pub(super) flags: RecordingFlags,
+}
+
+impl CheckCommand {
+    /// Returns the file of `--prices`, or else the one that a baseline was recorded with.
+    pub(super) fn prices<'a>(&'a self, stored: Option<&'a StoredBaseline>) -> Option<&'a Path> {
+        self.prices.prices.as_deref().or_else(|| stored?.details.prices.as_deref().map(Path::new))
+    }
+}
+
+/// A scenario to check, with its baseline and the differences between the two.
+pub(super) struct CheckJob {
+    pub(super) source: ScenarioSource,
+    /// The scenario as it is now.
+    pub(super) now: Prepared,
+    pub(super) grid: Grid,
+    pub(super) claims: Claims,
+    pub(super) baseline: Option<(PathBuf, StoredBaseline)>,
+    /// For each recorded point, the present point that it is compared with. It is set only if the sweep was edited or
+    /// tasks were renamed, and these points are then simulated instead of `grid`.
+    pub(super) counterparts: Option<Grid>,
+    /// The step-by-step comparison of the baseline's recording with the present one, if they differ.
+    pub(super) steps: Option<RequestComparison>,
+    pub(super) notes: Vec<String>,
+    /// The points that were added to the sweep, removed from it or replaced.
+    pub(super) edits: SweepEdits,
+    /// Descriptions of the scenario's edits that affect the simulation.
+    pub(super) changed_settings: Vec<String>,
+    /// The edits that have no effect, because the baseline's `-a`, `-n` or `--set` overrides them.
+    pub(super) overridden: OverriddenEdits,
+    /// The edits of tolerances and assertions (the "terms" of the check).
+    pub(super) term_changes: Vec<TermChange>,
+    /// The metrics and other parts of the check that have to be left out.
+    pub(super) skipped: Vec<Skipped>,
+    /// The most important metrics that the baseline lacks: waiting times and failure counts. The user is advised to
+    /// record the baseline again.
+    pub(super) missing_key_metrics: Vec<&'static str>,
+    /// True if the recording was read without the costs that its baseline lacks.
+    pub(super) is_reduced: bool,
+    pub(super) reading: InputReading,
+}
+
+impl CheckJob {
+    /// Returns the command that records the baseline again with the same seed. `replications` is the number of runs per
+    /// point; `None` keeps the baseline's number.
+    pub(super) fn record_command(&self, replications: Option<u64>) -> String {
+        let path = self.baseline.as_ref().and_then(|(path, _)| explicit_path(path, &self.now.file));
+        let runs = replications.or(self.custom_runs());
+        let command = record_command(&self.source, path, runs, self.now.details.prices.as_deref())
+            + &import_options(&self.now.details.import);
+
+        if let Some((_, stored)) = &self.baseline
+            && stored.recorded.seed != self.now.default_seed
+        {
+            let seed = stored.recorded.seed;
+            return format!("{command} --seed {seed}");
+        }
+        command
+    }
+
+    /// Returns the baseline's number of runs per point, if `record` needs `--reps` to use that number again.
+    fn custom_runs(&self) -> Option<u64> {
+        let (_, stored) = self.baseline.as_ref()?;
+        // For a recording, the number of requests determines the number of runs.
+        if !self.now.details.requests.is_empty() {
+            return None;
+        }
+        let runs = stored.recorded.replications;
+        (runs != usual_replications(&self.now.file)).then_some(runs)
+    }
+
+    /// Returns the changes to tolerances and assertions that make the check easier to pass.
+    pub(super) fn looser_terms(&self) -> impl Iterator<Item = &TermChange> {
+        self.term_changes.iter().filter(|change| change.is_looser(&self.now.file))
+    }
+
+    /// Returns true if the simulated curve decides the check. That is so unless there is a new recording that does more
+    /// than repeat the baseline's recording.
+    pub(super) fn does_curve_decide(&self) -> bool {
+        self.steps.as_ref().is_none_or(|steps| steps.is_repeat)
+    }
+
+    /// Returns true if the user has edited the scenario's settings since the baseline. A new recording is not an edit.
+    pub(super) fn has_edited_settings(&self) -> bool {
+        // If the input is itself a recording, brooks derives the scenario, so there is no file to edit.
+        if self.now.is_recording() {
+            return false;
+        }
+        let Some((_, stored)) = &self.baseline else { return false };
+
+        let old = &stored.details;
+        let new = &self.now.details;
+        // The fingerprint of the settings leaves out `team.agents`, which for a workflow is the concurrency.
+        let has_other_concurrency =
+            stores_values(old) && old.values.get("team.agents") != new.values.get("team.agents");
+        old.settings != new.settings || has_other_concurrency
+    }
+}
+
+/// Returns true if a baseline stores the values of the scenario's keys, as baselines do since brooks 0.6.0.
+pub(super) fn stores_values(details: &baseline::BaselineDetails) -> bool {
+    !details.values.is_empty()
+}
+
+/// Returns the path of a baseline unless it is the default of `record`.
+fn explicit_path<'a>(path: &'a Path, file: &ScenarioFile) -> Option<&'a Path> {
+    (path != Path::new("baselines").join(file_name(file.name()))).then_some(path)
+}

@@ -1,0 +1,296 @@
+//! Finds the scenarios of a check and their baselines, and makes a job of each.
+
+use std::path::{Path, PathBuf};
+
+use super::claims::{ClaimScope, Claims};
+use super::job::{CheckCommand, CheckJob};
+use super::reconcile::{baseline_error, reconcile_with_baseline};
+use crate::cli::input::{Input, InputKind};
+use crate::cli::regressions::baseline::{
+    ONLY_FOR_RECORDINGS, default_record_command, file_name, import_options, list_folder, parse, read, record_command,
+};
+use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
+use crate::cli::terminal::console::Failure;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{Grid, OverriddenEdits, ScenarioSource, Settings, SweepEdits, stated_assertions};
+use crate::plan::ReadOptions;
+use crate::report::checks::result::Skipped;
+use crate::scenario::{TEAM_SIZE, library};
+use crate::trace::ReadingRules;
+
+/// The keys that brooks derives from the tasks of a plan, and that the user therefore cannot have edited.
+const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
+
+/// Loads the scenarios to check. Returns a job for each one that loads, and an error for each of the others.
+pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<CheckJob>, Vec<Failure>), Failure> {
+    let args = &command.args;
+    let mut targets = args.targets.clone();
+    if targets.is_empty() {
+        targets = list_folder(&args.baselines, ".json")?.iter().map(|path| path.display().to_string()).collect();
+    }
+    if targets.is_empty() {
+        let folder = args.baselines.display();
+        let message = format!("{folder}: no baselines; record one: brooks baseline record SCENARIO");
+        return Err(Failure::Incomplete(message));
+    }
+
+    let mut jobs = Vec::new();
+    let mut failures = Vec::new();
+    for target in &targets {
+        let job = if args.targets.is_empty() || is_baseline_file(command, target) {
+            from_baseline_file(command, settings, Path::new(target))
+        } else {
+            from_scenario(command, settings, target)
+        };
+        match job {
+            Ok(job) => jobs.push(job),
+            Err(failure) => failures.push(failure),
+        }
+    }
+
+    let are_prices_unused = command.prices.prices.is_some() && jobs.iter().all(|job| job.now.details.prices.is_none());
+    if failures.is_empty() && are_prices_unused {
+        return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
+    }
+    Ok((jobs, failures))
+}
+
+/// Returns the folders below `folder` that hold JSON files. A check of all baselines in `folder` does not enter them.
+pub(super) fn unchecked_folders(folder: &Path) -> Vec<PathBuf> {
+    let mut folders = Vec::new();
+    for path in list_folder(folder, "").unwrap_or_default().into_iter().filter(|path| path.is_dir()) {
+        if list_folder(&path, ".json").is_ok_and(|files| !files.is_empty()) {
+            folders.push(path.clone());
+        }
+        if !path.is_symlink() {
+            folders.extend(unchecked_folders(&path));
+        }
+    }
+    folders
+}
+
+/// Returns true if the target is a baseline, rather than a scenario, a plan or a recording. All of these can be JSON
+/// files. A missing or damaged JSON file counts as a baseline.
+fn is_baseline_file(command: &CheckCommand, target: &str) -> bool {
+    const KEYS: [&[u8]; 2] = [b"\"schema_version\"", b"\"model_version\""];
+    let path = Path::new(target);
+    if !path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json")) {
+        return false;
+    }
+    let Ok(Some(bytes)) = read(path) else { return true };
+
+    let has_baseline_keys = KEYS.iter().all(|key| bytes.windows(key.len()).any(|window| window == *key));
+    has_baseline_keys || !is_input(command, target)
+}
+
+/// Returns true if the target is a recording, or a scenario or plan that has tasks. If the user gave importer options,
+/// the target is taken to be a recording.
+fn is_input(command: &CheckCommand, target: &str) -> bool {
+    let has_importer_options = !command.flags.to_stored().is_empty();
+    if InputKind::of(target) == InputKind::Recording || has_importer_options {
+        return true;
+    }
+    let Ok(input) = Input::open(target, ReadOptions::default()) else { return false };
+    input.recording.is_some() || !input.file.task_names().is_empty()
+}
+
+fn from_baseline_file(command: &CheckCommand, settings: &Settings, path: &Path) -> Result<CheckJob, Failure> {
+    let Some(bytes) = read(path)? else {
+        let message = format!("{}: no such baseline; record it: {}", path.display(), default_record_command(path));
+        return Err(Failure::Incomplete(message));
+    };
+    let stored = parse(path, &bytes)?;
+    prepare_job(command, settings, stored.recorded.source.clone(), Some((path.to_owned(), stored)), None)
+}
+
+fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) -> Result<CheckJob, Failure> {
+    if scenario == "-" {
+        return Err(Failure::Usage("baselines are found by scenario name; pass a file instead of stdin".to_owned()));
+    }
+
+    let source = ScenarioSource { scenario: scenario.to_owned(), ..ScenarioSource::default() };
+    let input = read_input(command, scenario)?;
+    let path = command.args.baselines.join(file_name(input.name()));
+    match read(&path)? {
+        Some(bytes) => {
+            let stored = parse(&path, &bytes)?;
+            let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.recorded.source.clone() };
+            let reusable_input = if can_reuse_input(command, &stored)? { Some(input) } else { None };
+            prepare_job(command, settings, source, Some((path, stored)), reusable_input)
+        }
+        None if input.has_claims() => prepare_job(command, settings, source, None, Some(input)),
+        None => {
+            let record = record_command(&source, None, None, command.prices(None).and_then(Path::to_str))
+                + &import_options(&command.flags.to_stored());
+            Err(Failure::Incomplete(format!("{}: no such baseline; record it: {record}", path.display())))
+        }
+    }
+}
+
+/// Returns true if an input that was read without its baseline can be compared with `stored`. If the baseline requires
+/// other rules, options, built-in profiles or prices, the input must be read again.
+fn can_reuse_input(command: &CheckCommand, stored: &StoredBaseline) -> Result<bool, Failure> {
+    if !ReadingRules::for_model(stored.model()).is_current() || !stored.details.import.is_empty() {
+        return Ok(false);
+    }
+    let has_current_built_ins = built_ins_of(Some(stored))?.is_present();
+    let prices_with_baseline = command.prices(Some(stored));
+    let prices_without_baseline = command.prices(None);
+    Ok(has_current_built_ins && prices_with_baseline == prices_without_baseline)
+}
+
+/// Reads an input whose baseline is not known yet.
+fn read_input(command: &CheckCommand, scenario: &str) -> Result<BaselineInput, Failure> {
+    let prices = command.prices(None);
+    let failure = match BaselineInput::read(scenario, prices, &command.flags, None) {
+        Ok(input) => return Ok(input),
+        Err(failure) => failure,
+    };
+
+    // A table may be readable only with the options stored in its baseline, which is named after the file.
+    let name = Path::new(scenario).file_stem().unwrap_or_default().to_string_lossy();
+    let path = command.args.baselines.join(file_name(&name));
+    match read(&path).ok().flatten().and_then(|bytes| parse(&path, &bytes).ok()) {
+        Some(stored) if !stored.details.import.is_empty() => {
+            BaselineInput::read(scenario, prices, &command.flags, Some(&stored))
+        }
+        _ => Err(failure),
+    }
+}
+
+/// Prepares the check of one scenario. `input` is the scenario of `source`, if it has already been read.
+fn prepare_job(
+    command: &CheckCommand,
+    settings: &Settings,
+    mut source: ScenarioSource,
+    baseline: Option<(PathBuf, StoredBaseline)>,
+    mut input: Option<BaselineInput>,
+) -> Result<CheckJob, Failure> {
+    let mut notes = Vec::new();
+    if let Some((_, stored)) = &baseline
+        && let Some(former) = former_built_in(&source, stored)
+    {
+        notes.push(describe_replaced_built_in(&source.scenario, &former));
+        source.scenario = former;
+        input = None;
+    }
+
+    let stored = baseline.as_ref().map(|(_, stored)| stored);
+    let input = match input {
+        Some(input) => input,
+        None => BaselineInput::read(&source.scenario, command.prices(stored), &command.flags, stored)
+            .map_err(|failure| blame_baseline(failure, baseline.as_ref()))?,
+    };
+    let is_reduced = input.is_reduced;
+    let reading = input.reading;
+    // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
+    let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed))?;
+    let grid = Grid::new(&now.file)?;
+
+    let overridden = stored.map(|stored| find_overridden_edits(stored, &source, &now, &grid)).unwrap_or_default();
+    let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
+    let claims = assign_claims(&source, &now, &grid, &overridden)?;
+
+    let mut job = CheckJob {
+        source,
+        now,
+        grid,
+        claims,
+        baseline,
+        counterparts: None,
+        steps: None,
+        notes,
+        edits: SweepEdits::default(),
+        changed_settings: Vec::new(),
+        overridden,
+        term_changes,
+        skipped: Vec::new(),
+        missing_key_metrics: Vec::new(),
+        is_reduced,
+        reading,
+    };
+
+    if job.baseline.is_some() {
+        reconcile_with_baseline(command, settings, &mut job)?;
+    } else {
+        skip_curve(&mut job);
+    }
+    Ok(job)
+}
+
+/// Notes that a job without a baseline tests only its assertions.
+fn skip_curve(job: &mut CheckJob) {
+    let record = job.record_command(None);
+    job.skipped.push(Skipped::new("the curve", "there is no baseline"));
+    job.notes.push(format!("{}: only assertions checked; to check the curve too: {record}", job.now.file.name()));
+}
+
+/// Returns the name of the built-in scenario's former version, if it has been replaced since the baseline was recorded.
+fn former_built_in(source: &ScenarioSource, stored: &StoredBaseline) -> Option<String> {
+    if stored.recorded.source.scenario != source.scenario {
+        return None;
+    }
+    // Only a baseline of an older model can predate the replacement.
+    let older_model = stored.older_model?;
+    library::former_version(&source.scenario, older_model).map(str::to_owned)
+}
+
+fn describe_replaced_built_in(scenario: &str, former: &str) -> String {
+    format!(
+        "{scenario}: the built-in scenario has been replaced since this baseline, so its former version {former} was \
+         checked"
+    )
+}
+
+/// Finds the edits of the scenario file that the baseline's `-a`, `-n` or `--set` overrides.
+fn find_overridden_edits(
+    stored: &StoredBaseline,
+    source: &ScenarioSource,
+    now: &Prepared,
+    grid: &Grid,
+) -> OverriddenEdits {
+    if now.is_recording() {
+        return OverriddenEdits::default();
+    }
+    let is_plan = now.file.plan().is_some() && InputKind::of(&source.scenario) != InputKind::Scenario;
+    let derived_keys: &[&str] = if is_plan { &DERIVED_FROM_PLAN } else { &[] };
+    OverriddenEdits::find(stored, &now.details, grid, derived_keys)
+}
+
+/// Chooses the points at which each assertion of the scenario is tested. Fails if an assertion has no such points.
+fn assign_claims(
+    source: &ScenarioSource,
+    now: &Prepared,
+    grid: &Grid,
+    overridden: &OverriddenEdits,
+) -> Result<Claims, Failure> {
+    let assertions = stated_assertions(&now.file, now.written.as_ref().unwrap_or(&now.file));
+    let scope = ClaimScope {
+        file: &now.file,
+        written: now.written.as_ref(),
+        grid,
+        source,
+        // If the baseline's `--set` hides an edit of the file, the assertions ignore `--set`, so that they see the edit.
+        keeps_settings: overridden.is_empty(),
+    };
+    let (claims, problems) = scope.assign(assertions.into_iter().map(|(_, assertion)| assertion).collect());
+    // `or` yields the claims only if there are no problems.
+    Ok(problems.or(claims)?)
+}
+
+/// Attributes a missing scenario to the baseline that names it.
+fn blame_baseline(failure: Failure, baseline: Option<&(PathBuf, StoredBaseline)>) -> Failure {
+    let Some((path, stored)) = baseline else { return failure };
+    let Failure::Problems(problems) = &failure else { return failure };
+
+    let scenario = &stored.recorded.source.scenario;
+    // A problem without the path of a key concerns the file as a whole.
+    let is_unreadable = problems.list().iter().any(|problem| problem.file == *scenario && problem.path.is_empty());
+    if Path::new(scenario).exists() || !is_unreadable {
+        return failure;
+    }
+
+    let message = format!("unreadable scenario: {problems}");
+    let expected = "the folder in which it was recorded".to_owned();
+    baseline_error("baseline-scenario", path, message, expected)
+}

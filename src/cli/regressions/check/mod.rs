@@ -1,0 +1,436 @@
+//! `brooks check`: compares the results of scenarios with their recorded baselines, and tests their assertions.
+//!
+//! The `job` module loads each scenario with its baseline, and defines the terms that are used here. This module runs
+//! the jobs, prints the results, writes the reports for CI, and chooses the exit code.
+
+mod advice;
+mod as_recorded;
+mod claims;
+mod coverage;
+mod edited_workflow;
+mod errors;
+mod explanation;
+mod job;
+mod loading;
+mod reconcile;
+mod repository;
+mod scenario_notes;
+mod terms;
+mod upgrade;
+
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use self::advice::{advise_recording, update_pending};
+use self::claims::Claims;
+use self::errors::LocatedProblem;
+pub(in crate::cli) use self::job::CheckCommand;
+use self::job::CheckJob;
+use self::loading::{load, unchecked_folders};
+use self::repository::path_from_root;
+use crate::cli::args::{CheckArgs, Format};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
+use crate::cli::terminal::progress::Progress;
+use crate::cli::threads::on_threads;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{
+    self, AssertOutcome, EditDoubt, Held, Overall, Settings, WorkflowEdit, usual_replications,
+};
+use crate::problem::suggest::suggestion;
+use crate::report::check::{self as report, CheckedScenario};
+use crate::report::checks::point_names::PointNames;
+use crate::report::checks::result::{Allowed, CheckResult};
+use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
+use crate::report::document::Detail;
+use crate::report::render::table::TERMINAL_WIDTH;
+use crate::report::{github, junit};
+use crate::scenario::library::is_former_version;
+
+/// GitHub drops a job summary of more than 1 MiB. The rest is left for other commands of the step.
+const SUMMARY_BYTES: u64 = 1_000_000;
+
+/// By default, an assertion may take this many times the initial runs of a point before it counts as undecided.
+const MAX_RUNS_FACTOR: u64 = 10;
+
+/// The text that a JUnit report starts with.
+const JUNIT_START: &str = "<";
+
+pub(in crate::cli) fn check(console: &Console, command: &CheckCommand) -> CommandResult {
+    let args = &command.args;
+    let mut failures = Vec::new();
+    let results = match check_all(console, command, &mut failures) {
+        Ok(results) => results,
+        Err(failure) => {
+            // This failure stopped the whole check, so it precedes the failures of single scenarios.
+            failures.insert(0, failure);
+            Vec::new()
+        }
+    };
+
+    let problems: Vec<LocatedProblem> = failures.iter().flat_map(errors::locate_problems).collect();
+    if !results.is_empty() {
+        print_results(console, args, &results, &problems);
+    }
+    let write_outcome = write_reports(console, args, &results, &problems);
+
+    let (failure, others) = errors::split_off_decisive(failures);
+    // With JSON, stderr must hold a single document of errors. The results list the other failures.
+    if console.format != Format::Json {
+        for other in &others {
+            console.error(other);
+        }
+    }
+    if let Some(failure) = failure {
+        return Err(failure);
+    }
+    write_outcome?;
+    verdict(command, &results)
+}
+
+/// Writes the requested files and annotations. If there are `problems`, they set the exit code, so a failed write is
+/// only noted.
+fn write_reports(
+    console: &Console,
+    args: &CheckArgs,
+    results: &[CheckResult],
+    problems: &[LocatedProblem],
+) -> CommandResult {
+    let strict = args.strict;
+    let has_problems = !problems.is_empty();
+    if results.is_empty() && !has_problems {
+        return Ok(());
+    }
+
+    if let Some(path) = &args.junit {
+        let text = junit::of_results(results, problems, strict);
+        write_report_file(console, path, &text, JUNIT_START, has_problems)?;
+    }
+    if let Some(path) = &args.markdown {
+        let text = summary(results, problems, strict, COMMENT_BYTES);
+        write_report_file(console, path, &text, SUMMARY_START, has_problems)?;
+    }
+
+    if args.github {
+        annotate(console, &github::of_results(results, problems, strict));
+        let append_outcome = append_job_summary(&|max_bytes| summary(results, problems, strict, max_bytes));
+        if !has_problems {
+            return append_outcome;
+        }
+        if append_outcome.is_err() {
+            console.note("the job summary was not written");
+        }
+    }
+    Ok(())
+}
+
+/// Writes one report. `report_start` is the text that every report of this kind starts with.
+///
+/// If the check `has_problems`, the path may be a mistake, so a file that is not a report is left alone.
+fn write_report_file(
+    console: &Console,
+    path: &Path,
+    text: &str,
+    report_start: &str,
+    has_problems: bool,
+) -> CommandResult {
+    if !has_problems {
+        return console.write(path, text.as_bytes());
+    }
+    if may_replace(path, report_start) {
+        let write_outcome = console.write(path, text.as_bytes());
+        if write_outcome.is_ok() {
+            return Ok(());
+        }
+    }
+    console.note(&format!("{} was not written", path.display()));
+    Ok(())
+}
+
+/// Returns true if the file is missing or empty, or looks like an earlier report: its name ends in `.xml`, or its text
+/// begins with `start`.
+///
+/// In `check --junit job.yaml`, the user forgot the name of the report, and the scenario must not be overwritten.
+fn may_replace(path: &Path, start: &str) -> bool {
+    if !path.is_file() || path.extension().is_some_and(|ending| ending == "xml") {
+        return true;
+    }
+    // Read the file directly: `regular_file::open` would mark it as an input and protect it from writing.
+    std::fs::read(path).is_ok_and(|bytes| bytes.is_empty() || bytes.starts_with(start.as_bytes()))
+}
+
+/// Prints GitHub annotations, which GitHub finds on stdout and on stderr alike. They go to stdout with the table
+/// format. Any other format may be read by a program, so the annotations then go to stderr.
+fn annotate(console: &Console, annotations: &str) {
+    if annotations.is_empty() {
+        return;
+    }
+    if console.format == Format::Table {
+        console.print(annotations);
+    } else {
+        let _ = write!(std::io::stderr(), "{annotations}");
+    }
+}
+
+/// Checks the scenarios and returns their results. A scenario that cannot be checked adds an error to `failures`.
+fn check_all(
+    console: &Console,
+    command: &CheckCommand,
+    failures: &mut Vec<Failure>,
+) -> Result<Vec<CheckResult>, Failure> {
+    let args = &command.args;
+    let settings = Settings {
+        seed: console.seed,
+        tolerances: args.tolerance.iter().map(|given| parse_tolerance(given)).collect::<Result<_, _>>()?,
+        max_replications: args.max_reps,
+    };
+    let (jobs, load_failures) = load(command, &settings)?;
+    failures.extend(load_failures);
+    if jobs.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    for job in &jobs {
+        job.now.describe(console);
+    }
+    let total_runs = jobs.iter().map(|job| job.grid.points.len() as u64 * runs_per_point(job)).sum();
+    let progress = Progress::new(console, total_runs);
+    let finished_jobs: Vec<(CheckResult, &CheckJob)> = on_threads(args.threads, || {
+        jobs.iter().map(|job| (run_job(job, &settings, &|runs| progress.add(runs)), job)).collect()
+    })?;
+    let took = progress.finish();
+    console.verbose(&format!("checked in {:.2} s", took.as_secs_f64()));
+
+    let mut results = Vec::with_capacity(finished_jobs.len());
+    for (mut result, job) in finished_jobs {
+        result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
+        if let Err(failure) = update_pending(console, args, job, &mut result) {
+            failures.push(failure);
+        }
+        advise_recording(job, &mut result);
+        scenario_notes::add(console, &job.now.file, &mut result);
+        scenario_notes::add_ledger(job.now.ledger(), &mut result);
+        result.repository_path = path_from_root(result.file());
+        result.dropped_points.clone_from(&job.edits.dropped);
+        results.push(result);
+    }
+
+    if args.targets.is_empty()
+        && let Some(last) = results.last_mut()
+    {
+        warn_of_subfolders(&args.baselines, last);
+    }
+    Ok(results)
+}
+
+/// Warns that a check of all baselines has left out those in subfolders. The warnings are attached to `result`.
+fn warn_of_subfolders(baselines: &Path, result: &mut CheckResult) {
+    for folder in unchecked_folders(baselines) {
+        let folder = folder.display().to_string();
+        result.skip(&folder, "a subfolder of the baselines");
+        result.warn(format!("the subfolder {folder} was not checked; name it with --baselines"));
+    }
+}
+
+/// Returns the failure that sets the exit code, or `Ok` if the results pass.
+fn verdict(command: &CheckCommand, results: &[CheckResult]) -> CommandResult {
+    let args = &command.args;
+    let worst = results.iter().map(|result| result.overall(args.strict)).max().unwrap_or(Overall::Pass);
+    let worst_results = results.iter().filter(|result| result.overall(args.strict) == worst);
+    let names = worst_results.map(|result| result.scenario.as_str()).collect::<Vec<_>>().join(", ");
+
+    match worst {
+        Overall::Pass => Ok(()),
+        Overall::Inconclusive if command.allow_inconclusive => Ok(()),
+        Overall::Fail => Err(Failure::Finding(format!("check failed: {names}"))),
+        Overall::Inconclusive => Err(Failure::Inconclusive(format!("inconclusive: {names}"))),
+    }
+}
+
+/// Returns the number of runs per point: as many as the baseline has, or the usual number if there is no baseline.
+fn runs_per_point(job: &CheckJob) -> u64 {
+    job.baseline.as_ref().map_or_else(|| usual_replications(&job.now.file), |(_, stored)| stored.recorded.replications)
+}
+
+/// Parses `2%`, `0.02` or `cost=5%`.
+fn parse_tolerance(given: &str) -> Result<(String, f64), Failure> {
+    let (metric, value) = match given.split_once('=') {
+        Some((metric, value)) => (metric.trim(), value),
+        None => ("makespan_s", given),
+    };
+    if !Held::names().any(|name| name == metric) {
+        let hint = suggestion(metric, Held::names());
+        let names = Held::names().collect::<Vec<_>>().join(", ");
+        let hint = if hint.is_empty() { format!("; expected one of {names}") } else { hint };
+        return Err(Failure::Usage(format!("--tolerance {given}: \"{metric}\" is not a checked metric{hint}")));
+    }
+    match crate::problem::quantity::fraction(value) {
+        Ok(number) => Ok((metric.to_owned(), number)),
+        _ => Err(Failure::Usage(format!("--tolerance {given}: expected a fraction from 0 to 1, such as 2% or 0.02"))),
+    }
+}
+
+/// Simulates one job and judges it. `on_progress` is called with the number of runs that have just finished.
+fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Sync)) -> CheckResult {
+    let stored = job.baseline.as_ref().map(|(_, stored)| stored);
+    let curve = match stored {
+        Some(stored) => compare_curve(job, stored, settings, on_progress),
+        None => CurveComparison::default(),
+    };
+
+    let replications = runs_per_point(job);
+    let requested_max_runs = settings.max_replications.or(job.now.file.max_replications());
+    let needed_runs = baseline::needed_replications(&job.now.file, replications);
+    let max_runs = requested_max_runs.unwrap_or(MAX_RUNS_FACTOR * needed_runs).max(replications);
+    let seed = settings.seed.unwrap_or_else(|| job.now.file.seed());
+    let judge = |claims: &Claims| claims.judge(seed, replications, max_runs, on_progress);
+    let claim_outcomes = judge(&job.claims);
+
+    let have_arrivals_changed = curve.arrivals_note.is_some();
+    let mut notes = job.notes.clone();
+    if let Some(note) = curve.arrivals_note {
+        notes.push(note);
+    }
+    let scenario = CheckedScenario {
+        scenario: reported_name(job).to_owned(),
+        source: job.source.scenario.clone(),
+        baseline: job.baseline.as_ref().map(|(path, _)| path.display().to_string()),
+        axes: stored.map_or(&job.grid.axes, |stored| &stored.recorded.axes).clone(),
+        replications,
+        seed,
+        checked: curve.outcome,
+        claims: claim_outcomes,
+        notes,
+        advice: Vec::new(),
+    };
+
+    let mut result = CheckResult::new(scenario, job.steps.clone());
+    result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
+    result.skipped.extend(job.skipped.iter().cloned());
+    if have_arrivals_changed {
+        result.skip("makespan_s", "the arrivals changed");
+    }
+    if let Some(stored) = stored {
+        edited_workflow::add_doubts(job, &curve.doubts, &mut result);
+        add_changes_since_baseline(job, stored, settings, &judge, &mut result);
+    }
+    result
+}
+
+/// The comparison of a job's simulated curve with its baseline.
+#[derive(Default)]
+struct CurveComparison {
+    /// The verdicts on the points; `None` if there is no baseline.
+    outcome: Option<baseline::Checked>,
+    /// A note for the user if the arrivals of requests have changed. The makespan is then not compared.
+    arrivals_note: Option<String>,
+    /// What the runs may have missed about the edit of a handwritten workflow.
+    doubts: Vec<EditDoubt>,
+}
+
+/// Simulates the points of the baseline again, and compares the results with the recorded ones.
+fn compare_curve(
+    job: &CheckJob,
+    stored: &StoredBaseline,
+    settings: &Settings,
+    on_progress: &(dyn Fn(u64) + Sync),
+) -> CurveComparison {
+    let mut settings = settings.clone();
+    if !job.does_curve_decide() {
+        // The curve is only shown, so an uncertain point needs no further runs.
+        settings.max_replications = Some(0);
+    }
+
+    let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
+    let edit = WorkflowEdit::find(stored, &job.now.file, &job.grid);
+    // If the arrivals have changed, only a part of the baseline can still be compared.
+    let (comparable_part, arrivals_note) = baseline::traffic::for_other_arrivals(stored, &job.now.details).unzip();
+    let recorded = comparable_part.as_ref().unwrap_or(&stored.recorded);
+
+    let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, edit.as_ref(), on_progress);
+    CurveComparison { outcome: Some(outcome), arrivals_note, doubts }
+}
+
+/// Returns the scenario's name for the reports. If the former version of a built-in scenario is checked, the reports
+/// keep the name under which the baseline was recorded.
+fn reported_name(job: &CheckJob) -> &str {
+    if let Some((_, stored)) = &job.baseline
+        && is_former_version(&job.source.scenario, &stored.recorded.scenario)
+    {
+        return &stored.recorded.scenario;
+    }
+    job.now.file.name()
+}
+
+/// Adds to the result what has changed since the baseline, in the scenario or in brooks, and what could therefore not
+/// be compared. `judge` tests assertions.
+fn add_changes_since_baseline(
+    job: &CheckJob,
+    stored: &StoredBaseline,
+    settings: &Settings,
+    judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
+    result: &mut CheckResult,
+) {
+    // Up to brooks 0.4, a point passed if its difference might be noise. A baseline of that age keeps this rule if the
+    // workload has changed.
+    result.excuses_noise = stored.is_up_to_0_4() && stored.recorded.identity.work != job.grid.identity().work;
+    // A step-by-step comparison of two recordings does not show the effect of an edit of the scenario.
+    result.has_unjudged_settings = !job.does_curve_decide() && job.has_edited_settings();
+    result.unwatched.clone_from(&job.missing_key_metrics);
+
+    if job.does_curve_decide() {
+        coverage::add_omissions(job, stored, result);
+        explanation::explain(job, stored, result);
+    }
+    result.edits.clone_from(&job.changed_settings);
+    terms::add_changes(job, stored, settings, judge, result);
+    upgrade::add_notes(job, stored, result);
+}
+
+/// Prints the results in the requested format.
+fn print_results(console: &Console, args: &CheckArgs, results: &[CheckResult], problems: &[LocatedProblem]) {
+    let strict = args.strict;
+    match console.format {
+        Format::Table => {
+            let detail = Detail { width: TERMINAL_WIDTH, ..console.detail() };
+            let text =
+                report::screen(results, strict).gap().footer(&footer(results)).to_fitted_text(console.color, detail);
+            console.print(&if args.github { github::without_commands(&text) } else { text });
+        }
+        Format::Markdown => console.print(&summary(results, problems, strict, COMMENT_BYTES)),
+        Format::Csv => {
+            let lists_all_metrics = true;
+            console.print(&report::points(results, lists_all_metrics).to_csv());
+        }
+        Format::Json => {
+            let seed = results.first().map(|result| result.seed);
+            console.print_document(seed, &command(), report::json_with_errors(results, problems, strict));
+        }
+    }
+}
+
+/// Appends to the job summary of GitHub. `text_within` returns a summary that fits in the given number of bytes.
+fn append_job_summary(text_within: &dyn Fn(usize) -> String) -> CommandResult {
+    let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()).map(PathBuf::from) else {
+        return Ok(());
+    };
+    let room = SUMMARY_BYTES.saturating_sub(std::fs::metadata(&path).map_or(0, |file| file.len()));
+    // One byte is reserved for the newline that is added below.
+    let mut text = text_within((room as usize).saturating_sub(1));
+    if !text.is_empty() {
+        // A blank line keeps the next command's Markdown apart.
+        text.push('\n');
+    }
+    let file = std::fs::OpenOptions::new().create(true).append(true).open(&path);
+    file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| Failure::Io { path, error })
+}
+
+/// Returns the footer, with the seed if all scenarios share one.
+fn footer(results: &[CheckResult]) -> String {
+    let mut seeds: Vec<u64> = results.iter().map(|result| result.seed).collect();
+    seeds.sort_unstable();
+    seeds.dedup();
+    match seeds.as_slice() {
+        [seed] => crate::report::footer(*seed, &command()),
+        _ => crate::report::footer_without_seed(&command()),
+    }
+}

@@ -1,0 +1,28 @@
+//! The notes on a checked scenario.
+
+use crate::cli::terminal::console::Console;
+use crate::experiment::scenario_notes::Question;
+use crate::report::checks::result::CheckResult;
+use crate::report::wording::ledger;
+use crate::scenario::ScenarioFile;
+use crate::trace::ledger::Ledger;
+
+/// Adds the notes that `brooks sweep` would give for this scenario to the result, so that every report shows them.
+/// Also records the notes in the console, for the JSON output.
+pub(super) fn add(console: &Console, file: &ScenarioFile, result: &mut CheckResult) {
+    let mut notes = [file.axis_notes(), Question::of_file(file).notes()].concat();
+    notes.extend(file.unused_measurements("brooks check"));
+
+    let lines: Vec<String> = notes.iter().map(|note| format!("{}: {note}", result.scenario)).collect();
+    result.notes.extend(lines);
+    console.record(notes);
+}
+
+/// Adds the ledger of the scenario's recording to the result, with its line if there is one.
+pub(super) fn add_ledger(rows: Option<Ledger>, result: &mut CheckResult) {
+    result.ledger = rows;
+    if let Some(line) = result.ledger.as_ref().and_then(ledger::line) {
+        let note = format!("{}: {line}", result.scenario);
+        result.notes.push(note);
+    }
+}

@@ -1,0 +1,5 @@
+//! The commands that catch regressions in CI.
+
+pub(super) mod baseline;
+pub(super) mod baseline_input;
+pub(super) mod check;

@@ -1,0 +1,94 @@
+//! `brooks new`: writes a commented scenario to start from. A *starter* is a template for one kind of question.
+
+use std::path::Path;
+
+use brooks_scenarios::STARTERS;
+
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::report::render::table::{Cell, Column, Table};
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::{self, SCENARIOS};
+
+/// Commented-out keys that a first scenario does not need. They are appended to a file that is made from a built-in
+/// scenario. A test uncomments the keys to check that they are valid.
+const OPTIONAL_KEYS: &str = r#"
+# More keys, to uncomment or to copy; `brooks explain KEY` describes each.
+#
+# What agents share. One test run at a time:
+# resources: { tests: { capacity: 1, service: "lognormal(mean=20s, cv=0.5)", blocks: user } }
+#
+# Prices in dollars per million tokens:
+# prices: { input: 3.00, cached_input: 0.30, output: 15.00 }
+#
+# Three answers to each task, and a vote. Real models fail on the same tasks, with a correlation of about 0.55:
+# agreement: { of: 3, vote: plurality, options: 3 }
+# error_correlation: 0.55
+#
+# Under `team`: members with their own profiles, and fault probabilities for all other agents:
+#   members: [{ name: senior, profile: strong }, { count: 2, name: junior, profile: quick }]
+#   profile: { base: plain, error_rate: 0.1, crash_rate: 0.01, orphan_rate: 0.01 }
+"#;
+
+/// Lists the starters by their question.
+pub(in crate::cli) fn starters(console: &Console) {
+    let mut table = Table::new(vec![Column::text("question", "question"), Column::text("name", "starter")]);
+    for starter in STARTERS {
+        table.push(vec![Cell::text(starter.question), Cell::text(starter.name)]);
+    }
+    console.print_table("starters", &table, serde_json::json!({}));
+    if console.is_prose() {
+        console.status("\nusage: brooks new mine.yaml --from STARTER, or any scenario of `brooks list scenarios`");
+    }
+}
+
+pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
+    let starter = STARTERS.iter().find(|starter| starter.name == from);
+    let (text, appendix) = if let Some(built_in) = library::find_scenario(from) {
+        (built_in.text, OPTIONAL_KEYS)
+    } else if let Some(starter) = starter {
+        (starter.text, "")
+    } else {
+        let starters = STARTERS.iter().map(|starter| starter.name);
+        let names: Vec<&str> = starters.chain(SCENARIOS.iter().map(|built_in| built_in.name)).collect();
+        return Err(Failure::Usage(format!("--from {from}: unknown scenario; expected one of {}", names.join(", "))));
+    };
+
+    if path == Path::new("-") {
+        console.print(text);
+        return Ok(());
+    }
+    if path.exists() {
+        return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
+    }
+
+    console.write(path, (with_name_of_file(text, path) + appendix).as_bytes())?;
+
+    // The first starter is the default. A scenario that is not a starter borrows its suggestion for the next command.
+    let default_starter = &STARTERS[0];
+    let next_command = starter.unwrap_or(default_starter).next;
+    console.status(&format!("next: {}", next_command.replace("FILE", &path.to_string_lossy())));
+    if from == default_starter.name {
+        console.status("for other questions, `brooks new` lists more starters, such as --from study");
+    }
+    console.status("help on a key: brooks explain KEY; schema for an editor: brooks schema > brooks.schema.json");
+    Ok(())
+}
+
+/// Quotes a name that YAML would not read as that text, such as `2027` or `a: b`.
+fn quoted_if_needed(name: &str) -> String {
+    let is_plain = ScenarioFile::setting("name", name).is_ok_and(|(_, value)| value.text() == Some(name));
+    if is_plain { name.to_owned() } else { serde_json::Value::from(name).to_string() }
+}
+
+/// Returns the text of a scenario with its `name:` line set to the stem of `path`.
+fn with_name_of_file(text: &str, path: &Path) -> String {
+    let stem = path.file_stem().map_or_else(String::new, |stem| stem.to_string_lossy().into_owned());
+    let name = format!("name: {}", quoted_if_needed(&stem));
+
+    let mut renamed = String::new();
+    for line in text.lines() {
+        renamed.push_str(if line.starts_with("name:") { &name } else { line });
+        renamed.push('\n');
+    }
+    renamed
+}

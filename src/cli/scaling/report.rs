@@ -1,0 +1,203 @@
+//! `brooks report`: the results of a sweep, finished or not, as one HTML page.
+//!
+//! The *plan* of a sweep is the file in its folder that describes its points and shards. It is not a plan of tasks.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::cli::args::{Format, ReportArgs};
+use crate::cli::atomic_file;
+use crate::cli::scaling::sweep::{self, stored_origin};
+use crate::cli::stored::gather::gather;
+use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::shard::ranges;
+use crate::cli::stored::{stored_notes, stored_scenario};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
+use crate::commands::Answer;
+use crate::problem::Note;
+use crate::report::document::{Report, TableReport, WithFooter};
+use crate::report::footer;
+use crate::report::sweep_page::{Provenance, SweepReport, endings, missing as missing_points_warning};
+
+pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
+    let is_stdout = args.output.as_deref() == Some(Path::new("-"));
+    let output = args.output.clone().unwrap_or_else(|| args.folder.join(sweep::PAGE));
+    if !is_stdout {
+        check_name(&output)?;
+    }
+
+    let gathered = gather(&args.folder)?;
+    let plan = gathered.plan;
+    if let Some(note) = plan.model_note() {
+        console.note(&note);
+    }
+    let job = stored_scenario::open(&args.folder, &plan, &command())?;
+    stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
+
+    let origin = provenance(&plan, &gathered.missing_shards);
+    let missing_warning = missing_points_warning(&gathered.result, &origin);
+    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &command())?;
+    console.tell_later(stored_notes::read(&args.folder).unwrap_or_else(|| answer.notes()));
+
+    let is_verbose = false;
+    let page = answer.page(&origin, is_verbose).notes(&console.notes()).to_html();
+    if is_stdout {
+        console.print(&page);
+    } else {
+        atomic_file::write(output.clone(), page.as_bytes())?;
+        console.status(&format!("wrote {}", output.display()));
+        let written =
+            WrittenPage { path: &output, missing_warning: &missing_warning, model_version: plan.model_version };
+        print_summary(console, &answer, origin, &written)?;
+    }
+
+    check_no_points_missing(gathered.missing, &plan)?;
+    if gathered.is_in_parts {
+        let folder = args.folder.display();
+        console.status(&format!("all points are finished, but not merged yet: brooks merge {folder} -o {folder}"));
+    }
+    Ok(())
+}
+
+/// Describes where the results come from, and which shards of the sweep are missing.
+fn provenance(plan: &PlanFile, missing_shards: &[u32]) -> Provenance {
+    let mut origin = stored_origin(plan);
+    if !missing_shards.is_empty() {
+        let shard_numbers = ranges(missing_shards);
+        let shard_count = plan.shard.of;
+        origin.missing_shards = Some((shard_numbers, shard_count));
+    }
+    origin
+}
+
+/// Fails with advice on how to finish the sweep if some of its points have no result.
+fn check_no_points_missing(missing: usize, plan: &PlanFile) -> CommandResult {
+    if missing == 0 {
+        return Ok(());
+    }
+    let total = plan.points;
+    let how_to_finish = plan.how_to_finish();
+    Err(Failure::Incomplete(format!("{missing} of {total} points are missing (marked on the page); {how_to_finish}")))
+}
+
+/// Accepts only HTML file names. Otherwise an existing table of results could be overwritten by mistake.
+fn check_name(output: &Path) -> CommandResult {
+    let is_page = output.extension().is_some_and(|e| e.eq_ignore_ascii_case("html") || e.eq_ignore_ascii_case("htm"));
+    if is_page {
+        return Ok(());
+    }
+    let name = output.display();
+    Err(Failure::Usage(format!("-o {name}: expected a file ending in .html, or - for stdout")))
+}
+
+/// What the summary says about the page that was written.
+struct WrittenPage<'a> {
+    path: &'a Path,
+    /// The warning about missing points, with which the summary starts. Empty if the sweep is complete.
+    missing_warning: &'a str,
+    /// The version of the simulation model that produced the results.
+    model_version: u32,
+}
+
+/// Prints a summary of the page in the chosen format.
+fn print_summary(console: &Console, answer: &Answer<'_>, origin: Provenance, page: &WrittenPage<'_>) -> CommandResult {
+    if console.is_prose() {
+        print_prose_summary(console, answer, page)
+    } else {
+        print_data_summary(console, answer, origin, page)
+    }
+}
+
+/// Prints the summary as text or Markdown.
+fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPage<'_>) -> CommandResult {
+    // The summary below describes speedup curves. An answer without curves is printed as its own document.
+    if answer.curves().is_none() {
+        console.show(answer.document(console.detail()).warn_first(page.missing_warning));
+        return Ok(());
+    }
+    // `sweep` returns the same curves, but first searches for the causes that the summary shows.
+    let for_json = false;
+    let Some(sweep_answer) = answer.sweep(for_json) else { return console.emit(answer, None) };
+    let sweep_result = sweep_answer.sweep();
+
+    let mut sections = sweep_answer.parts(console.detail());
+    // Unless the curves are condensed into an overview, the legend also says how the runs ended.
+    if sweep_answer.overview().is_none() {
+        sections.legend.push(endings(sweep_result) + ".");
+    }
+    sections.closing.extend(answer.assumed_line());
+    sections.closing.push(format!("Charts and all points: {}", page.path.display()));
+
+    let mut document = sections.document(console.detail());
+    document.footer(&footer(sweep_result.seed, &command()));
+    answer.add_measurements(&mut document, console.detail());
+    console.show(document.warn_first(page.missing_warning));
+    Ok(())
+}
+
+/// Prints the summary as JSON or CSV.
+fn print_data_summary(
+    console: &Console,
+    answer: &Answer<'_>,
+    origin: Provenance,
+    page: &WrittenPage<'_>,
+) -> CommandResult {
+    let has_curves = answer.curves().is_some();
+    let for_json = console.format == Format::Json;
+    // An answer that does not rest on a sweep has no points to summarise.
+    let Some(sweep_answer) = answer.sweep(for_json) else { return console.emit(answer, None) };
+    let report = SweepReport { sweep: sweep_answer.sweep(), origin };
+
+    let simulated_verdict = if has_curves { report.verdict_of(&sweep_answer) } else { sweep_answer.headline() };
+    let verdict = full_verdict(answer, simulated_verdict, page.missing_warning);
+
+    let mut json = report.json_of(&sweep_answer, &verdict);
+    add_page_fields(&mut json, answer, page);
+
+    // CSV has no room for assumptions, or for doubts (reasons to distrust a figure), so they go to stderr.
+    if console.format == Format::Csv {
+        for doubt in answer.doubts() {
+            console.note(doubt.text());
+        }
+    }
+    console.print_notes_beside_csv(answer);
+
+    let page_hint = format!("charts, all points and assumptions: {}", page.path.display());
+    let summary = TableReport {
+        subject: report.sweep.scenario.clone(),
+        verdict,
+        method: answer.assumed_line().into_iter().chain([page_hint]).collect(),
+        table: Some(sweep_answer.table()),
+        full: report.table_of(&sweep_answer),
+        json,
+        ..TableReport::default()
+    };
+    let seed = sweep_answer.sweep().seed;
+    console.emit(&WithFooter { report: &summary, seed: Some(seed), command: command() }, None)
+}
+
+/// Surrounds the verdict of the simulation with the sentences on real measurements, and puts the warning about missing
+/// points first.
+fn full_verdict(answer: &Answer<'_>, simulated_verdict: Vec<String>, missing_warning: &str) -> Vec<String> {
+    let mut verdict = answer.measured_headline().around(simulated_verdict);
+    verdict.extend(answer.measured_sentences());
+    if !missing_warning.is_empty() {
+        // The verdict may already contain the warning. It must appear once, at the top.
+        verdict.retain(|line| line != missing_warning);
+        verdict.insert(0, missing_warning.to_owned());
+    }
+    verdict
+}
+
+/// Adds the model version, the measurements, the assumptions, the path of the page and the doubts to a JSON summary.
+fn add_page_fields(json: &mut Value, answer: &Answer<'_>, page: &WrittenPage<'_>) {
+    let Value::Object(fields) = json else { return };
+    fields.insert("model_version".to_owned(), page.model_version.into());
+    if let Some(measured) = answer.measured_json() {
+        fields.insert("measured".to_owned(), measured);
+    }
+    fields.insert("assumed".to_owned(), answer.assumed_json());
+    fields.insert("page".to_owned(), page.path.display().to_string().into());
+    fields.insert("doubts".to_owned(), answer.doubts().iter().map(Note::doubt_json).collect());
+}

@@ -1,0 +1,86 @@
+//! Prints the answer of a finished sweep: its curves, and the speedups as corrected by a learned profile. Also writes
+//! the same HTML page as `brooks report`, if the sweep has an output folder or `--html` is given.
+
+use std::path::Path;
+
+use crate::cli::args::Format;
+use crate::cli::scaling::sweep::show::{show, show_totals, write_findings};
+use crate::cli::scaling::sweep::stream::SweepJob;
+use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::shard::Shard;
+use crate::cli::stored::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED as MAX_PAGE_POINTS, Total};
+use crate::cli::terminal::console::{CommandResult, Failure, repeat_without};
+use crate::cli::threads::on_threads;
+use crate::experiment::{Sweep, SweepResult};
+use crate::problem::Note;
+use crate::report::corrected_speedups;
+use crate::report::render::number;
+use crate::report::sweep_page::Provenance;
+
+/// The name of the page in the folder of a sweep.
+pub(in crate::cli) const PAGE: &str = "report.html";
+
+/// Returns the provenance that the page shows for a sweep that is stored in a folder.
+pub(in crate::cli) fn stored_origin(plan: &PlanFile) -> Provenance {
+    Provenance {
+        plan: plan.plan.clone(),
+        brooks: plan.brooks.clone(),
+        points: plan.points,
+        in_folder: true,
+        command: plan.command.clone(),
+        missing_shards: None,
+    }
+}
+
+/// Checks that the sweep is small enough for a page, before it runs.
+pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResult {
+    if path.is_none() || sweep.points() <= MAX_PAGE_POINTS {
+        return Ok(());
+    }
+    let points = number::count(sweep.points() as u64);
+    let max_points = number::count(MAX_PAGE_POINTS as u64);
+    Err(Failure::Usage(format!("--html: {points} points; expected at most {max_points}")))
+}
+
+/// Prints the answer of a sweep and writes its pages. `output` is the sweep's folder, if it has one; the findings and a
+/// page are written there too.
+pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
+    let SweepJob { console, args, question, sweep, .. } = job;
+    let page = args.page.html.as_deref();
+    let folder_page = output.map(|folder| folder.join(PAGE));
+    // A sweep with too many points to show one by one gets only its totals.
+    if total.points > MAX_SHOWN_POINTS {
+        let command = repeat_without(result.seed, &["--resume"]);
+        return show_totals(console, &result, total, output, &command, page.or(folder_page.as_deref()));
+    }
+
+    let correction = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
+    let report = on_threads(args.threads, || question.answer(sweep, result))??;
+    // The corrected speedups become a note, except in CSV and in the default table, which already shows them.
+    let is_default_table = console.format == Format::Table && !console.verbose;
+    if console.format != Format::Csv && !is_default_table {
+        console.tell_later(correction.map(|text| Note::new("corrected-speedups", text)));
+    }
+
+    if let Some(folder) = output {
+        write_findings(console, &report, folder)?;
+    }
+    if job.streams_csv() {
+        // The rows have already been printed.
+        console.print_notes_beside_csv(&report);
+    } else {
+        show(console, &report)?;
+    }
+
+    let pages: Vec<&Path> = [folder_page.as_deref(), page].into_iter().flatten().collect();
+    if pages.is_empty() {
+        return Ok(());
+    }
+    let plan = PlanFile::new(sweep, question.focus(sweep), &job.input.files_read(), None, Shard::WHOLE);
+    let origin = Provenance { in_folder: output.is_some(), ..stored_origin(&plan) };
+    let document = report.page(&origin, console.verbose);
+    for path in pages {
+        console.write_html(path, document.clone())?;
+    }
+    Ok(())
+}

@@ -1,0 +1,119 @@
+//! `brooks sweep -o DIR`: finished points are saved during the run, and assembled when all are finished.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use crate::cli::scaling::sweep::answer::answer;
+use crate::cli::scaling::sweep::stream::SweepJob;
+use crate::cli::stored::assemble::assemble;
+use crate::cli::stored::folder::{self, Folder};
+use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::shard::{self, Shard};
+use crate::cli::stored::stored_scenario;
+use crate::cli::stored::totals::{SHOWN, SweepTotals};
+use crate::cli::terminal::console::Failure;
+use crate::cli::threads::on_threads;
+use crate::problem::quantity::duration;
+use crate::report::render::number;
+
+/// Runs a sweep, or one shard of it, in `output`. Returns no totals for a shard, and for a sweep that was finished
+/// before.
+pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals>, Failure> {
+    let SweepJob { console, args, question, sweep, .. } = job;
+    let shard = match &args.shard {
+        Some(text) => shard::parse(text)?,
+        None => Shard::WHOLE,
+    };
+    let save_interval_s = duration(&args.save_every).map_err(|why| Failure::Usage(format!("--save-every: {why}")))?;
+    sweep.check()?;
+
+    let per_run = args.per_run.map(|format| format.name().to_owned());
+    let plan = PlanFile::new(sweep, question.stored_focus(sweep), &job.input.files_read(), per_run, shard);
+    let path = if args.shard.is_some() {
+        output.join(format!("shard-{:04}-of-{:04}", shard.index, shard.of))
+    } else {
+        output.to_owned()
+    };
+    if args.resume && folder::is_finished(&plan, &path)? {
+        let page_hint = if args.page.html.is_some() { "; brooks report writes its page" } else { "" };
+        console.status(&format!("{} is already complete{page_hint}", path.display()));
+        return Ok(None);
+    }
+
+    let mut folder = Folder::open(path, plan, args.resume, Duration::from_secs_f64(save_interval_s))?;
+    // Only an answer from the rows needs the scenario. A larger sweep gets just a summary.
+    if question.needs_scenario() && sweep.points() <= SHOWN {
+        stored_scenario::write(console, question.scenario(), output, folder.plan())?;
+    }
+    let points = run_missing(job, shard, &mut folder)?;
+    if args.shard.is_some() {
+        mark_complete(&mut folder)?;
+        console.status(&format!(
+            "shard {} of {} is complete: {points} of {} points, in {}; after all shards: brooks merge {} -o {}",
+            shard.index,
+            shard.of,
+            sweep.points(),
+            folder.path().display(),
+            output.display(),
+            output.display()
+        ));
+        return Ok(None);
+    }
+
+    assemble_and_answer(job, &mut folder, output).map(Some)
+}
+
+/// Writes the result files from the saved parts, marks the sweep as complete, and prints the answer.
+fn assemble_and_answer(job: SweepJob<'_>, folder: &mut Folder, output: &Path) -> Result<SweepTotals, Failure> {
+    let SweepJob { console, args, .. } = job;
+    let mut totals = SweepTotals::default();
+    let plan = folder.plan();
+    let folders = [PathBuf::from(output)];
+    let assembled = on_threads(args.threads, || {
+        assemble(console, plan, &folders, output, &mut |row, focus| totals.add(row, focus, args))
+    })??;
+
+    mark_complete(folder)?;
+    answer(job, assembled.result, &assembled.total, Some(output))?;
+    Ok(totals)
+}
+
+/// Records in `plan.json` that all points of the folder are finished.
+fn mark_complete(folder: &mut Folder) -> Result<(), Failure> {
+    let is_complete = true;
+    folder.save_plan(is_complete)
+}
+
+/// Runs the points of a shard that the folder lacks. Returns the number of points of the shard.
+fn run_missing(job: SweepJob<'_>, shard: Shard, folder: &mut Folder) -> Result<usize, Failure> {
+    let SweepJob { console, args, sweep, .. } = job;
+    // A shard's point numbers are expensive to compute, so they are collected once. The whole sweep is a plain range.
+    // `Shard` counts from 1, but `Sweep::shard` counts from 0.
+    let shard_points: Vec<usize> =
+        if shard.of > 1 { sweep.shard(shard.index - 1, shard.of).collect() } else { Vec::new() };
+    let point_numbers = || -> Box<dyn Iterator<Item = usize> + Send + '_> {
+        if shard.of > 1 { Box::new(shard_points.iter().copied()) } else { Box::new(0..sweep.points()) }
+    };
+
+    let missing: usize = point_numbers().filter(|&number| !folder.has(number)).count();
+    let points = point_numbers().count();
+    if args.resume && missing < points {
+        let finished = number::count((points - missing) as u64);
+        let points = number::count(points as u64);
+        console.status(&format!("{finished} of {points} points are already finished"));
+    }
+
+    // The folder is borrowed mutably while the sweep runs, so the ranges of its finished points are copied.
+    let finished_ranges = folder.covered().to_vec();
+    let mut numbers = point_numbers().filter(|&number| !folder::has(&finished_ranges, number));
+    let is_complete = job.stream(args.threads, &mut numbers, missing, &mut |finished| folder.add(finished))?;
+    folder.save()?;
+    if !is_complete {
+        let finished = folder.count(point_numbers())?;
+        return Err(Failure::Interrupted(format!(
+            "interrupted; {finished} of {points} points are kept in {}: the same command with --resume continues",
+            folder.path().display()
+        )));
+    }
+    Ok(points)
+}

@@ -1,0 +1,179 @@
+//! `brooks sweep`: the scaling curve of one scenario.
+//!
+//! [`sweep`] opens the input, applies the command line to it, and chooses a mode. Every mode has a file of its own:
+//! `pilot`, `crossover`, `sensitivity`, `job_script`, `dry_run`, `in_memory` and `in_folder`.
+
+mod answer;
+mod crossover;
+mod dry_run;
+mod in_folder;
+mod in_memory;
+mod job_script;
+mod measured;
+mod pilot;
+mod prepare;
+mod sensitivity;
+mod show;
+mod stream;
+mod verify;
+
+use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
+use crate::cli::input::idle_settings;
+use crate::cli::input::traces::pilot::asks_for_votes;
+use crate::cli::input::{Input, InputFlags, InputOptions};
+use crate::cli::scaling::sweep::stream::SweepJob;
+use crate::cli::stored::totals;
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::commands::Job;
+use crate::experiment::Sweep;
+use crate::experiment::scenario_notes::Question;
+use crate::problem::Note;
+
+pub(in crate::cli) use answer::{PAGE, stored_origin};
+pub(in crate::cli) use show::{show, show_totals, write_findings};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct SweepCommand {
+    #[command(flatten)]
+    args: SweepArgs,
+    /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
+    #[arg(long, group = "until", conflicts_with = "sensitivity")]
+    adaptive: bool,
+    /// Compare with a table of measurements, with a row for each run or each mean, or with recorded runs
+    #[arg(long, value_name = "FILE", conflicts_with = "question")]
+    measured: Option<String>,
+    #[command(flatten)]
+    input_flags: InputFlags,
+    #[command(flatten)]
+    prices: PriceArgs,
+}
+
+impl SweepCommand {
+    /// Returns the arguments with `--adaptive` expanded into the equivalent settings.
+    fn expanded_args(&self) -> SweepArgs {
+        let mut args = self.args.clone();
+        if self.adaptive {
+            args.scenario.set.push("adaptive=true".to_owned());
+            if let Some(initial_reps) = args.reps.take() {
+                args.scenario.set.push(format!("replications={initial_reps}"));
+            }
+        }
+        args
+    }
+}
+
+pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
+    let args = &command.expanded_args();
+    let input = open_input(command, args)?;
+    let file = input.scenario_under(console, &args.scenario, args.architecture.as_deref())?;
+    let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
+    let has_table = input.recording.is_some() || command.measured.is_some() || file.measured_name().is_some();
+    if decimal.is_some() && !has_table {
+        return Err(Failure::Usage("--decimal applies only to a recording or to measurements".to_owned()));
+    }
+    let base_job = input.job(file.with_measured_decimal(decimal.map(Into::into)));
+
+    if args.questions.find.is_some() {
+        // `--find` always needs a simulation, so this call gives no answer. For a pilot, it prints a note that says so.
+        pilot::answer(console, args, &base_job)?;
+        note_doubts(console, &base_job, &base_job.plan(None, args.max_reps));
+        console.tell_later(base_job.scenario().unused_measurements("--find"));
+        return crossover::crossover(console, args, &input, base_job.scenario());
+    }
+
+    let job = prepare::with_axes(&base_job, args)?;
+    let job = measured::with_table(console, job, command.measured.as_deref(), &command.prices)?;
+    for note in job.scenario().axis_notes() {
+        console.tell(note);
+    }
+    let is_answered = pilot::answer(console, args, &job)?;
+    if is_answered {
+        return Ok(());
+    }
+
+    let file = job.scenario();
+    let sweep = prepare::sweep(&job, args)?;
+    if let Some(method) = &args.questions.sensitivity {
+        note_doubts(console, &job, &sweep);
+        if !args.dry_run {
+            console.tell_later(scenario_notes(console, &input, args));
+        }
+        console.tell_later(file.unused_measurements("--sensitivity"));
+        return sensitivity::sensitivity(console, args, file, sweep, method);
+    }
+
+    let sweep = prepare::with_design(sweep, file, args)?;
+    measured::check(console, args, &job, sweep.points())?;
+    if let Some(engine) = args.job_script {
+        return job_script::print(console, args, &sweep, engine, file.name());
+    }
+    if args.dry_run {
+        return dry_run::dry_run(console, &job, &sweep);
+    }
+
+    check_and_run(SweepJob { console, args, input: &input, question: &job, sweep: &sweep })
+}
+
+/// Makes the last checks of the options, queues the notes on the scenario, and runs the sweep.
+fn check_and_run(job: SweepJob<'_>) -> CommandResult {
+    let SweepJob { console, args, input, sweep, .. } = job;
+    prepare::check(console, args, sweep)?;
+    answer::check_page(args.page.html.as_deref(), sweep)?;
+
+    // The notes follow the answer, and a shard prints no answer.
+    if args.shard.is_none() {
+        console.tell_later(scenario_notes(console, input, args));
+    }
+    run_and_report(job)
+}
+
+/// Opens the scenario or recording. If the command line sets or varies the votes, the input is read as a pilot.
+fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
+    let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
+    let open = if is_about_votes { Input::open_as_pilot } else { Input::open_priced };
+    let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
+    open(&args.scenario.scenario, &options, &command.prices)
+}
+
+/// Simulates the points and prints the answer. Then applies `--verify` and `--require-complete`.
+fn run_and_report(job: SweepJob<'_>) -> CommandResult {
+    let SweepJob { console, args, question, sweep, .. } = job;
+    let totals = match &args.output {
+        Some(output) => in_folder::run(job, output)?,
+        None => Some(in_memory::run(job)?),
+    };
+
+    // There are no totals for a shard (`brooks merge` computes them), or for a sweep that was already complete.
+    let Some(totals) = totals else { return Ok(()) };
+    totals.warn_of_imprecise_points(console, args);
+    let lacks_regular_answer = job.streams_csv() || totals.total.points > totals::SHOWN;
+    if lacks_regular_answer {
+        note_doubts(console, question, sweep);
+    }
+    console.print_waiting_notes();
+    if args.verify {
+        verify::verify(job, &totals)?;
+    }
+    totals.total.check_complete(args.require_complete)
+}
+
+/// Prints the reasons to distrust the figures as notes. This is for the modes that print no regular answer, which would
+/// include these reasons itself.
+fn note_doubts(console: &Console, job: &Job, sweep: &Sweep<'_>) {
+    for doubt in job.doubts_before_running(sweep) {
+        console.note(doubt.text());
+    }
+}
+
+/// Returns the notes on the scenario and on the settings of the command line, at the points of the sweep.
+fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Note> {
+    // The same sweep is built again with other settings, so that settings without an effect can be found.
+    let build_question = |settings: &ScenarioArgs| {
+        let args = SweepArgs { scenario: settings.clone(), ..args.clone() };
+        let file = input.scenario_under(console, settings, args.architecture.as_deref())?;
+        let job = prepare::with_axes(&input.job(file), &args)?;
+        let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
+        Ok(Question::of_sweep(job.scenario(), &sweep))
+    };
+    idle_settings::notes(&args.scenario, &build_question, None)
+}

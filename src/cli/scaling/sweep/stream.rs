@@ -1,0 +1,122 @@
+//! Runs a sweep on several threads, with a progress bar and support for interruption. Finished points are passed on in
+//! *blocks*, so that they can be saved or printed while the sweep runs.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use crate::cli::args::{Format, SweepArgs};
+use crate::cli::input::Input;
+use crate::cli::stored::totals::SHOWN;
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::interrupt;
+use crate::cli::terminal::progress::Progress;
+use crate::cli::threads::on_threads;
+use crate::commands::Job;
+use crate::experiment::Sweep;
+use crate::experiment::sweep::{Control, Finished};
+use crate::problem::quantity::duration;
+
+/// The time that a block should take, as a fraction of the time between two saves.
+const BLOCK_SHARE_OF_INTERVAL: f64 = 0.5;
+/// The speed is measured once the sweep has run for this many seconds.
+const WARM_UP_SECONDS: f64 = 0.01;
+/// The runs per second that are assumed until then.
+const ASSUMED_RATE: f64 = 1e4;
+/// The smallest budget of runs for a block.
+const MIN_BLOCK_RUNS: f64 = 512.0;
+/// The seconds between two saves that are assumed if `--save-every` is not a valid duration.
+const FALLBACK_INTERVAL_SECONDS: f64 = 1.0;
+/// A lower bound on the elapsed seconds, which prevents a division by zero.
+const MIN_ELAPSED_SECONDS: f64 = 1e-9;
+
+/// Sweep to run, with its options.
+#[derive(Clone, Copy)]
+pub(super) struct SweepJob<'a> {
+    pub(super) console: &'a Console,
+    pub(super) args: &'a SweepArgs,
+    pub(super) input: &'a Input,
+    /// The input with the user's changes. It plans the sweep, and turns the rows into an answer.
+    pub(super) question: &'a Job,
+    pub(super) sweep: &'a Sweep<'a>,
+}
+
+impl SweepJob<'_> {
+    /// Runs the points in `numbers`, of which there are `points`, and passes finished blocks to `sink`. Returns false
+    /// if it was interrupted.
+    ///
+    /// # Errors
+    ///
+    /// The first error of `sink`, which ends the run, or an invalid point.
+    pub(super) fn stream(
+        &self,
+        threads: Option<usize>,
+        numbers: &mut (dyn Iterator<Item = usize> + Send),
+        points: usize,
+        sink: &mut (dyn FnMut(Vec<Finished>) -> CommandResult + Send),
+    ) -> Result<bool, Failure> {
+        interrupt::listen();
+        let progress = self.progress(points)?;
+        progress.points(0, points);
+
+        let interval = duration(&self.args.save_every).unwrap_or(FALLBACK_INTERVAL_SECONDS);
+        let runs_done = AtomicU64::new(0);
+        let on_progress = |runs: u64| {
+            runs_done.fetch_add(runs, Ordering::Relaxed);
+            progress.add(runs);
+        };
+        let budget = || block_budget(runs_done.load(Ordering::Relaxed), progress.elapsed().as_secs_f64(), interval);
+
+        let mut sink_error = None;
+        let mut points_done = 0;
+        let sink_has_failed = AtomicBool::new(false);
+        let stop = || interrupt::is_requested() || sink_has_failed.load(Ordering::Relaxed);
+        let control =
+            Control { done: &on_progress, stop: &stop, budget: &budget, keep_runs: self.args.per_run.is_some() };
+        let is_complete = on_threads(threads, || {
+            self.sweep.stream(numbers, &control, &mut |block| {
+                points_done += block.len();
+                progress.points(points_done, points);
+                if let Err(failure) = sink(block) {
+                    sink_has_failed.store(true, Ordering::Relaxed);
+                    sink_error = Some(failure);
+                }
+            })
+        })??;
+
+        let elapsed_s = progress.finish().as_secs_f64();
+        let runs = runs_done.load(Ordering::Relaxed);
+        let runs_per_second = runs as f64 / elapsed_s.max(MIN_ELAPSED_SECONDS);
+        self.console.verbose(&format!("{runs} runs in {elapsed_s:.2} s, {runs_per_second:.0} per second"));
+        match sink_error {
+            Some(failure) => Err(failure),
+            None => Ok(is_complete),
+        }
+    }
+
+    /// Returns true if CSV rows are printed as soon as their points finish.
+    pub(super) fn streams_csv(&self) -> bool {
+        // Other inputs, such as workflows, print a CSV table of their own, which is built from all rows at the end.
+        // With `-o`, or with too many points to keep, they print the plain rows too.
+        let is_streamed = self.question.has_plain_rows() || self.args.output.is_some() || self.sweep.points() > SHOWN;
+        self.console.format == Format::Csv && is_streamed
+    }
+
+    /// Creates the progress bar for `points` points. The bar has no total if the number of runs depends on the results.
+    fn progress(&self, points: usize) -> Result<Progress, Failure> {
+        if self.args.precision.is_some() || self.sweep.is_adaptive() {
+            // Report invalid points before the bar appears.
+            self.sweep.check()?;
+            return Ok(Progress::open_ended(self.console));
+        }
+        // Scale the runs of the whole sweep to the points that this process runs. This is an estimate, because points
+        // share their baseline runs with finished points and with other shards.
+        let runs = (self.sweep.runs()? as f64 * points as f64 / self.sweep.points().max(1) as f64) as u64;
+        Ok(Progress::new(self.console, runs))
+    }
+}
+
+/// Returns the number of runs for the next block, so that the block takes a fixed share of the `interval` between
+/// saves.
+fn block_budget(runs_done: u64, seconds: f64, interval: f64) -> u64 {
+    let rate = if seconds > WARM_UP_SECONDS { runs_done as f64 / seconds } else { ASSUMED_RATE };
+    (rate * interval * BLOCK_SHARE_OF_INTERVAL).max(MIN_BLOCK_RUNS) as u64
+}

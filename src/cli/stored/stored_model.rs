@@ -1,0 +1,98 @@
+//! Builds the tables of stored results, which may come from an older version of the simulation model. Each table is
+//! labelled with that version, and has only the columns that the version recorded.
+
+use crate::cli::stored::plan::PlanFile;
+use crate::experiment::requests::LOAD_COLUMNS;
+use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
+use crate::experiment::sweep::{QueueNames, model1, model1_part};
+use crate::experiment::{PointResult, SweepResult};
+use crate::record::{Metrics, is_appended, is_of_later_request_metric, is_of_requests, is_of_stream_tail};
+use crate::report::parquet;
+use crate::report::rows::{self, Series};
+
+/// The first model version that recorded the metrics at the end of the list, such as `escalated_tasks`.
+const FIRST_WITH_APPENDED_METRICS: u32 = 4;
+/// The first model version that recorded the data for paired comparisons, and the metrics of a workflow's requests.
+const FIRST_WITH_PAIRING_AND_REQUESTS: u32 = 5;
+/// The first model version that recorded `response_p95_s`, the tail latency of a stream of tasks.
+const FIRST_WITH_TAIL_LATENCY: u32 = 8;
+/// The first model version that recorded all figures of a request, and the load on the tightest resource.
+const FIRST_WITH_POOLED_REQUESTS: u32 = 10;
+/// The first model version whose rows have the columns of their curve's verdict.
+pub(in crate::cli) const FIRST_WITH_VERDICTS: u32 = 10;
+
+/// Returns the columns of the table of points.
+pub(in crate::cli) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
+    adapt_to_model(rows::series_with_queues(sweep, queues), sweep, model)
+}
+
+/// Returns the columns of the table of single runs.
+pub(in crate::cli) fn run_series(head: &SweepResult, points: &[(&PointResult, &[Metrics])], model: u32) -> Vec<Series> {
+    let mut columns = adapt_to_model(rows::run_series(head, points), head, model);
+    // Model 1 computed the digest of a run differently.
+    if model == 1
+        && let Some(digests) = columns.iter_mut().find(|series| series.name == "digest")
+    {
+        let runs = points.iter().flat_map(|(_, runs)| *runs);
+        digests.values = rows::Values::Text(runs.map(|run| model1_part::run_digest(run).to_string()).collect());
+    }
+    columns
+}
+
+/// Labels the JSON document of a sweep with `model`, and removes the columns that this model did not record. Only the
+/// axes of `sweep` are used.
+pub(in crate::cli) fn to_json(mut document: serde_json::Value, sweep: &SweepResult, model: u32) -> serde_json::Value {
+    document["model_version"] = model.into();
+    let Some(rows) = document["rows"].as_array_mut() else { return document };
+    for row in rows.iter_mut().filter_map(serde_json::Value::as_object_mut) {
+        // The answer for a workflow computes the load from the scenario, whatever the model.
+        let has_computed_load = row.contains_key("failed_share");
+        row.retain(|column, _| {
+            is_recorded(column, sweep, model) || (has_computed_load && LOAD_COLUMNS.contains(&column.as_str()))
+        });
+        row.insert("model_version".to_owned(), model.into());
+    }
+    document
+}
+
+/// Returns true if results of this model have the column. An axis is always kept, even if it has the name of a newer
+/// column.
+fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
+    let is_axis = head.axes.iter().any(|axis| axis == column);
+    is_axis || !model_predates_column(model, column)
+}
+
+/// Returns true if the column was introduced after this model version.
+fn model_predates_column(model: u32, column: &str) -> bool {
+    (model == 1 && model1::lacks(column))
+        || (model < FIRST_WITH_APPENDED_METRICS && is_appended(column))
+        || (model < FIRST_WITH_PAIRING_AND_REQUESTS && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column)))
+        || (model < FIRST_WITH_TAIL_LATENCY && is_of_stream_tail(column))
+        || (model < FIRST_WITH_POOLED_REQUESTS
+            && (is_of_later_request_metric(column) || LOAD_COLUMNS.contains(&column)))
+        || (model < FIRST_WITH_VERDICTS && rows::CURVE_COLUMNS.contains(&column))
+}
+
+/// Returns the metadata of the Parquet files.
+pub(in crate::cli) fn about(plan: &PlanFile) -> Vec<(String, String)> {
+    let mut about = parquet::about(&plan.head(), Some(&plan.plan));
+    for (key, value) in &mut about {
+        match key.as_str() {
+            "brooks.version" => value.clone_from(&plan.brooks),
+            "brooks.model_version" => *value = plan.model_version.to_string(),
+            _ => {}
+        }
+    }
+    about
+}
+
+/// Removes the columns that `model` did not record, and fills the column `model_version` with `model`.
+fn adapt_to_model(mut columns: Vec<Series>, head: &SweepResult, model: u32) -> Vec<Series> {
+    columns.retain(|series| is_recorded(&series.name, head, model));
+    for series in &mut columns {
+        if let ("model_version", rows::Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
+            values.fill(model.into());
+        }
+    }
+    columns
+}

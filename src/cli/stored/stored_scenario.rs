@@ -1,0 +1,101 @@
+//! Stores a copy of the scenario in the folder of a sweep, and opens it again. For some inputs, such as workflows,
+//! `report` and `merge` need the scenario as well as the rows to give their answer.
+
+use std::path::{Path, PathBuf};
+
+use crate::cli::input::Input;
+use crate::cli::input::regular_file;
+use crate::cli::stored::plan::PlanFile;
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::threads::on_threads;
+use crate::commands::{Answer, Job};
+use crate::engine::MODEL_VERSION;
+use crate::experiment::{SweepResult, corrections};
+use crate::plan::ReadOptions;
+use crate::report::checks::terms::outdated_built_ins;
+use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
+use crate::trace::{ReadingRules, native};
+
+/// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
+const OLDEST_READABLE_MODEL: u32 = 7;
+
+fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
+    folder.join(format!("workflow-{}.yaml", plan.plan))
+}
+
+/// Opens the scenario that a sweep has stored in `folder`, if there is one.
+///
+/// An answer makes a few more runs of this scenario, and those must match the stored rows. So this returns `None` if
+/// the current model simulates the scenario differently from the model that ran the sweep.
+pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Result<Option<Job>, Failure> {
+    let path = path(folder, plan);
+    if !path.is_file() || !(OLDEST_READABLE_MODEL..=MODEL_VERSION).contains(&plan.model_version) {
+        return Ok(None);
+    }
+
+    let mut file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
+    // The rows of an older sweep come from the recording as its release read it.
+    let rules = ReadingRules::for_model(plan.model_version);
+    if !rules.is_current() && file.has_recorded_steps() {
+        let bytes = regular_file::open(&path).and_then(regular_file::read_all);
+        file = file.read_again(&bytes.map_err(|error| Failure::Io { path, error })?, rules)?;
+    }
+
+    let Some(built_ins) = plan.built_ins() else { return Ok(None) };
+    if !corrections::is_unchanged_since(plan.model_version, &file) {
+        return Ok(None);
+    }
+    Ok(Some(Job::from(file.with_built_ins(&built_ins)?).repeated_by(command)))
+}
+
+/// Prints a note if the answer to a stored sweep is incomplete, because this version cannot repeat the sweep's runs. If
+/// the runs can be repeated, prints a note on any outdated built-in values that they use.
+pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, plan: &PlanFile) {
+    // The scenario is stored either as a file of its own (`job`), or inside the plan.
+    match job.map(Job::scenario).or(plan.focus.source.scenario()) {
+        Some(file) => note_outdated_built_ins(console, file),
+        None if plan.model_version != MODEL_VERSION => console.note(
+            "causes, tests of the advice and checks for overload are left out: they need more runs of this scenario, \
+             which this version cannot repeat; run the sweep again to get them",
+        ),
+        None => {}
+    }
+}
+
+/// Prints a note if the scenario uses built-in profiles or prices for which this release has newer values.
+fn note_outdated_built_ins(console: &Console, file: &ScenarioFile) {
+    if let Some(outdated) = outdated_built_ins(&UsedBuiltIns::new(file)) {
+        console.note(&format!(
+            "these results and their causes use {outdated}; this release has newer values, which a new sweep uses"
+        ));
+    }
+}
+
+/// Answers from stored rows. `job` is their stored scenario, if there is one.
+pub(in crate::cli) fn answer<'a>(
+    job: Option<&'a Job>,
+    plan: &PlanFile,
+    result: SweepResult,
+    command: &str,
+) -> Result<Answer<'a>, Failure> {
+    let Some(job) = job else { return Ok(Answer::from_stored(result, &plan.focus, command)) };
+    Ok(on_threads(None, || job.answer_stored(result, &plan.focus, plan.replications))??)
+}
+
+/// Stores a scenario beside the rows of its sweep, so that `report` and `merge` can give the same answer.
+pub(in crate::cli) fn write(console: &Console, file: &ScenarioFile, folder: &Path, plan: &PlanFile) -> CommandResult {
+    const KEY: &str = "workload.workflow";
+    let path = path(folder, plan);
+    let mut root = file.root().clone();
+    if let Some(runs) = file.recording() {
+        // The recording is copied in the native format, because the original spans can contain prompts.
+        let copy = path.with_extension("steps.jsonl");
+        console.write(&copy, runs.traces.iter().map(native::write).collect::<String>().as_bytes())?;
+
+        // Point the stored scenario at the copy, which needs no column mapping.
+        let copy_name = copy.file_name().unwrap_or_default().to_string_lossy();
+        root.remove("workload", &|key| key == "columns");
+        root.set(KEY, Node::from(&*copy_name)).expect("the key exists");
+    }
+    console.write(&path, to_yaml(&root).as_bytes())
+}

@@ -1,0 +1,244 @@
+//! `brooks lesson`: shows a lesson from the book in the terminal, one screen at a time.
+//!
+//! A lesson is a Markdown page with a question, three possible answers, and an explanation. A *transcript* is a code
+//! block with a command and its output. The command is run again, so that the output shown is current.
+
+use std::io::{BufRead, IsTerminal, Write};
+
+use clap::Args;
+use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
+
+use crate::cli::args::{Format, LessonArgs};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::problem::Note;
+use crate::report::narrative::lesson::{Lesson, shell_words};
+use crate::report::narrative::transcript::{Transcript, with_seed};
+use crate::report::render::table::{Cell, Column, Table};
+
+const COLUMNS: usize = 80;
+/// Lines of a 24-line terminal, less the prompt.
+const LINES: usize = 23;
+const LETTERS: [&str; 3] = ["a", "b", "c"];
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct LessonCommand {
+    #[command(flatten)]
+    args: LessonArgs,
+    /// Answer the lesson's question without being asked
+    #[arg(long, value_parser = LETTERS, requires = "name", conflicts_with = "list")]
+    guess: Option<String>,
+}
+
+/// Runs a command line and returns what it prints.
+type Runner = fn(&[&str]) -> Result<String, Failure>;
+
+pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Runner) -> CommandResult {
+    let LessonCommand { args, guess } = command;
+    let name = match args.name.as_deref() {
+        Some(name) if !args.list => name,
+        _ => {
+            console.print_table("lessons", &lesson_table(), Value::Null);
+            console.status("\nusage: brooks lesson NAME");
+            return Ok(());
+        }
+    };
+    let Some(lesson) = Lesson::find(name) else {
+        let names: Vec<&str> = Lesson::all().iter().map(|lesson| lesson.name()).collect();
+        return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
+    };
+
+    if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(Transcript::takes_seed) {
+        let text = "--seed has no effect on this lesson's transcripts, which draw no random numbers";
+        console.tell(Note::new("no-effect", text).with_key("--seed"));
+    }
+    if console.format == Format::Markdown {
+        console.print(&with_live_transcripts(lesson.markdown(), console.seed, run)?);
+        return Ok(());
+    }
+
+    let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
+    let [question, answers, explanation] = lesson.parts();
+    console.print(&render_blocks(question, console.seed).concat());
+    let guess = if guess.is_none() && is_interactive { ask_for_guess() } else { guess.clone() };
+
+    let explanation = with_live_transcripts(explanation, console.seed, run)?;
+    let reply = reply_to_guess(answers, guess.as_deref());
+    print_paged(console, &render_blocks(&format!("{reply}\n\n{explanation}"), console.seed), is_interactive);
+    Ok(())
+}
+
+/// Prints blocks of text. In an interactive terminal, it waits for Enter before a block that would overflow the screen.
+fn print_paged(console: &Console, blocks: &[String], is_interactive: bool) {
+    let mut lines_on_screen = 0;
+    for block in blocks {
+        lines_on_screen += block.lines().count();
+        if is_interactive && lines_on_screen > LINES {
+            if prompt("Enter: more, q: quit ") == "q" {
+                break;
+            }
+            lines_on_screen = block.lines().count();
+        }
+        console.print(block);
+    }
+}
+
+/// Replaces each stored transcript with the output of its command.
+fn with_live_transcripts(markdown: &str, seed: Option<u64>, run: Runner) -> Result<String, Failure> {
+    let mut pieces = Vec::new();
+
+    for piece in markdown.replace('\r', "").split("```") {
+        let Some(transcript) = Transcript::parse(piece) else {
+            pieces.push(piece.to_owned());
+            continue;
+        };
+
+        let command = with_seed(transcript.command, seed);
+        // The command is run without a shell, so its quotes must be removed here.
+        let words: Vec<&str> = shell_words(&command).map(|word| word.trim_matches('\'')).collect();
+        pieces.push(transcript.render(&command, &run(&words)?));
+    }
+    Ok(pieces.join("```"))
+}
+
+/// Asks a question, and returns the reply in lower case and without parentheses, so that `(A)` becomes `a`.
+fn prompt(question: &str) -> String {
+    let _ = write!(std::io::stdout(), "{question}").and_then(|()| std::io::stdout().flush());
+    let mut line = String::new();
+    let _ = std::io::stdin().lock().read_line(&mut line);
+    line.trim().trim_matches(['(', ')']).to_lowercase()
+}
+
+/// Asks until the reply is one of the letters. Returns `None` if the user skips the question.
+fn ask_for_guess() -> Option<String> {
+    loop {
+        let reply = prompt("Your guess (a, b or c; Enter to skip): ");
+        if reply.is_empty() {
+            return None;
+        }
+        if LETTERS.contains(&reply.as_str()) {
+            return Some(reply);
+        }
+    }
+}
+
+/// One of the possible answers to a lesson's question, from a line such as `- (a) Right. Because ..`.
+struct Choice<'a> {
+    letter: &'a str,
+    /// The text after the letter. For the right answer, it starts with `Right. `.
+    reply: &'a str,
+}
+
+impl<'a> Choice<'a> {
+    fn parse(line: &'a str) -> Option<Choice<'a>> {
+        let (letter, reply) = line.strip_prefix("- (")?.split_once(") ")?;
+        Some(Choice { letter, reply })
+    }
+
+    /// Returns why this answer is right, or `None` if it is wrong.
+    fn reason(&self) -> Option<&'a str> {
+        self.reply.strip_prefix("Right. ")
+    }
+}
+
+/// Returns the reply to a guess, and the right answer if the guess was wrong or missing.
+fn reply_to_guess(answers: &str, guess: Option<&str>) -> String {
+    let choices: Vec<Choice<'_>> = answers.lines().filter_map(Choice::parse).collect();
+    let right_choice = choices.iter().find(|choice| choice.reason().is_some());
+    let right_letter = right_choice.map_or("", |choice| choice.letter);
+    let reason = right_choice.and_then(Choice::reason).unwrap_or_default();
+
+    match choices.into_iter().find(|choice| Some(choice.letter) == guess) {
+        Some(Choice { letter, reply }) if letter == right_letter => reply.to_owned(),
+        Some(Choice { letter, reply }) => format!("Not ({letter}). {reply}\n\nAnswer: ({right_letter}). {reason}"),
+        None => format!("Answer: ({right_letter}). {reason}"),
+    }
+}
+
+/// Renders Markdown as blocks of plain text, each followed by a blank line.
+fn render_blocks(markdown: &str, seed: Option<u64>) -> Vec<String> {
+    let mut blocks = Vec::new();
+    for (index, piece) in markdown.replace('\r', "").split("```").enumerate() {
+        let is_code_block = index % 2 == 1;
+        if is_code_block {
+            blocks.push(render_code_block(piece));
+        } else {
+            let paragraphs = piece.split("\n\n").map(str::trim).filter(|text| is_shown(text));
+            blocks.extend(paragraphs.map(|text| render_paragraph(text, seed)));
+        }
+    }
+    blocks.into_iter().map(|block| block + "\n").collect()
+}
+
+/// Renders the text between two fences. Its first line is the name of the language, and is left out.
+fn render_code_block(text: &str) -> String {
+    // The output follows the line of the language and the line of the command. If all of it is indented, as a table is,
+    // drop that margin to gain two characters of width.
+    let mut output_lines = text.lines().skip(2);
+    let is_output_indented = output_lines.all(|line| line.starts_with("  "));
+    let margin = if is_output_indented { 2 } else { 0 };
+
+    let mut rendered = String::new();
+    for line in text.lines().skip(1) {
+        if line.starts_with("$ ") {
+            rendered += &wrap_command(line);
+        } else {
+            rendered += &wrap_line(&line[margin..], "    ");
+        }
+    }
+    rendered
+}
+
+/// Returns false for empty paragraphs, HTML comments and links to a lesson in the browser.
+fn is_shown(paragraph: &str) -> bool {
+    !paragraph.is_empty() && !paragraph.starts_with("<!--") && !paragraph.contains("#lesson=")
+}
+
+/// Renders an image, a list or a paragraph of prose as plain text.
+fn render_paragraph(text: &str, seed: Option<u64>) -> String {
+    let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
+    if let Some((caption, target)) = plain.strip_prefix("![").and_then(|rest| rest.split_once("](")) {
+        // The quoted title of an image is the command that draws it.
+        let draw = with_seed(target.split('"').nth(1).unwrap_or_default(), seed);
+        wrap_line(&format!("Picture: {caption}."), "") + &wrap_command(&format!("$ {draw}"))
+    } else if plain.starts_with("- ") {
+        // Each bullet becomes an indent, and the continuation lines of an item are indented further.
+        plain.lines().map(|item| wrap_line(&item.replacen("- ", "  ", 1), "      ")).collect()
+    } else {
+        wrap_line(&plain.replace('\n', " "), "")
+    }
+}
+
+fn wrap_line(line: &str, indent: &str) -> String {
+    fill_lines(line.split(' '), COLUMNS, "\n", indent)
+}
+
+/// Breaks a command outside its quotes, so that it can still be pasted into a shell.
+fn wrap_command(line: &str) -> String {
+    // Leave two columns for the space and the backslash at the end of a line.
+    fill_lines(shell_words(line), COLUMNS - 2, " \\\n", "    ")
+}
+
+/// Joins words into lines of at most `width` columns. Each line but the first starts with `indent`.
+fn fill_lines<'a>(mut words: impl Iterator<Item = &'a str>, width: usize, line_break: &str, indent: &str) -> String {
+    let mut lines = Vec::new();
+    let mut line = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        if line.width() + 1 + word.width() > width {
+            lines.push(std::mem::replace(&mut line, indent.to_owned()));
+        } else {
+            line.push(' ');
+        }
+        line.push_str(word);
+    }
+    lines.push(line + "\n");
+    lines.join(line_break)
+}
+
+fn lesson_table() -> Table {
+    let mut table = Table::new(vec![Column::text("name", "name"), Column::text("title", "lesson")]);
+    for lesson in Lesson::all() {
+        table.push(vec![Cell::text(lesson.name()), Cell::text(lesson.title())]);
+    }
+    table
+}
