@@ -131,6 +131,37 @@ workload:
 servers: [{ slots: 4 }]
 prices: { input: 3, output: 15 }
 """
+# A load without a count, and the same workflow with a cached prompt.
+UNCOUNTED = LOADED.replace("name: loaded", "name: uncounted").replace("count: 60, ", "")
+CACHED = """\
+name: cached
+workload:
+  workflow:
+    - { role: answer, time: 4s, input: 3000, output: 200, repeats: 3 }
+  cache_lifetime: 5m
+prices: { model: claude-sonnet-4-5 }
+"""
+LED = """\
+name: led
+workload: { amdahl: { tasks: 24, parallel_fraction: 0.9, free: after } }
+team: { profile: { latency: { task: "lognormal(mean=30s, cv=0.3)", idle: 3s }, error_rate: 0.1 } }
+architecture: lead_dynamic
+sweep: { agents: [1, 2, 3, 5, 9, 13] }
+replications: 10
+"""
+# Everybody first reads a message from everybody else, which gives Gunther's law with sigma 0.04 and kappa 0.00375.
+ASSERTED = """\
+name: asserted
+workload: { amdahl: { tasks: 100, parallel_fraction: 0.96, free: after, size: 1 tokens } }
+team:
+  profile: { latency: { task: 10s, idle: 0s }, input_tokens_per_second: 100, tokens: { per_message: 375 } }
+architecture: { debate: { rounds: 1 } }
+sweep: { agents: [1, 2, 4, 8, 16, 24, 32, 48] }
+replications: 1
+assert:
+  - sigma: { at_least: 0.03, at_most: 0.05 }
+  - kappa: { at_least: 0.003, at_most: 0.005 }
+"""
 # A log that only a mapping can read: ten requests of two calls, of which some fail.
 MAPPED_LOG = "".join(
     json.dumps(
@@ -203,6 +234,10 @@ WRITERS = [
     *(f"sweep {name}.yaml -r 10 -o {name}-sweep" for name in ["router", "loop", "loaded", "mapped"]),
     "baseline record mapped.yaml -n 1,2 --reps 10 -o mappings/scenario.json",
     "baseline record mapped.jsonl --columns mapped.columns -n 1,2 --reps 10 -o mappings/log.json",
+    *(f"baseline record {name}.yaml -o requests/{name}.json" for name in ["uncounted", "cached"]),
+    *(f"baseline record {name}.yaml -o curves/{name}.json" for name in ["led", "asserted"]),
+    *(f"sweep {name}.yaml -r 10 -o {name}-sweep" for name in ["stream", "uncounted", "cached"]),
+    *(f"sweep {name}.yaml -o {name}-sweep" for name in ["led", "asserted"]),
 ]
 READERS = [
     "run mine.yaml",
@@ -276,6 +311,10 @@ READERS = [
     "compare router.yaml loop.yaml",
     "check --baselines requests",
     "check --baselines mappings",
+    "check --baselines curves",
+    *(f"sweep {name}.yaml" for name in ["led", "asserted", "uncounted", "cached"]),
+    *(f"report {name}-sweep" for name in ["led", "asserted", "stream", "uncounted", "cached"]),
+    "fit led-sweep",
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
@@ -362,6 +401,10 @@ def main() -> None:
     (folder / "router.yaml").write_text(ROUTER)
     (folder / "loop.yaml").write_text(LOOP)
     (folder / "loaded.yaml").write_text(LOADED)
+    (folder / "uncounted.yaml").write_text(UNCOUNTED)
+    (folder / "cached.yaml").write_text(CACHED)
+    (folder / "led.yaml").write_text(LED)
+    (folder / "asserted.yaml").write_text(ASSERTED)
     (folder / "mapped.jsonl").write_text(MAPPED_LOG)
     (folder / "mapped.columns").write_text(MAPPING)
     (folder / "mapped.yaml").write_text(MAPPED)
