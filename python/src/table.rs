@@ -17,7 +17,7 @@ use brooks::experiment::sweep::table_reader;
 use brooks::experiment::{Sweep, SweepResult};
 use brooks::report::parquet::{self, GROUP};
 use brooks::report::rows::{
-    CURVE_COLUMNS, Series, Values, clear_unknown_costs, csv_head, csv_rows, curve_series, series,
+    Series, Values, add_curve_columns, clear_unknown_costs, csv_head, csv_rows, is_curve_column, series,
 };
 use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::{PointTable, VERSION, overload_note};
@@ -124,10 +124,10 @@ impl Table {
         table
     }
 
-    /// Appends the columns that a row takes from the verdict on its curve. `result` has all rows of the sweep.
+    /// Adds the columns that a row takes from the verdict on its curve. `result` has all rows of the sweep.
     fn add_curve_columns(&mut self, result: &SweepResult) {
         let verdicts = Verdicts::of_sweep(result, &self.focus());
-        self.columns.extend(curve_series(&verdicts, 0..result.rows.len()));
+        add_curve_columns(&mut self.columns, &verdicts, 0..result.rows.len());
     }
 
     fn focus(&self) -> Focus {
@@ -509,10 +509,13 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
         return Err(PyValueError::new_err(format!("{count} of {points} points are missing: {shown}{more}")));
     }
 
-    // Only a complete part has the columns of the curves. They come last, and are computed again below.
-    let row_columns = first.columns.iter().take_while(|series| !CURVE_COLUMNS.contains(&series.name.as_str()));
-    let columns = row_columns.enumerate().map(|(index, series)| {
-        let parts: Vec<&Values> = parts.iter().map(|part| &part.columns[index].values).collect();
+    // Only a complete part has the columns of the curves. They are computed again below.
+    let row_columns: Vec<Vec<&Series>> = parts
+        .iter()
+        .map(|part| part.columns.iter().filter(|series| !is_curve_column(&series.name)).collect())
+        .collect();
+    let columns = row_columns[0].iter().enumerate().map(|(index, series)| {
+        let parts: Vec<&Values> = row_columns.iter().map(|columns| &columns[index].values).collect();
         Series { name: series.name.clone(), values: gather(&series.values, &parts, &rows) }
     });
     let columns = columns.collect();

@@ -173,13 +173,15 @@ impl<'a> Assembly<'a> {
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
         rows::clear_unknown_costs(&mut series, &chunk, &self.focus);
-        let row_columns = series.len();
-        series.extend(rows::curve_series(&self.survey.verdicts, first_row..first_row + chunk.rows.len()));
+        rows::add_curve_columns(&mut series, &self.survey.verdicts, first_row..first_row + chunk.rows.len());
         if self.console.format == Format::Csv {
             // The printed columns are the same as those of a sweep without a folder.
-            let printed = if self.point_count <= HELD { &series[..] } else { &series[..row_columns] };
-            let header = if first_row == 0 { rows::csv_head(printed) } else { String::new() };
-            self.console.print(&(header + &rows::csv_rows(printed)));
+            let mut printed = series.clone();
+            if self.point_count > HELD {
+                printed.retain(|series| !rows::is_curve_column(&series.name));
+            }
+            let header = if first_row == 0 { rows::csv_head(&printed) } else { String::new() };
+            self.console.print(&(header + &rows::csv_rows(&printed)));
         }
         self.csv.write(&series)?;
         self.parquet.write(&series)?;

@@ -3,21 +3,13 @@
 
 use crate::cli::stored::plan::PlanFile;
 use crate::experiment::requests::LOAD_COLUMNS;
-use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
 use crate::experiment::sweep::{QueueNames, model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{Metrics, is_appended, is_of_later_request_metric, is_of_requests, is_of_stream_tail};
+use crate::record::Metrics;
 use crate::report::parquet;
 use crate::report::rows::{self, Series};
+use crate::report::sweeps::appended_columns;
 
-/// The first model version that recorded the metrics at the end of the list, such as `escalated_tasks`.
-const FIRST_WITH_APPENDED_METRICS: u32 = 4;
-/// The first model version that recorded the data for paired comparisons, and the metrics of a workflow's requests.
-const FIRST_WITH_PAIRING_AND_REQUESTS: u32 = 5;
-/// The first model version that recorded `response_p95_s`, the tail latency of a stream of tasks.
-const FIRST_WITH_TAIL_LATENCY: u32 = 8;
-/// The first model version that recorded all figures of a request, and the load on the tightest resource.
-const FIRST_WITH_POOLED_REQUESTS: u32 = 10;
 /// The first model version whose rows have the columns of their curve's verdict.
 pub(in crate::cli) const FIRST_WITH_VERDICTS: u32 = 10;
 
@@ -65,12 +57,7 @@ fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
 /// Returns true if the column was introduced after this model version.
 fn model_predates_column(model: u32, column: &str) -> bool {
     (model == 1 && model1::lacks(column))
-        || (model < FIRST_WITH_APPENDED_METRICS && is_appended(column))
-        || (model < FIRST_WITH_PAIRING_AND_REQUESTS && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column)))
-        || (model < FIRST_WITH_TAIL_LATENCY && is_of_stream_tail(column))
-        || (model < FIRST_WITH_POOLED_REQUESTS
-            && (is_of_later_request_metric(column) || LOAD_COLUMNS.contains(&column)))
-        || (model < FIRST_WITH_VERDICTS && rows::CURVE_COLUMNS.contains(&column))
+        || appended_columns::find(column).is_some_and(|entry| model < entry.since_model)
 }
 
 /// Returns the metadata of the Parquet files.

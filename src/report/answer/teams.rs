@@ -39,7 +39,7 @@ impl Report for TeamsAdvice {
 
     fn csv(&self) -> String {
         let mut series = rows::series(&self.result);
-        series.extend(rows::curve_series(&self.findings.summary.verdicts, 0..self.result.rows.len()));
+        rows::add_curve_columns(&mut series, &self.findings.summary.verdicts, 0..self.result.rows.len());
         rows::csv_head(&series) + &rows::csv_rows(&series)
     }
 }

@@ -1,5 +1,6 @@
 //! Sweeps: the answer, the summary, the page, and the rows for files.
 
+pub(crate) mod appended_columns;
 pub mod corrected_speedups;
 pub mod crossover;
 pub mod fits;
@@ -14,6 +15,7 @@ mod round_trip_tests;
 pub mod rows;
 pub(crate) mod screen;
 pub mod sensitivity;
+mod series;
 pub mod sweep;
 pub mod sweep_answer;
 pub mod sweep_page;

@@ -7,7 +7,8 @@ use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::requests::{LOAD_COLUMNS, RequestFigure};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
-use crate::report::sweeps::rows::{CURVE_COLUMNS, Series, Values, load_columns, move_to_end};
+use crate::report::sweeps::appended_columns::{APPENDED_COLUMNS, InPoints};
+use crate::report::sweeps::rows::{Series, Values, load_columns};
 use crate::scenario::MODEL_AXIS;
 use crate::scenario::keys::{Expects, expected_at};
 
@@ -106,13 +107,18 @@ impl PointTable {
 
         columns.truncate(MAX_COLUMNS);
         // The model axis is newer than the other columns, and programs rely on their positions.
-        if let Some(models) = separate.iter().find(|axis| axis.path == MODEL_AXIS) {
-            move_to_end(&mut columns, &models.name);
+        if let Some(index) = separate.iter().position(|axis| axis.path == MODEL_AXIS) {
+            columns[index..].rotate_left(1);
         }
         if self.has_requests {
             columns.extend(request_columns(full));
         }
-        columns.extend(full.iter().filter(|series| CURVE_COLUMNS.contains(&series.name.as_str())).cloned());
+
+        for entry in APPENDED_COLUMNS {
+            if entry.in_points == InPoints::Always || (entry.in_points == InPoints::WithRequests && self.has_requests) {
+                columns.extend(full.iter().find(|series| series.name == entry.name).cloned());
+            }
+        }
         columns
     }
 
@@ -171,7 +177,7 @@ impl AxisColumn {
     }
 }
 
-/// Returns each figure of a request with the ends of its interval, and then the load on the tightest resource.
+/// Returns each figure of a request with the ends of its interval.
 fn request_columns(full: &[Series]) -> Vec<Series> {
     let mut columns = Vec::new();
     for figure in RequestFigure::ALL {
@@ -185,8 +191,6 @@ fn request_columns(full: &[Series]) -> Vec<Series> {
             columns.push(Series { name: format!("{name}{suffix}"), values: Values::Real(values.collect()) });
         }
     }
-
-    columns.extend(full.iter().filter(|series| LOAD_COLUMNS.contains(&series.name.as_str())).cloned());
     columns
 }
 

@@ -1,98 +1,25 @@
 //! Columns of a sweep's rows in files; CSV, JSON and Parquet are written from the same list.
 
-use std::fmt::Write as _;
 use std::ops::Range;
 
 use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
-use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
+use crate::experiment::requests::{Estimate, Load, RequestFigure};
 use crate::experiment::result::is_agents;
-use crate::experiment::summary::verdict::{RowVerdict, Verdicts};
+use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
-use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{
-    INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget, is_of_later_request_metric, is_of_stream_tail,
-};
-use crate::report::json_number;
+use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
 use crate::report::render::table;
+use crate::report::sweeps::appended_columns::{self, APPENDED_COLUMNS, Source};
 use crate::scaling::{Interval, Summary};
-use crate::scenario::MODEL_AXIS;
-use crate::table::csv_cell;
 
 pub use crate::compat::answers::{json_with, to_json};
-
-/// The columns that a row takes from the verdict on its curve. They come last in every table.
-#[doc(hidden)]
-pub const CURVE_COLUMNS: [&str; 4] = ["curve_id", "ceiling", "gunther_predicted", "gunther_fitted"];
-
-/// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
-const OVERLOADED: &str = LOAD_COLUMNS[2];
-
-/// A column of a file.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Series {
-    /// Column name.
-    pub name: String,
-    /// One value per row.
-    pub values: Values,
-}
-
-/// The values of a column.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Values {
-    /// Text.
-    Text(Vec<String>),
-    /// Counts.
-    Whole(Vec<i64>),
-    /// Numbers, all finite; `None` if unknown.
-    Real(Vec<Option<f64>>),
-}
-
-impl Series {
-    fn text(name: &str, values: impl Iterator<Item = String>) -> Series {
-        Series { name: name.to_owned(), values: Values::Text(values.collect()) }
-    }
-
-    fn whole(name: &str, values: impl Iterator<Item = usize>) -> Series {
-        Series { name: name.to_owned(), values: Values::Whole(values.map(|value| value as i64).collect()) }
-    }
-
-    fn real(name: String, values: impl Iterator<Item = Option<f64>>) -> Series {
-        let finite = values.map(|value| value.filter(|value| value.is_finite()));
-        Series { name, values: Values::Real(finite.collect()) }
-    }
-
-    /// Writes the value of a row as a cell of a CSV file; empty if unknown.
-    fn write_cell(&self, row: usize, text: &mut String) {
-        // Writing to a string does not fail.
-        let _ = match &self.values {
-            Values::Text(values) => write!(text, "{}", csv_cell::cell(&values[row])),
-            Values::Whole(values) => write!(text, "{}", values[row]),
-            Values::Real(values) => match values[row] {
-                None => Ok(()),
-                // Most figures are 0, and many others are whole. Integers are formatted much faster.
-                // Bits are compared, so that -0.0 keeps its sign.
-                Some(value) if value.to_bits() == 0 => text.write_char('0'),
-                Some(value) if value.to_bits() == f64::from(value as u32).to_bits() => write!(text, "{}", value as u32),
-                Some(value) => write!(text, "{value}"),
-            },
-        };
-    }
-
-    fn json(&self, row: usize) -> Value {
-        match &self.values {
-            Values::Whole(flags) if self.name == OVERLOADED => (flags[row] > 0).into(),
-            Values::Text(values) => values[row].as_str().into(),
-            Values::Whole(values) => values[row].into(),
-            Values::Real(values) => values[row].map_or(Value::Null, json_number),
-        }
-    }
-}
+pub use crate::report::sweeps::series::{Series, Values};
 
 /// Part of a metric's summary: its name in files and its accessor.
 pub(in crate::report) type SummaryPart<S> = (&'static str, fn(&S) -> f64);
@@ -136,16 +63,21 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
     columns.extend(time_share_columns(sweep, queues));
     columns.push(Series::text("digest", rows().map(|row| row.digest.to_string())));
 
-    // Programs rely on the positions of the columns above: add new ones at the end.
     for (name, cause) in model1::SHARE_COLUMNS {
         let cause_shares = rows().map(|row| (row.completed > 0).then(|| row.shares.cause(cause)));
         columns.push(Series::real(name.to_owned(), cause_shares));
     }
     columns.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
+
+    // Programs rely on the positions of the columns above, so a new column is an entry of `APPENDED_COLUMNS`.
     columns.extend((INNER_METRICS..METRICS.len()).flat_map(|index| summary_columns(sweep, index)));
-    columns.extend(pairing_columns(sweep));
-    let mut columns = newest_last(columns);
     columns.extend(load_columns(&rows().map(PointResult::load).collect::<Vec<_>>()));
+    for entry in APPENDED_COLUMNS {
+        if let Source::Rows(values) = entry.source {
+            columns.push(Series { name: entry.name.to_owned(), values: values(&sweep.rows) });
+        }
+    }
+    sort_appended_columns(&mut columns);
     columns
 }
 
@@ -222,16 +154,6 @@ fn law_columns(sweep: &SweepResult) -> [Series; 5] {
     ]
 }
 
-/// Returns the columns for paired comparisons of points: whether an adaptive sweep stopped the point early, and the
-/// means of the batches into which the point's runs are divided.
-fn pairing_columns(sweep: &SweepResult) -> [Series; 2] {
-    let [dropped_name, means_name] = PAIRING_COLUMNS;
-    let batches = || sweep.rows.iter().map(PointResult::batch_means);
-    let dropped_flags = batches().map(|batch| usize::from(batch.is_some_and(|batch| batch.is_dropped)));
-    let means = batches().map(|batch| batch.map_or(NO_BATCH_MEANS.to_owned(), |batch| batch.to_string()));
-    [Series::whole(dropped_name, dropped_flags), Series::text(means_name, means)]
-}
-
 /// Returns one column for each part of the summary of the metric at `index`.
 fn summary_columns(sweep: &SweepResult, index: usize) -> [Series; 7] {
     let figure = RequestFigure::named(METRICS[index].name);
@@ -249,30 +171,35 @@ fn summary_columns(sweep: &SweepResult, index: usize) -> [Series; 7] {
 }
 
 /// Returns the columns of the load on each row's tightest resource.
-pub(crate) fn load_columns(loads: &[Option<Load>]) -> [Series; 3] {
-    let [utilisation, sustained, overloaded] = LOAD_COLUMNS;
-    let is_overloaded = loads.iter().map(|load| load.is_some_and(|load| load.is_overloaded));
-    [
-        Series::real(utilisation.to_owned(), loads.iter().map(|load| load.as_ref()?.utilisation)),
-        Series::real(sustained.to_owned(), loads.iter().map(|load| load.map(|load| load.sustained))),
-        Series::whole(overloaded, is_overloaded.map(usize::from)),
-    ]
+pub(crate) fn load_columns(loads: &[Option<Load>]) -> Vec<Series> {
+    let columns = APPENDED_COLUMNS.iter().filter_map(|entry| match entry.source {
+        Source::Loads(values) => Some(Series { name: entry.name.to_owned(), values: values(loads) }),
+        _ => None,
+    });
+    columns.collect()
 }
 
-/// Moves the newest columns to the end, because programs rely on the positions of the older ones. The newest columns
-/// are the tail latency of a stream of tasks (`response_p95_s`), the model axis, and the later figures of requests.
-pub(crate) fn newest_last(columns: Vec<Series>) -> Vec<Series> {
-    let (tail_latency, mut reordered): (Vec<_>, Vec<_>) =
-        columns.into_iter().partition(|series| is_of_stream_tail(&series.name));
-    reordered.extend(tail_latency);
-    move_to_end(&mut reordered, MODEL_AXIS);
-    later_request_metrics_last(reordered)
+/// Adds the columns that some rows take from the verdicts on their curves. A sweep without verdicts gets none.
+#[doc(hidden)]
+pub fn add_curve_columns(columns: &mut Vec<Series>, verdicts: &Verdicts, rows: Range<usize>) {
+    let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() else { return };
+    for entry in APPENDED_COLUMNS {
+        if let Source::Curves(values) = entry.source {
+            columns.push(Series { name: entry.name.to_owned(), values: values(&rows) });
+        }
+    }
+    sort_appended_columns(columns);
 }
 
-fn later_request_metrics_last(mut columns: Vec<Series>) -> Vec<Series> {
-    // The sort is stable.
-    columns.sort_by_key(|series| is_of_later_request_metric(&series.name));
-    columns
+/// Returns true for a column that [`add_curve_columns`] adds.
+#[doc(hidden)]
+pub fn is_curve_column(column: &str) -> bool {
+    appended_columns::find(column).is_some_and(|entry| matches!(entry.source, Source::Curves(_)))
+}
+
+/// Moves the appended columns to the end, in their order. The sort is stable, so all others keep their order.
+fn sort_appended_columns(columns: &mut [Series]) {
+    columns.sort_by_cached_key(|series| appended_columns::position(&series.name));
 }
 
 /// Returns the columns of the team's time: the parts of the budget, the causes of waiting, the named queues.
@@ -306,8 +233,7 @@ fn point_column(name: &str, points: &[(&PointResult, &[Metrics])], read: impl Fn
 }
 
 /// Returns the columns of single runs in the order of the files: axes, architecture, agents, replication, ending,
-/// older metrics, incidents, digest, model version, newer metrics, the model axis if there is one, and the later
-/// figures of requests.
+/// older metrics, incidents, digest, model version, and the metrics that were appended later.
 pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) -> Vec<Series> {
     let mut columns = Vec::new();
     for (index, path) in sweep.axes.iter().enumerate().filter(|(_, path)| !is_agents(path)) {
@@ -334,15 +260,8 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     columns.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
     columns.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
     columns.extend(METRICS[INNER_METRICS..].iter().map(column));
-    move_to_end(&mut columns, MODEL_AXIS);
-    later_request_metrics_last(columns)
-}
-
-/// Moves the named column, if there is one, to the end. This keeps a new column from shifting the older columns.
-pub(super) fn move_to_end(columns: &mut [Series], name: &str) {
-    if let Some(index) = columns.iter().position(|series| series.name == name) {
-        columns[index..].rotate_left(1);
-    }
+    sort_appended_columns(&mut columns);
+    columns
 }
 
 /// Returns CSV with all digits; unknown values are empty.
@@ -393,22 +312,8 @@ fn row_object(series: &[Series], row: usize) -> Map<String, Value> {
 /// Returns the rows as JSON objects; unknown values are null.
 pub(in crate::report) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
     let mut series = series(sweep);
-    series.extend(curve_series(verdicts, 0..sweep.rows.len()));
+    add_curve_columns(&mut series, verdicts, 0..sweep.rows.len());
     (0..sweep.rows.len()).map(|row| Value::from(row_object(&series, row))).collect()
-}
-
-/// Returns the [`CURVE_COLUMNS`] of some rows, or nothing if the sweep has no verdicts.
-#[doc(hidden)]
-pub fn curve_series(verdicts: &Verdicts, rows: Range<usize>) -> Vec<Series> {
-    let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() else { return Vec::new() };
-    let real = |read: fn(&RowVerdict) -> Option<f64>| Values::Real(rows.iter().map(read).collect());
-    let values = [
-        Values::Whole(rows.iter().map(|row| row.curve_id as i64).collect()),
-        real(|row| row.ceiling),
-        real(|row| row.gunther_predicted),
-        real(|row| row.gunther_fitted),
-    ];
-    CURVE_COLUMNS.into_iter().zip(values).map(|(name, values)| Series { name: name.to_owned(), values }).collect()
 }
 
 #[cfg(test)]

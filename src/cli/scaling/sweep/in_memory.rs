@@ -62,7 +62,7 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
         let verdicts = on_threads(job.args.threads, || Verdicts::of_sweep(&result, &focus))?;
         let mut series = rows::series(&result);
         rows::clear_unknown_costs(&mut series, &result, &focus);
-        series.extend(rows::curve_series(&verdicts, 0..result.rows.len()));
+        rows::add_curve_columns(&mut series, &verdicts, 0..result.rows.len());
         job.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
         if row_use.is_csv_the_main_output() {
             job.console.check_stdout()?;

@@ -59,9 +59,10 @@ fn range_columns(
 /// Returns the columns of any sweep, and then those of a workflow.
 pub(super) fn csv(answer: &WorkflowAnswer) -> String {
     let mut series = rows::series(&answer.result);
-    // Two of the columns on the load have older places in this table.
-    series.retain(|series| !LOAD_COLUMNS.contains(&series.name.as_str()));
     rows::clear_costs(&mut series, &answer.is_unpriced);
+    // Programs rely on the positions of the columns, and the workflow's own columns are older than these.
+    let first_newer = series.iter().position(|series| series.name == "response_p95_s.mean").unwrap_or(series.len());
+    let newer = series.split_off(first_newer);
 
     series.extend(workflow_columns(answer));
     series.push(flag_column(answer, "order_unknown", &|row| row.doubt.is_some()));
@@ -69,9 +70,14 @@ pub(super) fn csv(answer: &WorkflowAnswer) -> String {
     series.extend(bound_columns(answer));
     series.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
 
-    // Programs rely on the positions of the columns, so columns that were added to the format later go to the end.
-    let mut series = rows::newest_last(series);
-    series.push(utilisation_column(answer));
+    // The other two columns on the load are among the workflow's own.
+    for column in newer {
+        if column.name == LOAD_COLUMNS[0] {
+            series.push(utilisation_column(answer));
+        } else if !LOAD_COLUMNS.contains(&column.name.as_str()) {
+            series.push(column);
+        }
+    }
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }
 

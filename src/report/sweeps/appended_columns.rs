@@ -1,0 +1,142 @@
+//! The columns that were added to the tables of a sweep after the first releases, in their order.
+//!
+//! Programs rely on the positions of columns, so the list only grows at its end. Every format takes its order from here.
+
+use crate::experiment::PointResult;
+use crate::experiment::requests::{LOAD_COLUMNS, Load};
+use crate::experiment::summary::verdict::RowVerdict;
+use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
+use crate::report::sweeps::series::Values;
+use crate::scenario::MODEL_AXIS;
+
+/// Add a new column at the end.
+pub(crate) static APPENDED_COLUMNS: &[AppendedColumn] = &[
+    metric("quota_wait_s", 4),
+    metric("person_tasks", 4),
+    metric("escalated_tasks", 4),
+    metric("request_p50_s", 5),
+    metric("request_p95_s", 5),
+    metric("request_cost", 5),
+    metric("failed_requests", 5),
+    column(PAIRING_COLUMNS[0], 5, Source::Rows(dropped_flags), InPoints::Never),
+    column(PAIRING_COLUMNS[1], 5, Source::Rows(batch_means), InPoints::Never),
+    metric("response_p95_s", 8),
+    column(MODEL_AXIS, 8, Source::Axis, InPoints::Never),
+    metric("request_mean_s", 10),
+    metric("request_p99_s", 10),
+    metric("request_calls", 10),
+    metric("request_tokens", 10),
+    metric("request_success", 10),
+    column(LOAD_COLUMNS[0], 10, Source::Loads(utilisations), InPoints::WithRequests),
+    column(LOAD_COLUMNS[1], 10, Source::Loads(sustained_rates), InPoints::WithRequests),
+    column(LOAD_COLUMNS[2], 10, Source::Loads(overload_flags), InPoints::WithRequests),
+    column("curve_id", 10, Source::Curves(curve_ids), InPoints::Always),
+    column("ceiling", 10, Source::Curves(|rows| Values::real(rows, |row| row.ceiling)), InPoints::Always),
+    column("gunther_predicted", 10, Source::Curves(gunther_predictions), InPoints::Always),
+    column("gunther_fitted", 10, Source::Curves(|rows| Values::real(rows, |row| row.gunther_fitted)), InPoints::Always),
+];
+
+/// An entry of [`APPENDED_COLUMNS`].
+pub(crate) struct AppendedColumn {
+    pub(crate) name: &'static str,
+    /// The first model version that recorded it. The tables of older stored sweeps leave it out.
+    pub(crate) since_model: u32,
+    pub(crate) source: Source,
+    pub(crate) in_points: InPoints,
+}
+
+/// Where the values of a column come from.
+#[derive(Clone, Copy)]
+pub(crate) enum Source {
+    /// The row of `METRICS` with this name. It has one column in the table of runs, and one for each part of its summary
+    /// in the table of points.
+    Metric,
+    /// An axis, if the sweep has it.
+    Axis,
+    /// The rows themselves.
+    Rows(fn(&[PointResult]) -> Values),
+    /// The load on each row's tightest resource.
+    Loads(fn(&[Option<Load>]) -> Values),
+    /// The verdict on each row's curve. A table without verdicts does not have the column.
+    Curves(fn(&[RowVerdict]) -> Values),
+}
+
+/// Whether the short table, `points.csv`, repeats a column.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum InPoints {
+    Never,
+    /// Only for a workflow or a stream.
+    WithRequests,
+    Always,
+}
+
+const fn column(name: &'static str, since_model: u32, source: Source, in_points: InPoints) -> AppendedColumn {
+    AppendedColumn { name, since_model, source, in_points }
+}
+
+const fn metric(name: &'static str, since_model: u32) -> AppendedColumn {
+    column(name, since_model, Source::Metric, InPoints::Never)
+}
+
+/// Returns the index of the entry that a column belongs to. `request_cost.mean` belongs to the metric `request_cost`.
+pub(crate) fn position(column: &str) -> Option<usize> {
+    APPENDED_COLUMNS.iter().position(|entry| match entry.source {
+        Source::Metric => column.split('.').next() == Some(entry.name),
+        _ => column == entry.name,
+    })
+}
+
+/// Returns the entry that a column belongs to, or `None` for one of the original columns.
+pub(crate) fn find(column: &str) -> Option<&'static AppendedColumn> {
+    position(column).map(|index| &APPENDED_COLUMNS[index])
+}
+
+/// Marks the points that an adaptive sweep stopped early.
+fn dropped_flags(rows: &[PointResult]) -> Values {
+    Values::Whole(rows.iter().map(|row| row.batch_means().is_some_and(|batch| batch.is_dropped).into()).collect())
+}
+
+/// Returns the means of the batches into which each point's runs are divided, for paired comparisons.
+fn batch_means(rows: &[PointResult]) -> Values {
+    let batches = rows.iter().map(PointResult::batch_means);
+    Values::Text(batches.map(|batch| batch.map_or(NO_BATCH_MEANS.to_owned(), |batch| batch.to_string())).collect())
+}
+
+fn utilisations(loads: &[Option<Load>]) -> Values {
+    Values::real(loads, |load| load.as_ref()?.utilisation)
+}
+
+fn sustained_rates(loads: &[Option<Load>]) -> Values {
+    Values::real(loads, |load| load.map(|load| load.sustained))
+}
+
+fn overload_flags(loads: &[Option<Load>]) -> Values {
+    Values::Whole(loads.iter().map(|load| load.is_some_and(|load| load.is_overloaded).into()).collect())
+}
+
+fn curve_ids(rows: &[RowVerdict]) -> Values {
+    Values::Whole(rows.iter().map(|row| row.curve_id as i64).collect())
+}
+
+fn gunther_predictions(rows: &[RowVerdict]) -> Values {
+    Values::real(rows, |row| row.gunther_predicted)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::{INNER_METRICS, METRICS};
+
+    #[test]
+    fn every_appended_metric_has_an_entry() {
+        let entries = APPENDED_COLUMNS.iter().filter(|entry| matches!(entry.source, Source::Metric));
+        let listed: Vec<&str> = entries.map(|entry| entry.name).collect();
+        let appended: Vec<&str> = METRICS[INNER_METRICS..].iter().map(|metric| metric.name).collect();
+        assert_eq!(listed, appended);
+    }
+
+    #[test]
+    fn a_newer_column_never_precedes_an_older_one() {
+        assert!(APPENDED_COLUMNS.is_sorted_by_key(|entry| entry.since_model));
+    }
+}
