@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 9] = [
+const RELEASES: [(&str, u32); 10] = [
     ("3cb26da", 1),
     ("bcbf2db", 2),
     ("39cf432", 3),
@@ -21,6 +21,7 @@ const RELEASES: [(&str, u32); 9] = [
     ("ad496efb", 7),
     ("63aad375", 8),
     ("58d864ca", 9),
+    ("a960f93f", 10),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -174,6 +175,45 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_63aad375() {
 #[test]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_58d864ca() {
     assert_interface_remains("58d864ca", true);
+}
+
+#[test]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_a960f93f() {
+    assert_interface_remains("a960f93f", true);
+}
+
+#[test]
+fn slow_a_baseline_from_model_version_10_passes_on_unchanged_inputs() {
+    let folder = fixtures("a960f93f");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings curves";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn merge_preserves_the_tables_of_sweeps_from_model_version_10() {
+    // These columns come from the verdict on a curve, which is judged again.
+    const JUDGED: [&str; 2] = ["gunther_predicted", "gunther_fitted"];
+    let folder = fixtures("a960f93f");
+
+    for name in ["led", "asserted", "stream", "loaded", "uncounted", "cached"] {
+        brooks(&format!("merge {name}-sweep -o {name}-merged")).within(&folder).run().done();
+
+        let before = table(&folder.path().join(format!("{name}-sweep/sweep.csv")));
+        let after = table(&folder.path().join(format!("{name}-merged/sweep.csv")));
+        assert!(!before.is_empty(), "{name}");
+        assert_eq!(before.len(), after.len(), "{name}");
+        for (before, after) in before.iter().zip(&after) {
+            assert!(before.keys().eq(after.keys()), "{name}");
+            for (column, cell) in before.iter().filter(|(column, _)| !JUDGED.contains(&column.as_str())) {
+                assert_eq!(&after[column], cell, "{name}: {column}");
+            }
+        }
+    }
 }
 
 #[test]
