@@ -296,6 +296,13 @@ impl PointResult {
         (self.agents > 1).then(|| ((1.0 - parallel_fraction) / ROUNDING_ERROR).round().max(0.0) * ROUNDING_ERROR)
     }
 
+    /// Returns the mean seconds of a run that all agents together spend on anything but waiting.
+    pub(crate) fn working_seconds(&self) -> f64 {
+        let makespan = self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let working_share = self.shares.parts.iter().sum::<f64>() - self.shares.part("waiting");
+        working_share * f64::from(self.agents) * makespan
+    }
+
     /// Fraction of the Amdahl speedup that is reached.
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }

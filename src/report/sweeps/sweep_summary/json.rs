@@ -10,6 +10,7 @@ use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
+use crate::experiment::summary::verdict::LawGroup;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::sweeps::sweep_summary::advice::headline;
 use crate::report::sweeps::sweep_summary::conclusion::conclusion;
@@ -60,6 +61,20 @@ pub(crate) fn json_with_words(summary: &SweepSummary, headline: &[String], concl
         "fixed": of_work(false),
         "scaled": of_work(true),
         "speedup_stacks": stacks_json(summary),
+        "law_groups": summary.verdicts.law_groups().iter().map(law_group_json).collect::<Value>(),
+    })
+}
+
+fn law_group_json(group: &LawGroup) -> Value {
+    json!({
+        "scaling": if group.is_scaled { "scaled" } else { "fixed" },
+        "bound": group.bound.key(),
+        "curves": group.curves,
+        "falling": group.falling,
+        "share_of_law": group.share_of_law,
+        "gunther_error": group.gunther_error,
+        "guess_error": group.guess_error,
+        "gunther_predicts": group.gunther_predicts(),
     })
 }
 

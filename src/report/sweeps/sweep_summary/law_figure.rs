@@ -512,7 +512,7 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, findings: &[Finding]) 
         if Arc::ptr_eq(curve, falling_curve) {
             if let Some(fit) = fit {
                 // Leads do no tasks, so the fitted law starts at the first size that has a worker.
-                let smallest = curve.teams[0].agents.max(fit.law.leads + 1);
+                let smallest = curve.teams[0].agents.max(fit.law.smallest_team());
                 let positions = fit_positions(smallest, curve.largest().agents);
                 let points = positions.filter_map(|agents| Some((agents, fit.law.speedup(agents)?))).collect();
                 panel.lines.push(dashed_line(String::new(), points));

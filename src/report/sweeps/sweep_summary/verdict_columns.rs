@@ -20,7 +20,7 @@ enum Field {
     Text(fn(&LawVerdict) -> Option<Cell>),
 }
 
-const FIELDS: [(&str, Field); 30] = [
+const FIELDS: [(&str, Field); 31] = [
     ("curve_id", Count(|curve| Some(curve.id as u32))),
     ("follows", Text(|curve| curve.largest().map(|_| Cell::text(curve.follows.key())))),
     ("settled", Text(|curve| Some(Cell::text(curve.is_settled.to_string())))),
@@ -51,6 +51,7 @@ const FIELDS: [(&str, Field); 30] = [
     ("peak_high", Number(|curve| Some(curve.fit?.peak?.high))),
     ("loss", Text(|curve| curve.loss().map(|(cause, _)| cause_cell(cause)))),
     ("speedup_without_loss", Number(|curve| curve.loss().map(|(_, speedup)| *speedup))),
+    ("share_of_law", Number(LawVerdict::share_of_law)),
 ];
 
 pub(super) fn columns() -> impl Iterator<Item = Column> {

@@ -48,8 +48,7 @@ pub(super) fn tolerance() -> String {
 /// Names the sizes behind Gunther's prediction: `1 to 24 agents`.
 pub(super) fn fitted_sizes(verdict: &LawVerdict, terms: Terms) -> Option<String> {
     let prediction = verdict.prediction?;
-    let smallest = verdict.teams.iter().find(|team| team.agents > prediction.law.leads)?.agents;
-    let range = format!("{smallest} to {}", prediction.up_to);
+    let range = format!("{} to {}", prediction.from, prediction.up_to);
     Some(if terms.is_workflow { format!("concurrencies of {range}") } else { format!("{range} agents") })
 }
 

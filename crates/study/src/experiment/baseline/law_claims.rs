@@ -79,13 +79,12 @@ fn test_parameter(
         let text = format!("{key}: Gunther's law does not fit, and is {} off", number::percent(fit.error.abs()));
         return without_figure(ClaimStatus::Violated, text);
     }
-    if verdict.close_fit().is_none() {
-        let text = format!("{key}: Gunther's law does not fit, because the curve levels off at a knee");
-        return without_figure(ClaimStatus::Violated, text);
-    }
 
     let value = select(fit).value;
     let found = Interval { estimate: value.estimate, half_width: value.high - value.estimate };
-    let finding = without_figure(bounds.status_between(value.low, value.high), key.to_owned());
+    let status = bounds.status_between(value.low, value.high);
+    let may_be_hidden = key == "kappa" && value.estimate == 0.0 && status == ClaimStatus::Inconclusive;
+    let text = if may_be_hidden { "kappa: none was seen, but larger teams may show one" } else { key };
+    let finding = without_figure(status, text.to_owned());
     ClaimFinding { found: Some(found), margin: bounds.margin(found), ..finding }
 }

@@ -32,6 +32,7 @@ pub mod law_line;
 pub mod law_test;
 #[doc(hidden)]
 pub mod laws;
+mod leads;
 #[doc(hidden)]
 pub mod overload;
 #[doc(hidden)]

@@ -10,7 +10,8 @@ use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
-use crate::experiment::sweep::law_fits::{TimeScatter, has_lead};
+use crate::experiment::summary::leads::Leads;
+use crate::experiment::sweep::law_fits::{Overheads, TimeScatter, has_lead};
 use crate::experiment::sweep::law_fits::{measured_speedup, predicted_speedup, ratio_noise};
 use crate::scaling::{Interval, Proportion};
 use crate::table::measurements::MIN_FINISHED_SHARE;
@@ -124,6 +125,7 @@ pub(super) struct StoredPoint {
     pub(super) agents: u32,
     pub(super) is_scaled: bool,
     pub(super) has_lead: bool,
+    pub(super) leads: Leads,
     pub(super) speedup: Option<Interval>,
     /// Speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
     pub(super) predicted: Option<f64>,
@@ -140,6 +142,9 @@ pub(super) struct StoredPoint {
     /// The seconds that the baseline needs for this point's job.
     pub(super) alone_s: f64,
     pub(super) usage: Usage,
+    /// The seconds that all agents together spend on anything but waiting.
+    pub(super) working_s: f64,
+    pub(super) overheads: Overheads,
     /// The load of a team that cannot keep up with its stream.
     pub(super) overload: Option<f32>,
     pub(super) scatter: TimeScatter,
@@ -221,6 +226,7 @@ impl PointStore {
             agents: row.agents,
             is_scaled,
             has_lead: has_lead(row),
+            leads: Leads::of_architecture(&row.architecture),
             speedup: measured_speedup(row),
             predicted: law_applies.then_some(law_speedup),
             law_without_lead: if is_scaled { row.laws.gustafson } else { row.laws.amdahl },
@@ -232,6 +238,8 @@ impl PointStore {
             has_tasks_beside_serial: row.laws.has_tasks_beside_serial(),
             alone_s,
             usage: Usage::new(row, alone_s),
+            working_s: row.working_seconds(),
+            overheads: Overheads::new(row),
             overload: focus.overload(row).map(|load| load as f32),
             scatter: TimeScatter::new(row),
             figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),

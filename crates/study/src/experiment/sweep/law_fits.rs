@@ -247,7 +247,7 @@ fn fit_laws(sample: &Sample, judgement: &Judgement, scaled: bool) -> Vec<Fit> {
 }
 
 /// Returns true if the curve stays level, without a decline, from a size far below its largest team.
-fn ends_in_long_plateau(judgement: &Judgement, largest_team: u32) -> bool {
+pub(crate) fn ends_in_long_plateau(judgement: &Judgement, largest_team: u32) -> bool {
     let Some(Trend::Plateau { from, slower, .. }) = judgement.trend else { return false };
     let is_long = f64::from(largest_team) >= LONG_PLATEAU_FACTOR * from.max(LONG_PLATEAU_MIN_START);
     is_long && slower <= DECLINE
@@ -273,17 +273,33 @@ pub(crate) fn measured_speedup(row: &PointResult) -> Option<Interval> {
     })
 }
 
-/// Returns true if an overhead grows at least half as fast as the team between the two largest sizes. For scaled work,
-/// the overhead per agent is compared.
+/// Returns true if an overhead still grows between the two largest sizes.
 fn overhead_grows(rows: &[&PointResult], scaled: bool) -> bool {
     let [.., before, last] = rows else { return false };
-    let size_ratio = f64::from(last.agents) / f64::from(before.agents);
-    // If the team doubles, half as fast means a factor of 1.5.
-    let half_as_fast = f64::midpoint(1.0, size_ratio);
-    let threshold = if scaled { half_as_fast * size_ratio } else { half_as_fast };
+    Overheads::new(last).grow_from(Overheads::new(before), scaled)
+}
 
-    OVERHEAD_METRICS.iter().any(|name| match (before.metric(name), last.metric(name)) {
-        (Some(before), Some(last)) => last.mean > threshold * before.mean,
-        _ => false,
-    })
+/// The means of the `OVERHEAD_METRICS` of one team.
+#[derive(Clone, Copy)]
+pub(crate) struct Overheads {
+    agents: u32,
+    means: [f32; OVERHEAD_METRICS.len()],
+}
+
+impl Overheads {
+    pub(crate) fn new(row: &PointResult) -> Overheads {
+        let means = OVERHEAD_METRICS.map(|name| row.metric(name).map_or(f32::NAN, |metric| metric.mean as f32));
+        Overheads { agents: row.agents, means }
+    }
+
+    /// Returns true if an overhead has grown at least half as fast as the team. For scaled work, the overhead per agent
+    /// is compared.
+    pub(crate) fn grow_from(self, smaller: Overheads, is_scaled: bool) -> bool {
+        let size_ratio = f64::from(self.agents) / f64::from(smaller.agents);
+        // If the team doubles, half as fast means a factor of 1.5.
+        let half_as_fast = f64::midpoint(1.0, size_ratio);
+        let threshold = if is_scaled { half_as_fast * size_ratio } else { half_as_fast };
+
+        self.means.into_iter().zip(smaller.means).any(|(now, before)| f64::from(now) > threshold * f64::from(before))
+    }
 }

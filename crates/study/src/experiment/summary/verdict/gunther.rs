@@ -1,15 +1,17 @@
 //! Gunther's law on one curve. A *prediction* is fitted to the smaller teams and tested on the larger ones. The *fit*
 //! uses all teams: it gives the parameters, and is never called a prediction.
 //!
-//! The law counts workers, so a lead is left out.
+//! The law counts workers, so all leads are left out. Its kappa is 0 unless the curve has evidence of one.
 
 use crate::engine::ROUNDING_ERROR;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
+use crate::experiment::summary::leads::Leads;
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
+use crate::experiment::summary::verdict::coherency::{allows_kappa, is_seen_to_fall, may_hide_kappa};
 use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
-use crate::scaling::shapes::trend::{Trend, trend};
-use crate::scaling::{Fit, Interval, Point, Ranged, fit, law, usl};
+use crate::scaling::shapes::trend::DECLINE;
+use crate::scaling::{Fit, Point, PureError, Ranged, fit, law, usl};
 
 /// The law has three parameters, so a prediction needs this many smaller teams.
 const FEWEST_SIZES_TO_PREDICT: usize = 3;
@@ -28,30 +30,82 @@ pub struct GuntherLaw {
     pub sigma: f64,
     /// The coefficient of coherency, the cost of keeping pairs of workers in step.
     pub kappa: f64,
-    /// The agents that do no tasks.
-    pub leads: u32,
+    leads: Leads,
 }
 
 impl GuntherLaw {
-    fn new(fit: &Fit, has_lead: bool) -> GuntherLaw {
-        let [sigma, kappa] = fit.shape();
-        GuntherLaw { lambda: fit.lambda(), sigma, kappa, leads: has_lead.into() }
-    }
-
     /// Returns `None` for a team without a worker.
     pub fn speedup(&self, agents: f64) -> Option<f64> {
-        let workers = agents - f64::from(self.leads);
-        (workers >= 1.0).then(|| usl::throughput(self.lambda, self.sigma, self.kappa, workers))
+        let workers = self.leads.workers_at(agents);
+        (workers >= 1.0).then(|| self.speedup_of_workers(workers))
     }
 
-    fn beside(&self, team: &JudgedTeam) -> Option<(u32, Interval, f64)> {
-        Some((team.agents, team.speedup, self.speedup(team.agents.into())?))
+    /// Returns the smallest team that has a worker, which is where the law starts.
+    pub fn smallest_team(&self) -> u32 {
+        self.leads.smallest_team(1)
+    }
+
+    fn speedup_of_workers(&self, workers: f64) -> f64 {
+        usl::throughput(self.lambda, self.sigma, self.kappa, workers)
+    }
+
+    /// Returns true if the law is clearly below its maximum at this many workers.
+    fn has_fallen_at(&self, workers: f64) -> bool {
+        usl::peak(self.sigma, self.kappa).is_some_and(|peak| {
+            let highest = self.speedup_of_workers(peak.clamp(1.0, workers));
+            self.speedup_of_workers(workers) < (1.0 - DECLINE) * highest
+        })
+    }
+
+    fn test(&self, teams: &[JudgedTeam]) -> Option<LawTest> {
+        LawTest::new(teams.iter().map(|team| (team.agents, team.speedup, self.speedup_of_workers(team.workers.into()))))
     }
 }
 
+/// The law as least squares give it, with the 95 % intervals of the parameters that are not at a bound.
+#[derive(Clone, Copy)]
+struct LeastSquares {
+    law: GuntherLaw,
+    sigma_interval: Option<(f64, f64)>,
+    kappa_interval: Option<(f64, f64)>,
+}
+
+impl LeastSquares {
+    fn with_kappa(points: &[Point], scatter: PureError, leads: Leads) -> Option<LeastSquares> {
+        let fitted = fit_law("usl", points, scatter)?;
+        let [sigma, kappa] = fitted.shape();
+        let intervals = fitted.intervals();
+        Some(LeastSquares {
+            law: GuntherLaw { lambda: fitted.lambda(), sigma, kappa, leads },
+            sigma_interval: intervals[1],
+            kappa_interval: intervals[2],
+        })
+    }
+
+    /// With a kappa of 0, the law is Amdahl's, and sigma is one minus the parallel fraction.
+    fn without_kappa(points: &[Point], scatter: PureError, leads: Leads) -> Option<LeastSquares> {
+        let fitted = fit_law("amdahl", points, scatter)?;
+        let [parallel_fraction, _] = fitted.shape();
+        Some(LeastSquares {
+            law: GuntherLaw { lambda: fitted.lambda(), sigma: 1.0 - parallel_fraction, kappa: 0.0, leads },
+            sigma_interval: fitted.intervals()[1].map(|(low, high)| (1.0 - high, 1.0 - low)),
+            kappa_interval: Some((0.0, 0.0)),
+        })
+    }
+}
+
+fn fit_law(name: &str, points: &[Point], scatter: PureError) -> Option<Fit> {
+    fit::fit_means(law(name)?, points, scatter).ok()
+}
+
 /// Returns the teams without one that consists of its lead alone.
-fn with_workers(teams: &[JudgedTeam], has_lead: bool) -> &[JudgedTeam] {
-    &teams[teams.partition_point(|team| team.agents <= u32::from(has_lead))..]
+fn with_workers(teams: &[JudgedTeam]) -> &[JudgedTeam] {
+    &teams[teams.partition_point(|team| team.workers == 0)..]
+}
+
+/// Counts the different numbers of workers. In a hierarchy, a further agent may become the lead of a new group.
+fn count_sizes(teams: &[JudgedTeam]) -> usize {
+    teams.chunk_by(|a, b| a.workers == b.workers).count()
 }
 
 /// Gunther's law as fitted to the teams up to half the largest size.
@@ -59,26 +113,42 @@ fn with_workers(teams: &[JudgedTeam], has_lead: bool) -> &[JudgedTeam] {
 #[doc(hidden)]
 pub struct GuntherPrediction {
     pub law: GuntherLaw,
+    /// The smallest team to which the law was fitted.
+    pub from: u32,
     /// The largest team to which the law was fitted.
     pub up_to: u32,
     /// How well the law predicts the larger teams.
     pub test: LawTest,
+    /// The largest absolute error of a guess that needs no law: that the larger teams are as fast as `up_to` agents.
+    pub guess_error: f64,
 }
 
 impl GuntherPrediction {
-    pub(super) fn new(teams: &[JudgedTeam], has_lead: bool) -> Option<GuntherPrediction> {
-        let teams = with_workers(teams, has_lead);
-        let largest = teams.last()?.agents;
-        let (smaller, larger) = teams.split_at(teams.partition_point(|team| team.agents <= largest / 2));
-        if smaller.len() < FEWEST_SIZES_TO_PREDICT {
+    pub(super) fn new(store: &PointStore, teams: &[JudgedTeam], leads: Leads) -> Option<GuntherPrediction> {
+        let teams = with_workers(teams);
+        let largest = teams.last()?;
+        let (smaller, larger) = teams.split_at(teams.partition_point(|team| team.agents <= largest.agents / 2));
+        if count_sizes(smaller) < FEWEST_SIZES_TO_PREDICT {
             return None;
         }
 
-        let point = |team: &JudgedTeam| Point::new((team.agents - u32::from(has_lead)).into(), team.speedup.estimate);
-        let points: Vec<Point> = smaller.iter().map(point).collect();
-        let law = GuntherLaw::new(&fit::fit(law("usl")?, &points).ok()?, has_lead);
-        let test = LawTest::new(larger.iter().filter_map(|team| law.beside(team)))?;
-        Some(GuntherPrediction { law, up_to: smaller.last()?.agents, test })
+        let points: Vec<Point> =
+            smaller.iter().map(|team| Point::new(team.workers.into(), team.speedup.estimate)).collect();
+        let mut law = LeastSquares::with_kappa(&points, PureError::default(), leads)?.law;
+        // A kappa that only bends the curve improves the prediction, but a fall needs evidence.
+        if law.has_fallen_at(largest.workers.into()) && !allows_kappa(store, smaller) {
+            law = LeastSquares::without_kappa(&points, PureError::default(), leads)?.law;
+        }
+
+        let last_fitted = smaller.last()?;
+        let guess = LawTest::new(larger.iter().map(|team| (team.agents, team.speedup, last_fitted.speedup.estimate)))?;
+        Some(GuntherPrediction {
+            law,
+            from: smaller[0].agents,
+            up_to: last_fitted.agents,
+            test: law.test(larger)?,
+            guess_error: guess.error().abs(),
+        })
     }
 
     /// Returns the predicted speedup of a team; `None` for a size to which the law was fitted.
@@ -118,6 +188,7 @@ impl GuntherParameter {
 pub struct GuntherFit {
     pub law: GuntherLaw,
     pub sigma: GuntherParameter,
+    /// Without evidence, kappa and its interval are 0. If a kappa may be hidden, the upper end is that of a free fit.
     pub kappa: GuntherParameter,
     /// The largest error of the fit. It is negative if a speedup is below the fitted one.
     pub error: f64,
@@ -127,66 +198,71 @@ pub struct GuntherFit {
 }
 
 impl GuntherFit {
-    pub(super) fn new(store: &PointStore, teams: &[JudgedTeam], has_lead: bool) -> Option<GuntherFit> {
-        let teams = with_workers(teams, has_lead);
-        if teams.len() < FEWEST_SIZES_TO_FIT {
+    pub(super) fn new(store: &PointStore, all_teams: &[JudgedTeam], leads: Leads) -> Option<GuntherFit> {
+        let teams = with_workers(all_teams);
+        if count_sizes(teams) < FEWEST_SIZES_TO_FIT {
             return None;
         }
 
-        let workers = |team: &JudgedTeam| team.agents - u32::from(has_lead);
         // Repeating an exact run adds no evidence about the parameters.
         let runs_vary = teams.iter().any(|team| store.points[team.point].scatter.variation > ROUNDING_ERROR);
         let exact = TimeScatter { variation: 0.0, runs: 1 };
         let scatter = |team: &JudgedTeam| if runs_vary { store.points[team.point].scatter } else { exact };
-        let sample = sample_of(teams.iter().map(|team| (workers(team), team.speedup.estimate, scatter(team))));
-        let fitted = fit::fit_means(law("usl")?, &sample.points, sample.pure).ok()?;
-        let law = GuntherLaw::new(&fitted, has_lead);
-        let error = LawTest::new(teams.iter().filter_map(|team| law.beside(team)))?.error();
+        let sample = sample_of(teams.iter().map(|team| (team.workers, team.speedup.estimate, scatter(team))));
+        let free_fit = || GuntherFit::judge(LeastSquares::with_kappa(&sample.points, sample.pure, leads)?, teams);
+
+        if !allows_kappa(store, teams) {
+            let mut fit = GuntherFit::judge(LeastSquares::without_kappa(&sample.points, sample.pure, leads)?, teams)?;
+            if may_hide_kappa(store, all_teams) {
+                fit.kappa.value.high = free_fit()?.kappa.value.high;
+            }
+            return Some(fit);
+        }
+
+        let mut fit = free_fit()?;
+        if fit.is_close() && fit.kappa.is_positive && is_seen_to_fall(store, teams) {
+            let largest = f64::from(teams.last()?.agents);
+            fit.peak = fit.maximum().filter(|peak| peak.estimate < largest);
+        }
+        Some(fit)
+    }
+
+    /// Compares a fitted law with the teams, and judges its parameters. It leaves the peak empty.
+    fn judge(fitted: LeastSquares, teams: &[JudgedTeam]) -> Option<GuntherFit> {
+        let law = fitted.law;
+        let error = law.test(teams)?.error();
 
         // The time of n workers is proportional to 1 + sigma (n - 1) + kappa n (n - 1).
         let largest = teams.last()?;
-        let n = f64::from(workers(largest));
-        let sigma_weight = (n - 1.0) * fitted.speedup(n) / n;
+        let n = f64::from(largest.workers);
+        let sigma_weight = (n - 1.0) * usl::speedup(law.sigma, law.kappa, n) / n;
         let misfit = if error.abs() > HOLDS_WITHIN { error.abs() } else { 0.0 };
         let noise = (largest.speedup.half_width / largest.speedup.estimate).max(misfit);
-        let intervals = fitted.intervals();
-        let sigma = GuntherParameter::new(law.sigma, intervals[1], sigma_weight, noise);
-        let kappa = GuntherParameter::new(law.kappa, intervals[2], n * sigma_weight, noise);
 
-        let mut fit = GuntherFit { law, sigma, kappa, error, peak: None };
-        if fit.is_close() && kappa.is_positive && is_seen_to_fall(store, teams) {
-            fit.peak = fit.maximum().filter(|peak| peak.estimate < f64::from(largest.agents));
-        }
-        Some(fit)
+        let sigma = GuntherParameter::new(law.sigma, fitted.sigma_interval, sigma_weight, noise);
+        let kappa = GuntherParameter::new(law.kappa, fitted.kappa_interval, n * sigma_weight, noise);
+        Some(GuntherFit { law, sigma, kappa, error, peak: None })
     }
 
     pub fn is_close(&self) -> bool {
         self.error.abs() <= HOLDS_WITHIN
     }
 
-    /// Returns the whole team size at the `peak`.
+    /// Returns the smallest team that has the best whole number of workers, if there is a `peak`.
     pub fn peak_agents(&self) -> Option<u32> {
         self.peak?;
-        Some(usl::peak_agents(self.law.sigma, self.law.kappa)? as u32 + self.law.leads)
+        let workers = usl::peak_agents(self.law.sigma, self.law.kappa)?;
+        Some(self.law.leads.smallest_team(workers as u32))
     }
 
     /// Returns the size at which the law is highest. Its interval takes both parameters at their ends.
     fn maximum(&self) -> Option<Ranged> {
         let (sigma, kappa) = (self.sigma.value, self.kappa.value);
-        let agents = |sigma, kappa| Some(usl::peak(sigma, kappa)?.max(1.0) + f64::from(self.law.leads));
+        let agents = |sigma, kappa| Some(self.law.leads.team_at(usl::peak(sigma, kappa)?.max(1.0)));
         Some(Ranged {
             estimate: agents(sigma.estimate, kappa.estimate)?,
             low: agents(sigma.high, kappa.high)?,
             high: agents(sigma.low, kappa.low)?,
         })
     }
-}
-
-fn is_seen_to_fall(store: &PointStore, teams: &[JudgedTeam]) -> bool {
-    // The store assumes an interval for a single random run.
-    let speedup = |team: &JudgedTeam| {
-        if store.has_known_noise(team.point) { Some(team.speedup) } else { store.points[team.point].speedup }
-    };
-    let speedups: Vec<_> = teams.iter().filter_map(|team| Some((f64::from(team.agents), speedup(team)?))).collect();
-    matches!(trend(&speedups), Trend::Peak { .. })
 }

@@ -6,6 +6,8 @@
 
 mod bounds;
 mod causes;
+mod coherency;
+mod groups;
 mod gunther;
 mod team;
 
@@ -27,6 +29,8 @@ use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 pub use bounds::{Bound, BoundKind, Limit};
 #[doc(hidden)]
 pub use causes::SigmaCause;
+#[doc(hidden)]
+pub use groups::LawGroup;
 #[doc(hidden)]
 pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
 #[doc(hidden)]
@@ -134,6 +138,7 @@ impl LawVerdict {
         let smallest = &store.points[points[0]];
         let has_baseline = smallest.agents > 1 || smallest.finishes();
         let has_lead = stored().any(|point| point.has_lead);
+        let leads = store.points[points[points.len() - 1]].leads;
         let mut teams: Vec<JudgedTeam> = points.iter().filter_map(|&point| JudgedTeam::new(store, point)).collect();
         if !has_baseline || teams.iter().all(|team| team.agents == 1) {
             teams.clear();
@@ -159,8 +164,8 @@ impl LawVerdict {
             above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
             ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
             limit: bounds.limit(&teams),
-            prediction: GuntherPrediction::new(&teams, has_lead),
-            fit: GuntherFit::new(store, &teams, has_lead),
+            prediction: GuntherPrediction::new(store, &teams, leads),
+            fit: GuntherFit::new(store, &teams, leads),
             follows: Follows::None,
             is_settled: false,
             causes: OnceLock::new(),
@@ -224,6 +229,24 @@ impl LawVerdict {
         errors.max_by(|a, b| a.high().total_cmp(&b.high()))
     }
 
+    /// Returns the largest team's speedup as a share of the speedup that Amdahl's or Gustafson's law allows. Returns
+    /// `None` if some team beats the law, which is then no bound.
+    pub fn share_of_law(&self) -> Option<f64> {
+        if self.above_law.is_some() {
+            return None;
+        }
+        let largest = self.largest()?;
+        Some(largest.speedup.estimate / largest.law?)
+    }
+
+    /// Returns Gunther's prediction if its error is worth quoting. It is not if the curve follows a simpler law or ends
+    /// at a hard limit, unless the curve has a peak. The law says nothing about a job that grows with the team.
+    pub fn quoted_prediction(&self) -> Option<&GuntherPrediction> {
+        let has_peak = self.fit.is_some_and(|fit| fit.peak.is_some());
+        let is_quoted = !self.is_scaled && (has_peak || matches!(self.follows, Follows::Gunther | Follows::None));
+        if is_quoted { self.prediction.as_ref() } else { None }
+    }
+
     /// Returns the share by which the largest team is faster than a team of half its size, if that was tried.
     pub fn last_doubling(&self) -> Option<f64> {
         let largest = self.largest().filter(|team| team.agents.is_multiple_of(2))?;
@@ -253,14 +276,7 @@ impl LawVerdict {
 
     /// Returns the fit to all sizes if its parameters describe the curve.
     pub fn close_fit(&self) -> Option<&GuntherFit> {
-        self.fit.as_ref().filter(|fit| fit.is_close() && !self.bends_round_knee(fit))
-    }
-
-    /// Returns true if the fit has a kappa only because the curve levels off more sharply than the law can. Such a curve
-    /// does not fall, and either stays at its limit or is mispredicted.
-    fn bends_round_knee(&self, fit: &GuntherFit) -> bool {
-        let is_mispredicted = self.follows == Follows::None && self.prediction.is_some();
-        fit.kappa.is_positive && fit.peak.is_none() && (self.follows == Follows::Limit || is_mispredicted)
+        self.fit.as_ref().filter(|fit| fit.is_close())
     }
 
     /// Like `close_fit`, for a report. A curve that follows Gustafson's law is a straight line, which Gunther's

@@ -18,6 +18,8 @@ pub struct JudgedTeam {
     /// The index of its row.
     pub point: usize,
     pub agents: u32,
+    /// The agents that lead neither the team nor a group.
+    pub workers: u32,
     /// A single run is taken as it is, with an interval of no width.
     pub speedup: Interval,
     /// The speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
@@ -32,7 +34,8 @@ impl JudgedTeam {
         let speedup = stored.speedup.filter(|speedup| stored.finishes() && speedup.estimate > 0.0)?;
         let half_width = if stored.scatter.runs > 1 { speedup.half_width } else { 0.0 };
         let speedup = Interval { half_width, ..speedup };
-        Some(JudgedTeam { point, agents: stored.agents, speedup, law: stored.predicted, ceiling: None })
+        let workers = stored.leads.workers(stored.agents);
+        Some(JudgedTeam { point, agents: stored.agents, workers, speedup, law: stored.predicted, ceiling: None })
     }
 
     /// Returns the lower end of the speedup's interval as a share of the law's speedup, if it is clearly above the law.
