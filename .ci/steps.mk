@@ -1,9 +1,11 @@
-# The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
+# The steps of .ci/run, .ci/without-data and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint small-scores data-scores langgraph baselines acceptance
 release := optimised full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
+needs-data := data-scores acceptance
 
-.PHONY: run release $(run) $(release)
+.PHONY: run without-data release $(run) $(release)
 run: $(run)
+without-data: $(filter-out $(needs-data),$(run))
 release: $(release)
 
 test playground lint python book web data-scores acceptance: install-tools

@@ -77,7 +77,7 @@ save_dependencies() {
     mv "$dependencies.new" "$dependencies"
 }
 
-# steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
+# steps run|without-data|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
 steps() {
     need_debian make
     make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"

@@ -17,13 +17,6 @@ jobs:
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked
-      - name: List what this workflow omits
-        run: |
-          {
-            echo 'Only .ci/run runs the acceptance cases, the Ray partition test,'
-            echo 'and these tests, which need recorded data or Python:'
-            cargo test --locked --quiet -- --ignored --list | sed -n 's/^\(.*\): test$/- \1/p'
-          } >>"$GITHUB_STEP_SUMMARY"
   baselines:
     strategy:
       matrix:
@@ -42,11 +35,4 @@ jobs:
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - uses: Swatinem/rust-cache@v2
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/readme
-      - run: .ci/small-scores
-      - run: .ci/lint
-      - run: .ci/semver
-      - run: .ci/python --ignore tests/test_ray_cut_off.py
-      - run: .ci/book
-      - run: .ci/playground
-      - run: .ci/web
+      - run: .ci/without-data
