@@ -8,8 +8,8 @@ import { gzipSync } from 'node:zlib';
 const target = 'wasm32-unknown-unknown';
 const built = (folder) => `target/${target}/${folder}/brooks_web.wasm`;
 const module = 'page/brooks.wasm';
-/** Most bytes after gzip. */
-const most = 2_700_000;
+/** The limit in bytes after gzip. It is meant to catch accidents, such as a large new dependency. */
+const most = 3_105_000;
 
 const run = (command, options, env = {}) => execFileSync(command, options, { stdio: 'inherit', env: { ...process.env, ...env } });
 

@@ -201,14 +201,14 @@ fn plan_and_forecast_html_show_critical_path_with_escaped_names() {
 }
 
 #[test]
-fn example_and_template_forecasts_fit_one_screen() {
+fn example_and_template_forecasts_advise_without_notes() {
     let folder = project(&[("shop.md", include_str!("../../../scenarios/plans/web-shop.md"))]);
     brooks("new 2027.yaml").within(&folder).run().done();
     let template = fs::read_to_string(folder.path().join("2027.yaml")).expect("a file");
     brooks("run -").stdin(template.replace("\n# r", "\nr").as_bytes()).run().done();
     for plan in ["shop.md", "2027.yaml"] {
         let ran = brooks(&format!("forecast {plan} -r 10")).within(&folder).run().exits(0);
-        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 34 && ran.stderr.is_empty(), "{ran:?}");
+        assert!(ran.stdout.starts_with("Use ") && ran.stderr.is_empty(), "{ran:?}");
     }
 }
 

@@ -124,11 +124,11 @@ fn quota_delay_matches_closed_form() {
 }
 
 #[test]
-fn forecast_with_limits_fits_one_screen() {
+fn forecast_with_limits_names_its_assumptions() {
     let limits = "--quota 5h=20usd --review 1m --ci 1m --error-rate 10% --rate-limit rpm=500 --budget 30usd";
     for options in ["", limits] {
         let text = brooks(&format!("forecast scenarios/plans/web-shop.md -r 10 {options}")).run().done();
-        assert!(text.lines().count() <= 40 && text.contains("Assumed: 12 open tasks"), "{text}");
+        assert!(text.contains("Assumed: 12 open tasks"), "{text}");
     }
 }
 

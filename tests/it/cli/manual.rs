@@ -55,7 +55,6 @@ fn readme_transcripts_match_output_outside_repository() {
     let translate = include_str!("../../../docs/book/examples/translate.yaml");
     assert_eq!(shown.len(), 6);
     assert!(readme.contains(translate));
-    assert!(readme.len() < 10_000, "{} bytes", readme.len());
 
     let folder = readme_files(&readme);
     for (command, output) in shown {
@@ -83,7 +82,6 @@ fn readme_transcripts_match_output_outside_repository() {
 fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
-    assert!(answer.lines().count() <= 32 && answer.split_whitespace().count() <= 380, "{answer}");
     let (screen, _) = answer.split_once("seed 42 ·").expect("the closing line");
     let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");

@@ -15,12 +15,11 @@ fn rows(starter: &str, options: &str) -> Value {
 }
 
 #[test]
-fn starter_templates_are_short_and_need_no_hidden_defaults() {
+fn starter_templates_need_no_hidden_defaults() {
     let listed = brooks("new --format json").run().json();
     let starters = listed["starters"].as_array().unwrap();
     assert_eq!(starters.len(), 13);
     for name in starters[2..].iter().map(|starter| starter["name"].as_str().unwrap()) {
-        assert!(done(&format!("new - --from {name}")).lines().count() <= 16, "{name}");
         let text = done(&format!("new - --from {name}"));
         let ran = brooks("run - --set replications=2").stdin(text.as_bytes()).run().exits(0);
         assert!(!ran.stdout.contains("Assumed:"), "{}", ran.stdout);

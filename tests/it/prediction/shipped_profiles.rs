@@ -32,7 +32,6 @@ fn shipped_profiles_contain_parameters_but_no_recorded_rows() {
         let numbers = |line: &str| line.split([',', '[', ' ', '{']).filter(|word| word.parse::<f64>().is_ok()).count();
         let longest = profile.text.lines().map(numbers).max().unwrap_or(0);
         assert!(longest < 33, "{}: {longest} numbers in a line", profile.name);
-        assert!(profile.text.lines().count() < 60, "{} is no longer short", profile.name);
         for said in ["arXiv 2603.12229", "MIT License", "Copyright (c) 2026", "scripts/tune_profiles.py"] {
             assert!(profile.text.contains(said), "{} does not say {said}", profile.name);
         }

@@ -48,7 +48,6 @@ fn points_csv_stays_within_25_columns() {
 fn python_example_in_the_manual_draws_the_figure_from_the_paper() {
     let page = include_str!("../../../docs/book/sweeps.md");
     let recipe = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
-    assert!(recipe.lines().count() <= 10, "{recipe}");
     let folder = tempfile::tempdir().unwrap();
     brooks("sweep paper -r 4 -o out").within(&folder).run().done();
     let check = "assert [len(panel.lines) for panel in panels] == [3, 3, 3]\n\

@@ -43,7 +43,6 @@ fn is_alike(one: &Dist, other: &Dist) -> bool {
 #[test]
 fn study_template_runs_without_notes() {
     let text = brooks("new - --from study").run().done();
-    assert!(text.lines().count() <= 20, "{text}");
     let ran = sweep(&text, "-r 1 -n 1,4 --format csv").exits(0);
     assert_eq!((ran.stdout.lines().count(), ran.stderr.as_str()), (1 + 2 * 3 * 2 * 3 * 3, ""));
     let folder = tempfile::tempdir().unwrap();

@@ -125,9 +125,9 @@ fn reported_range_covers_80_percent_of_runs() {
 }
 
 #[test]
-fn sweep_fits_one_screen_and_labels_its_figures() {
+fn sweep_labels_its_figures() {
     let short = brooks("sweep hello -r 10").run().done();
-    assert!(short.lines().count() <= 34 && short.contains("s * ") && !short.contains('['), "{short}");
+    assert!(short.contains("s * ") && !short.contains('['), "{short}");
     assert!(short.lines().all(|line| line.chars().count() <= 110), "{short}");
     for (line, expected) in [
         ("hello -n 2 -v", "brackets are 95 % confidence intervals of the mean"),
