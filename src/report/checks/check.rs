@@ -7,9 +7,8 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::baseline::{
-    AssertOutcome, BestTeam, CheckVerdict, MetricOutcome, Overall, PointOutcome, RuleOutcome,
-};
+use crate::experiment::baseline::{AssertOutcome, CheckVerdict, MetricOutcome, Overall, PointOutcome, RuleOutcome};
+use crate::prediction::answer::BestTeam;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::steps;
 use crate::report::checks::summary::{COMMENT_BYTES, summary};
@@ -268,5 +267,6 @@ fn percent_json(share: f64) -> Value {
 fn best_team_json(team: &BestTeam) -> Value {
     let [before, now] =
         [&team.before, &team.now].map(|point| json!({ "agents": point.agents, "architecture": point.architecture }));
-    json!({ "condition": team.condition, "before": before, "now": now })
+    let loss = team.loss.as_ref().map(|cause| cause.kind.key);
+    json!({ "condition": team.condition, "before": before, "now": now, "loss": loss })
 }

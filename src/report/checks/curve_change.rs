@@ -1,17 +1,13 @@
 //! Words the second line of a check's headline: what a change has done to the best team, or to the shape of a curve.
 //!
-//! A *condition* is one combination of the sweep's other settings, under which teams compete. A *stack* splits the gap
-//! between Amdahl's law and a team's speedup into its causes.
+//! A *condition* is one combination of the sweep's other settings, under which teams compete.
 
-use crate::experiment::baseline::{BestTeam, RuleOutcome};
-use crate::experiment::causes::StackSize;
+use crate::experiment::baseline::RuleOutcome;
+use crate::prediction::answer::BestTeam;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
-use crate::report::listed;
-use crate::report::render::number;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
-use crate::report::wording::findings::gain_reason;
 
 /// The best teams, in the baseline and now, under the conditions in which some point has changed.
 #[derive(Default)]
@@ -19,17 +15,8 @@ pub(crate) struct CurveChange {
     /// One entry per changed condition. A best team has *moved* if it differs from the baseline's. The largest move
     /// comes first.
     pub(crate) teams: Vec<BestTeam>,
-    /// The stack of the first entry, measured now for the larger of its old and new team. `None` unless that entry has
-    /// moved.
-    pub(crate) stack: Option<StackSize>,
-}
-
-/// A loss or a gain of speedup.
-struct Contribution {
-    /// The size in tenths of a speedup. Whole numbers make sure that the printed parts add up.
-    tenths: i64,
-    /// The words that follow the number, such as `to other causes`.
-    reason: String,
+    /// True if the size of a team is the concurrency of a workflow.
+    pub(crate) is_workflow: bool,
 }
 
 impl CurveChange {
@@ -48,9 +35,13 @@ impl CurveChange {
         let mut sentences = Vec::new();
         match self.teams.as_slice() {
             [] => {}
+            [team] if team.condition.is_empty() && self.is_workflow => {
+                sentences.push(format!("the best concurrency is still {}", team.now.agents));
+            }
             [team] if team.condition.is_empty() => {
                 sentences.push(format!("the best team still has {}", plural(team.now.agents, "agent")));
             }
+            _ if self.is_workflow => sentences.push("the best concurrencies are the same".to_owned()),
             _ => sentences.push("the best teams are the same".to_owned()),
         }
         if let Some(shape_change) = describe_shape_change(rules) {
@@ -67,119 +58,36 @@ impl CurveChange {
             1..=LONGEST_CURVE_NAME => format!(" ({})", team.condition),
             _ => " of one condition".to_owned(),
         };
-        let cause = match self.stack.as_ref().and_then(main_limit) {
-            Some(limit) => format!(": {limit}"),
+        let cause = match &team.loss {
+            Some(cause) => format!(": {}", causes::name(cause)),
             None => String::new(),
         };
-        format!("the best team{scope} went {}{cause}", format_old_and_new(team))
-    }
-
-    /// Lists the causes of the gap between Amdahl's law and the speedup. All figures are rounded to tenths, and the
-    /// rounded parts add up to the rounded gap.
-    ///
-    /// ```text
-    /// with 8 agents the speedup is now 3.1 of Amdahl's 4.7, losing 1.2 to CAUSE and 0.4 to other causes
-    /// ```
-    pub(crate) fn losses(&self) -> Option<String> {
-        let stack = self.stack.as_ref().filter(|stack| !stack.main_losses().is_empty())?;
-        let law = tenths(stack.law);
-        let speedup = tenths(stack.speedup);
-
-        let mut losses = named_losses(stack);
-        let mut gains = Vec::new();
-        if let Some((cause, part)) = stack.main_gain() {
-            // A stack stores a gain as a negative loss.
-            gains.push(Contribution { tenths: tenths(-part), reason: format!("as {}", gain_reason(cause)) });
-        }
-        let remainder = law - speedup - total(&losses) + total(&gains);
-        assign_remainder(remainder, &mut losses, &mut gains);
-
-        let losses_clause = clause(", losing", &losses)?;
-        let gains_clause = clause(", but gaining", &gains).unwrap_or_default();
-
-        let relation = if speedup > law { ", above" } else { " of" };
-        let team = plural(stack.agents, "agent");
-        Some(format!(
-            "with {team} the speedup is now {}x{relation} Amdahl's {}x{losses_clause}{gains_clause}",
-            format_tenths(speedup),
-            format_tenths(law)
-        ))
+        format!("{}{scope} went {}{cause}", self.subject(), self.format_old_and_new(team))
     }
 
     /// Lists the conditions whose best team has moved, unless the headline already names the only one.
-    pub(crate) fn details(&self) -> Vec<String> {
+    #[cfg(feature = "cli")]
+    pub(crate) fn details(&self) -> Option<String> {
         let moved: Vec<&BestTeam> = self.moved().collect();
-        if let [only] = moved[..]
-            && only.condition.len() <= LONGEST_CURVE_NAME
-        {
-            return Vec::new();
+        if moved.is_empty() || matches!(moved[..], [only] if only.condition.len() <= LONGEST_CURVE_NAME) {
+            return None;
         }
-        moved.iter().map(|team| format!("{} ({})", format_old_and_new(team), team.condition)).collect()
+        let moves: Vec<String> =
+            moved.iter().map(|team| format!("{} ({})", self.format_old_and_new(team), team.condition)).collect();
+        Some(format!("{} went {}", self.subject(), crate::report::check::first_few(&moves)))
     }
-}
 
-fn tenths(value: f64) -> i64 {
-    (10.0 * value).round() as i64
-}
-
-fn format_tenths(tenths: i64) -> String {
-    format!("{:.1}", tenths as f64 / 10.0)
-}
-
-/// Returns the main losses of a stack, without the entry for all other causes.
-fn named_losses(stack: &StackSize) -> Vec<Contribution> {
-    let named = stack.main_losses().into_iter().filter(|(cause, _)| !cause.is_other());
-    named
-        .map(|(cause, part)| Contribution { tenths: tenths(*part), reason: format!("to {}", causes::name(cause)) })
-        .collect()
-}
-
-/// Accounts for the tenths of the gap that the named losses and gains leave unexplained.
-fn assign_remainder(remainder: i64, losses: &mut Vec<Contribution>, gains: &mut Vec<Contribution>) {
-    // Up to one tenth comes from rounding, so the largest loss absorbs it, unless that loss could vanish.
-    let is_rounding_error = remainder.abs() <= 1;
-    if is_rounding_error
-        && let Some(largest) = losses.first_mut()
-        && largest.tenths > 1
-    {
-        largest.tenths += remainder;
-    } else if remainder > 0 {
-        losses.push(Contribution { tenths: remainder, reason: "to other causes".to_owned() });
-    } else {
-        gains.push(Contribution { tenths: -remainder, reason: "from other causes".to_owned() });
+    fn subject(&self) -> &'static str {
+        if self.is_workflow { "the best concurrency" } else { "the best team" }
     }
-}
 
-fn total(parts: &[Contribution]) -> i64 {
-    parts.iter().map(|part| part.tenths).sum()
-}
-
-/// Returns `verb` followed by a list of the parts that are not zero, or `None` if all are zero.
-fn clause(verb: &str, parts: &[Contribution]) -> Option<String> {
-    let nonzero = parts.iter().filter(|part| part.tenths != 0);
-    let texts: Vec<String> =
-        nonzero.map(|Contribution { tenths, reason }| format!("{} {reason}", format_tenths(*tenths))).collect();
-    if texts.is_empty() { None } else { Some(format!("{verb} {}", listed(&texts))) }
-}
-
-/// Names the main limit on the speedup: Amdahl's law if the team comes close to it, or else the largest loss.
-fn main_limit(stack: &StackSize) -> Option<String> {
-    let StackSize { agents, law, speedup, .. } = *stack;
-    if stack.is_limited_by_law() {
-        let [speedup, law] = [speedup, law].map(|value| number::speedup(value, 1));
-        return Some(format!("at {agents}, the speedup is now {speedup}, and Amdahl's law allows {law}"));
-    }
-    let (cause, _) = stack.lost.first().filter(|(cause, _)| !cause.is_other())?;
-    Some(format!("at {agents}, the largest loss is now {}", causes::name(cause)))
-}
-
-/// Formats `from 12 agents to 8`.
-fn format_old_and_new(BestTeam { before, now, .. }: &BestTeam) -> String {
-    let former = plural(before.agents, "agent");
-    if before.architecture == now.architecture {
-        format!("from {former} to {}", now.agents)
-    } else {
-        format!("from {former} ({}) to {} ({})", before.architecture, now.agents, now.architecture)
+    /// Formats `from 12 agents to 8`.
+    fn format_old_and_new(&self, BestTeam { before, now, choices, .. }: &BestTeam) -> String {
+        let former = if self.is_workflow { before.agents.to_string() } else { plural(before.agents, "agent") };
+        match choices {
+            [old, new] if old != new => format!("from {former} ({old}) to {} ({new})", now.agents),
+            _ => format!("from {former} to {}", now.agents),
+        }
     }
 }
 

@@ -303,6 +303,21 @@ impl PointResult {
         working_share * f64::from(self.agents) * makespan
     }
 
+    /// Replaces the shares of a row that knows only its [working time](Self::working_seconds).
+    pub(crate) fn set_working_seconds(&mut self, seconds: f64) {
+        let team_seconds = f64::from(self.agents) * self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let work = if team_seconds > 0.0 { seconds / team_seconds } else { 0.0 };
+        self.shares = TimeShares { parts: [work, 0.0, 0.0, 0.0, 0.0, 0.0], ..TimeShares::default() };
+    }
+
+    /// Replaces the mean of a metric, if the row has that metric.
+    pub(crate) fn set_mean(&mut self, name: &str, mean: f64) {
+        let index = METRICS.iter().position(|metric| metric.name == name);
+        if let Some(Some(summary)) = index.and_then(|index| self.metrics.get_mut(index)) {
+            summary.mean = mean;
+        }
+    }
+
     /// Fraction of the Amdahl speedup that is reached.
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }

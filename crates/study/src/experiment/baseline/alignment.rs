@@ -50,9 +50,9 @@ pub struct SweepEdits {
 /// Finds the counterparts of recorded points in the present scenario.
 #[doc(hidden)]
 pub struct Alignment<'a> {
-    pub(super) file: &'a ScenarioFile,
+    pub(crate) file: &'a ScenarioFile,
     grid: &'a Grid,
-    pub(super) stored: &'a StoredBaseline,
+    pub(crate) stored: &'a StoredBaseline,
     /// The axes of both sweeps without the team size, in the order of the file.
     axes: Vec<MatchedAxis>,
 }
@@ -167,7 +167,7 @@ impl<'a> Alignment<'a> {
     ///
     /// Different values can have the same name, so several recorded points can look alike. `occurrence` is the number
     /// of earlier points that look like this one, and selects among the values of that name.
-    pub(super) fn settings(&self, point: &RecordedPoint, mut occurrence: usize) -> Option<Vec<(&str, Node)>> {
+    pub(crate) fn settings(&self, point: &RecordedPoint, mut occurrence: usize) -> Option<Vec<(&str, Node)>> {
         let mut settings = Vec::new();
         for axis in &self.axes {
             let name = match axis.fate_of(point) {

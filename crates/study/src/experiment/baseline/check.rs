@@ -153,7 +153,7 @@ pub fn check_edit(
     }
 
     let mut checked = Checked::new(seed, shares_seed, &points);
-    checked.rules = curve::compare_with_grid(file, recorded, grid, &samples, &checked.points, seed);
+    checked.rules = curve::compare_with_grid(file, recorded, grid, &pairs, &samples, &checked.points, seed);
     // More recorded runs do not help a point that was judged by simulating both versions.
     let by_recorded_runs = points.iter().filter(|point| point.paired_runs.is_none());
     checked.enough = required_replications(by_recorded_runs.flat_map(|point| &point.metrics), recorded.replications);

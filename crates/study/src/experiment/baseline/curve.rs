@@ -1,19 +1,25 @@
 //! Checks the shape of a curve against its baseline, in addition to the check of each point.
 //!
-//! A curve consists of the points of a sweep that differ only in team size. A scaling law is fitted to each curve, and
-//! each "rule" compares one property with the recorded fit: which law applies, a parameter of that law, or the peak.
+//! A curve consists of the points of a sweep that differ only in team size. Each "rule" compares one of its properties:
+//! which law describes it, a parameter of that law, or the peak.
+//!
+//! The sweep's verdict judges a fixed job, both from the recorded runs and from the present ones. A baseline does not
+//! store the amount of work, so for a job that grows with the team it keeps the fit of Gustafson's law.
 
-use crate::engine::ROUNDING_ERROR;
-use crate::experiment::Replications;
+use crate::engine::{ROUNDING_ERROR, SortedMap};
+use crate::experiment::advice::Focus;
 use crate::experiment::baseline::grid::Grid;
-use crate::experiment::baseline::outcome::{CheckVerdict, PointOutcome};
+use crate::experiment::baseline::outcome::{CheckVerdict, PointOutcome, WAITING_TIMES};
 use crate::experiment::baseline::recorded::{CurveParameter, RecordedBaseline};
-use crate::experiment::result::curve_of;
-use crate::experiment::sweep::law_fits::is_led;
+use crate::experiment::baseline::rows::{ComparedRows, simulated_rows};
+use crate::experiment::result::{Curve, curve_of, is_scaled_at};
+use crate::experiment::summary::verdict::{GuntherFit, Verdicts};
+use crate::experiment::sweep::law_fits::{CurveVerdict, is_led};
+use crate::experiment::{Replications, SweepResult};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
 use crate::scaling::study::StudyOptions;
-use crate::scaling::{MeasurementKind, Sample, Study, law};
+use crate::scaling::{MeasurementKind, Ranged, Sample, Study, law};
 use crate::scenario::ScenarioFile;
 
 #[doc(hidden)]
@@ -21,12 +27,12 @@ pub use crate::compat::paths::experiment_baseline_curve::*;
 #[doc(hidden)]
 pub use crate::experiment::baseline::recorded::RecordedCurve;
 
-/// Resamples for the interval of a peak.
-const RESAMPLES: u32 = 400;
 /// Least relative change of a parameter that counts.
 const RELEVANT_CHANGE: f64 = 0.1;
 /// A law is fitted only to a curve with at least this many team sizes.
 const FEWEST_SIZES: usize = 3;
+/// Only the stored curve of a job that grows has a parameter of this name.
+const GUSTAFSON_PARAMETER: &str = "s";
 
 /// Outcome of one rule.
 #[derive(Clone, Debug)]
@@ -47,166 +53,133 @@ pub struct RuleOutcome {
 
 /// Fits the curves of a grid to these runs.
 pub fn curves(grid: &Grid, samples: &[Replications], scaled: bool, seed: u64) -> Vec<RecordedCurve> {
-    let mut labels: Vec<String> = Vec::new();
-    for point in &grid.points {
-        let label = curve_of(&grid.axes, &point.axes);
-        if !labels.contains(&label) {
-            labels.push(label);
+    of_rows(&simulated_rows(grid, samples), grid, samples, scaled, seed)
+}
+
+/// Like [`curves`]. `sweep` has the rows of those points of the grid that are wanted.
+pub(super) fn of_rows(
+    sweep: &SweepResult,
+    grid: &Grid,
+    samples: &[Replications],
+    scaled: bool,
+    seed: u64,
+) -> Vec<RecordedCurve> {
+    judge_curves(sweep, scaled, &|label| fit_growing_job(grid, samples, label, seed))
+}
+
+/// Judges the curves of fixed work, and takes each of the others from `growing_job`. `scaled` applies unless `scaling`
+/// is an axis.
+fn judge_curves(
+    sweep: &SweepResult,
+    scaled: bool,
+    growing_job: &dyn Fn(&str) -> Option<RecordedCurve>,
+) -> Vec<RecordedCurve> {
+    let mut fits: SortedMap<String, GuntherFit> = SortedMap::new();
+    for verdict in Verdicts::of_sweep(sweep, &Focus::default()).curves {
+        if let Some(fit) = verdict.fit {
+            fits.insert(curve_of(&sweep.axes, &sweep.rows[verdict.last_point()].axes), fit);
         }
     }
-    labels.into_iter().filter_map(|label| fit_curve(grid, samples, &label, scaled, seed)).collect()
-}
 
-/// The runs of one curve, grouped by team size.
-#[derive(Default)]
-struct CurveRuns {
-    /// The values to which a law is fitted: times, or rates if the work grows with the team.
-    measurements: Vec<SizeGroup>,
-    /// Summaries of the time per unit of work, from which the best law is chosen.
-    paces: Vec<SizeGroup>,
-    /// True if the architecture has a lead agent.
-    has_lead: bool,
-}
-
-/// Collects the completed runs of the curve `label`. `scaled` is true if the work grows with the team.
-fn collect_runs(grid: &Grid, samples: &[Replications], label: &str, scaled: bool) -> CurveRuns {
-    let curve_points = grid.points.iter().zip(samples).filter(|(point, _)| curve_of(&grid.axes, &point.axes) == label);
-    let mut runs = CurveRuns::default();
-    for (point, sample) in curve_points {
-        runs.has_lead = is_led(&point.architecture);
-        let size = f64::from(point.agents);
-        let amount = if scaled { sample.work_of(&point.scenario).amount } else { 1.0 };
-        let times = sample.completed("makespan_s");
-
-        // A sweep chooses its law from summaries alone. The single values are dropped here too, so that a baseline
-        // chooses the same law as a sweep of the same runs.
-        let paces = times.iter().map(|time| time / amount).collect();
-        if let Some(group) = SizeGroup::new(size, paces) {
-            runs.paces.push(SizeGroup { values: Vec::new(), ..group });
+    let judged = sweep.curves().into_iter().filter_map(|curve| {
+        if is_scaled_at(&sweep.axes, &curve.rows[0].axes).unwrap_or(scaled) {
+            growing_job(&curve.label)
+        } else {
+            fixed_job(&curve, fits.get(&curve.label))
         }
-
-        let values = if scaled { times.iter().map(|time| amount / time).collect() } else { times };
-        runs.measurements.extend(SizeGroup::new(size, values));
-    }
-    runs
+    });
+    judged.collect()
 }
 
-/// Fits a curve. Returns `None` if it has too few team sizes, or if no law can be fitted.
-fn fit_curve(grid: &Grid, samples: &[Replications], label: &str, scaled: bool, seed: u64) -> Option<RecordedCurve> {
-    let CurveRuns { measurements, paces, has_lead } = collect_runs(grid, samples, label, scaled);
-    if measurements.len() < FEWEST_SIZES {
+/// Returns the figures of the sweep's verdict on a curve, or `None` if too few of its teams finish.
+fn fixed_job(curve: &Curve<'_>, fit: Option<&GuntherFit>) -> Option<RecordedCurve> {
+    if curve.rows.iter().filter(|row| row.completed > 0).count() < FEWEST_SIZES {
         return None;
     }
 
-    // Several laws may be fitted, but the parameters of only one law are recorded.
-    let kind = if scaled { MeasurementKind::Throughput } else { MeasurementKind::Time };
-    let laws: &[&str] = if scaled { &["gustafson"] } else { &["amdahl", "usl"] };
-    let reported_law = if scaled { "gustafson" } else { "usl" };
-    let options = StudyOptions {
-        laws: laws.iter().filter_map(|name| law(name)).collect(),
-        judge_all: true,
-        seed,
-        resamples: RESAMPLES,
-    };
-    let study = Study::new(Sample::from_groups(kind, measurements), &options).ok()?;
-    let law_fit = study.law(reported_law)?;
-
     let mut parameters = Vec::new();
-    for (estimate, interval) in law_fit.fit.estimates().iter().zip(&law_fit.intervals) {
-        // `lambda` is the scale of the curve, not part of its shape.
-        if estimate.name == "lambda" {
-            continue;
-        }
-        parameters.push(CurveParameter {
-            name: estimate.name.to_owned(),
-            estimate: estimate.value,
-            low: interval.map_or(f64::NEG_INFINITY, |interval| interval.low),
-            high: interval.map_or(f64::INFINITY, |interval| interval.high),
-        });
+    if let Some(fit) = fit {
+        parameters.push(parameter("sigma", fit.sigma.value));
+        parameters.push(parameter("kappa", fit.kappa.value));
+        parameters.extend(fit.peak.map(|peak| parameter("peak_agents", peak)));
     }
-
-    let best_law = choose_law(paces, CurveKind { may_grow: scaled, has_lead });
-    // The peak is recorded only if the curve follows the Universal Scalability Law (USL).
-    if best_law == Some("usl")
-        && let Some(peak) = law_fit.fit.peak()
-        && let Some(interval) = study.peak
-    {
-        parameters.push(CurveParameter {
-            name: "peak_agents".to_owned(),
-            estimate: peak.n,
-            low: interval.low,
-            high: interval.high,
-        });
-    }
-    Some(RecordedCurve { curve: label.to_owned(), law: best_law.map(str::to_owned), parameters })
+    let is_scaled = false;
+    let law = CurveVerdict::new(curve, is_scaled).judgement.law();
+    Some(RecordedCurve { curve: curve.label.clone(), law: law.map(str::to_owned), parameters })
 }
 
-/// Returns the name of the law that has the shape of these times, if any law has.
-fn choose_law(times: Vec<SizeGroup>, kind: CurveKind) -> Option<&'static str> {
-    Judgement::new(&Sample::from_groups(MeasurementKind::Time, times), kind).law()
+fn parameter(name: &str, Ranged { estimate, low, high }: Ranged) -> CurveParameter {
+    CurveParameter { name: name.to_owned(), estimate, low, high }
 }
 
-/// Returns the curves of a baseline. The law of each curve with fixed work is determined again from the recorded times,
-/// because earlier releases chose it by another rule.
-fn rejudged_curves(recorded: &RecordedBaseline) -> Vec<RecordedCurve> {
-    recorded.curves.iter().map(|curve| judge_again(recorded, curve)).collect()
-}
-
-fn judge_again(recorded: &RecordedBaseline, curve: &RecordedCurve) -> RecordedCurve {
-    // Only a fit of Gustafson's law, for scaled work, has the parameter `s`.
-    if curve.parameters.iter().any(|parameter| parameter.name == "s") {
-        return curve.clone();
-    }
-
-    let mut times = Vec::new();
+/// Fits Gustafson's law to the curve `label`, or returns `None` if too few of its teams finish.
+fn fit_growing_job(grid: &Grid, samples: &[Replications], label: &str, seed: u64) -> Option<RecordedCurve> {
+    let curve_points = grid.points.iter().zip(samples).filter(|(point, _)| curve_of(&grid.axes, &point.axes) == label);
+    let mut rates = Vec::new();
+    let mut paces = Vec::new();
     let mut has_lead = false;
-    for point in recorded.points.iter().filter(|point| curve_of(&recorded.axes, &point.axes) == curve.curve) {
-        has_lead |= is_led(&point.architecture);
-        if let Some(time) = point.column("makespan_s").filter(|time| time.n > 0) {
-            times.push(SizeGroup {
-                n: f64::from(point.agents),
-                mean: time.mean,
-                sd: time.sd,
-                runs: time.n,
-                values: Vec::new(),
-            });
-        }
+    for (point, sample) in curve_points {
+        has_lead = is_led(&point.architecture);
+        let size = f64::from(point.agents);
+        let amount = sample.work_of(&point.scenario).amount;
+        let times = sample.completed("makespan_s");
+        rates.extend(SizeGroup::new(size, times.iter().map(|time| amount / time).collect()));
+
+        // A sweep chooses its law from summaries alone, so the single values are dropped here too.
+        let group = SizeGroup::new(size, times.iter().map(|time| time / amount).collect());
+        paces.extend(group.map(|group| SizeGroup { values: Vec::new(), ..group }));
+    }
+    if rates.len() < FEWEST_SIZES {
+        return None;
     }
 
-    let law = choose_law(times, CurveKind { may_grow: false, has_lead });
-    RecordedCurve { law: law.map(str::to_owned), ..curve.clone() }
+    // Gustafson's law has no peak, whose interval would need resamples.
+    let options = StudyOptions { laws: vec![law("gustafson")?], judge_all: true, seed, resamples: 0 };
+    let study = Study::new(Sample::from_groups(MeasurementKind::Throughput, rates), &options).ok()?;
+    let fitted = study.law("gustafson")?;
+    let (low, high) = fitted.intervals[1].map_or((f64::NEG_INFINITY, f64::INFINITY), |ends| (ends.low, ends.high));
+    let serial_share = Ranged { estimate: fitted.fit.shape()[0], low, high };
+
+    let kind = CurveKind { may_grow: true, has_lead };
+    let law = Judgement::new(&Sample::from_groups(MeasurementKind::Time, paces), kind).law();
+    let parameters = vec![parameter(GUSTAFSON_PARAMETER, serial_share)];
+    Some(RecordedCurve { curve: label.to_owned(), law: law.map(str::to_owned), parameters })
 }
 
-/// Compares the curves of a grid with those of the baseline.
+/// Judges the curves of a baseline from its `rows`, and reads only those of growing jobs from its file.
+fn recorded_curves(recorded: &RecordedBaseline, rows: &SweepResult) -> Vec<RecordedCurve> {
+    let is_growing = |curve: &&RecordedCurve| curve.parameters.iter().any(|found| found.name == GUSTAFSON_PARAMETER);
+    let growing: Vec<&RecordedCurve> = recorded.curves.iter().filter(is_growing).collect();
+    judge_curves(rows, !growing.is_empty(), &|label| {
+        growing.iter().copied().find(|curve| curve.curve == label).cloned()
+    })
+}
+
+/// Returns false for a stream or a load, whose runs last as long as their arrivals do. A sweep has no verdict on them.
+fn times_whole_jobs(recorded: &RecordedBaseline) -> bool {
+    !WAITING_TIMES.iter().any(|time| recorded.has(time))
+}
+
+/// Compares the curves of a grid with those of the baseline. `pairs` has the index of each point in both.
 pub(super) fn compare_with_grid(
     file: &ScenarioFile,
     recorded: &RecordedBaseline,
     grid: &Grid,
+    pairs: &[(usize, usize)],
     samples: &[Replications],
     points: &[PointOutcome],
     seed: u64,
 ) -> Vec<RuleOutcome> {
-    let mut rules = Vec::new();
-    for before in &rejudged_curves(recorded) {
-        let on_curve: Vec<&PointOutcome> =
-            points.iter().filter(|point| curve_of(&recorded.axes, &point.axes) == before.curve).collect();
-        let has_left_sweep = on_curve.is_empty();
-        if has_left_sweep {
-            continue;
-        }
-        if on_curve.iter().all(|point| point.verdict == CheckVerdict::Identical) {
-            rules.extend(identical_rules(before));
-            continue;
-        }
-
-        // A fit to other team sizes would not be comparable.
-        if same_sizes(recorded, grid, &before.curve)
-            && let Some(now) = fit_curve(grid, samples, &before.curve, file.is_scaled(), seed)
-        {
-            rules.extend(compare_curves(before, &now, is_reshaped(on_curve.into_iter())));
-        }
+    if !times_whole_jobs(recorded) {
+        return Vec::new();
     }
-    rules
+
+    let rows = ComparedRows::of_check(recorded, grid, samples, pairs);
+    // A fit to other team sizes would not be comparable with the stored one.
+    let now = judge_curves(&rows.now, file.is_scaled(), &|label| {
+        if same_sizes(recorded, grid, label) { fit_growing_job(grid, samples, label, seed) } else { None }
+    });
+    compare(&recorded_curves(recorded, &rows.before), &now, &recorded.axes, points)
 }
 
 /// Returns true if a curve still has the recorded team sizes.
@@ -222,15 +195,31 @@ pub(super) fn compare_baselines(
     newer: &RecordedBaseline,
     points: &[PointOutcome],
 ) -> Vec<RuleOutcome> {
+    if points.is_empty() || !times_whole_jobs(older) {
+        return Vec::new();
+    }
+    let rows = ComparedRows::of_review(older, newer);
+    compare(&recorded_curves(older, &rows.before), &recorded_curves(newer, &rows.now), &older.axes, points)
+}
+
+fn compare(
+    recorded: &[RecordedCurve],
+    present: &[RecordedCurve],
+    axes: &[String],
+    points: &[PointOutcome],
+) -> Vec<RuleOutcome> {
+    let mut points_by_curve: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
+    for point in points {
+        points_by_curve.entry(curve_of(axes, &point.axes)).or_default().push(point);
+    }
+
     let mut rules = Vec::new();
-    let newer = rejudged_curves(newer);
-    for before in &rejudged_curves(older) {
-        let Some(now) = newer.iter().find(|now| now.curve == before.curve) else { continue };
-        let on_curve = points.iter().filter(|point| curve_of(&older.axes, &point.axes) == before.curve);
-        if before == now {
+    for before in recorded {
+        let Some(on_curve) = points_by_curve.get(&before.curve) else { continue };
+        if on_curve.iter().all(|point| point.verdict == CheckVerdict::Identical) {
             rules.extend(identical_rules(before));
-        } else {
-            rules.extend(compare_curves(before, now, is_reshaped(on_curve)));
+        } else if let Some(now) = present.iter().find(|now| now.curve == before.curve) {
+            rules.extend(compare_curves(before, now, is_reshaped(on_curve.iter().copied())));
         }
     }
     rules

@@ -14,7 +14,6 @@
 
 mod alignment;
 mod assertion;
-mod best_team;
 pub mod check;
 mod claim_status;
 pub mod contract;
@@ -35,6 +34,7 @@ mod recorded;
 mod recording;
 #[doc(hidden)]
 pub mod requests;
+mod rows;
 mod setting_edits;
 mod settings_text;
 mod successors;
@@ -47,8 +47,6 @@ mod workflow_edit;
 
 #[doc(hidden)]
 pub use alignment::{Alignment, SweepEdits};
-#[doc(hidden)]
-pub use best_team::BestTeam;
 pub use check::{Checked, Settings, check, review};
 #[doc(hidden)]
 pub use check::{EditDoubt, check_edit};
@@ -70,6 +68,7 @@ pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, Recor
 #[doc(hidden)]
 pub use recording::needed_replications;
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
+pub(crate) use rows::ComparedRows;
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
 #[doc(hidden)]

@@ -8,6 +8,9 @@ use crate::experiment::baseline::values::MetricValues;
 pub const SCHEMA: u32 = 1;
 /// Version of the simulation model that new baselines record.
 pub const MODEL: u32 = crate::engine::MODEL_VERSION;
+/// The name of the column with a point's mean working time: the seconds that all agents together spend on anything but
+/// waiting. It is never compared, and has no single values. Baselines have it since brooks 0.10.0.
+pub(super) const WORKING_TIME: &str = "working_s";
 
 /// A baseline: the recorded points of a scenario.
 #[derive(Clone, Debug, PartialEq)]

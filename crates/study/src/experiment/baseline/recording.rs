@@ -1,11 +1,12 @@
 //! Recording of a baseline: runs every point of a scenario and keeps its figures.
 
-use crate::experiment::Replications;
 use crate::experiment::baseline::curve;
 use crate::experiment::baseline::grid::{self, Grid};
 use crate::experiment::baseline::outcome::{COMPLETED, Held, figure_of};
-use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint, ScenarioSource};
+use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint, ScenarioSource, WORKING_TIME};
+use crate::experiment::baseline::rows::simulated_rows;
 use crate::experiment::baseline::values::MetricValues;
+use crate::experiment::{PointResult, Replications};
 use crate::record::Ending;
 use crate::scenario::ScenarioFile;
 
@@ -51,14 +52,15 @@ pub fn from_samples(
     let mut held = Held::for_scenario(file, &[]);
     held.retain(|held| held.metric != COMPLETED);
 
-    let points = grid.points.iter().zip(samples).map(|(point, sample)| RecordedPoint {
+    let sweep = simulated_rows(grid, samples);
+    let points = grid.points.iter().zip(samples).zip(&sweep.rows).map(|((point, sample), row)| RecordedPoint {
         axes: point.axes.clone(),
         agents: point.agents,
         architecture: point.architecture.clone(),
         identity: point.identity.whole(),
         digest: sample.digest,
         incomplete: incomplete(sample),
-        columns: held.iter().map(|held| column(point, sample, held.metric)).collect(),
+        columns: held.iter().map(|held| column(point, sample, held.metric)).chain([working_time(row)]).collect(),
     });
 
     RecordedBaseline {
@@ -70,13 +72,17 @@ pub fn from_samples(
         replications,
         axes: grid.axes.clone(),
         points: points.collect(),
-        curves: curve::curves(grid, samples, file.is_scaled(), file.seed()),
+        curves: curve::of_rows(&sweep, grid, samples, file.is_scaled(), file.seed()),
     }
 }
 
 fn column(point: &grid::GridPoint, sample: &Replications, metric: &str) -> MetricValues {
     let values: Vec<f64> = figure_of(sample, &point.scenario, metric).into_iter().flatten().collect();
     MetricValues::new(metric, &values)
+}
+
+fn working_time(row: &PointResult) -> MetricValues {
+    MetricValues::new(WORKING_TIME, &vec![row.working_seconds(); row.completed])
 }
 
 fn incomplete(sample: &Replications) -> Vec<u64> {

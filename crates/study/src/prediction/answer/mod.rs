@@ -3,6 +3,7 @@
 //! If the scenario comes with measurements of real runs, they are compared with the simulation and can overrule its
 //! advice. To study something is to run further simulations that explain it.
 
+mod best_team;
 mod decision;
 
 use std::sync::{Arc, OnceLock};
@@ -19,6 +20,8 @@ use crate::prediction::what_if::WorkflowAnswer;
 use crate::problem::Note;
 use crate::scaling::Ranged;
 
+#[doc(hidden)]
+pub use best_team::BestTeam;
 #[doc(hidden)]
 pub use decision::AdvisedRow;
 pub(crate) use decision::Decision;

@@ -30,6 +30,7 @@ pub use recording::{RecordedSession, Recording, RunPicker};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
+pub(crate) use workflow::advise_rows;
 #[doc(hidden)]
 pub use workflow::{
     Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED, RecordedWorkflow,

@@ -50,7 +50,7 @@ use self::question::Question;
 use self::reading::GraphReading;
 use self::servers::ServerFindings;
 use self::stamps::StampErrors;
-use crate::experiment::advice::{AdviceGoal, QUALITY_TOLERANCE};
+use crate::experiment::advice::{AdviceGoal, Contest, QUALITY_TOLERANCE};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::replication::runner;
 use crate::experiment::result::is_agents;
@@ -305,6 +305,21 @@ impl WorkflowAnswer {
         let mut best = self.best_rows().map(|row| &self.rows[row]);
         best.all(|row| row.is_overloaded() || row.figures.failed_share > MAJORITY)
     }
+}
+
+/// Applies only the rule that advises a concurrency, and returns the rows and the advised row of each curve.
+///
+/// The rows may come from an earlier version of the scenario. Each is therefore overloaded only if it says so itself.
+pub(crate) fn advise_rows(file: &ScenarioFile, sweep: &Sweep<'_>, result: &SweepResult) -> Option<Vec<Contest>> {
+    let recording = file.workflow()?.recording();
+    let mut rows = interpret_rows(Question { file, sweep }, result, recording.map(Arc::as_ref)).ok()?;
+    for (row, point) in rows.iter_mut().zip(&result.rows) {
+        let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
+        for demand in &mut row.demands {
+            demand.is_overloaded = is_overloaded;
+        }
+    }
+    Some(choose_rows(result, &rows, recording.map_or(1, |runs| runs.width())).curves)
 }
 
 /// Interprets each row of a result in terms of its requests.

@@ -1,0 +1,249 @@
+//! The team that a sweep advises before and after a change to its scenario, for `brooks check`.
+//!
+//! The recorded and the present runs become the rows of two sweeps, and the sweep's own adviser chooses among each. A
+//! contest is a group of rows that compete under the same condition.
+
+use std::cmp::Reverse;
+
+use crate::engine::OrderBy;
+use crate::experiment::advice::{Contest, Focus, SweepAdvice, group_rows, is_choice};
+use crate::experiment::baseline::check::pairs;
+use crate::experiment::baseline::{Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, PointOutcome, UTILISATION};
+use crate::experiment::causes::{Cause, SweepSource};
+use crate::experiment::requests::{Load, RequestFigure};
+use crate::experiment::result::{curve_of, is_agents, is_scaled_at};
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::verdict::FEW_CURVES;
+use crate::experiment::sweep::{label, load_at};
+use crate::experiment::{PointResult, Sweep, SweepResult};
+use crate::prediction::what_if::advise_rows;
+use crate::scenario::{Node, ScenarioFile};
+use crate::simulation::Scenario;
+
+/// The advised team of one contest, before and now.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct BestTeam {
+    /// The values that the competing points share; empty if all points compete.
+    pub condition: String,
+    pub before: PointOutcome,
+    pub now: PointOutcome,
+    /// The settings other than the size in which the two teams differ, before and now.
+    pub choices: [String; 2],
+    /// The first cause in the ranking of the curve on which the advised team now lies.
+    pub loss: Option<Cause>,
+}
+
+impl BestTeam {
+    pub fn has_moved(&self) -> bool {
+        self.before.axes != self.now.axes
+    }
+
+    /// Returns the advice of each contest in which some point has changed, the largest move first. If no advice has
+    /// moved, but the best size within a single curve has, it returns the advice on each curve instead.
+    ///
+    /// `grid` holds the points that were simulated for `checked`.
+    pub fn find(alignment: &Alignment<'_>, grid: &Grid, checked: &Checked) -> Vec<BestTeam> {
+        if !checked.points.iter().any(|point| point.verdict.is_change()) {
+            return Vec::new();
+        }
+        let Some(comparison) = Comparison::new(alignment, grid, checked) else { return Vec::new() };
+
+        let mut teams = if alignment.file.workflow().is_some() {
+            comparison.advise_workflow().unwrap_or_default()
+        } else {
+            comparison.advise_teams()
+        };
+        teams.order_by_key(|(team, _)| Reverse((team.has_moved(), team.before.agents.abs_diff(team.now.agents))));
+
+        // As in a sweep, only a few curves are studied.
+        for (team, row) in teams.iter_mut().take(FEW_CURVES) {
+            team.loss = comparison.loss(*row);
+        }
+        teams.into_iter().map(|(team, _)| team).collect()
+    }
+}
+
+/// The points of a check. All lists are in the order of the rows.
+struct Comparison<'a> {
+    file: &'a ScenarioFile,
+    replications: u64,
+    /// The scenario's goal. It has no source, because the recorded rows cannot be simulated again.
+    focus: Focus,
+    rows: ComparedRows,
+    outcomes: &'a [PointOutcome],
+    /// The paths and values that select each point in the present scenario.
+    settings: Vec<Vec<(&'a str, Node)>>,
+}
+
+impl<'a> Comparison<'a> {
+    fn new(alignment: &'a Alignment<'_>, grid: &Grid, checked: &'a Checked) -> Option<Comparison<'a>> {
+        let file = alignment.file;
+        let recorded = &alignment.stored.recorded;
+        let pairs = pairs(recorded, grid);
+        let mut rows = ComparedRows::of_check(recorded, grid, &checked.samples, &pairs);
+
+        let mut all_settings = Vec::new();
+        for (row, &(recorded_index, grid_index)) in pairs.iter().enumerate() {
+            let settings = alignment.settings(&recorded.points[recorded_index], 0)?;
+            let scenario = &grid.points[grid_index].scenario;
+            let outcome = &checked.points[row];
+            let before = &mut rows.before.rows[row];
+            let now = &mut rows.now.rows[row];
+
+            if file.workflow().is_some() {
+                adopt_request_figures(before, now, outcome, scenario);
+            }
+            if now.has_requests() {
+                let point: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
+                let load = load_at(file, &point, scenario, now);
+                before.set_appended(None, if before.digest == now.digest { load } else { recorded_load(outcome) });
+                now.set_appended(None, load);
+            }
+            all_settings.push(settings);
+        }
+
+        let mut focus = Sweep::new(file, recorded.replications).focus();
+        focus.source = SweepSource::default();
+        let replications = recorded.replications;
+        Some(Comparison { file, replications, focus, rows, outcomes: &checked.points, settings: all_settings })
+    }
+
+    /// Returns the advice on teams of agents, each with the row that is advised now.
+    fn advise_teams(&self) -> Vec<(BestTeam, usize)> {
+        let [before, now] =
+            [&self.rows.before, &self.rows.now].map(|sweep| SweepAdvice::new(sweep, &self.focus.with_overloads(sweep)));
+        let advise = |is_chosen: &dyn Fn(&str) -> bool| {
+            let conditions = self.axes_where(&|path| !is_chosen(path));
+            let contests = group_rows(&self.rows.now, &conditions).into_iter().filter_map(|rows| {
+                let advised = [before.choose(&rows)?.team, now.choose(&rows)?.team];
+                self.best_team(&rows, advised)
+            });
+            contests.collect::<Vec<_>>()
+        };
+
+        let by_condition = advise(&|path| is_agents(path) || is_choice(path));
+        if by_condition.iter().any(|(team, _)| team.has_moved()) {
+            return by_condition;
+        }
+        let by_curve = advise(&is_agents);
+        if by_curve.iter().any(|(team, _)| team.has_moved()) { by_curve } else { by_condition }
+    }
+
+    /// Like `advise_teams`, for the concurrency of a workflow.
+    fn advise_workflow(&self) -> Option<Vec<(BestTeam, usize)>> {
+        let mut points = Vec::new();
+        for settings in &self.settings {
+            let values = self.file.axes().iter().map(|axis| {
+                let (_, value) = settings.iter().find(|(path, _)| *path == axis.path)?;
+                Some(value.clone())
+            });
+            points.push(values.collect::<Option<Vec<Node>>>()?);
+        }
+        let sweep = Sweep::new(self.file, self.replications).of_points(points);
+
+        let before: Vec<Contest> = advise_rows(self.file, &sweep, &self.rows.before)?;
+        let now: Vec<Contest> = advise_rows(self.file, &sweep, &self.rows.now)?;
+        let contests = before.into_iter().zip(now);
+        Some(contests.filter_map(|((_, before), (rows, now))| self.best_team(&rows, [before?, now?])).collect())
+    }
+
+    /// Describes a contest and its winners. Returns `None` if nothing was chosen, or if none of its points has changed.
+    fn best_team(&self, rows: &[usize], [before, now]: [usize; 2]) -> Option<(BestTeam, usize)> {
+        let sweep = &self.rows.now;
+        // Teams with different amounts of work do not compete.
+        let is_scaled = is_scaled_at(&sweep.axes, &sweep.rows[now].axes) == Some(true);
+        if is_scaled || rows.len() < 2 || !rows.iter().any(|&row| self.outcomes[row].verdict.is_change()) {
+            return None;
+        }
+
+        let value = |row: usize, axis: usize| &sweep.rows[row].axes[axis];
+        let axes = 0..sweep.axes.len();
+        let is_shared = |&axis: &usize| rows.iter().all(|&row| value(row, axis) == value(now, axis));
+        let shared: Vec<usize> = axes.clone().filter(is_shared).collect();
+        let differing: Vec<usize> = axes.filter(|&axis| value(before, axis) != value(now, axis)).collect();
+
+        let team = BestTeam {
+            condition: self.name(now, &shared),
+            before: self.outcomes[before].clone(),
+            now: self.outcomes[now].clone(),
+            choices: [before, now].map(|row| self.name(row, &differing)),
+            loss: None,
+        };
+        Some((team, now))
+    }
+
+    fn axes_where(&self, is_wanted: &dyn Fn(&str) -> bool) -> Vec<usize> {
+        let axes = &self.rows.now.axes;
+        (0..axes.len()).filter(|&axis| is_wanted(&axes[axis])).collect()
+    }
+
+    /// Lists the values of a row on some axes, without its size.
+    fn name(&self, row: usize, axes: &[usize]) -> String {
+        let sweep = &self.rows.now;
+        let paths: Vec<String> = axes.iter().map(|&axis| sweep.axes[axis].clone()).collect();
+        let values: Vec<String> = axes.iter().map(|&axis| sweep.rows[row].axes[axis].clone()).collect();
+        curve_of(&paths, &values)
+    }
+
+    /// Studies the present curve of a row as a sweep of that curve would.
+    fn loss(&self, row: usize) -> Option<Cause> {
+        let now = &self.rows.now;
+        let curve = group_rows(now, &self.axes_where(&|path| !is_agents(path)));
+        let curve = curve.into_iter().find(|rows| rows.contains(&row))?;
+
+        // The rows have their recorded names, but further runs need the present values.
+        let axis_name = |path: &str| {
+            let axis = self.file.axes().iter().find(|axis| axis.path == path);
+            axis.map_or(path, |axis| axis.label.as_str()).to_owned()
+        };
+        let rows = curve.into_iter().map(|row| PointResult {
+            axes: self.settings[row].iter().map(|(_, value)| label(value)).collect(),
+            ..now.rows[row].clone()
+        });
+        let sweep = SweepResult {
+            axes: self.settings[row].iter().map(|(path, _)| axis_name(path)).collect(),
+            rows: rows.collect(),
+            ..now.clone()
+        };
+
+        let mut focus = self.focus.clone();
+        focus.source = SweepSource::new(self.file);
+        let summary = SweepSummary::new(&sweep, &focus, None);
+        summary.study_verdicts();
+        let (cause, _) = summary.verdicts.curves.first()?.loss()?;
+        Some(cause.clone())
+    }
+}
+
+/// Gives both rows of a workflow the figures of requests that the check has compared. These may rest on further runs of
+/// both versions. Otherwise a request that runs alone is taken to have changed as its run has.
+fn adopt_request_figures(before: &mut PointResult, now: &mut PointResult, outcome: &PointOutcome, scenario: &Scenario) {
+    let ratio = before.metric("makespan_s").zip(now.metric("makespan_s")).map(|(before, now)| (*before, *now));
+    if let Some((recorded, present)) = ratio {
+        let factors =
+            [(RequestFigure::Mean, recorded.mean / present.mean), (RequestFigure::P95, recorded.p90 / present.p90)];
+        for (figure, factor) in factors {
+            if let Some(time) = now.metric(figure.name()) {
+                before.set_mean(figure.name(), factor * time.mean);
+            }
+        }
+    }
+
+    // A check compares failed requests as a share, but a row counts them.
+    let requests = scenario.graph.script().map_or(1, |script| script.requests.len()) as f64;
+    for compared in &outcome.metrics {
+        let metric = compared.held.metric;
+        let factor = if metric == FAILED_REQUESTS { requests } else { 1.0 };
+        if let (Some(recorded), Some(present)) = (compared.recorded, compared.now) {
+            before.set_mean(metric, factor * recorded);
+            now.set_mean(metric, factor * present);
+        }
+    }
+}
+
+/// Returns the load of a recorded point, which a check knows only if either version is overloaded.
+fn recorded_load(outcome: &PointOutcome) -> Option<Load> {
+    let utilisation = outcome.metric(UTILISATION)?.recorded?;
+    Some(Load { utilisation: Some(utilisation), sustained: f64::NAN, is_overloaded: utilisation >= 1.0 })
+}
