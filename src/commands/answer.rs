@@ -372,6 +372,26 @@ impl<'a> Answer<'a> {
     }
 }
 
+#[cfg(feature = "cli")]
+impl crate::report::laws::fit_of_sweep::SweepJudgement for Answer<'_> {
+    fn verdict(&self, detail: Detail) -> Option<Document> {
+        self.study_for_text();
+        let is_verbose = false;
+        let (laws, _) = self.advice.sweep()?.laws_and_findings(is_verbose);
+
+        let mut document = Document::default();
+        document.wrapped_headline(self.headline());
+        laws?.add_to(&mut document, detail);
+        Some(document)
+    }
+
+    fn judgement_json(&self) -> Value {
+        self.study_for_stored_tables();
+        let mut sweep = self.advice.json();
+        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take() })
+    }
+}
+
 impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
         self.study_for_text();

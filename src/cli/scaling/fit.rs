@@ -8,14 +8,18 @@ use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, PriceArgs};
 use crate::cli::input::{recorded_sizes, regular_file};
 use crate::cli::stored::gather::gather;
 use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::stored_scenario;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
+use crate::commands::Answer;
 use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
 use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves};
-use crate::experiment::{load_test, swept_curves};
+use crate::experiment::{SweepResult, load_test, swept_curves};
 use crate::problem::{Note, Problem, plural};
 use crate::report;
+use crate::report::document::Report;
 use crate::report::fit::{FitAnswer, FitReport};
+use crate::report::laws::fit_of_sweep::FitOfSweep;
 use crate::report::laws::growth::GrowthReport;
 use crate::report::laws::infer_p::{TwoSizes, TwoTimes};
 use crate::report::load_test::LoadTestReport;
@@ -66,20 +70,37 @@ pub(in crate::cli) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     fit_table(console, args, laws, &file, &chosen_columns(args))
 }
 
-/// Fits the laws to the curves of a sweep's folder, as the sweep judges them. With options that choose columns or
-/// weights, or if the sweep has no such curves, its rows are read like any other table.
+/// Prints the verdict of the sweep in a folder, and fits the laws to its curves. With named laws, only the fits are
+/// printed. With options that choose columns or weights, or if the sweep has no such curves, its rows are read like any
+/// other table.
 fn fit_sweep(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) -> CommandResult {
     let names_columns = args.x.is_some() || args.y.is_some() || args.kind.is_some() || !args.by.is_empty();
     let changes_weights = args.weight.is_some() || args.error.is_some() || args.robust;
     if !names_columns && !changes_weights && PlanFile::read(&args.table)?.is_some_and(|plan| plan.complete) {
-        let result = gather(&args.table)?.result;
-        if swept_curves::has_curves(&result) {
-            let options = study_options(console, args, laws, result.curves().len());
-            let fitted = swept_curves::fit(&args.table.display().to_string(), &result, &options)?;
-            return print_fit(console, args, fitted, options.seed);
+        let gathered = gather(&args.table)?;
+        if swept_curves::has_curves(&gathered.result) {
+            return fit_swept_curves(console, args, laws, &gathered.plan, gathered.result);
         }
     }
     fit_table(console, args, laws, &table(&args.table.join(SWEEP_TABLE))?, &chosen_columns(args))
+}
+
+fn fit_swept_curves(
+    console: &Console,
+    args: &FitArgs,
+    laws: Vec<&'static Law>,
+    plan: &PlanFile,
+    result: SweepResult,
+) -> CommandResult {
+    let options = study_options(console, args, laws, result.curves().len());
+    let fitted = swept_curves::fit(&args.table.display().to_string(), &result, &options)?;
+    if options.judge_all {
+        return print_fit(console, args, fitted, options.seed, None);
+    }
+
+    let job = stored_scenario::open(&args.table, plan, &command())?;
+    let answer = stored_scenario::answer(job.as_ref(), plan, result, &command())?;
+    print_fit(console, args, fitted, options.seed, Some(&answer))
 }
 
 /// Fits the scaling laws to the duration of recorded runs as a function of their team size or concurrency.
@@ -159,11 +180,17 @@ fn fit_table(
     let fittable_curves = samples.filter(|(_, sample)| sample.points.len() >= MIN_SIZES).count();
     let options = study_options(console, args, laws, fittable_curves);
     let fitted = measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
-    print_fit(console, args, fitted, options.seed)
+    print_fit(console, args, fitted, options.seed, None)
 }
 
-/// Prints the fitted curves, and writes the requested picture and page.
-fn print_fit(console: &Console, args: &FitArgs, fitted: FittedTable, seed: u64) -> CommandResult {
+/// Prints the fitted curves after the verdict of their `sweep`, if any, and writes the requested picture and page.
+fn print_fit(
+    console: &Console,
+    args: &FitArgs,
+    fitted: FittedTable,
+    seed: u64,
+    sweep: Option<&Answer<'_>>,
+) -> CommandResult {
     let FittedTable { measured, layout } = fitted;
     let MeasuredCurves { x, y, curves, .. } = measured;
     for note in &layout.notes {
@@ -179,8 +206,14 @@ fn print_fit(console: &Console, args: &FitArgs, fitted: FittedTable, seed: u64) 
             console.tell(warning);
         }
     }
-    console.emit_with_footer(&answer, Some(seed), None)?;
-    write_picture_and_page(console, args, &answer, seed)
+
+    let of_sweep = sweep.map(|sweep| FitOfSweep { sweep, fits: &answer });
+    let printed: &dyn Report = match &of_sweep {
+        Some(report) => report,
+        None => &answer,
+    };
+    console.emit_with_footer(printed, Some(seed), None)?;
+    write_picture_and_page(console, args, &answer, printed, seed)
 }
 
 /// Returns true if a curve is named after an architecture with a lead.
@@ -234,7 +267,13 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
 }
 
 /// Writes the files of `--html` and `--svg`, if they were asked for.
-fn write_picture_and_page(console: &Console, args: &FitArgs, answer: &FitAnswer<'_>, seed: u64) -> CommandResult {
+fn write_picture_and_page(
+    console: &Console,
+    args: &FitArgs,
+    answer: &FitAnswer<'_>,
+    printed: &dyn Report,
+    seed: u64,
+) -> CommandResult {
     let name = match args.table.file_stem() {
         Some(stem) if stem != "-" => stem.to_string_lossy().into_owned(),
         _ => "stdin".to_owned(),
@@ -243,7 +282,7 @@ fn write_picture_and_page(console: &Console, args: &FitArgs, answer: &FitAnswer<
     let picture = report::fit_picture::of_answer(answer, &title);
 
     if let Some(path) = &args.page.html {
-        let mut page = answer.page(&title, picture.clone());
+        let mut page = report::fit::page(printed, &title, picture.clone());
         page.footer(&report::footer(seed, &repeat(seed)));
         console.write_html(path, page)?;
     }

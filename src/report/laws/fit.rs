@@ -281,14 +281,6 @@ impl FitAnswer<'_> {
         lines
     }
 
-    /// Returns the page of all curves with their picture, an SVG.
-    pub(crate) fn page(&self, title: &str, picture: Option<String>) -> Document {
-        let pictures = Vec::from_iter(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
-        let mut page = Document::titled(title);
-        page.append(self.document(Detail::PAGE));
-        page.illustrated(&pictures)
-    }
-
     /// Returns the JSON of one curve, with its points and predictions.
     fn curve_json(&self, curve: &CurveView<'_>) -> Map<String, Value> {
         let mut figures = study_json(curve, &self.fit.words());
@@ -450,6 +442,14 @@ impl Report for FitAnswer<'_> {
         };
         without_escapes(&table.to_csv())
     }
+}
+
+/// Returns the page of a fit with the picture of its curves, an SVG.
+pub(crate) fn page(report: &dyn Report, title: &str, picture: Option<String>) -> Document {
+    let pictures = Vec::from_iter(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
+    let mut page = Document::titled(title);
+    page.append(report.document(Detail::PAGE));
+    page.illustrated(&pictures)
 }
 
 /// Thins out the table of a curve's points to `room` rows: evenly spaced sizes, and the fastest size.

@@ -76,6 +76,24 @@ pub(super) fn estimate_with_interval(fitted: &Fitted, name: &str) -> String {
     }
 }
 
+/// Formats the serial share of a law with its confidence interval, such as `5.8 % [5.1 %, 6.5 %]`. The share is
+/// Gustafson's `s`, or one minus the `p` of the other laws.
+pub(super) fn serial_share_with_interval(fitted: &Fitted) -> String {
+    let estimates = fitted.fit.estimates();
+    let Some(index) = estimates.iter().position(|estimate| matches!(estimate.name, "p" | "s")) else {
+        return number::NONE.to_owned();
+    };
+    let is_parallel = estimates[index].name == "p";
+    let share = |value: f64| number::percent_of(if is_parallel { 1.0 - value } else { value });
+
+    let estimate = share(estimates[index].value);
+    match fitted.intervals.get(index) {
+        Some(Some(ends)) if is_parallel => format!("{estimate} [{}, {}]", share(ends.high), share(ends.low)),
+        Some(Some(ends)) => format!("{estimate} [{}, {}]", share(ends.low), share(ends.high)),
+        _ => estimate,
+    }
+}
+
 fn format_interval(interval: &Confidence) -> String {
     let high = if interval.high.is_finite() { format_parameter(interval.high) } else { "no end".to_owned() };
     format!("[{}, {high}]", format_parameter(interval.low))

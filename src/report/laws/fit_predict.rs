@@ -77,8 +77,8 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], value_title: &str) 
     let has_ceiling = law == Some("saturation");
     let contention_title = match law {
         Some("saturation") => "waiting",
-        Some("power") => "lost",
-        _ => "serial",
+        Some("usl") => "contention",
+        _ => "lost",
     };
     let mut table = Table::new(vec![
         Column::number("agents", "n"),

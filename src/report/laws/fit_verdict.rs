@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::problem::Note;
 use crate::report::laws::fit_overview::CurveView;
-use crate::report::laws::fit_parameters::estimate_with_interval;
+use crate::report::laws::fit_parameters::{estimate_with_interval, serial_share_with_interval};
 use crate::report::laws::fit_predict::TimeShares;
 use crate::report::laws::fit_words::{confidence_for_text, plain};
 use crate::report::render::number;
@@ -21,6 +21,8 @@ const BASELINE_GAP: f64 = 0.02;
 const ROUNDING_SLACK: f64 = 1e-6;
 /// A smaller share of the time is not mentioned.
 const MIN_TIME_SHARE: f64 = 0.005;
+/// A smaller serial share of a job is a rounding error.
+const MIN_SERIAL_SHARE: f64 = 1e-6;
 /// Up to this many superlinear sizes are listed. More are given as a range.
 const MAX_LISTED_SIZES: usize = 3;
 
@@ -50,6 +52,7 @@ impl VerdictWords<'_> {
                 None => lines.push(law),
             }
             lines.extend(warnings);
+            lines.extend(own_serial_share(curve, fitted));
             lines.push(self.where_time_goes(study, fitted));
             lines.push(confidence_for_text(study, fitted, is_doubted));
             lines.extend(self.remarks(study));
@@ -175,8 +178,8 @@ impl VerdictWords<'_> {
             "saturation" => self.saturation_in_words(study, fitted),
             "amdahl" => self.amdahl_in_words(study, fitted),
             "gustafson" => format!(
-                "follows Gustafson's law: the serial fraction is s = {}; each added unit contributes {} as much as the first",
-                estimate_with_interval(fitted, "s"),
+                "follows Gustafson's law, with a fitted serial share of {}; each added unit contributes {} as much as the first",
+                serial_share_with_interval(fitted),
                 number::percent(1.0 - estimate_of(fit, "s")),
             ),
             "power" => format!(
@@ -236,8 +239,8 @@ impl VerdictWords<'_> {
         let is_confirmed = has_additional_laws(study) || study.levels_off();
         if !is_confirmed {
             return format!(
-                "may saturate, but the data show no plateau: the fitted ceiling is a speedup of {ceiling}; below it, p = {}",
-                estimate_with_interval(fitted, "p"),
+                "may saturate, but the data show no plateau: the fitted ceiling is a speedup of {ceiling}; below it, the fitted serial share is {}",
+                serial_share_with_interval(fitted),
             );
         }
 
@@ -254,21 +257,22 @@ impl VerdictWords<'_> {
         // The speedup at size 1 is always 1, so the smallest size at which it can level off is 2.
         let knee_size = knee.round().max(2.0) as u64;
         format!(
-            "saturates: the speedup levels off at {ceiling} from about {}; below that, Amdahl's law holds with p = {}",
+            "saturates: the speedup levels off at {ceiling} from about {}; below that, the fitted serial share is {}",
             self.size_in_words(knee_size),
-            estimate_with_interval(fitted, "p"),
+            serial_share_with_interval(fitted),
         )
     }
 
     fn amdahl_in_words(&self, study: &Study, fitted: &Fitted) -> String {
         let fit = &fitted.fit;
         let Some(max_speedup) = speedup_limit(fit) else {
-            return "scales linearly within the range of the data (Amdahl's law with p = 1)".to_owned();
+            return "scales linearly within the range of the data (the fitted serial share is 0)".to_owned();
         };
 
-        let p = estimate_with_interval(fitted, "p");
+        let share = serial_share_with_interval(fitted);
         let ceiling = limit_in_words(study, fit);
-        let law = format!("follows Amdahl's law: the parallel fraction is p = {p}; the speedup is at most {ceiling}");
+        let law =
+            format!("follows Amdahl's law, with a fitted serial share of {share}; the speedup is at most {ceiling}");
         if study.is_far_below_limit(fit) {
             return format!("{law}, by extrapolation far beyond the data");
         }
@@ -301,7 +305,12 @@ impl VerdictWords<'_> {
         let shares = TimeShares::of(&fitted.fit, largest);
         let mut text =
             format!("at {} = {}: {} of the time is work", self.x, plain(largest), number::percent(shares.work));
-        let waiting = if law == "saturation" { "waiting for a bottleneck" } else { "waiting for the serial part" };
+        // A curve cannot tell serial work from other losses that grow with the size.
+        let waiting = match law {
+            "saturation" => "waiting for a bottleneck",
+            "usl" => "contention",
+            _ => "is lost",
+        };
         for (share, activity) in [(shares.contention, waiting), (shares.coherency, "coherency (keeping in sync)")] {
             if share >= MIN_TIME_SHARE {
                 let _ = write!(text, ", {} {activity}", number::percent(share));
@@ -342,6 +351,14 @@ impl VerdictWords<'_> {
         lines.extend(study.left_out.iter().map(|error| format!("left out: {error}")));
         lines
     }
+}
+
+/// Sets the serial share of the job itself beside the fitted one, if the table states it.
+fn own_serial_share(curve: &CurveView<'_>, fitted: &Fitted) -> Option<String> {
+    let share = curve.context?.serial_share?;
+    let has_fitted_share = matches!(fitted.fit.law.name, "amdahl" | "saturation");
+    let own = if share < MIN_SERIAL_SHARE { "none".to_owned() } else { number::percent_of(share) };
+    has_fitted_share.then(|| format!("the fitted share includes every loss; {own} of the job itself is serial"))
 }
 
 /// Returns the largest miss of the USL, if the verdict finds no law near a curve without a peak although the USL is.

@@ -2,6 +2,8 @@
 
 pub mod fit;
 mod fit_json;
+#[cfg(feature = "cli")]
+pub(crate) mod fit_of_sweep;
 mod fit_overview;
 mod fit_parameters;
 pub mod fit_picture;

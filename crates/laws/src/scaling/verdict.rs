@@ -199,6 +199,9 @@ fn select_fit<'f>(
         Ok(fit)
     } else if let Some(dip) = dip {
         Err(dip)
+    } else if !fits.is_empty() && fits.iter().all(|fit| fit.points <= fit.estimates().len()) {
+        // A law with as many parameters as there are measurements cannot be tested, however well it fits.
+        Err(NoRegime::Undecided { sizes: means.len() })
     } else {
         Err(explain_missing_law(intervals, means.len(), least_p_value))
     }

@@ -108,7 +108,11 @@ fn fit_curve(
     }
 
     let doubts = Vec::from_iter(unfinished);
-    Ok((study, CurveContext { name: curve.name().to_owned(), doubts, omits_lead, ..CurveContext::default() }))
+    let serial_share = if is_scaled { None } else { rows[rows.len() - 1].serial_share() };
+    Ok((
+        study,
+        CurveContext { name: curve.name().to_owned(), doubts, omits_lead, serial_share, ..CurveContext::default() },
+    ))
 }
 
 /// Fits the laws of `options`. Unless the user has named them, the verdict is that of the sweep's `judgement`.

@@ -136,6 +136,11 @@ impl<'a> ArrangedTable<'a> {
         Some(table.transposed_or_expanded(wanted, import))
     }
 
+    /// Returns the speedup that Amdahl's law allows in each row; empty unless this is the table of a sweep.
+    pub(super) fn amdahl_bounds(&self) -> Vec<Option<f64>> {
+        if self.is_sweep { read_numbers(&self.file, &self.titles, "amdahl_bound") } else { Vec::new() }
+    }
+
     /// Chooses the columns. Returns `None` after reporting a problem if there is no size or no measure.
     pub(in crate::table) fn plan(
         &self,

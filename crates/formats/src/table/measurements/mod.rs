@@ -16,6 +16,7 @@ mod reader;
 mod rows;
 
 use crate::problem::Problems;
+use crate::scaling::{MeasurementKind, amdahl};
 pub use crate::table::measurement_columns::Columns;
 use crate::table::measurement_columns::{LEAST_SIZES, size_candidates};
 use crate::table::measurement_plan::ColumnPlan;
@@ -112,5 +113,25 @@ pub(super) fn read_curves(
     let rows = reader.parse_rows(import);
     let mut curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
     curves.is_split |= table.counts_as_split;
+    if plan.kind == MeasurementKind::Time {
+        let bounds = table.amdahl_bounds();
+        for context in &mut curves.contexts {
+            context.serial_share = serial_share(&context.rows, &rows, &bounds);
+        }
+    }
     Some((curves, rows))
+}
+
+/// Returns the serial share behind the Amdahl `bounds` of a curve's rows, unless the rows disagree on it.
+fn serial_share(curve: &[usize], rows: &[Option<ValidRow>], bounds: &[Option<f64>]) -> Option<f64> {
+    /// The bounds of a job that is drawn for each run differ a little with the number of runs.
+    const SAME_SHARE: f64 = 0.001;
+
+    let mut shares = curve.iter().filter_map(|&row| {
+        let agents = rows[row].as_ref()?.row.n;
+        let bound = (*bounds.get(row)?)?;
+        (agents > 1.0).then(|| 1.0 - amdahl::parallel_fraction(bound, agents))
+    });
+    let first = shares.next()?;
+    shares.all(|share| (share - first).abs() <= SAME_SHARE).then_some(first.max(0.0))
 }

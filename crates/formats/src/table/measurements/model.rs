@@ -73,6 +73,8 @@ pub struct CurveContext {
     pub is_fixed_by_default: bool,
     /// True if every team has one more member than its size says: a lead, who does no tasks.
     pub omits_lead: bool,
+    /// The share of the job itself that is serial, which the tables of a sweep state.
+    pub serial_share: Option<f64>,
     /// The indices of the curve's rows in the arranged table, including those that are not fitted.
     pub rows: Vec<usize>,
 }
