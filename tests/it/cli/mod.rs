@@ -25,6 +25,7 @@ mod forecast_limits;
 mod guided_runs;
 mod hostile_input;
 mod manual;
+mod one_judgement;
 mod output_files;
 mod recorded;
 mod recorded_workloads;

@@ -4,6 +4,7 @@ mod assumptions;
 mod baselines;
 mod causes;
 mod check_power;
+mod coherency;
 mod decisions;
 mod grounds;
 mod measured;

@@ -6,6 +6,7 @@ mod idle_keys;
 mod model_limits;
 mod question;
 mod replaced_parameters;
+mod rounded_fraction;
 mod token_counts;
 
 pub use codes::NO_EFFECT;

@@ -4,7 +4,7 @@ use crate::architecture::TeachingProtocol;
 use crate::engine::{Digest, Samplers};
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{Question, borrowed, scenario_at};
-use crate::experiment::scenario_notes::{full_bucket, replaced_parameters, token_counts};
+use crate::experiment::scenario_notes::{full_bucket, replaced_parameters, rounded_fraction, token_counts};
 use crate::experiment::{Replications, independent_errors, oversized_calls};
 use crate::problem::Note;
 use crate::problem::listed;
@@ -52,6 +52,7 @@ pub(super) fn notes(question: &Question) -> Vec<Note> {
         notes.extend(full_bucket::note(file, largest));
     }
     notes.extend(replaced_parameters::note(question));
+    notes.extend(rounded_fraction::note(question));
     notes.extend(scenarios.iter().find_map(token_counts::note));
 
     notes.extend(aborted_commit_note(file, &specs));

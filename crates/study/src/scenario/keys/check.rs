@@ -63,7 +63,12 @@ pub(super) static ASSERT: Section = Section {
             "",
             "With true, no point may exceed the bound of Amdahl's law; false has no effect.",
         ),
-        key("follows", Expects::Section(&FOLLOWS), "", "What each curve must follow within 10 %."),
+        key(
+            "follows",
+            Expects::Section(&FOLLOWS),
+            "",
+            "What each curve must follow within 10 %. A name or a list stands for one_of.",
+        ),
         key("sigma", Expects::Section(&GUNTHER), "", "Bounds of the contention in Gunther's law, for each curve."),
         key("kappa", Expects::Section(&GUNTHER), "", "Bounds of the coherency cost in Gunther's law, for each curve."),
     ],

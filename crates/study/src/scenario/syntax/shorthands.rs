@@ -40,7 +40,23 @@ pub(in crate::scenario) fn expanded(mut root: Node) -> Node {
     {
         tasks.iter_mut().filter_map(|task| child(task, "depends_on")).for_each(name_as_list);
     }
+    if let Some(Node { kind: NodeKind::List(assertions), .. }) = child(&mut root, "assert") {
+        assertions.iter_mut().filter_map(|assertion| child(assertion, "follows")).for_each(expand_follows);
+    }
     root
+}
+
+/// Rewrites `follows: amdahl` and `follows: [amdahl, limit]` as a map with the list `one_of`.
+fn expand_follows(follows: &mut Node) {
+    if follows.text().is_some() || matches!(follows.kind, NodeKind::List(_)) {
+        let laws = follows.clone();
+        follows.kind = NodeKind::Map(Vec::new());
+        let set = follows.set("one_of", laws);
+        debug_assert!(set.is_ok(), "the node is a map");
+    }
+    if let Some(laws) = child(follows, "one_of") {
+        name_as_list(laws);
+    }
 }
 
 /// Rewrites `workload.tasks: 20` as an Amdahl workload of 20 tasks. All are parallel unless a fraction is stated.
