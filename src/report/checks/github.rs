@@ -74,7 +74,8 @@ fn annotations_of(entry: &CheckResult, strict: bool) -> Vec<Annotation> {
         annotations.push(Annotation::on_whole_file(overall, text));
     }
     for rule in entry.rules() {
-        let text = format!("{} of {}: was {}, is {}; {}", rule.rule, rule.curve, rule.recorded, rule.now, rule.reason);
+        let name = if rule.curve.is_empty() { rule.rule.clone() } else { format!("{} of {}", rule.rule, rule.curve) };
+        let text = format!("{name}: was {}, is {}; {}", rule.recorded, rule.now, rule.reason);
         annotations.push(Annotation::on_whole_file(entry.overall_of_rule(rule, strict), text));
     }
     for claim in &entry.claims {

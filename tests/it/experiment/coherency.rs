@@ -76,6 +76,17 @@ sweep: { agents: [1, 2, 4, 8, 16] }";
 }
 
 #[test]
+fn fit_that_is_clearly_off_violates_an_assertion_on_kappa() {
+    let hard_limit = "
+workload: { tasks: 32 }
+team: { profile: { latency: 10s } }
+servers: [{ slots: 4 }]
+sweep: { agents: [1, 2, 4, 8, 16] }";
+
+    assert_eq!(verdict_on(hard_limit, "kappa: { at_most: 0.1 }"), "violated");
+}
+
+#[test]
 fn hierarchy_without_overheads_is_predicted_from_its_workers() {
     // These teams have 1, 2, 2, 4 and 12 workers, in equal groups.
     let hierarchy = "

@@ -64,7 +64,14 @@ pub(super) fn of_rows(
     scaled: bool,
     seed: u64,
 ) -> Vec<RecordedCurve> {
-    judge_curves(sweep, scaled, &|label| fit_growing_job(grid, samples, label, seed))
+    let judged = judge_curves(sweep, scaled, &|label| fit_growing_job(grid, samples, label, seed));
+    judged.into_iter().map(|judged| judged.figures).collect()
+}
+
+struct JudgedCurve {
+    figures: RecordedCurve,
+    /// True if the parameters come from a fit of Gunther's law that is not close.
+    is_misfit: bool,
 }
 
 /// Judges the curves of fixed work, and takes each of the others from `growing_job`. `scaled` applies unless `scaling`
@@ -73,7 +80,7 @@ fn judge_curves(
     sweep: &SweepResult,
     scaled: bool,
     growing_job: &dyn Fn(&str) -> Option<RecordedCurve>,
-) -> Vec<RecordedCurve> {
+) -> Vec<JudgedCurve> {
     let mut fits: SortedMap<String, GuntherFit> = SortedMap::new();
     for verdict in Verdicts::of_sweep(sweep, &Focus::default()).curves {
         if let Some(fit) = verdict.fit {
@@ -83,10 +90,10 @@ fn judge_curves(
 
     let judged = sweep.curves().into_iter().filter_map(|curve| {
         if is_scaled_at(&sweep.axes, &curve.rows[0].axes).unwrap_or(scaled) {
-            growing_job(&curve.label)
-        } else {
-            fixed_job(&curve, fits.get(&curve.label))
+            return Some(JudgedCurve { figures: growing_job(&curve.label)?, is_misfit: false });
         }
+        let fit = fits.get(&curve.label);
+        Some(JudgedCurve { figures: fixed_job(&curve, fit)?, is_misfit: fit.is_some_and(|fit| !fit.is_close()) })
     });
     judged.collect()
 }
@@ -147,7 +154,7 @@ fn fit_growing_job(grid: &Grid, samples: &[Replications], label: &str, seed: u64
 }
 
 /// Judges the curves of a baseline from its `rows`, and reads only those of growing jobs from its file.
-fn recorded_curves(recorded: &RecordedBaseline, rows: &SweepResult) -> Vec<RecordedCurve> {
+fn recorded_curves(recorded: &RecordedBaseline, rows: &SweepResult) -> Vec<JudgedCurve> {
     let is_growing = |curve: &&RecordedCurve| curve.parameters.iter().any(|found| found.name == GUSTAFSON_PARAMETER);
     let growing: Vec<&RecordedCurve> = recorded.curves.iter().filter(is_growing).collect();
     judge_curves(rows, !growing.is_empty(), &|label| {
@@ -203,8 +210,8 @@ pub(super) fn compare_baselines(
 }
 
 fn compare(
-    recorded: &[RecordedCurve],
-    present: &[RecordedCurve],
+    recorded: &[JudgedCurve],
+    present: &[JudgedCurve],
     axes: &[String],
     points: &[PointOutcome],
 ) -> Vec<RuleOutcome> {
@@ -215,10 +222,11 @@ fn compare(
 
     let mut rules = Vec::new();
     for before in recorded {
-        let Some(on_curve) = points_by_curve.get(&before.curve) else { continue };
+        let label = &before.figures.curve;
+        let Some(on_curve) = points_by_curve.get(label) else { continue };
         if on_curve.iter().all(|point| point.verdict == CheckVerdict::Identical) {
-            rules.extend(identical_rules(before));
-        } else if let Some(now) = present.iter().find(|now| now.curve == before.curve) {
+            rules.extend(identical_rules(&before.figures));
+        } else if let Some(now) = present.iter().find(|now| now.figures.curve == *label) {
             rules.extend(compare_curves(before, now, is_reshaped(on_curve.iter().copied())));
         }
     }
@@ -236,12 +244,16 @@ fn is_reshaped<'a>(points: impl Iterator<Item = &'a PointOutcome>) -> bool {
     largest_factor > smallest_factor * (1.0 + changed.held.tolerance + ROUNDING_ERROR)
 }
 
-fn compare_curves(before: &RecordedCurve, now: &RecordedCurve, is_reshaped: bool) -> Vec<RuleOutcome> {
-    let mut rules = vec![law_rule(before, now, is_reshaped)];
-    for parameter in &before.parameters {
-        if let Some(other) = now.parameters.iter().find(|other| other.name == parameter.name) {
-            rules.push(parameter_rule(&before.curve, parameter, other, is_reshaped));
+fn compare_curves(before: &JudgedCurve, now: &JudgedCurve, is_reshaped: bool) -> Vec<RuleOutcome> {
+    let mut rules = vec![law_rule(&before.figures, &now.figures, is_reshaped)];
+    for parameter in &before.figures.parameters {
+        let Some(other) = now.figures.parameters.iter().find(|other| other.name == parameter.name) else { continue };
+        let mut rule = parameter_rule(&before.figures.curve, parameter, other, is_reshaped);
+        if rule.verdict.is_change() && (before.is_misfit || now.is_misfit) {
+            let version = if now.is_misfit { "present" } else { "recorded" };
+            rule.reason = format!("Gunther's law does not fit the {version} curve, so its value means little");
         }
+        rules.push(rule);
     }
     rules
 }

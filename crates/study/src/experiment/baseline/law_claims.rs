@@ -76,8 +76,15 @@ fn test_parameter(
         return without_figure(ClaimStatus::Violated, format!("{key}: fewer than four teams with workers finish"));
     };
     if !fit.is_close() {
-        let text = format!("{key}: Gunther's law does not fit, and is {} off", number::percent(fit.error.abs()));
-        return without_figure(ClaimStatus::Violated, text);
+        let error = number::percent(fit.error.abs());
+        return if fit.is_surely_off {
+            without_figure(ClaimStatus::Violated, format!("{key}: Gunther's law does not fit, and is {error} off"))
+        } else {
+            without_figure(
+                ClaimStatus::Inconclusive,
+                format!("{key}: Gunther's law is {error} off, which may be noise"),
+            )
+        };
     }
 
     let value = select(fit).value;

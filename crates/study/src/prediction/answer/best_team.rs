@@ -159,7 +159,12 @@ impl<'a> Comparison<'a> {
 
         let value = |row: usize, axis: usize| &sweep.rows[row].axes[axis];
         let axes = 0..sweep.axes.len();
-        let is_shared = |&axis: &usize| rows.iter().all(|&row| value(row, axis) == value(now, axis));
+        let is_constant = |axis: usize| (0..sweep.rows.len()).all(|row| value(row, axis) == value(now, axis));
+        // As in a sweep's advice, the only architecture is not named as a condition.
+        let is_shared = |&axis: &usize| {
+            let is_only_architecture = sweep.axes[axis] == "architecture" && is_constant(axis);
+            !is_only_architecture && rows.iter().all(|&row| value(row, axis) == value(now, axis))
+        };
         let shared: Vec<usize> = axes.clone().filter(is_shared).collect();
         let differing: Vec<usize> = axes.filter(|&axis| value(before, axis) != value(now, axis)).collect();
 

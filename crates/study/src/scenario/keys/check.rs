@@ -115,7 +115,7 @@ const FOLLOWED: Expects = Expects::OneOf(&[
 ]);
 
 static GUNTHER: Section = section(
-    "Bounds of a parameter of Gunther's law, fitted to all sizes. A fit that is over 10 % off violates them.",
+    "Bounds of a parameter of Gunther's law, fitted to all sizes. A fit that is clearly over 10 % off violates them.",
     &[
         ARCHITECTURE,
         key("at_least", Expects::Number(0.0, 1.0), "(no bound)", "Lower bound."),

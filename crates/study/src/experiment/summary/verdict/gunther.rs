@@ -4,7 +4,7 @@
 //! The law counts workers, so all leads are left out. Its kappa is 0 unless the curve has evidence of one.
 
 use crate::engine::ROUNDING_ERROR;
-use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::leads::Leads;
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
@@ -192,6 +192,8 @@ pub struct GuntherFit {
     pub kappa: GuntherParameter,
     /// The largest error of the fit. It is negative if a speedup is below the fitted one.
     pub error: f64,
+    /// True if the fit is more than [`HOLDS_WITHIN`] off even allowing for the noise of the speedups.
+    pub is_surely_off: bool,
     /// The team size at the maximum of the fit. It is set only if the fit is close, kappa is positive, and the largest
     /// team was seen to be slower than a smaller one.
     pub peak: Option<Ranged>,
@@ -230,7 +232,8 @@ impl GuntherFit {
     /// Compares a fitted law with the teams, and judges its parameters. It leaves the peak empty.
     fn judge(fitted: LeastSquares, teams: &[JudgedTeam]) -> Option<GuntherFit> {
         let law = fitted.law;
-        let error = law.test(teams)?.error();
+        let test = law.test(teams)?;
+        let error = test.error();
 
         // The time of n workers is proportional to 1 + sigma (n - 1) + kappa n (n - 1).
         let largest = teams.last()?;
@@ -241,7 +244,7 @@ impl GuntherFit {
 
         let sigma = GuntherParameter::new(law.sigma, fitted.sigma_interval, sigma_weight, noise);
         let kappa = GuntherParameter::new(law.kappa, fitted.kappa_interval, n * sigma_weight, noise);
-        Some(GuntherFit { law, sigma, kappa, error, peak: None })
+        Some(GuntherFit { law, sigma, kappa, error, is_surely_off: test.outcome == LawOutcome::Misses, peak: None })
     }
 
     pub fn is_close(&self) -> bool {
