@@ -334,7 +334,7 @@ impl<'a> Answer<'a> {
         self.advice.chart()
     }
 
-    /// Finds the causes that text and pages show.
+    /// Finds the causes that text, figures and pages show.
     fn study_for_text(&self) {
         let Some(findings) = &self.findings else { return };
         match self.causes_shown {
@@ -374,7 +374,13 @@ impl<'a> Answer<'a> {
 
 impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
-        self.study_for_text();
+        match &self.findings {
+            // Only a page has figures, which need the speedup stacks.
+            Some(findings) if self.causes_shown == CauseVisibility::Everywhere && !detail.is_page() => {
+                findings.study_text();
+            }
+            _ => self.study_for_text(),
+        }
         let mut document = self.advice.document(detail);
         self.add_measurements(&mut document, detail);
         // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.

@@ -35,7 +35,7 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the bottleneck, the verdicts on the curves, the predictions of the scaling laws, and warnings.
     pub fn notes(&self) -> Vec<String> {
-        self.findings().study(LARGEST_TEAMS_ONLY);
+        self.findings().study_text();
         self.all_notes()
     }
 
@@ -48,7 +48,7 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns about one screen of text, with tables that are at most `width` wide.
     pub fn to_text(&self, command: &str, color: bool, width: usize) -> String {
-        self.findings().study(LARGEST_TEAMS_ONLY);
+        self.findings().study_text();
         let detail = Detail::terminal(width);
         self.parts(detail).document(detail).footer(&footer(self.sweep().seed, command)).to_text(color, width)
     }

@@ -50,7 +50,7 @@ test('Sweep opens on a speedup stack that three sliders reshape', async () => {
   await page.click('#tab-sweep');
   await page.locator('#chart svg').waitFor();
   await finished(page);
-  assert.match(await text(page, 'laws'), /caps 16 agents at 4\.0x.* Without conflicts/);
+  assert.match(await text(page, 'laws'), /Amdahl: a fixed job.*4\.0x \(the law\).* less without conflicts/s);
   const bands = () => page.locator('#chart path.bar').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
     const before = await bands();

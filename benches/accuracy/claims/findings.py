@@ -104,9 +104,13 @@ def ceiling(sweep: Sweep, finding: Json) -> Faults:
 
     point = sweep.point(finding["rows"][0])
     if finding["without_cause"] and (without := switched_off(point, finding["cause"])):
-        after, stated = speedup(sweep.true_row(without)), finding["without_cause"]
+        freed = sweep.true_row(without)
+        after, stated = speedup(freed), finding["without_cause"]
         noise = (finding["ci95"][1] - finding["value"]) / finding["value"]
-        if after <= reached or abs(after / stated - 1) > 2 * SHARE_MARGIN + noise:
+        # The cause saves time. It may also slow the baseline, so the speedup need not rise without it.
+        if sweep.mean_time(freed) >= sweep.mean_time(truths[0]):
+            yield f"without {finding['cause']} they are no faster"
+        if abs(after / stated - 1) > 2 * SHARE_MARGIN + noise:
             yield f"without {finding['cause']} they go from {reached:.2f} to {after:.2f}, not to {stated}"
 
 

@@ -12,6 +12,7 @@ Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 CHOICES = ["agents", "architecture", "pacing"]
 MOST_POINTS = 30
 NUMBER = r"\d+(?:\.\d+)?"
+LABEL = r"^(?:(?:Amdahl|Gustafson|Gunther)'s law|Bottleneck)  +"
 
 FALSE = [
     "the advised size on the screen is that of JSON",
@@ -26,6 +27,8 @@ FALSE = [
     "no garbled figure",
     "the screen has only figures of findings",
     "a finding's text has its figure",
+    "a share of the law is that of a curve",
+    "a quoted bottleneck is that of a curve",
 ]
 MISLEADING = [
     "JSON advice and answer.advised agree",
@@ -51,7 +54,8 @@ def duration(seconds: float) -> str:
 
 def prose_words(screen: str) -> int:
     """Counts the words outside tables and the line that repeats the command."""
-    return sum(len(line.split()) for line in screen.splitlines() if not re.search(r"\S  +\S|repeat:", line))
+    lines = [re.sub(LABEL, "", line) for line in screen.splitlines()]
+    return sum(len(line.split()) for line in lines if not re.search(r"\S  +\S|repeat:", line))
 
 
 def shows_every_point(sweep: Sweep) -> bool | None:
@@ -139,16 +143,29 @@ def has_figure(finding: Json) -> bool:
     return all(any(abs(float(n) - own) <= 0.51 * 10 ** -len(n.partition(".")[2]) for n in numbers) for own in values)
 
 
-def quotes_verdict(point: str, sweep: Sweep) -> bool:
-    """Returns true if a sentence gives the speedup of a curve with and without its largest loss, as in `laws`."""
-    quoted = re.search(rf"typical\s+({NUMBER})x\s+would\s+be\s+({NUMBER})x", point)
-    return quoted is not None and any(
-        all(
-            abs(float(number) - (law[key] or 0)) <= 0.51 * 10 ** -len(number.partition(".")[2])
-            for number, key in zip(quoted.groups(), ["largest_speedup", "speedup_without_loss"], strict=True)
-        )
-        for law in sweep.json["laws"]
-    )
+def quotes_ranking(text: str, sweep: Sweep) -> bool:
+    """Returns true if a text gives the largest team of a curve and the savings of its first causes, as in `laws`."""
+    quoted = re.search(r"(\d+) agents would take (.*)", " ".join(text.split()))
+    if not quoted:
+        return False
+
+    savings = [int(number) for number in re.findall(r"(\d+) % less", quoted[2])]
+    for law in sweep.json["laws"]:
+        causes = [cause.get("together_with", cause) for cause in law["causes"] or []]
+        ranked = [100 * cause["time_saved"] for cause in causes[: len(savings)]]
+        if law["largest_agents"] == int(quoted[1]) and len(ranked) == len(savings):
+            if all(abs(shown - saved) <= 1 for shown, saved in zip(savings, ranked, strict=True)):
+                return True
+    return False
+
+
+def law_lines(sweep: Sweep, text: str) -> Iterator[Claim]:
+    if found := re.search(r"x of (?:a possible|the law's) [\d.]+x \((\d+) %\)", text):
+        shares = [100 * law["share_of_law"] for law in sweep.json["laws"] if law["share_of_law"]]
+        is_known = any(abs(int(found[1]) - share) <= 0.51 for share in shares)
+        yield "a share of the law is that of a curve", is_known, f"{found[0]}, JSON {shares}"
+    if line := re.search(r"^Bottleneck  .*(?:\n   +.*)*", sweep.screen, re.MULTILINE):
+        yield "a quoted bottleneck is that of a curve", quotes_ranking(line[0], sweep), line[0]
 
 
 def findings(sweep: Sweep) -> Iterator[Claim]:
@@ -156,7 +173,7 @@ def findings(sweep: Sweep) -> Iterator[Claim]:
     known = {number for finding in found for number in re.findall(NUMBER, finding["text"])}
     for point in re.findall(r"^- .*(?:\n  .*)*", sweep.screen, re.MULTILINE):
         others = set(re.findall(NUMBER, point)) - known
-        is_known = not others or quotes_verdict(point, sweep)
+        is_known = not others or quotes_ranking(point, sweep)
         yield "the screen has only figures of findings", is_known, f"{others} in {point!r}"
 
     for finding in found:
@@ -172,10 +189,10 @@ def findings(sweep: Sweep) -> Iterator[Claim]:
 
     is_clean = all(finished(row) == 1 for row in sweep.rows) and "stream" not in sweep.scenario["workload"]
     if is_clean and len(sweep.axes.get("agents", [])) >= 3:
-        has_verdict = re.search(r"(Amdahl|Gustafson)'s\s+law", sweep.screen)
+        has_verdict = re.search(r"(Amdahl|Gustafson)('s\s+(law|speedup)|: )", sweep.screen)
         yield "every curve of three sizes has a verdict", bool(has_verdict), "the screen names no law"
 
 
 def claims(sweep: Sweep, tasks: float | None) -> list[Claim]:
     text = " ".join(sweep.screen.split())
-    return [*advice(sweep, text), *figures(sweep, text, tasks), *shapes(sweep), *findings(sweep)]
+    return [*advice(sweep, text), *figures(sweep, text, tasks), *shapes(sweep), *law_lines(sweep, text), *findings(sweep)]

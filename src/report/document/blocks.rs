@@ -34,6 +34,8 @@ pub(super) enum Block {
         caption: String,
         fit: TableFit,
     },
+    /// Pairs of a label and a text. A terminal aligns the texts. An empty label continues the line above.
+    Labelled(Vec<(&'static str, String)>),
     /// Trusted SVG or HTML, which only a page shows.
     Figure(Markup),
     /// Lines whose spacing matters.
@@ -232,6 +234,11 @@ impl Document {
         self.push(Block::List { items: items.to_vec(), style: ListStyle::Labelled(label) })
     }
 
+    /// Adds texts with a label before each, such as `Bottleneck`.
+    pub(crate) fn labelled_lines(&mut self, lines: Vec<(&'static str, String)>) -> &mut Document {
+        self.push(Block::Labelled(lines))
+    }
+
     /// Returns the items of the list with this label, if there is one.
     pub(crate) fn list_mut(&mut self, label: &str) -> Option<&mut Vec<String>> {
         self.blocks.iter_mut().find_map(|block| match block {
@@ -303,4 +310,9 @@ impl Document {
 /// Replaces the spaces between the columns of a list item by ` · `. Columns line up only on a terminal.
 pub(super) fn without_columns(item: &str) -> String {
     item.split("  ").map(str::trim).filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
+}
+
+/// Joins a label and its text, for a medium without columns.
+pub(crate) fn with_label(label: &str, text: &str) -> String {
+    if label.is_empty() { text.to_owned() } else { format!("{label}: {text}") }
 }

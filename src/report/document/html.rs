@@ -33,6 +33,10 @@ impl Document {
                     writeln!(body, "{open}{}{close}", escaped(text.trim()))
                 }
                 Block::List { items, style } => body.write_str(&list(items, style)),
+                Block::Labelled(lines) => lines.iter().try_for_each(|(label, text)| {
+                    let label = if label.is_empty() { String::new() } else { format!("<b>{}:</b> ", escaped(label)) };
+                    writeln!(body, "<p>{label}{}</p>", escaped(text))
+                }),
                 Block::Table { table, caption, .. } if caption.is_empty() => {
                     body.write_str(&html::region(table, section, false))
                 }

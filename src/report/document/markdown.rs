@@ -1,6 +1,6 @@
 //! A document as Markdown.
 
-use crate::report::document::blocks::{Block, Document, ListStyle, Tone, without_columns};
+use crate::report::document::blocks::{Block, Document, ListStyle, Tone, with_label, without_columns};
 use crate::report::render::table::markdown;
 
 impl Document {
@@ -20,6 +20,9 @@ impl Document {
                     }
                     let items = items.iter().map(|item| without_columns(item)).filter(|item| !item.is_empty());
                     parts.push(items.map(|item| ["- ", &markdown(&item), "\n"].concat()).collect());
+                }
+                Block::Labelled(lines) => {
+                    parts.extend(lines.iter().map(|(label, text)| markdown(&with_label(label, text))));
                 }
                 Block::Table { table, caption, .. } => parts.extend([markdown(caption), table.to_markdown()]),
                 Block::Verbatim(text) => parts.push(fenced(text)),

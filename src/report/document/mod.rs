@@ -11,7 +11,7 @@ mod report;
 mod sections;
 mod terminal;
 
-pub(crate) use blocks::{Document, TableFit};
+pub(crate) use blocks::{Document, TableFit, with_label};
 pub(crate) use common::{Listing, TableReport, WithFooter};
 pub(crate) use report::{Detail, Report};
 pub(crate) use sections::Section;

@@ -1,7 +1,7 @@
 //! A document as an [`AnswerPage`], for the playground and for released functions.
 
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::blocks::{Block, Document, Markup};
+use crate::report::document::blocks::{Block, Document, Markup, with_label};
 
 impl Document {
     /// Sorts the blocks by their kind. The text before the first block of another kind is the verdict, and any later
@@ -19,6 +19,7 @@ impl Document {
                 Block::Text { text, .. } if index < opening_length => page.verdict.push(text),
                 Block::Text { text, .. } | Block::Verbatim(text) => page.method.push(text.trim().to_owned()),
                 Block::List { items, .. } => page.method.extend(items),
+                Block::Labelled(lines) => page.method.extend(lines.iter().map(|(label, text)| with_label(label, text))),
                 Block::Table { table, caption, .. } => {
                     page.tables.push((if caption.is_empty() { section.clone() } else { caption }, table));
                 }

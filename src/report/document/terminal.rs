@@ -81,6 +81,7 @@ impl Document {
                         push_list(&mut out, "", &[format!("- {item}")], width);
                     }
                 }
+                Block::Labelled(lines) => push_labelled(&mut out, lines, width),
                 Block::Table { table, caption, fit } => {
                     if !caption.is_empty() {
                         push_lines(&mut out, broken(caption, width));
@@ -151,6 +152,17 @@ fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
             line.extend([word.as_str(), " "]);
         }
         push_lines(out, [line.trim_end()]);
+    }
+}
+
+/// Puts the labels in one column and the wrapped texts in another. A text without a label is a command, and stays whole.
+fn push_labelled(out: &mut String, lines: &[(&str, String)], width: usize) {
+    let indent = lines.iter().map(|(label, _)| label.width()).max().unwrap_or(0) + 2;
+    for (label, text) in lines {
+        let room = if label.is_empty() { usize::MAX } else { width.saturating_sub(indent) };
+        for (index, part) in broken(text, room).iter().enumerate() {
+            push_lines(out, [format!("{:indent$}{part}", if index == 0 { label } else { "" })]);
+        }
     }
 }
 

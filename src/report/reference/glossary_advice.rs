@@ -34,7 +34,11 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
         "A mechanism, role or tool whose effect is found by simulating the same runs without it.",
         &["bottleneck"],
     ),
-    ("bottleneck", "The cause whose removal saves the most time.", &["cause", "remedy"]),
+    (
+        "bottleneck",
+        "The cause whose removal saves the most time. A sweep gives it for the largest team of a curve.",
+        &["cause", "remedy"],
+    ),
     ("remedy", "A setting that was simulated against a cause, and helped.", &["bottleneck"]),
     (
         "contention",

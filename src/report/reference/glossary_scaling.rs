@@ -29,7 +29,7 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
         "speedup stack",
         "The gap between a law and a team's speedup, divided among its causes so that the parts add up: 4.0 by \
          Amdahl's law, less 1.1 for conflicts and 0.6 for the rate limit, leaves 2.3. brooks sweep measures it by \
-         switching the causes off in every combination; -v prints it for each team size.",
+         switching the causes off in every combination. The figure draws it, and stacks.csv has its numbers.",
         &["speedup", "critical path"],
     ),
     (

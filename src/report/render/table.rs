@@ -474,11 +474,12 @@ fn cell_json(column: &Column, cell: &Cell) -> Value {
 }
 
 /// Joins each percent sign to the word before it, so that no line break separates them: `10` and `%` become `10 %`.
+/// Gunther's σ and κ likewise stay with their values.
 pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = String> {
     let mut words = words.peekable();
     std::iter::from_fn(move || {
         let word = words.next()?;
-        match words.next_if(|next| next.starts_with('%')) {
+        match words.next_if(|next| next.starts_with('%') || word.ends_with(['σ', 'κ'])) {
             Some(unit) => Some(format!("{word} {unit}")),
             None => Some(word.to_owned()),
         }

@@ -41,21 +41,16 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
     parts.join(", ")
 }
 
-/// Describes the trend of a curve, and the law that fits it.
-pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bool) -> String {
-    verdict_in(verdict, with_intervals, Terms::default())
-}
-
 /// Returns the nouns for one unit of size and for several sizes, such as `agent` and `team sizes`.
 fn nouns(terms: Terms) -> (&'static str, &'static str) {
     if terms.is_workflow { ("slot", "concurrencies") } else { ("agent", "team sizes") }
 }
 
-/// Returns the `verdict_text` in the vocabulary of `terms`.
-fn verdict_in(verdict: &CurveVerdict, with_intervals: bool, terms: Terms) -> String {
+/// Describes the trend of a curve, and the law that fits it.
+fn verdict_in(verdict: &CurveVerdict, terms: Terms) -> String {
     let Some(trend) = verdict.judgement.trend else { return describe_without_trend(&verdict.fits, terms) };
     let law = match &verdict.judgement.fit {
-        Some(fit) => describe_fitted_law(verdict, fit, with_intervals),
+        Some(fit) => describe_fitted_law(verdict, fit),
         None => why_no_law_fits(verdict, terms),
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so larger teams may be slower" } else { "" };
@@ -149,7 +144,7 @@ fn describe_without_trend(fits: &Fits, terms: Terms) -> String {
 
 /// Describes a fitted law as a shape ("has Amdahl's shape"), because its parameters were chosen to match the curve.
 /// The law has not predicted anything.
-fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> String {
+fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit) -> String {
     let judgement = &verdict.judgement;
     let roughly = if judgement.is_close { "" } else { "roughly " };
     let shape = if fit.law.name == "linear" {
@@ -162,7 +157,7 @@ fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) 
             "saturation" => "Amdahl's shape up to a plateau",
             other => law_name(other),
         };
-        format!("has {roughly}{name} (fitted {})", parameters(fit, with_intervals))
+        format!("has {roughly}{name} (fitted {})", parameters(fit, false))
     };
 
     let mut clauses = vec![format!("the curve {shape}")];
@@ -195,7 +190,7 @@ pub(in crate::report) fn verdict_json(verdict: &CurveVerdict, terms: Terms) -> V
     document["verdict"] = json!({
         "regime": judgement.fit.is_some(),
         "law": judgement.law(),
-        "reason": verdict_in(verdict, false, terms),
+        "reason": verdict_in(verdict, terms),
         "shape": shape,
         "agents": agents,
         "limit": judgement.limit(),

@@ -15,6 +15,8 @@ pub(crate) struct Screen {
     pub(crate) picture: String,
     /// A description of the work, and the figures that are the same at all points.
     pub(crate) job: Vec<String>,
+    /// What else was simulated: the agents, and the axes of a large sweep.
+    pub(crate) simulated: Vec<String>,
     pub(crate) points: Option<PointGrid>,
     /// A grid of advice with its caption, for points that are too many for a table.
     pub(crate) advice: Option<(String, Table)>,
@@ -34,10 +36,14 @@ impl Screen {
     pub(crate) fn document(self, detail: Detail) -> Document {
         let mut document = Document::titled(self.title);
         document.wrapped_headline(&self.answer).markup(self.picture).gap().paragraphs(&self.job);
+        if !self.simulated.is_empty() {
+            document.paragraphs(&self.simulated).gap();
+        }
 
         let mut legend = self.legend;
         if let Some(points) = &self.points {
             points.add_to(&mut document, detail);
+            legend.extend(points.bar_legend(detail));
             legend.extend(points.omission());
         }
         if let Some((caption, table)) = self.advice {
@@ -57,6 +63,10 @@ impl Screen {
 
         document.end_section().paragraphs(&self.warnings);
         for finding in &self.findings {
+            if finding.text.is_empty() {
+                document.lines(&finding.remedies);
+                continue;
+            }
             document.bullet(&finding.text);
             // A command is never broken, so that it can be copied.
             document.lines(finding.remedies.iter().map(|remedy| format!("  {remedy}")));

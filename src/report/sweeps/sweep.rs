@@ -2,20 +2,16 @@
 //!
 //! A curve is a set of points that differ only in the team size.
 
-use std::fmt::Write as _;
-
-use crate::experiment::Curve;
-use crate::experiment::advice::Focus;
-use crate::experiment::result::evenly;
-use crate::experiment::sweep::law_fits::CurveVerdict;
+use crate::experiment::result::{curve_of, evenly};
+use crate::experiment::{Curve, SweepResult};
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{narrow_table, speedup_title, wide_table};
-use crate::report::sweeps::{fits, sweep_page, sweep_summary};
-use crate::report::wording::advice::above_amdahl;
+use crate::report::sweeps::{sweep_page, sweep_summary};
+use crate::report::wording::conditions;
 use crate::report::{footer, runs::token_parts};
 
 #[allow(deprecated, reason = "released under this path")]
@@ -81,7 +77,7 @@ fn add_details(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail
     document.line(format!("Speedup is over {}; {intervals}.", sweep.baseline));
 }
 
-/// Adds the verdict and the table of each curve. If a terminal has no room for all, it gets evenly spaced team sizes,
+/// Adds the table of each curve. If a terminal has no room for all, it gets evenly spaced team sizes,
 /// and then evenly spaced curves.
 fn add_curves(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail) {
     let sweep = answer.sweep();
@@ -106,7 +102,7 @@ fn add_curves(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail)
     }
 }
 
-/// Adds the verdict on a curve, and a table of up to `max_sizes` of its team sizes. An advised team is always shown.
+/// Adds the name of a curve, and a table of up to `max_sizes` of its team sizes. An advised team is always shown.
 fn add_curve(document: &mut Document, answer: &SweepAnswer<'_>, curve: &Curve<'_>, max_sizes: usize, detail: Detail) {
     let sweep = answer.sweep();
     let is_scaled = sweep.is_scaled(curve.rows[0]);
@@ -127,28 +123,19 @@ fn add_curve(document: &mut Document, answer: &SweepAnswer<'_>, curve: &Curve<'_
         omission = Some(format!("{max_sizes} of {sizes} team sizes; --wide prints all"));
     }
 
-    document.headline(curve_headline(curve, is_scaled, focus)).gap();
+    document.headline(curve_headline(sweep, curve, is_scaled)).gap();
     document.table(table, TableFit::Drop(IMPORTANT.to_vec())).lines(omission).gap();
 }
 
-/// Returns the name and verdict of a curve, followed by remarks on the tokens of its largest team and on the law.
-fn curve_headline(curve: &Curve<'_>, is_scaled: bool, focus: &Focus) -> Vec<String> {
-    let mut lines = vec![one_line(curve.name()).into_owned()];
-    if curve.rows.len() > 2 && curve.rows.iter().all(|row| focus.overload(row).is_none()) {
-        let _ = write!(lines[0], ": {}", fits::verdict_text(&CurveVerdict::new(curve, is_scaled), true));
-    }
-    if is_scaled {
-        return lines;
-    }
+/// Returns the name of a curve, followed by a remark on the tokens of its largest team.
+fn curve_headline(sweep: &SweepResult, curve: &Curve<'_>, is_scaled: bool) -> Vec<String> {
+    let row = sweep.rows.iter().position(|row| std::ptr::eq(row, curve.rows[0])).unwrap_or(0);
+    let values: Vec<String> = (0..sweep.axes.len()).map(|axis| conditions::value_name(sweep, row, axis)).collect();
+    let named = Curve { label: curve_of(&sweep.axes, &values), rows: curve.rows.clone() };
+    let mut lines = vec![one_line(named.name()).into_owned()];
 
-    if let Some(largest) = curve.rows.iter().max_by_key(|row| row.agents) {
+    if !is_scaled && let Some(largest) = curve.rows.iter().max_by_key(|row| row.agents) {
         lines.extend(token_parts::of_point(largest).map(|tokens| format!("(n = {}) {tokens}", largest.agents)));
-    }
-
-    // The first team that beats Amdahl's bound gets a remark. The bound applies only to a speedup over one agent.
-    let mut comparable_rows = curve.rows.iter().filter(|row| row.over_one_agent);
-    if let Some(remark) = comparable_rows.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws)) {
-        lines.push(remark.to_owned());
     }
     lines
 }
@@ -166,7 +153,6 @@ mod tests {
         assert!(text.starts_with("Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.\n"));
         for part in [
             "  2  1m 07s [1m 05s, 1m 08s]   1.80x [1.76, 1.84]   1.82x          2.00x",
-            "too few team sizes for a law: 2; expected at least 3",
             "6 points, 300 runs: 250 completed",
             "repeat: brooks sweep try\n",
         ] {

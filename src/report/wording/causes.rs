@@ -16,6 +16,7 @@ use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::number::{self, whole_percent as percent};
 use crate::report::render::shell::shell_word;
 use crate::scaling::Interval;
+use crate::scenario::TEAM_SIZE;
 
 /// The heading above the picture.
 pub(crate) const HEADING: &str = "What holds the team back";
@@ -103,14 +104,15 @@ fn time_saved_percent(effect: &PairedEffect) -> String {
     percent(effect.time.estimate.max(0.0))
 }
 
-/// Describes a finding of a diagnosis. `team_phrase`, such as " with 8 agents", follows the word "Bottleneck" if it is
-/// not obvious which team is meant. `describe` names the largest cause.
+/// Describes a finding of a diagnosis. `team_phrase`, such as " with 8 agents", names the team if it is not obvious
+/// which one is meant. `describe` names the largest cause.
 pub(crate) fn text(finding: &Finding, team_phrase: &str, describe: &dyn Fn(&Cause) -> String) -> String {
     match &finding.claim {
         Claim::Loss(loss) => loss_text(loss, team_phrase, describe),
-        Claim::Remedy { .. } => format!("Try {}", remedy(finding).unwrap_or_default()),
+        Claim::Remedy { .. } => format!("Try {}", remedy_for(finding, team_phrase).unwrap_or_default()),
         Claim::Split { task, effect, team } => {
-            format!("Split \"{}\" into two parallel halves: {}.", one_line(task), describe_effect(*team, effect))
+            let outcome = describe_effect(*team, effect);
+            format!("Split \"{}\" into two parallel halves:{} {outcome}.", one_line(task), with_comma(team_phrase))
         }
         _ => String::new(),
     }
@@ -176,7 +178,7 @@ fn time_saving_clause(team: DiagnosedTeam, effect: &PairedEffect) -> String {
     } else {
         "Tasks"
     };
-    let cost = if effect.improves(RemedyGoal::Cost, NOTABLE_SAVING) {
+    let cost = if team.has_stated_spending && effect.improves(RemedyGoal::Cost, NOTABLE_SAVING) {
         format!(" and {}", cost_saving_clause(team, effect))
     } else {
         String::new()
@@ -220,6 +222,10 @@ pub(crate) fn runners_up<'a>(causes: impl Iterator<Item = (&'a Cause, f64)>) -> 
 
 /// Returns the options of a remedy and what they gain, as the words after "try"; `None` for another finding.
 pub(crate) fn remedy(finding: &Finding) -> Option<String> {
+    remedy_for(finding, "")
+}
+
+fn remedy_for(finding: &Finding, team_phrase: &str) -> Option<String> {
     let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
     let options: Vec<String> = set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
 
@@ -229,7 +235,13 @@ pub(crate) fn remedy(finding: &Finding) -> Option<String> {
     } else {
         describe_effect(*team, effect)
     };
-    Some(format!("{}: {outcome}.", options.join(" ")))
+    // A remedy that sets the size is about another team than the diagnosed one.
+    let team_phrase = if set.iter().any(|setting| setting.starts_with(TEAM_SIZE)) { "" } else { team_phrase };
+    Some(format!("{}:{} {outcome}.", options.join(" "), with_comma(team_phrase)))
+}
+
+fn with_comma(phrase: &str) -> String {
+    if phrase.is_empty() { String::new() } else { format!("{phrase},") }
 }
 
 /// Returns the number of runs that would complete with this effect.
@@ -319,7 +331,9 @@ fn list_changes(team: DiagnosedTeam, effect: &PairedEffect) -> Changes {
     } else {
         changes.add_saving(effect.time.estimate, &time_words(team));
     }
-    changes.add_saving(effect.cost.estimate, &spending_words(team));
+    if team.has_stated_spending {
+        changes.add_saving(effect.cost.estimate, &spending_words(team));
+    }
     if team.has_arrivals && effect.makespan.estimate <= -NO_CHANGE {
         changes.losses.push(format!("the whole job takes {} longer", percent(-effect.makespan.estimate)));
     }
@@ -375,7 +389,7 @@ fn insert_role_entries(entries: &mut Vec<Value>, diagnosis: &Diagnosis) {
     }
 }
 
-fn finding_json(finding: &CauseFinding) -> Value {
+pub(super) fn finding_json(finding: &CauseFinding) -> Value {
     let mut entry = effect_json(json!({ "cause": finding.cause.kind.key }), &finding.effect);
     if let Some(resource) = &finding.cause.resource {
         entry["resource"] = resource.as_str().into();
@@ -397,7 +411,7 @@ fn finding_json(finding: &CauseFinding) -> Value {
 }
 
 /// Adds the figures of an effect to a JSON object, rounded to four decimals.
-fn effect_json(mut object: Value, effect: &PairedEffect) -> Value {
+pub(super) fn effect_json(mut object: Value, effect: &PairedEffect) -> Value {
     let PairedEffect { time, cost, makespan, quality, completion } = *effect;
     let figures = [
         ("time_saved", time),

@@ -1,6 +1,9 @@
 //! Puts the axes of a sweep and their values into words: `conflict_probability 0.08` becomes `conflict probability 8 %`
 //! or `8 % conflicts`. A *setting* is the name of an axis and a value, separated by a space.
 
+use std::collections::BTreeSet;
+
+use crate::experiment::{SweepResult, value_names};
 use crate::problem::{one_line, quantity};
 use crate::report::listed;
 use crate::report::render::number;
@@ -35,6 +38,19 @@ pub(in crate::report) fn value(axis: &str, value: &str) -> String {
         Ok(share) if event_name(axis).is_some() => number::percent_of(share),
         _ => one_line(value).into_owned(),
     }
+}
+
+/// Returns the value of a row on an axis. A map, such as a profile, gets its short name.
+pub(in crate::report) fn value_name(sweep: &SweepResult, row: usize, axis: usize) -> String {
+    let label = sweep.rows[row].axes.get(axis).map_or("", String::as_str);
+    if !label.starts_with('{') {
+        return label.to_owned();
+    }
+
+    let labels: BTreeSet<&str> = sweep.rows.iter().filter_map(|row| row.axes.get(axis)).map(String::as_str).collect();
+    let labels = Vec::from_iter(labels);
+    let position = labels.partition_point(|other| *other < label);
+    value_names(&labels).swap_remove(position)
 }
 
 /// Lists settings, each given as `axis value`, by the name and the value of each: `task time 30s and error rate 5 %`.

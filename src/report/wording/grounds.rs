@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 
 use crate::experiment::causes::{CLEAR_LOSS, Cause, ComparedTime, DeclineCauses, Robustness, WeakPoint};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::declines::Declines;
 use crate::experiment::summary::overload::WorstOverload;
 use crate::experiment::summary::rests_on::{RestsOn, RivalTeam};
 use crate::problem::{one_line, plural};
@@ -55,21 +54,9 @@ const SECOND_WEAK_POINT_SHARE: f64 = 0.9;
 /// The reason for a decline names at most this many causes.
 const MOST_CAUSES: usize = 3;
 
-/// Returns the sentences on what the advice rests on and on the declines, as far as they were studied.
-pub(crate) fn lines(summary: &SweepSummary) -> Vec<String> {
-    [rests_on_line(summary), decline_line(summary)].into_iter().flatten().collect()
-}
-
 /// Names the assumption whose change would cost an advised team the most time.
-fn rests_on_line(summary: &SweepSummary) -> Option<String> {
+pub(crate) fn rests_on_line(summary: &SweepSummary) -> Option<String> {
     let text = describe_study(weakest_study(summary)?)?;
-    Some(one_line(&text).into_owned())
-}
-
-fn decline_line(summary: &SweepSummary) -> Option<String> {
-    let is_scaled = summary.parts.first().is_some_and(|part| part.is_scaled);
-    let has_both_kinds_of_work = summary.parts.len() > 1;
-    let text = describe_declines(&summary.declines, is_scaled, has_both_kinds_of_work)?;
     Some(one_line(&text).into_owned())
 }
 
@@ -273,51 +260,6 @@ fn weak_point_json(study: &RestsOn, point: &WeakPoint) -> Value {
         "row": team.map(|team| team.point),
         "advised_row": study.teams[0].point,
     })
-}
-
-/// Reports on how many curves large teams get slower, with the most common reason; `None` if no decline was studied.
-fn describe_declines(declines: &Declines, is_scaled: bool, has_both_kinds_of_work: bool) -> Option<String> {
-    let has_studied_decline = declines.studied().next().is_some();
-    if !has_studied_decline {
-        return None;
-    }
-    let why = commonest_reason_clause(declines);
-
-    if declines.curves == 1 {
-        let only = declines.steepest.first()?;
-        let peak = only.peak;
-        return Some(if is_scaled {
-            format!("Beyond {} the scaled speedup falls{why}.", plural(peak, "agent"))
-        } else if peak == 1 {
-            format!("Large teams are slower than one agent{why}.")
-        } else if only.is_from_start {
-            format!("Large teams are slower than {peak} agents{why}.")
-        } else {
-            format!("Beyond {peak} agents the team gets slower{why}.")
-        });
-    }
-
-    let [declining, curves] = [declines.declining, declines.curves].map(|count| number::count(count as u64));
-    let falls = if is_scaled { "The scaled speedup of large teams falls" } else { "Large teams get slower" };
-    let work = if has_both_kinds_of_work { " of fixed work" } else { "" };
-    Some(format!("{falls} on {declining} of {curves} curves{work}{why}."))
-}
-
-/// Returns a clause such as ", mostly because of conflicts". It is empty if no decline has a known reason.
-fn commonest_reason_clause(declines: &Declines) -> String {
-    let reasons: Vec<String> = declines.studied().filter_map(reason).collect();
-    let count_of = |reason: &String| reasons.iter().filter(|other| *other == reason).count();
-    // `max_by_key` returns the last maximum, so reversing makes the first reason win a tie.
-    let Some(commonest) = reasons.iter().rev().max_by_key(|reason| count_of(reason)) else { return String::new() };
-
-    let occurrences = count_of(commonest);
-    if occurrences == declines.declining {
-        format!(" because {commonest}")
-    } else if 2 * occurrences > declines.declining {
-        format!(", mostly because {commonest}")
-    } else {
-        format!(", on at least {occurrences} of them because {commonest}")
-    }
 }
 
 /// Returns the reason for a decline, as the words after "because"; `None` if no cause was found.

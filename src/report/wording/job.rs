@@ -1,17 +1,21 @@
-//! Describes in one line the work that the teams of a sweep do.
+//! Describes what a sweep has simulated: one line on the job, one on the agents, and one on the axes of a large sweep.
 
-use crate::experiment::causes::Cause;
+use crate::engine::ROUNDING_ERROR;
+use crate::experiment::causes::{AgentOutline, Cause};
+use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
-use crate::report::wording::causes;
 use crate::report::wording::outcome::between;
+use crate::report::wording::{causes, conditions, team_names};
 
 /// A smaller serial share is not mentioned.
 const NOTABLE_SERIAL: f64 = 0.005;
 /// The line names at most this many shared capacities.
 const MOST_SHARED: usize = 2;
+/// A longer task is given in minutes.
+const MOST_PLAIN_SECONDS: f64 = 120.0;
 
 /// Returns `Job: 40 tasks, 10 % of the work serial.`; `None` if the scenario is not available.
 pub(crate) fn job_line(summary: &SweepSummary) -> Option<String> {
@@ -49,4 +53,67 @@ fn shared_name(cause: &Cause) -> String {
         "review" => "the reviewers".to_owned(),
         _ => causes::name(cause),
     }
+}
+
+/// Returns `Agents: 30s a task, 10 % errors. They claim tasks from a shared board (self_claim).` It has only what is the
+/// same at all points, so it may be `None`.
+pub(crate) fn agents_line(summary: &SweepSummary) -> Option<String> {
+    let figures = summary.agent_outline().map(agent_figures).unwrap_or_default().join(", ");
+    let has_teams = summary.largest_team.is_some() || (summary.points > 0 && summary.agents(0) > 1);
+    let has_one_architecture = has_teams && summary.architectures.len() <= 1;
+    let work = if has_one_architecture { team_names::how_they_work(summary.architecture(0)) } else { None };
+
+    let line = match work {
+        Some(work) if figures.is_empty() => format!("Agents {work}."),
+        Some(work) => format!("Agents: {figures}. They {work}."),
+        None if figures.is_empty() => return None,
+        None => format!("Agents: {figures}."),
+    };
+    Some(one_line(&line).into_owned())
+}
+
+fn agent_figures(agents: &AgentOutline) -> Vec<String> {
+    let mut figures = Vec::new();
+    if let Some(name) = &agents.profile {
+        let example = if name == AgentOutline::DEFAULT_PROFILE { "example " } else { "" };
+        figures.push(format!("the {example}profile {name}"));
+    }
+    if let Some(seconds) = agents.task_seconds.filter(|seconds| *seconds > 0.0) {
+        figures.push(format!("{} a task", task_time(seconds)));
+    }
+    for (rate, events) in [(agents.error_rate, "errors"), (agents.conflict_probability, "conflicts")] {
+        if let Some(rate) = rate.filter(|rate| *rate > 0.0) {
+            figures.push(format!("{} {events}", number::percent_of(rate)));
+        }
+    }
+    figures
+}
+
+/// Formats a whole number of seconds up to two minutes as a scenario writes it: `30s`.
+fn task_time(seconds: f64) -> String {
+    let is_whole = (seconds - seconds.round()).abs() < ROUNDING_ERROR;
+    if is_whole && seconds.round() <= MOST_PLAIN_SECONDS { format!("{seconds:.0}s") } else { number::seconds(seconds) }
+}
+
+/// Names the baseline of a team whose agents have different profiles.
+pub(crate) fn first_agent(has_lead: bool) -> &'static str {
+    if has_lead { "the lead alone" } else { "the first agent alone" }
+}
+
+/// Names the one agent that speedups are over, if the other agents have another profile.
+pub(crate) fn unusual_baseline(summary: &SweepSummary) -> Option<&'static str> {
+    let agents = summary.agent_outline()?;
+    agents.differs_from_baseline.then(|| first_agent(agents.has_lead))
+}
+
+/// Returns `Swept: 2,016 combinations of size, architecture and task time.`
+pub(crate) fn swept_line(summary: &SweepSummary) -> String {
+    let name = |axis: &str| match axis {
+        "scaling" => "growth of the job".to_owned(),
+        _ if is_agents(axis) => "size".to_owned(),
+        _ => conditions::name(axis),
+    };
+    let axes: Vec<String> = summary.varied_axes().into_iter().map(name).collect();
+    let sampled = if summary.is_sampled { "sampled " } else { "" };
+    format!("Swept: {} {sampled}combinations of {}.", number::count(summary.points as u64), listed(&axes))
 }

@@ -11,6 +11,7 @@ pub mod incidents;
 pub(crate) mod job;
 pub(crate) mod ledger;
 pub(super) mod outcome;
+pub(crate) mod ranking;
 pub(crate) mod streams;
 pub(crate) mod team_gap;
 pub(super) mod team_names;

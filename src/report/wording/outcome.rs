@@ -16,17 +16,11 @@ const MOST_TIES: usize = 3;
 
 /// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
-    let (judged_by, time) = team.judged();
-    let time_label = match team.latency {
-        Some((metric, _)) => format!(" {}", time_name(metric)),
-        None => String::new(),
-    };
+    let (judged_by, _) = team.judged();
     let cost = match team.cost {
         Some(cost) => number::money(team.request_spend.unwrap_or(cost.mean)),
         None => format!("{} tokens", number::tokens(team.request_spend.unwrap_or(team.tokens))),
     };
-    let quality =
-        if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
     // Rows of earlier models, and tasks that do not arrive over time, have only the cost of a whole run.
     let scope = match (judged_by, team.request_spend) {
         (TimeMetric::Makespan, _) => "",
@@ -35,7 +29,19 @@ pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
         (TimeMetric::RequestP95, Some(_)) => " a request",
         (TimeMetric::RequestP95, None) => " for all requests",
     };
-    format!("{}{time_label} and {cost}{scope}{quality}", number::seconds(time.mean))
+    time_and_quality(team, &format!(" and {cost}{scope}"))
+}
+
+/// Returns the time, the words on the `spending`, and the quality if it is below 100 %.
+pub(in crate::report) fn time_and_quality(team: &TeamOutcome, spending: &str) -> String {
+    let (_, time) = team.judged();
+    let time_label = match team.latency {
+        Some((metric, _)) => format!(" {}", time_name(metric)),
+        None => String::new(),
+    };
+    let quality =
+        if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
+    format!("{}{time_label}{spending}{quality}", number::seconds(time.mean))
 }
 
 /// Returns "; it ties with A and B" for the `tied` teams, or an empty string if there are none.

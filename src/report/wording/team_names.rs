@@ -41,6 +41,23 @@ pub(in crate::report) fn in_words(agents: u32, architecture: &str) -> String {
     format!("{size} with {architecture}")
 }
 
+/// Describes an architecture as the words after "they": `bid for tasks (contract_net)`; `None` for an empty label.
+pub(in crate::report) fn how_they_work(label: &str) -> Option<String> {
+    if label.is_empty() {
+        return None;
+    }
+
+    let ArchitectureLabel { name, parameters } = ArchitectureLabel::parse(short_name(label, &[]));
+    let Some(phrase) = phrase(name) else { return Some(format!("use the architecture {}", short_name(label, &[]))) };
+    let clause = match phrase.split_once(' ') {
+        Some(("that", rest)) => rest.to_owned(),
+        Some(("of", _)) => format!("form a team {phrase}"),
+        _ => format!("work {phrase}"),
+    };
+    let parameters = parameters.map(|parameters| format!(", {parameters}")).unwrap_or_default();
+    Some(format!("{clause} ({name}{parameters})"))
+}
+
 /// Describes a kind of team as the subject of a sentence: `A team with tasks assigned up front (preassigned)`.
 pub(in crate::report) fn kind_in_words(kind: &str) -> String {
     match phrase(kind) {

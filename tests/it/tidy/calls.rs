@@ -20,7 +20,7 @@ pub(super) const ADVICE: [&str; 7] = [
 pub(super) const IMPORTER_FIELDS: [&str; 2] = ["(.sniff)", "(.read)"];
 
 /// Everything that starts a simulation.
-pub(super) const SIMULATIONS: [&str; 17] = [
+pub(super) const SIMULATIONS: [&str; 18] = [
     "simulate",
     "Simulator::new",
     "Replications::run",
@@ -36,6 +36,7 @@ pub(super) const SIMULATIONS: [&str; 17] = [
     ".study",
     ".study_bottleneck",
     ".study_gaps",
+    ".study_text",
     ".summary_json",
     ".causes_json",
 ];

@@ -66,6 +66,7 @@ pub mod sweep;
 #[doc(hidden)]
 pub mod swept_curves;
 pub mod time_shares;
+mod value_names;
 pub mod variant;
 pub mod work_bounds;
 
@@ -75,6 +76,8 @@ pub use result::{Curve, Laws, PointResult, SweepResult};
 pub use spend::Spend;
 pub use sweep::Sweep;
 pub use time_shares::TimeShares;
+#[doc(hidden)]
+pub use value_names::value_names;
 pub use variant::Variant;
 pub use work_bounds::WorkBounds;
 

@@ -103,8 +103,9 @@ fn is_clearly_less(value: f64, other: f64) -> bool {
 /// Returns the columns that predict the speedup:
 ///
 /// - Amdahl's and Gustafson's law, unless they just predict the team size;
-/// - the bound of the critical path, if it is below the law;
-/// - Gunther's prediction.
+/// - the bound of the critical path, if it is below the law.
+///
+/// A curve that beats its law has neither.
 pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<FigureColumn> {
     if !summary.follows_laws() || summary.largest_team.is_none() {
         return Vec::new();
@@ -114,8 +115,10 @@ pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(
     let all_have_leads = summary.law_rows().next().is_some() && summary.law_rows().all(|row| row.has_lead);
     let mut law_speedups = Vec::new();
     for row in 0..sweep.rows.len() {
+        let is_beaten = summary.verdicts.of_row(row).is_some_and(|curve| curve.above_law.is_some());
         let speedup = summary
             .law_at(row)
+            .filter(|_| !is_beaten)
             .map(|(for_workers, for_all_agents)| if all_have_leads { for_workers } else { for_all_agents });
         law_speedups.push(speedup);
     }
@@ -124,7 +127,6 @@ pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(
         amdahl_or_gustafson_column(sweep, &law_speedups, WorkLaw::Amdahl, show),
         amdahl_or_gustafson_column(sweep, &law_speedups, WorkLaw::Gustafson, show),
         critical_path_column(sweep, &law_speedups, show),
-        gunther_column(sweep, summary, show),
     ];
     columns.into_iter().flatten().collect()
 }
@@ -186,10 +188,15 @@ fn critical_path_column(
 }
 
 /// Returns what Gunther's law, fitted to the smaller teams, predicts for the larger ones. Only a single curve has room.
-fn gunther_column(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Option<FigureColumn> {
+pub(crate) fn gunther_column(
+    sweep: &SweepResult,
+    summary: &SweepSummary,
+    show: fn(f64) -> String,
+) -> Option<FigureColumn> {
     let [curve] = &summary.verdicts.curves[..] else { return None };
     let speedups = (0..sweep.rows.len()).map(|row| summary.verdicts.row(row)?.gunther_predicted);
-    curve.is_telling().then(|| law_column("gunther", "Gunther", speedups, show))
+    (curve.is_telling() && curve.quoted_prediction().is_some())
+        .then(|| law_column("gunther", "Gunther", speedups, show))
 }
 
 /// Builds a column from one predicted speedup per row. A row without a prediction stays blank.

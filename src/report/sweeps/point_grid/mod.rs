@@ -8,6 +8,7 @@
 //! or the team size. An *arrangement* decides which axes label the lines, and which axis, if any, forms the groups.
 
 mod arrangement;
+mod bars;
 mod columns;
 
 use unicode_width::UnicodeWidthStr;
@@ -23,7 +24,8 @@ use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint};
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, team_names};
 use arrangement::{Arrangement, VaryingAxes, first_row};
-pub(crate) use columns::{ColumnRole, FigureColumn, SpareColumn, law_columns, speedup_format};
+pub(crate) use bars::{CurveBars, SpeedupBar};
+pub(crate) use columns::{ColumnRole, FigureColumn, SpareColumn, gunther_column, law_columns, speedup_format};
 
 /// The line limit of a table that fits a screen.
 const MOST_LINES: usize = 30;
@@ -106,6 +108,10 @@ pub(crate) struct PointGrid {
     label_count: usize,
     /// How many points are shown, if the table is thinned. `None` if all points are shown.
     point_counts: Option<PointCounts>,
+    /// For each line, its first row of the sweep.
+    rows: Vec<usize>,
+    /// The bars that a terminal draws beside a single curve.
+    pub(crate) bars: Option<CurveBars>,
 }
 
 /// How many points of a sweep a table shows.
@@ -247,7 +253,8 @@ impl PointFigures<'_> {
             Some(axis) => arrangement.groups.iter().map(|&row| self.group_title(row, axis)).collect(),
             None => Vec::new(),
         };
-        PointGrid { columns, groups, label_count, point_counts: None }
+        let rows = first_rows.into_iter().flatten().collect();
+        PointGrid { columns, groups, label_count, point_counts: None, rows, bars: None }
     }
 
     /// Returns the cells of a figure for these rows of the sweep, one per line. The main figure also gets the marks.
@@ -300,7 +307,10 @@ impl PointFigures<'_> {
     fn axis_value_text(&self, row: usize, axis: usize) -> String {
         let value = self.sweep.rows[row].axes.get(axis).map_or("", String::as_str);
         if self.sweep.axes[axis] != "architecture" {
-            return conditions::value(axis_name(&self.sweep.axes, axis), value);
+            return conditions::value(
+                axis_name(&self.sweep.axes, axis),
+                &conditions::value_name(self.sweep, row, axis),
+            );
         }
 
         let architectures: Vec<&str> = self.sweep.rows.iter().map(|row| self.sweep.architecture(row)).collect();
@@ -408,9 +418,11 @@ impl PointGrid {
 
         let widths = self.widths();
         let columns = self.columns.iter().zip(&widths).map(|(placed, &width)| placed.padded_column(width));
-        let mut table = Table::new(columns.collect());
+        let bars = self.drawn_bars(detail);
+        let mut table = Table::new(columns.chain(bars.as_ref().map(|_| Column::text("bar", ""))).collect());
         for line in 0..self.line_count() {
             let mut cells: Vec<Cell> = self.columns.iter().map(|placed| placed.cells[line].clone()).collect();
+            cells.extend(bars.as_ref().map(|bars| Cell::text(&bars[line])));
             cells[..self.repeated_labels(line)].fill(Cell::default());
             table.push(cells);
         }
@@ -435,6 +447,22 @@ impl PointGrid {
             start = groups.end;
             document.verbatim(self.group_line(groups, &widths)).table(part, TableFit::Whole);
         }
+    }
+
+    /// Returns a bar for each line, if the table has bars and the terminal has room for them.
+    fn drawn_bars(&self, detail: Detail) -> Option<Vec<String>> {
+        if !detail.is_terminal() || !self.groups.is_empty() {
+            return None;
+        }
+        let room = detail.width.min(detail.columns).saturating_sub(self.width() + COLUMN_GAP);
+        self.bars.as_ref()?.draw(&self.rows, room)
+    }
+
+    /// Explains the light part of the bars, if one is drawn.
+    pub(crate) fn bar_legend(&self, detail: Detail) -> Option<String> {
+        let has_gap = self.drawn_bars(detail)?.iter().any(|bar| bar.contains('░'));
+        let law = self.bars.as_ref()?.law;
+        has_gap.then(|| format!("░ is the gap to {law}."))
     }
 
     /// Returns the width of a group's columns, or of the columns that belong to no group.

@@ -13,12 +13,14 @@ use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
 use crate::report::sweeps::point_grid::{
-    FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
+    CurveBars, FigureColumn, PointFigures, PointMark, SpareColumn, SpeedupBar, gunther_column, law_columns,
+    speedup_format,
 };
 use crate::report::sweeps::request_table::{self, RequestRow};
 use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
+use crate::report::wording::findings::laws::bounding_law;
 use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
 use crate::report::wording::terms::time_name;
 use crate::report::{listed, measured};
@@ -29,8 +31,9 @@ const ROUTINE_MARGIN: f64 = 0.20;
 /// A margin of error in quality up to this size is not mentioned. The advice tolerates this much noise.
 const ROUTINE_QUALITY_MARGIN: f64 = 0.05;
 
-/// Collects every column that the table could show. The layout later drops those that do not fit.
-pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
+/// Collects every column that the table could show. The layout later drops those that do not fit. `is_detailed`
+/// adds Gunther's prediction, and the range of the runs.
+pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> PointFigures<'a> {
     let sweep = view.sweep;
     let outcomes = &view.advice.outcomes;
     let time = view.findings.focus.time();
@@ -50,11 +53,16 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     columns.extend(measured::columns::of(sweep, &view.findings));
 
     // For a stream of tasks, the speedup only reflects the arrival rate, so it is left out.
-    if time == TimeMetric::Makespan {
-        columns.extend(speedup_columns(view));
+    let speedups = if time == TimeMetric::Makespan { speedup_columns(view, is_detailed) } else { Vec::new() };
+    let spending = spending_column(view, requests.as_deref());
+    // The bars of a single curve follow its speedups, so the spending comes first.
+    if view.findings.summary.verdicts.curves.len() == 1 {
+        columns.push(spending);
+        columns.extend(speedups);
+    } else {
+        columns.extend(speedups);
+        columns.push(spending);
     }
-
-    columns.push(spending_column(view, requests.as_deref()));
     if let Some(rows) = &requests {
         columns.extend(request_table::load_columns(rows));
     } else if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
@@ -66,7 +74,8 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
     }
     columns.extend(finished_column(sweep));
 
-    if requests.is_none() {
+    // Without a choice of teams, the range of the runs is part of the answer.
+    if requests.is_none() && (is_detailed || view.advice.choices.is_empty()) {
         columns.push(FigureColumn::new(
             "range",
             if has_failed_runs(sweep) { "8 in 10 finished" } else { "8 in 10 runs" },
@@ -79,7 +88,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>) -> PointFigures<'a> {
 }
 
 /// Returns the column of the speedup, followed by the columns of the scaling laws.
-fn speedup_columns(view: &SweepView<'_>) -> Vec<FigureColumn> {
+fn speedup_columns(view: &SweepView<'_>, is_detailed: bool) -> Vec<FigureColumn> {
     let sweep = view.sweep;
     let speedups =
         sweep.rows.iter().zip(&view.advice.outcomes).map(|(row, team)| corrected_speedup(row, team.as_ref()));
@@ -91,7 +100,26 @@ fn speedup_columns(view: &SweepView<'_>) -> Vec<FigureColumn> {
 
     let mut columns = vec![FigureColumn::of(("speedup", speedup_title(&sweep.baseline)), role, speedups, show)];
     columns.extend(law_columns(sweep, &view.findings.summary, show));
+    if is_detailed {
+        columns.extend(gunther_column(sweep, &view.findings.summary, show));
+    }
     columns
+}
+
+/// Returns the bars of a sweep that is one curve of a job.
+pub(super) fn bars(view: &SweepView<'_>) -> Option<CurveBars> {
+    let [curve] = &view.findings.summary.verdicts.curves[..] else { return None };
+    if curve.teams.len() < 2 || view.terms().is_workflow {
+        return None;
+    }
+
+    let mut bars = vec![None; view.sweep.rows.len()];
+    for team in &curve.teams {
+        let speedup = corrected_speedup(&view.sweep.rows[team.point], view.advice.outcomes[team.point].as_ref());
+        let bound = if curve.above_law.is_some() { None } else { team.law };
+        bars[team.point] = speedup.map(|speedup| SpeedupBar { speedup, bound });
+    }
+    Some(CurveBars { law: bounding_law(curve.is_scaled), bars })
 }
 
 /// Returns the distribution of the time by which the advice compares teams.
@@ -116,7 +144,7 @@ fn simulated_time(team: &TeamOutcome) -> Option<f64> {
     Some(team.time.mean / team.correction?)
 }
 
-/// Returns the cost, or the tokens if nothing has a price.
+/// Returns the cost, or the tokens if nothing has a price, or the calls if nobody stated tokens either.
 fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> FigureColumn {
     let teams = view.advice.outcomes.iter().map(Option::as_ref);
     let is_requested_metric = matches!(view.advice.metric.as_str(), "cost" | "tokens");
@@ -136,10 +164,19 @@ fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> Fig
     if teams.clone().flatten().any(|team| team.cost.is_some()) {
         let costs = teams.map(|team| Some(team?.cost.map_or(0.0, |cost| cost.mean)));
         FigureColumn::of(("cost", cost_title), role(SpareColumn::Cost), costs, number::money)
+    } else if view.hides_tokens {
+        let calls = view.sweep.rows.iter().map(|row| Some(row.metric("llm_calls")?.mean));
+        // A metric that counts the calls has a column of its own.
+        let calls = calls.map(|calls| calls.filter(|_| view.metric != "llm_calls"));
+        FigureColumn::of(("calls", "calls"), Spare(SpareColumn::Tokens), calls, whole_count)
     } else {
         let tokens = teams.map(|team| Some(team?.tokens));
         FigureColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), tokens, number::tokens)
     }
+}
+
+pub(super) fn whole_count(mean: f64) -> String {
+    number::count(mean.round() as u64)
 }
 
 /// Returns the share of finished runs, if any run does not finish.

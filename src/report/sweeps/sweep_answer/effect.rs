@@ -6,9 +6,9 @@
 use crate::experiment::advice::TeamOutcome;
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::columns::whole_count;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::tied_points;
-use crate::report::wording::outcome;
 use crate::report::wording::terms::time_name;
 use crate::scaling::Proportion;
 
@@ -84,10 +84,13 @@ fn time_series(view: &SweepView<'_>) -> Series {
     })
 }
 
-/// Returns the cost of each point, or its tokens if nothing has a price.
+/// Returns the cost of each point, or its tokens if nothing has a price, or its calls if nobody stated tokens.
 fn spending_series(view: &SweepView<'_>) -> Series {
     if view.advice.outcomes.iter().flatten().any(|team| team.cost.is_some()) {
         team_series(view, "cost", number::money, |team| team.cost.map_or(0.0, |cost| cost.mean))
+    } else if view.hides_tokens {
+        let values = view.sweep.rows.iter().map(|row| Some(row.metric("llm_calls")?.mean)).collect();
+        Series { title: "number of calls", show: whole_count, values }
     } else {
         team_series(view, "token use", number::tokens, |team| team.tokens)
     }
@@ -138,7 +141,7 @@ pub(super) fn sentence(view: &SweepView<'_>) -> Option<String> {
     let figures = varying_figures(view);
     let Some(leading) = figures.first() else {
         let team = view.advice.outcomes.iter().flatten().next()?;
-        return Some(format!("Every point with a completed run takes {}.", outcome::figures(team)));
+        return Some(format!("Every point with a completed run takes {}.", view.figures(team)));
     };
 
     let [lowest, highest] = leading.extremes()?;

@@ -3,7 +3,8 @@
 //! An axis is either a choice that the user makes, such as the team size, or a condition that the user must live with.
 //! The rows that share their conditions form a group, and each group gets its own advice.
 
-use crate::experiment::advice::{AdviceGoal, FastestAmong, TeamChoice};
+use crate::experiment::advice::{AdviceGoal, FastestAmong, Subject, TeamChoice};
+use crate::experiment::causes::NOTABLE;
 use crate::experiment::summary::ranking::loses_to_one_agent;
 use crate::problem::plural;
 use crate::report::measured::advice::overruling_among;
@@ -11,7 +12,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_answer::{effect, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
-use crate::report::{listed, wording::conditions, wording::outcome, wording::streams};
+use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
 use crate::spec::Spec;
 
@@ -123,7 +124,8 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         return vec![summary + ".", outcome::range(&team)];
     }
 
-    let summary = format!("{summary}{}.", ties_clause(view, &view.ties(rows)));
+    let speedup_clause = speedup_clause(view, choice.team, team.correction).unwrap_or_default();
+    let summary = format!("{summary}{speedup_clause}{}.", ties_clause(view, &view.ties(rows)));
     let speedup = speedup_over_untried_single_agent(view, rows, choice.team, team.correction);
     let first_line = if speedup.is_some_and(loses_to_one_agent) {
         format!("One agent is faster than the best team tried. That team is {summary}")
@@ -141,6 +143,20 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         lines.push("One agent alone is as fast.".to_owned());
     }
     lines
+}
+
+/// Returns ", 6.6 times as fast as one" for the `advised` team of a single curve, if it is faster than one agent.
+fn speedup_clause(view: &SweepView<'_>, advised: usize, correction: Option<f64>) -> Option<String> {
+    let summary = &view.findings.summary;
+    let point = &view.sweep.rows[advised];
+    if summary.verdicts.curves.len() != 1 || view.findings.focus.subject != Subject::Teams || !point.over_one_agent {
+        return None;
+    }
+
+    let speedup = point.speedup?.estimate / correction.unwrap_or(1.0);
+    let factor = number::speedup(speedup, 1);
+    let baseline = job::unusual_baseline(summary).unwrap_or("one");
+    (speedup > 1.0 + NOTABLE).then(|| format!(", {} times as fast as {baseline}", factor.trim_end_matches('x')))
 }
 
 /// Returns the speedup of the `advised` row over one agent, if none of the `rows` is a single agent. The speedup then
@@ -232,7 +248,7 @@ fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Opti
 /// Formats the time and cost of a row, and the metric that the user asked for.
 fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
-    let mut text = stream::figures(view, row).unwrap_or_else(|| outcome::figures(team));
+    let mut text = stream::figures(view, row).unwrap_or_else(|| view.figures(team));
     // A forecast of the same job quotes medians.
     if view.findings.focus.source.scenario().is_some_and(is_coding_job) {
         text.push_str(" (mean)");
@@ -272,7 +288,7 @@ fn explain_no_advice(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 
     let team = view.team_in_words(best);
     let completed = number::percent(completed_share(best));
-    let figures = view.advice.outcomes[best].as_ref().map(outcome::figures).unwrap_or_default();
+    let figures = view.advice.outcomes[best].as_ref().map(|team| view.figures(team)).unwrap_or_default();
     let line = format!("{team}: only {completed} of the runs complete, in about {figures}.");
     if rows.len() == 1 {
         return vec![line];

@@ -34,13 +34,14 @@ use crate::problem::Note;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
 use crate::report::render::chart::figure::Figure;
+use crate::report::render::number;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_summary;
 use crate::report::sweeps::verdict_table::VerdictTable;
-use crate::report::wording::findings::{FindingWords, LawLayout, ON_SCREEN, Telling, ToldFinding};
-use crate::report::wording::job::job_line;
+use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, grounds, outcome};
 use view::SweepView;
 
@@ -70,6 +71,8 @@ impl<'a> SweepAnswer<'a> {
     /// Words the answer for `brooks compare`, which has no adaptive runs.
     pub(crate) fn for_comparison(mut self) -> SweepAnswer<'a> {
         self.view.is_comparison = true;
+        // The table of a comparison has the tokens in any case.
+        self.view.hides_tokens = false;
         self
     }
 
@@ -136,12 +139,12 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the figures of all points, before they are laid out.
     pub(crate) fn points(&self) -> PointFigures<'a> {
-        columns::point_figures(&self.view)
+        columns::point_figures(&self.view, false)
     }
 
     /// Returns the table of the points; `None` if a grid of advice takes its place.
-    fn point_table(&self) -> Option<PointGrid> {
-        let points = self.points();
+    fn point_table(&self, is_detailed: bool) -> Option<PointGrid> {
+        let points = columns::point_figures(&self.view, is_detailed);
         if let Some(grid) = points.fitting() {
             return Some(grid);
         }
@@ -160,24 +163,25 @@ impl<'a> SweepAnswer<'a> {
         FindingWords { summary: self.summary(), terms: self.view.terms(), advised: self.findings().decision.only }
     }
 
-    /// Selects the most important findings, at most `max_findings` of them, and puts them into words.
-    pub(crate) fn told(&self, max_findings: usize) -> Vec<ToldFinding> {
-        self.finding_words().told(&self.findings().found(), self.telling(max_findings))
-    }
-
-    fn telling(&self, most: usize) -> Telling {
-        let is_about_cost = effect::is_about_cost(&self.view);
-        Telling { most, is_about_cost, is_overview: self.overview().is_some(), laws: LawLayout::Sentences }
+    fn verdict_table(&self) -> Option<VerdictTable> {
+        VerdictTable::new(self.summary(), self.view.terms(), self.findings().verdict_basis()?)
     }
 
     /// Returns the table of verdicts, and the findings that add to it. Verbose output has all findings.
     pub(crate) fn laws_and_findings(&self, is_verbose: bool) -> (Option<VerdictTable>, Vec<ToldFinding>) {
-        let basis = self.findings().verdict_basis();
-        let table = basis.and_then(|basis| VerdictTable::new(self.summary(), self.view.terms(), basis));
+        let table = self.verdict_table();
+        // Without a table, the bottleneck is one more finding.
+        let on_screen = ON_SCREEN + usize::from(table.is_none());
+        let telling = Telling {
+            most: if is_verbose { usize::MAX } else { on_screen },
+            is_about_cost: effect::is_about_cost(&self.view),
+            is_overview: table.is_some() && self.overview().is_some(),
+        };
+
+        let found = self.findings().found();
         let findings = match &table {
-            _ if is_verbose => self.told(usize::MAX),
-            Some(table) => table.findings(self.finding_words(), &self.findings().found(), self.telling(ON_SCREEN)),
-            None => self.told(ON_SCREEN),
+            Some(table) => table.findings(self.finding_words(), &found, telling),
+            None => self.finding_words().told(&found, telling),
         };
         (table, findings)
     }
@@ -185,13 +189,9 @@ impl<'a> SweepAnswer<'a> {
     /// Explains where the diagnosed team loses time: its bottleneck and the remedies, one per line.
     pub(crate) fn losses(&self) -> Vec<String> {
         let Some((row, diagnosis)) = self.findings().diagnosis() else { return Vec::new() };
-        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false, laws: LawLayout::Sentences };
-        let mut lines = Vec::new();
-        for finding in self.finding_words().told(&of_diagnosis(diagnosis, &[row]), telling) {
-            lines.push(finding.text);
-            lines.extend(finding.remedies);
-        }
-        lines
+        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false };
+        let told = self.finding_words().told(&of_diagnosis(diagnosis, &[row]), telling);
+        told.iter().flat_map(ToldFinding::lines).map(str::to_owned).collect()
     }
 
     /// Returns the warnings below a table of the points.
@@ -247,17 +247,18 @@ impl<'a> SweepAnswer<'a> {
         sweep_summary::stack_figure(self.summary())?.to_svg(column_count, is_file)
     }
 
-    /// Returns the findings of the screen, each with its remedies.
+    /// Returns what the screen says about the laws, and its findings, each with its remedies.
     #[doc(hidden)]
     pub fn finding_texts(&self) -> Vec<String> {
-        self.told(ON_SCREEN).iter().map(ToldFinding::joined).collect()
+        let (laws, findings) = self.laws_and_findings(false);
+        laws.iter().flat_map(VerdictTable::sentences).chain(findings.iter().map(ToldFinding::joined)).collect()
     }
 
-    /// Returns the sentences with which the screen opens: the answer and the job.
+    /// Returns the sentences with which the screen opens: the answer, and what was simulated.
     #[doc(hidden)]
     pub fn opening(&self) -> Vec<String> {
         let screen = self.parts(Detail::terminal(TERMINAL_WIDTH));
-        [screen.answer, screen.job].concat()
+        [screen.answer, screen.job, screen.simulated].concat()
     }
 
     /// Returns true if the question is how fast the teams are, which is what the laws are about.
@@ -313,23 +314,21 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds the table of the points, which may be thinned out, or the grid of advice that replaces that table.
     pub fn table(&self) -> Table {
-        match self.point_table() {
+        match self.point_table(false) {
             Some(points) => points.to_table(),
             None => self.grid_of_advice().map(|grid| grid.table).unwrap_or_default(),
         }
     }
 
-    /// Returns the warnings, all findings, and the details on the curves and the laws.
+    /// Returns the warnings, the verdicts on the laws, all findings, and the remarks.
     pub(crate) fn all_notes(&self) -> Vec<String> {
+        let (laws, findings) = self.laws_and_findings(true);
         let mut notes = self.notes_beside_findings();
-        for told in self.told(usize::MAX) {
-            notes.push(told.text);
-            notes.extend(told.remedies);
-        }
-        notes.extend(self.remarks_and_curve_shapes());
+        notes.extend(laws.iter().flat_map(VerdictTable::sentences));
+        notes.extend(findings.iter().flat_map(ToldFinding::lines).map(str::to_owned));
+        notes.extend(self.remarks());
         notes.extend(self.tested_assumptions());
-        notes.extend(sweep_summary::law_rows_in_words(self.summary()));
-        notes.extend(sweep_summary::law_lines(self.summary()));
+        notes.extend(sweep_summary::why_laws_are_untested(self.summary()).map(str::to_owned));
         notes
     }
 
@@ -353,18 +352,9 @@ impl<'a> SweepAnswer<'a> {
         notes
     }
 
-    /// Returns the `remarks`. Unless the sweep needs an overview, the shapes of a few curves follow.
-    pub(crate) fn remarks_and_curve_shapes(&self) -> Vec<String> {
-        let mut lines = self.remarks();
-        if self.overview().is_none() {
-            lines.extend(warnings::verdicts(&self.view));
-        }
-        lines
-    }
-
     /// Returns background that is not a finding, such as the checks that found nothing and a hint to try more sizes.
     pub(crate) fn remarks(&self) -> Vec<String> {
-        let mut lines = grounds::lines(self.summary());
+        let mut lines = Vec::from_iter(grounds::rests_on_line(self.summary()));
         if let Some((row, diagnosis)) = self.findings().diagnosis() {
             let has_other_teams = self.summary().points > 1;
             let team =
@@ -380,15 +370,22 @@ impl<'a> SweepAnswer<'a> {
         grounds::tested(self.summary())
     }
 
-    /// Draws the causes of the time that the diagnosed team loses.
-    pub(crate) fn lost_time_chart(&self) -> Option<String> {
-        let (_, diagnosis) = self.findings().diagnosis()?;
-        causes::picture(diagnosis)
+    /// Draws the causes of lost time: the ranking of the diagnosed team's curve, or else that team's own diagnosis.
+    pub(crate) fn lost_time_chart(&self) -> Document {
+        let mut page = Document::default();
+        let Some((row, diagnosis)) = self.findings().diagnosis() else { return page };
+        let ranking = self.summary().verdicts.of_row(row).and_then(|curve| curve.ranking());
+        let (row, diagnosis) = ranking.map_or((row, diagnosis), |ranking| (ranking.row, &ranking.diagnosis));
+
+        if let Some(chart) = causes::picture(diagnosis) {
+            page.line(format!("With {}:", self.finding_words().point(row))).markup(chart);
+        }
+        page
     }
 
     /// Builds the `Screen`, which holds the parts of the short report. Verbose output includes all findings.
     pub(crate) fn parts(&self, detail: Detail) -> Screen {
-        let mut screen = match self.point_table() {
+        let mut screen = match self.point_table(detail.is_verbose || detail.is_page()) {
             Some(grid) => self.screen_with_points(grid, detail),
             None => self.screen_with_advice_grid(detail),
         };
@@ -397,7 +394,8 @@ impl<'a> SweepAnswer<'a> {
     }
 
     /// Builds the screen of a sweep that is shown as a table of all or some of its points.
-    fn screen_with_points(&self, grid: PointGrid, detail: Detail) -> Screen {
+    fn screen_with_points(&self, mut grid: PointGrid, detail: Detail) -> Screen {
+        grid.bars = columns::bars(&self.view);
         let points = self.points();
         let mut job_sentences = Vec::from_iter(job_line(self.summary()));
         job_sentences.extend(stream::describe_load(&self.view));
@@ -410,6 +408,8 @@ impl<'a> SweepAnswer<'a> {
         let mut legend = points.legend(mark_meaning);
         if self.summary().has_different_baselines() {
             legend.push("Each curve's speedup is over its own baseline.".to_owned());
+        } else if self.view.sweep.rows.iter().any(|row| row.over_one_agent) && self.summary().follows_laws() {
+            legend.extend(unusual_baseline(self.summary()).map(|baseline| format!("Speedups are over {baseline}.")));
         }
         legend.extend(columns::describe_precision(&self.view, detail.is_verbose || detail.is_page()));
 
@@ -417,6 +417,7 @@ impl<'a> SweepAnswer<'a> {
             title: self.view.sweep.scenario.clone(),
             answer: self.headline(),
             job,
+            simulated: Vec::from_iter(agents_line(self.summary())),
             points: Some(grid),
             legend,
             warnings: self.warnings(),
@@ -439,12 +440,16 @@ impl<'a> SweepAnswer<'a> {
         if !detail.is_verbose && has_fixed_curves_only && summary.can_scale {
             screen.closing.push("--axis scaling=fixed,scaled also tests Gustafson's law.".to_owned());
         }
+        if detail.is_screen() && !summary.verdicts.are_few() {
+            let curves = number::count(summary.verdicts.curves.len() as u64);
+            screen.closing.push(format!("To explore all {curves} curves, add --html curves.html."));
+        }
         screen
     }
 
     /// Returns true if a grid of advice replaces the points.
     pub(crate) fn is_summarised(&self) -> bool {
-        self.point_table().is_none()
+        self.point_table(false).is_none()
     }
 
     /// Returns the advice on rows that share their conditions, in one sentence.

@@ -32,6 +32,9 @@ fn request_row(view: &SweepView<'_>, row: usize) -> RequestRow {
         ..RequestRow::new(point, RequestFigure::Mean)
     };
 
+    if view.hides_tokens {
+        requests.tokens = None;
+    }
     if team.is_some_and(|team| team.cost.is_some()) {
         requests.cost = point.request_figure(RequestFigure::Cost).map(|cost| cost.value);
     }

@@ -7,17 +7,18 @@ use std::sync::Arc;
 
 use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{Policy, SweepAdvice, TeamChoice, group_rows};
+use crate::experiment::advice::{Policy, Subject, SweepAdvice, TeamChoice, TeamOutcome, group_rows};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::wording::terms::Terms;
-use crate::report::wording::{conditions, team_names};
+use crate::report::wording::{conditions, outcome, team_names};
 use crate::scaling::{Interval, Summary};
 
 /// A sweep with its advice and the arrangement of its axes. Methods identify a row by its index in the sweep.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the sweep")]
 pub(super) struct SweepView<'a> {
     pub(super) sweep: &'a SweepResult,
     pub(super) findings: Arc<Findings>,
@@ -42,6 +43,8 @@ pub(super) struct SweepView<'a> {
     pub(super) is_comparison: bool,
     /// An assumption on which the advice rests, such as "If the order of the steps is as recorded".
     pub(super) proviso: Option<String>,
+    /// True if nobody stated tokens or prices, so that the tokens are only defaults.
+    pub(super) hides_tokens: bool,
     /// True if the architecture makes a difference to one agent, for example by a review of its own work.
     architecture_affects_one_agent: bool,
 }
@@ -86,6 +89,7 @@ impl<'a> SweepView<'a> {
             architectures,
             is_adaptive: findings.focus.is_adaptive,
             is_comparison: false,
+            hides_tokens: !findings.summary.states_tokens(),
             architecture_affects_one_agent,
         }
     }
@@ -161,6 +165,15 @@ impl<'a> SweepView<'a> {
         }
     }
 
+    /// Returns the time of a team, its spending if that was stated, and its quality if that is below 100 %.
+    pub(super) fn figures(&self, team: &TeamOutcome) -> String {
+        if self.hides_tokens && team.cost.is_none() {
+            outcome::time_and_quality(team, "")
+        } else {
+            outcome::figures(team)
+        }
+    }
+
     /// Returns true if the metric in question needs a figure of its own, because it is not the time, cost or quality
     /// that is shown anyway.
     pub(super) fn has_extra_metric(&self) -> bool {
@@ -183,13 +196,13 @@ impl<'a> SweepView<'a> {
     }
 
     fn label_on_axis(&self, row: usize, axis: usize) -> String {
-        let row = &self.sweep.rows[row];
+        let point = &self.sweep.rows[row];
         match self.sweep.axes[axis].as_str() {
-            "architecture" => team_names::short_name(self.sweep.architecture(row), &self.architectures).to_owned(),
-            path if is_agents(path) => self.terms().in_short(row.agents, ""),
+            "architecture" => team_names::short_name(self.sweep.architecture(point), &self.architectures).to_owned(),
+            path if is_agents(path) => self.terms().in_short(point.agents, ""),
             _ => {
                 let name = self.axis_name(axis);
-                let value = row.axes.get(axis).map_or("", String::as_str);
+                let value = &conditions::value_name(self.sweep, row, axis);
                 // A choice keeps the name of its key, which the user has to set.
                 if self.advice.conditions.contains(&axis) {
                     format!("{} {}", conditions::name(name), conditions::value(name, value))
@@ -251,7 +264,9 @@ impl<'a> SweepView<'a> {
     fn architecture(&self, row: usize) -> &str {
         let row = &self.sweep.rows[row];
         let name = team_names::short_name(self.sweep.architecture(row), &self.architectures);
-        if self.terms().is_workflow {
+        // The line on the agents names the only architecture of a sweep of teams.
+        let is_named_elsewhere = self.findings.focus.subject == Subject::Teams && !self.is_comparison;
+        if self.terms().is_workflow || (is_named_elsewhere && self.architectures.len() == 1) {
             return if self.architectures.len() > 1 { name } else { "" };
         }
         // A name that contains `=` spells out parameters, so it is shown even for one agent.

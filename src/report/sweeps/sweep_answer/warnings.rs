@@ -1,16 +1,10 @@
 //! The warnings that precede the findings, and the remarks that appear only in the details.
 
-use crate::experiment::Curve;
 use crate::experiment::causes::size_that_keeps_up;
-use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::{Note, plural};
 use crate::report::render::number;
-use crate::report::sweeps::fits;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::grounds;
-
-/// With more curves than this, only the advised curve gets a verdict.
-const MOST_CURVES: usize = 6;
 
 pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
     let mut lines = Vec::new();
@@ -60,33 +54,4 @@ pub(super) fn other_sizes(view: &SweepView<'_>) -> Option<String> {
         _ => "1..8".to_owned(),
     };
     Some(format!("Only one team size was run, {}; --agents {sizes} compares sizes.", plural(first_row.agents, "agent")))
-}
-
-/// Describes the speedup of each curve, the advised one first. Response times have no speedup.
-pub(super) fn verdicts(view: &SweepView<'_>) -> Vec<String> {
-    if !view.is_along_agents() || view.findings.summary.is_stream {
-        return Vec::new();
-    }
-
-    let advised_row = view.overall_choice().map(|choice| choice.team);
-    let curves = view.curves.iter().filter(|rows| has_trend(view, rows));
-    let (mut shown, others): (Vec<_>, Vec<_>) =
-        curves.partition(|rows| advised_row.is_some_and(|row| rows.contains(&row)));
-    if view.curves.len() <= MOST_CURVES {
-        shown.extend(others);
-    }
-    shown.into_iter().map(|rows| verdict(view, rows)).collect()
-}
-
-/// Returns true if a curve has at least three points, and its ends differ in size.
-fn has_trend(view: &SweepView<'_>, rows: &[usize]) -> bool {
-    let [first, _, .., last] = *rows else { return false };
-    view.sweep.rows[first].agents != view.sweep.rows[last].agents
-}
-
-fn verdict(view: &SweepView<'_>, rows: &[usize]) -> String {
-    let curve = Curve { label: String::new(), rows: rows.iter().map(|&row| &view.sweep.rows[row]).collect() };
-    let name = if view.across.is_empty() { "Scaling".to_owned() } else { view.label(rows[0], &view.across) };
-    let verdict = CurveVerdict::new(&curve, view.sweep.is_scaled(curve.rows[0]));
-    format!("{name}: {}.", fits::verdict_text(&verdict, false))
 }

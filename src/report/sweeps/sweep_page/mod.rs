@@ -122,8 +122,7 @@ impl SweepReport<'_> {
         let is_large = answer.overview().is_some();
         let mut sections = sweep_summary::sections(answer.summary(), Detail::PAGE);
         if !is_large {
-            let causes = answer.lost_time_chart().unwrap_or_default();
-            sections.push(Section::open(causes::HEADING, Document::from_markup(causes)));
+            sections.push(Section::open(causes::HEADING, answer.lost_time_chart()));
             sections.push(Section::open("Details", answer.detail_pictures()));
         }
 
@@ -191,11 +190,12 @@ fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
     let mut shown: Vec<String> = screen.findings.iter().map(ToldFinding::joined).collect();
     shown.extend_from_slice(&screen.answer);
 
-    let mut details: Vec<String> = answer.told(usize::MAX).iter().map(ToldFinding::joined).collect();
+    let (_, findings) = answer.laws_and_findings(true);
+    let mut details: Vec<String> = findings.iter().map(ToldFinding::joined).collect();
     details.extend(answer.headline());
     details.retain(|line| !shown.contains(line));
 
-    details.extend(answer.remarks_and_curve_shapes());
+    details.extend(answer.remarks());
     details.extend(answer.tested_assumptions());
     details
 }

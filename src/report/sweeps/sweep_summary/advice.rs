@@ -39,8 +39,10 @@ pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
 
     let general_advice = advice_for_varying_winners(main);
     let has_varying_winners = general_advice.is_some();
-    lines.extend(general_advice.or_else(|| leader_advice(main)));
-    if let Some(cost) = cost(main) {
+    lines.extend(general_advice.or_else(|| leader_advice(summary, main)));
+    if (main.best.has_prices || summary.states_tokens())
+        && let Some(cost) = cost(main)
+    {
         lines.push(match cheaper_team_sentence(main) {
             Some(cheaper) => format!("{cost} {cheaper}"),
             None => cost,
@@ -53,7 +55,7 @@ pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
 
     lines.extend(effects(main, summary.is_sampled));
     if let Some(scaled_part) = summary.parts.get(1) {
-        lines.extend(leader_advice(scaled_part));
+        lines.extend(leader_advice(summary, scaled_part));
     }
     let has_marks = false;
     lines.extend(unsettled(summary, has_marks));
@@ -173,7 +175,7 @@ fn opening_words(part: &WorkSummary) -> &'static str {
 /// Names the team with the most wins, or says that no team is advised. Returns `None` if the sweep offers no choice.
 ///
 /// For example: "Use 4 to 8 agents: `self_claim` and `preassigned` tie in all 6 conditions."
-fn leader_advice(part: &WorkSummary) -> Option<String> {
+fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
     let best = &part.best;
     let Some(leader) = best.standings.first() else {
         let work = if part.is_scaled { " of scaled work" } else { "" };
@@ -184,10 +186,17 @@ fn leader_advice(part: &WorkSummary) -> Option<String> {
     }
 
     let opening = opening_words(part);
-    let team = describe_team(leader);
+    let team = describe_team(leader, summary.architectures.len() > 1);
     let has_one_kind = leader.kinds.len() == 1;
     if best.conditions == 1 && has_one_kind {
         return Some(format!("{opening} {team}."));
+    }
+
+    // If only the size is a choice, there is no kind of team that could be called best.
+    let is_only_size = has_one_kind && summary.architectures.len() <= 1 && leader.kinds[0].settings.is_empty();
+    if is_only_size && leader.wins == best.conditions {
+        let trend = size_trend(best).map(|trend| format!(": {trend}")).unwrap_or_default();
+        return Some(format!("{opening} {team}{trend}."));
     }
 
     let verdict = if has_one_kind { "it is best".to_owned() } else { format!("{} tie", kind_names(&leader.kinds)) };
@@ -213,12 +222,13 @@ fn leader_advice(part: &WorkSummary) -> Option<String> {
 }
 
 /// Gives the range of sizes of a team. Unless several kinds tie, the architecture and the settings follow.
-fn describe_team(team: &TeamRecord) -> String {
+fn describe_team(team: &TeamRecord, names_architecture: bool) -> String {
     let (fewest_agents, most_agents) = team.agents;
     let start = range_start(fewest_agents, most_agents);
     let [kind] = &team.kinds[..] else { return start + &plural(most_agents, "agent") };
 
-    let mut parts = vec![start + &team_names::in_words(most_agents, &kind.architecture)];
+    let architecture = if names_architecture { kind.architecture.as_str() } else { "" };
+    let mut parts = vec![start + &team_names::in_words(most_agents, architecture)];
     parts.extend(kind.settings.iter().cloned());
     parts.join(", ")
 }

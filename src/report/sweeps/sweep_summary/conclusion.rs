@@ -1,4 +1,5 @@
-//! Counts the curves on which the laws of Amdahl, Gustafson and Gunther hold, or says how to test a law.
+//! The key `summary.conclusion` of JSON, which counts the curves on which the laws of Amdahl, Gustafson and Gunther hold,
+//! or says how to test a law.
 //!
 //! Each curve has already been judged. Where a law holds, and why it misses, is left to the findings.
 
@@ -15,22 +16,19 @@ const ON_SAMPLES: &str = "Sampled points form no curves, so the laws of Amdahl, 
                           --design grid tests them.";
 const FEW_FINISHED_RUNS: &str = "too few runs finish";
 
-/// Returns a line for each law; empty without curves.
-pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
-    if summary.law_rows().next().is_none() {
-        Vec::new()
-    } else if summary.is_stream {
-        vec![ON_STREAMS.to_owned()]
-    } else if summary.is_sampled {
-        vec![ON_SAMPLES.to_owned()]
-    } else {
-        vec![serial_law_line(summary, false), serial_law_line(summary, true), gunther_line(summary)]
-    }
+/// Explains why a sweep with several team sizes has no verdicts.
+pub(in crate::report) fn why_laws_are_untested(summary: &SweepSummary) -> Option<&'static str> {
+    summary.law_rows().next()?;
+    if summary.is_stream { Some(ON_STREAMS) } else { summary.is_sampled.then_some(ON_SAMPLES) }
 }
 
-/// Returns the [`law_lines`] as one text.
+/// Returns a sentence for each law; `None` without curves.
 pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
-    law_lines(summary).into_iter().reduce(|text, next| text + " " + &next)
+    summary.law_rows().next()?;
+    if let Some(reason) = why_laws_are_untested(summary) {
+        return Some(reason.to_owned());
+    }
+    Some([serial_law_line(summary, false), serial_law_line(summary, true), gunther_line(summary)].join(" "))
 }
 
 /// Returns the line on Amdahl's law, or on Gustafson's law for scaled work.

@@ -115,7 +115,7 @@ fn law_lines(verdicts: &[&LawVerdict]) -> Vec<FigureLine> {
 }
 
 pub(super) fn prediction_dots(verdict: &LawVerdict, colour: usize) -> Option<FigureLine> {
-    let prediction = verdict.prediction?;
+    let prediction = verdict.quoted_prediction()?;
     let points = by_size(verdict, |team| prediction.speedup(team.agents));
     Some(FigureLine::new("", Stroke::HollowDots, points).coloured(colour))
 }

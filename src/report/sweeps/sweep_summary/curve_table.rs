@@ -14,7 +14,7 @@ use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::fits::trend_key;
 use crate::report::sweeps::sweep_summary::sentences::count;
 use crate::report::sweeps::sweep_summary::verdict_columns;
-use crate::report::wording::causes;
+use crate::report::wording::{causes, ranking};
 
 /// A page lists at most this many curves.
 const MOST_ON_PAGE: usize = 500;
@@ -57,7 +57,8 @@ pub(crate) fn curve_table(summary: &SweepSummary) -> Table {
 /// Returns the table as the key `laws`.
 pub(crate) fn curve_json(summary: &SweepSummary) -> Value {
     let mut json = curve_table(summary).to_json();
-    for entry in json.as_array_mut().into_iter().flatten() {
+    for (entry, curve) in json.as_array_mut().into_iter().flatten().zip(listed_curves(summary)) {
+        entry["causes"] = curve.verdict.and_then(LawVerdict::ranking).map(ranking::to_json).into();
         for key in verdict_columns::FLAGS {
             entry[key] = entry[key].as_str().map(|text| text == "true").into();
         }
@@ -98,7 +99,8 @@ pub(super) fn for_page(summary: &SweepSummary) -> Document {
     }
 
     table.truncate(MOST_ON_PAGE);
-    table.retain(|column, _| !verdict_columns::is_detail(&column.key));
+    // The column `cause` comes from the speedup stack, and a page has only one ranking of causes.
+    table.retain(|column, _| !verdict_columns::is_detail(&column.key) && column.key != "cause");
     table.retain(|_, cells| cells.iter().any(|cell| !cell.raw.is_empty() && cell.raw != "not tested"));
     let omission = if curves > MOST_ON_PAGE {
         format!(" (the first {MOST_ON_PAGE} of {}; laws.csv has all)", count(curves))

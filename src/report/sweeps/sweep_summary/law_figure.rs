@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::{Ceiling, Claim, Finding, MainCause, of_sweep};
+use crate::experiment::summary::findings::{Claim, Finding, of_sweep};
 use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
@@ -23,10 +23,12 @@ use crate::report::sweeps::sweep_summary::curve_panels::{
     shared_settings, simulated_line,
 };
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
-use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, part_of};
-use crate::report::wording::findings::{at_most, gain_reason, times};
+use crate::report::sweeps::sweep_summary::stacks::{causes_of, part_of};
+use crate::report::wording::findings::laws::{parameter, reaches_law};
+use crate::report::wording::findings::{at_most, gain_reason, times, under};
 use crate::report::wording::job::job_line;
-use crate::report::wording::{causes, conditions};
+use crate::report::wording::terms::Terms;
+use crate::report::wording::{causes, conditions, ranking};
 use crate::scaling::bounds;
 
 /// Common causes keep their colour in every figure. The other causes take the `SPARE_COLOURS` in turn.
@@ -44,8 +46,6 @@ const SPARE_COLOURS: [usize; 6] = [14, 18, 15, 13, 12, 4];
 /// A cause gets a band if, at some team size, its effect is at least this share of the law's speedup for the largest
 /// team.
 const MIN_VISIBLE_SHARE: f64 = 0.02;
-/// A band's label gives the amount if that is at least this share of the law's speedup.
-const MIN_LABELLED_SHARE: f64 = MIN_VISIBLE_SHARE / 2.0;
 /// The bound of the critical path is drawn if it is less than this share of the law's speedup.
 const MAX_DRAWN_PATH_SHARE: f64 = 1.0 - 2.0 * MIN_VISIBLE_SHARE;
 /// The number of segments of a fitted line.
@@ -77,7 +77,7 @@ pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
     panels.extend(cost_panels(summary, first_law));
 
     let caption = caption(summary, first_law, &panels);
-    Some(Figure { title: title(summary, &first_law.typical, &findings), panels, caption })
+    Some(Figure { title: title(summary, &first_law.typical), panels, caption })
 }
 
 /// Builds a panel for each parallel fraction of the work, the lowest fraction first.
@@ -118,7 +118,7 @@ fn cost_panels(summary: &SweepSummary, law: &LawCurves) -> Vec<FigurePanel> {
 pub(in crate::report) fn stack_figure(summary: &SweepSummary) -> Option<Figure> {
     let first_law = laws_with_curves(summary).next()?;
     let panels = vec![stack_panel(summary, &first_law.typical, &|_| None)];
-    Some(Figure { title: title(summary, &first_law.typical, &of_sweep(summary, None)), panels, caption: String::new() })
+    Some(Figure { title: title(summary, &first_law.typical), panels, caption: String::new() })
 }
 
 /// Returns the settings that set a curve apart, as the words after "with"; empty for the only curve.
@@ -126,11 +126,12 @@ fn curve_name(summary: &SweepSummary, curve: &ShownCurve) -> String {
     conditions::phrase(&summary.curve_settings(curve.largest().point))
 }
 
-/// States the verdict on a curve: "8 agents are ... as fast as one, as Amdahl's law predicts". If no finding judges the
-/// curve, the title only says what the largest team reaches and what the law gives.
-fn title(summary: &SweepSummary, curve: &ShownCurve, findings: &[Finding]) -> String {
-    let verdict = find_verdict(curve, findings);
-    let team = verdict.map_or(curve.largest(), |(_, team)| team);
+/// Compares a curve with its law: "8 agents are 3.1x as fast as one, 66 % of Amdahl's 4.7x".
+fn title(summary: &SweepSummary, curve: &ShownCurve) -> String {
+    let verdict = summary.verdicts.of_row(curve.largest().point);
+    let judged = verdict.and_then(|verdict| verdict.above_law.or(verdict.largest().copied()));
+    let team = judged.and_then(|judged| curve.teams.iter().find(|team| team.point == judged.point));
+    let team = team.unwrap_or(curve.largest());
 
     let reached = times(team.speedup.estimate, team.law);
     let mut claim = if summary.is_workflow {
@@ -146,76 +147,37 @@ fn title(summary: &SweepSummary, curve: &ShownCurve, findings: &[Finding]) -> St
     }
 
     let law = serial_law(curve.is_scaled);
-    match verdict.and_then(|(finding, _)| verdict_clause(finding, team, law)) {
-        Some(clause) => claim + &clause,
-        None => format!("{claim}; {law}'s law gives {}", times(team.law, team.law)),
-    }
+    let bound = times(team.law, team.law);
+    let comparison = match verdict.filter(|verdict| verdict.is_telling()) {
+        Some(verdict) if verdict.above_law.is_some() => {
+            let reason = summary.reason_above_law(verdict).map(|cause| format!(": {}", gain_reason(&cause)));
+            format!(", above {law}'s {bound}{}", reason.unwrap_or_default())
+        }
+        Some(verdict) if reaches_law(verdict) && reached == bound => format!(", as much as {law}'s law allows"),
+        Some(_) if team.speedup.estimate < team.law => {
+            format!(", {} of {law}'s {bound}", number::percent(team.speedup.estimate / team.law))
+        }
+        _ => format!("; {law}'s law gives {bound}"),
+    };
+    claim + &comparison
 }
 
 fn in_brackets(text: &str) -> String {
     if text.is_empty() { String::new() } else { format!(" ({text})") }
 }
 
-/// Returns the first finding that compares a team of the curve with the law, and that team.
-fn find_verdict<'a>(curve: &'a ShownCurve, findings: &'a [Finding]) -> Option<(&'a Finding, &'a ShownTeam)> {
-    findings.iter().filter(|finding| is_verdict(finding)).find_map(|finding| {
-        let team = finding.rows.iter().find_map(|&row| curve.teams.iter().find(|team| team.point == row))?;
-        Some((finding, team))
-    })
+/// Quotes the ranking of the causes of a curve.
+fn bottleneck_sentence(summary: &SweepSummary, curve: &ShownCurve) -> Option<String> {
+    let ranking = summary.verdicts.of_row(curve.largest().point)?.ranking()?;
+    let clause = ranking::clause(ranking, Terms { is_workflow: summary.is_workflow, ..Terms::default() })?;
+    Some(under(&summary.curve_settings(ranking.row), &clause) + ".")
 }
 
-fn is_verdict(finding: &Finding) -> bool {
-    matches!(finding.claim, Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_))
-}
-
-/// Returns the end of the title, which compares the speedup of `team` with the law of the name `law`.
-fn verdict_clause(finding: &Finding, team: &ShownTeam, law: &str) -> Option<String> {
-    let reached = times(team.speedup.estimate, team.law);
-    let limit = times(team.law, team.law);
-    match &finding.claim {
-        Claim::LawHolds { .. } if reached == limit => Some(format!(", as {law}'s law predicts")),
-        Claim::LawHolds { .. } => Some(format!(", close to {law}'s {limit}")),
-        Claim::LawBeaten { reason: Some(cause), .. } => {
-            Some(format!(", above {law}'s {limit}: {}", gain_reason(cause)))
-        }
-        Claim::LawBeaten { reason: None, .. } => Some(format!(", above {law}'s {limit}")),
-        // The causes in a ceiling refer to the first row of the finding, so they explain no other team.
-        Claim::Ceiling(ceiling) if finding.rows[0] == team.point => {
-            shortfall_clause(ceiling, team).map(|why| format!(", not {law}'s {limit}{why}"))
-        }
-        _ => None,
-    }
-}
-
-/// Names the cause that keeps a team below its law: ", mainly because of conflicts".
-///
-/// A shared resource is named if no main cause is known. The critical path is named if no resource limits the team.
-/// Otherwise the main cause is named.
-fn shortfall_clause(ceiling: &Ceiling, team: &ShownTeam) -> Option<String> {
-    let reached = team.speedup.estimate;
-    if let Some((resource, _)) = &ceiling.resource
-        && ceiling.cause.is_none()
-    {
-        return Some(format!(", because of {}", causes::name(resource)));
-    }
-    if let Some(path) = ceiling.critical_path
-        && ceiling.resource.is_none()
-    {
-        return Some(format!(": the critical path allows {}", times(path, team.law)));
-    }
-
-    let (cause, is_most) = match ceiling.cause.as_ref()? {
-        // The cause is the main one if removing it closes at least half of the gap to the law.
-        MainCause::Removable(cause, without) => (cause, 2.0 * (without - reached) >= team.law - reached),
-        MainCause::Inherent { cause, is_most } => (cause, *is_most),
-    };
-    Some(format!(", {} because of {}", if is_most { "mainly" } else { "partly" }, causes::name(cause)))
-}
-
-/// Returns the text below the figure: the job, the settings of the curves, and notes on how to read the panels.
+/// Returns the text below the figure: the job, the settings of the curves, the bottleneck, and notes on how to read the panels.
 fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> String {
     let mut sentences = Vec::from_iter(job_line(summary).filter(|_| !summary.is_workflow));
     sentences.push(settings_sentence(summary, law));
+    sentences.extend(bottleneck_sentence(summary, &law.typical));
 
     if summary.completed < summary.runs {
         let [completed, runs] = [summary.completed, summary.runs].map(number::count);
@@ -233,7 +195,7 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
         }
     }
 
-    sentences.extend(band_notes(summary, law, panels).into_iter().map(str::to_owned));
+    sentences.extend(band_notes(law, panels).into_iter().map(str::to_owned));
 
     let best = summary.verdicts.of_row(law.best.largest().point).and_then(LawVerdict::surest);
     if let Some(best) = best.filter(|_| !summary.verdicts.are_few())
@@ -271,18 +233,11 @@ fn settings_sentence(summary: &SweepSummary, law: &LawCurves) -> String {
 }
 
 /// Returns the sentences of the caption that explain the bands.
-fn band_notes(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> Vec<&'static str> {
+fn band_notes(law: &LawCurves, panels: &[FigurePanel]) -> Vec<&'static str> {
     let mut notes = Vec::new();
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
         notes.push("A band is one cause's share of the gap, which is not what removing it would gain.");
     }
-
-    let stacks = summary.highlights.stacked().into_iter().filter_map(ShownCurve::stack);
-    let mut largest_sizes = stacks.filter_map(|stack| stack.sizes.last());
-    if largest_sizes.any(|size| size.lost.iter().any(|(cause, part)| !size.can_be_won_back(cause, *part))) {
-        notes.push("† cannot be won back alone.");
-    }
-
     if law.typical.stack().is_some_and(|stack| stack.sizes.len() < law.typical.teams.len()) {
         notes.push("The bands of some smaller teams are interpolated.");
     }
@@ -357,7 +312,7 @@ fn bound_lines(curve: &ShownCurve) -> Vec<FigureLine> {
 /// Fills in the team sizes that the stack leaves out, by scaling the parts of the next larger team.
 fn with_all_sizes(curve: &ShownCurve, stack: &SpeedupStack) -> SpeedupStack {
     let sizes = curve.teams.iter().filter_map(|team| interpolated_size(team, stack)).collect();
-    SpeedupStack { sizes, runs: stack.runs, is_reduced: stack.is_reduced }
+    SpeedupStack { sizes, runs: stack.runs }
 }
 
 /// Scales the parts of the next size in the stack down to the gap of this team. If this team's gap is larger or has the
@@ -402,20 +357,6 @@ fn visible_parts<'a>(stack: &'a SpeedupStack, other: &'a Cause, law: f64) -> Vec
     parts
 }
 
-/// Labels a band with its cause and, unless it is tiny, its `part` at the largest size.
-fn band_label(stack: &SpeedupStack, cause: &Cause, part: f64, law: f64) -> String {
-    let name = causes::label(cause);
-    let mark = if stack.sizes.last().is_some_and(|size| !size.can_be_won_back(cause, part)) { " †" } else { "" };
-    let least_shown = MIN_LABELLED_SHARE * law;
-    if part >= least_shown {
-        format!("−{} {name}{mark}", amount(part, law))
-    } else if -part >= least_shown {
-        format!("+{} {name}", amount(-part, law))
-    } else {
-        name
-    }
-}
-
 /// Draws the parts of the stack as bands from the law to the curve, the largest part last.
 ///
 /// Some parts lead away from the curve, such as a gain of a team that is below the law overall. They come first and
@@ -442,7 +383,7 @@ fn add_stack(panel: &mut FigurePanel, stack: &SpeedupStack, law: f64) {
         }
 
         let part_of_largest = amounts[amounts.len() - 1];
-        let label = band_label(stack, cause, part_of_largest, law);
+        let label = causes::label(cause);
         let colour = fixed_colour(cause).or_else(|| spare_colours.next()).unwrap_or(GREY);
         if leads_to_curve(&amounts) {
             panel.bands.push(FigureBand { label, colour, edges });
@@ -491,15 +432,12 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, findings: &[Finding]) 
         return None;
     }
 
-    let fit = summary.verdicts.of_row(falling_curve.largest().point)?.fit.filter(|fit| fit.peak.is_some());
+    let fit = summary.verdicts.of_row(falling_curve.largest().point)?.fit;
+    let fit = fit.filter(|fit| fit.peak.is_some() && !falling_curve.is_scaled);
     let title = if fit.is_some() { "Gunther: more agents can be slower" } else { "More agents can be slower" };
     let subtitle = fit.map_or(String::new(), |fit| {
         let error = at_most(fit.error.abs());
-        format!(
-            "Dashed: the fitted law, within {error} (σ {:.2}, κ {})",
-            fit.law.sigma,
-            number::significant(fit.law.kappa)
-        )
+        format!("Dashed: the fitted law, within {error} (σ {}, κ {})", parameter(fit.sigma), parameter(fit.kappa))
     });
 
     let mut panel = empty_panel(summary, falling_curve, title, subtitle);

@@ -17,7 +17,7 @@ mod tables;
 mod verdict_columns;
 
 pub(crate) use advice::headline;
-pub(in crate::report) use conclusion::{conclusion, law_lines};
+pub(in crate::report) use conclusion::{conclusion, why_laws_are_untested};
 pub(crate) use curve_table::{curve_json, curve_table};
 pub(crate) use json::{json_with_words, to_json};
 pub(crate) use law_figure::law_figure;
@@ -25,6 +25,6 @@ pub(in crate::report) use law_figure::stack_figure;
 pub(crate) use pictures::main_picture;
 pub(crate) use screen::{document, largest_team, screen};
 pub(crate) use sections::sections;
-pub(in crate::report) use sentences::{law_rows_in_words, serial_law};
+pub(in crate::report) use sentences::serial_law;
 pub(crate) use stacks::{stacks_csv, stacks_json};
 pub(in crate::report) use tables::{CaptionedTable, grid_table};

@@ -11,9 +11,9 @@ use crate::report::sweeps::sweep_summary::sections::sections;
 use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::tables::{grid_table, sized_grid};
 use crate::report::sweeps::verdict_table::VerdictTable;
-use crate::report::wording::findings::{FindingWords, LawLayout, ON_SCREEN, Telling, ToldFinding};
+use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::grounds;
-use crate::report::wording::job::job_line;
+use crate::report::wording::job::{agents_line, job_line, swept_line};
 use crate::report::wording::terms::Terms;
 
 /// On a screen, the grid has at most this many rows and this many columns.
@@ -43,12 +43,14 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
 
     // The table of verdicts shows the largest size, so only a warning about it is repeated.
     let shows_sizes = summary.verdicts.judged().next().is_some() && !is_always_largest(summary);
-    let mut legend = vec![format!("From {}", scope(summary))];
+    let has_failed_runs = summary.completed < summary.runs;
+    let mut legend = Vec::from_iter((has_failed_runs || !must_fit_screen).then(|| format!("From {}", scope(summary))));
     legend.extend(largest_team(summary).filter(|_| !(has_short_answer && shows_sizes)));
 
     Screen {
         answer: if has_short_answer { opening(summary, headline) } else { headline.to_vec() },
         job: Vec::from_iter(job_line(summary)),
+        simulated: agents_line(summary).into_iter().chain([swept_line(summary)]).collect(),
         advice: grid.map(|grid| (grid.caption, grid.table)),
         legend,
         warnings,
@@ -71,7 +73,11 @@ pub(crate) fn document(title: &str, summary: &SweepSummary, closing_line: String
     let mut document = screen.document(detail);
     if !detail.is_screen() {
         let sections = sections(summary, detail);
-        document.paragraphs(grounds::lines(summary)).contents(&sections).sections(sections, detail).end_section();
+        document
+            .paragraphs(grounds::rests_on_line(summary))
+            .contents(&sections)
+            .sections(sections, detail)
+            .end_section();
     }
     document
 }
@@ -79,7 +85,7 @@ pub(crate) fn document(title: &str, summary: &SweepSummary, closing_line: String
 /// Returns the table of verdicts, and the findings that add to it.
 fn laws_and_findings(summary: &SweepSummary) -> (Option<VerdictTable>, Vec<ToldFinding>) {
     let words = FindingWords { summary, terms: Terms::default(), advised: None };
-    let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: true, laws: LawLayout::Sentences };
+    let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: true };
     let found = of_sweep(summary, None);
 
     let table = VerdictTable::new(summary, words.terms, VerdictBasis::Simulated);
@@ -96,7 +102,11 @@ fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
     if let Some(part) = summary.parts.first() {
         // If there is no team to choose, the headline already gives the cost. The second line then says how much each
         // condition changes the result.
-        lines.extend(if part.best.has_choice { cost_range(part) } else { effects(part, summary.is_sampled) });
+        if !part.best.has_choice {
+            lines.extend(effects(part, summary.is_sampled));
+        } else if part.best.has_prices || summary.states_tokens() {
+            lines.extend(cost_range(part));
+        }
     }
     lines.dedup();
     lines

@@ -3,12 +3,12 @@
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::document::{Detail, Document, Section, TableFit};
 use crate::report::listed;
-use crate::report::sweeps::sweep_summary::conclusion::law_lines;
+use crate::report::sweeps::sweep_summary::conclusion::why_laws_are_untested;
 use crate::report::sweeps::sweep_summary::condition_panels::by_condition;
 use crate::report::sweeps::sweep_summary::pictures::advice_maps;
-use crate::report::sweeps::sweep_summary::sentences::{count, law_rows_in_words};
+use crate::report::sweeps::sweep_summary::sentences::count;
 use crate::report::sweeps::sweep_summary::tables::{held, tie_key};
-use crate::report::sweeps::sweep_summary::{advice_table, curve_table, stacks};
+use crate::report::sweeps::sweep_summary::{advice_table, curve_table};
 
 /// Returns the sections. For a large sweep, a page unfolds only the advice.
 pub(crate) fn sections(summary: &SweepSummary, detail: Detail) -> Vec<Section> {
@@ -59,16 +59,10 @@ fn advice_by_condition(part: &WorkSummary) -> Document {
     body
 }
 
-/// Returns what the table of verdicts leaves out: the speedup stacks, and how often each law holds.
+/// Returns the reason why the laws were not tested, if there is one. A page also lists the verdict on every curve.
 fn laws(summary: &SweepSummary, detail: Detail) -> Document {
     let mut body = Document::default();
-    stacks::add_tables(&mut body, summary);
-    // The table of verdicts has every curve only if they are few.
-    if summary.is_sampled || !summary.verdicts.are_few() {
-        body.paragraphs(law_rows_in_words(summary)).gap();
-    }
-
-    body.paragraphs(law_lines(summary));
+    body.paragraphs(why_laws_are_untested(summary));
     if detail.is_page() {
         body.folded(&curve_table::for_page(summary));
     }

@@ -1,32 +1,18 @@
-//! Speedup stacks as JSON, CSV and tables.
+//! Speedup stacks as JSON and CSV.
 //!
 //! A speedup stack divides the gap between a law's speedup and the simulated one among its causes, for each team size.
 //! For example, a law of 8.0 minus 1.5 for conflicts and 0.5 for messages leaves a speedup of 6.0. The 1.5 and the 0.5
-//! are the *parts* of the stack. A † marks a part that removing its cause alone would not win back.
+//! are the *parts* of the stack.
 
 use serde_json::{Map, Value, json};
 
 use crate::experiment::causes::{Cause, SpeedupStack, StackSize};
-use crate::experiment::result::evenly;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::experiment::summary::verdict::LawVerdict;
-use crate::problem::{one_line, plural};
-use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
-use crate::report::wording::causes::label;
-use crate::report::wording::conditions;
-
-/// A printed table shows at most this many team sizes.
-const MOST_SIZES: usize = 8;
-
-/// Formats a part of a stack. It gets two decimals if the `law` gives a speedup below 2, or if the part is below about
-/// 0.1. Otherwise it gets one decimal.
-pub(super) fn amount(value: f64, law: f64) -> String {
-    if law < 2.0 || value.abs() < 0.095 { format!("{value:.2}") } else { format!("{value:.1}") }
-}
 
 /// Returns the causes that occur at any size. The causes of the largest team come first, and `other` comes last.
 pub(super) fn causes_of(stack: &SpeedupStack) -> Vec<&Cause> {
@@ -93,8 +79,8 @@ fn size_json(size: &StackSize, verdict: Option<&LawVerdict>) -> Value {
     }
     // The verdict has measured its largest loss with all runs of the row.
     let verdict = verdict.filter(|verdict| verdict.largest().is_some_and(|team| team.agents == size.agents));
-    if let Some((cause, speedup)) = verdict.and_then(LawVerdict::loss) {
-        without.insert(cause.kind.key.to_owned(), (*speedup).into());
+    if let Some((cause, speedup)) = verdict.and_then(|verdict| verdict.loss().zip(verdict.speedup_without_loss())) {
+        without.insert(cause.kind.key.to_owned(), speedup.into());
     }
     json!({ "agents": size.agents, "law": size.law, "speedup": size.speedup, "lost": lost, "speedup_without": without })
 }
@@ -130,72 +116,4 @@ pub(crate) fn stacks_csv(summary: &SweepSummary) -> String {
         }
     }
     table.to_csv()
-}
-
-/// Adds a table for each stack. If a stack is missing, explains how to get it.
-pub(super) fn add_tables(document: &mut Document, summary: &SweepSummary) {
-    let stacks = stacks(summary);
-    let is_wanted = summary.highlights.has_stacks && summary.job().is_some_and(|job| job.is_diagnosed);
-    if is_wanted && stacks.is_empty() {
-        let hint = "No speedup stack: its runs did not finish, or the job is too large (add --set diagnosis.runs=1).";
-        document.paragraphs([hint]).gap();
-    }
-
-    for (curve, stack) in stacks {
-        document.captioned_table(&format!("{}:", caption(curve, stack)), table(curve, stack), TableFit::Wrap).gap();
-    }
-}
-
-fn caption(curve: &ShownCurve, stack: &SpeedupStack) -> String {
-    let with = if curve.settings.is_empty() {
-        String::new()
-    } else {
-        format!(" with {}", conditions::phrase(&curve.settings))
-    };
-    let reduced = if stack.is_reduced { "; some sizes or causes are left out, which diagnosis.runs adds" } else { "" };
-    let runs = plural(stack.runs, "run");
-    let has_marks =
-        stack.sizes.iter().any(|size| size.lost.iter().any(|(cause, part)| !size.can_be_won_back(cause, *part)));
-    let marks = if has_marks { "; † cannot be won back alone" } else { "" };
-
-    let caption = format!(
-        "Speedup stack of {}{with} ({runs} of each variant{reduced}). Its shares add up, but are not gains{marks}",
-        curve.architecture
-    );
-    one_line(&caption).into_owned()
-}
-
-/// Formats a speedup or a part with two decimals. A value that rounds to zero has no sign.
-fn cell(value: f64) -> Cell {
-    Cell::number(value, format!("{value:.2}").replace("-0.00", "0.00"))
-}
-
-/// Builds a table with a column for each team size, and a row for the law, for each cause and for the speedup.
-fn table(curve: &ShownCurve, stack: &SpeedupStack) -> Table {
-    let teams: Vec<&StackSize> = stack.sizes.iter().filter(|size| size.agents > 1).collect();
-    let sizes: Vec<&StackSize> = evenly(teams.len(), MOST_SIZES).into_iter().map(|index| teams[index]).collect();
-
-    let mut columns = vec![Column::text("part", "agents")];
-    columns.extend(sizes.iter().map(|size| size.agents.to_string()).map(|agents| Column::number(&agents, &agents)));
-    let mut table = Table::new(columns);
-
-    table.push(row(serial_law(curve.is_scaled), sizes.iter().map(|size| cell(size.law))));
-    for cause in causes_of(stack) {
-        table.push(row(&format!("- {}", label(cause)), sizes.iter().map(|size| part_cell(size, cause))));
-    }
-    table.push(row("= speedup", sizes.iter().map(|size| cell(size.speedup))));
-    table
-}
-
-fn row(title: &str, cells: impl Iterator<Item = Cell>) -> Vec<Cell> {
-    std::iter::once(Cell::text(title)).chain(cells).collect()
-}
-
-fn part_cell(size: &StackSize, cause: &Cause) -> Cell {
-    let part = part_of(size, cause);
-    let mut share = cell(part);
-    if !size.can_be_won_back(cause, part) {
-        share.shown.insert(0, '†');
-    }
-    share
 }

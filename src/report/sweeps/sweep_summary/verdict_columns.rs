@@ -49,8 +49,8 @@ const FIELDS: [(&str, Field); 31] = [
     ("peak", Number(|curve| Some(curve.fit?.peak?.estimate))),
     ("peak_low", Number(|curve| Some(curve.fit?.peak?.low))),
     ("peak_high", Number(|curve| Some(curve.fit?.peak?.high))),
-    ("loss", Text(|curve| curve.loss().map(|(cause, _)| cause_cell(cause)))),
-    ("speedup_without_loss", Number(|curve| curve.loss().map(|(_, speedup)| *speedup))),
+    ("loss", Text(|curve| curve.loss().map(cause_cell))),
+    ("speedup_without_loss", Number(LawVerdict::speedup_without_loss)),
     ("share_of_law", Number(LawVerdict::share_of_law)),
 ];
 

@@ -1,18 +1,18 @@
-//! The verdicts on a few curves, with a column for each curve.
+//! The verdicts on a few curves, with a column for each curve. What is the same for all curves becomes a line.
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::MainCause;
-use crate::experiment::summary::law_test::{LawOutcome, LawTest};
-use crate::experiment::summary::verdict::{Follows, GuntherFit, GuntherParameter, LawVerdict};
+use crate::experiment::summary::law_test::LawOutcome;
+use crate::experiment::summary::verdict::{CauseRanking, Follows, LawVerdict};
 use crate::problem::one_line;
+use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::words::{self, speedup};
-use crate::report::sweeps::verdict_table::{VerdictTable, WIDTH};
-use crate::report::wording::findings::LawLayout;
-use crate::report::wording::terms::Terms;
-use crate::report::wording::{causes, conditions};
+use crate::report::sweeps::verdict_table::content::{BOTTLENECK, VerdictTable, WIDTH};
+use crate::report::sweeps::verdict_table::one_curve;
+use crate::report::wording::findings::FindingWords;
+use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
+use crate::report::wording::outcome::between;
+use crate::report::wording::{causes, conditions, ranking};
 
 /// The spaces before each column.
 const COLUMN_GAP: usize = 2;
@@ -20,99 +20,186 @@ const COLUMN_GAP: usize = 2;
 /// The subject of a row, and its cell for each curve.
 type Row = (String, Vec<Option<String>>);
 
-pub(super) fn table(summary: &SweepSummary, verdicts: &[&LawVerdict], terms: Terms) -> VerdictTable {
-    let mut rows = vec![titles(summary, verdicts)];
-    rows.extend(statements(summary, verdicts, terms));
-    rows.retain(|(_, cells)| cells.iter().any(Option::is_some));
-
-    let mut note = format!("A law holds if it is within {}.", words::tolerance());
-    let mut fitted: Vec<String> = verdicts.iter().filter_map(|verdict| words::fitted_sizes(verdict, terms)).collect();
-    fitted.dedup();
-    match &fitted[..] {
-        [] => {}
-        [sizes] => note = format!("{note} Gunther's is fitted to {sizes}."),
-        _ => note += " Gunther's is fitted to the sizes up to half the largest.",
-    }
-    VerdictTable::of_parts(LawLayout::FewCurves, split_by_width(&rows), vec![note])
+/// Collects the rows and the lines on some curves.
+struct Comparison<'a> {
+    words: &'a FindingWords<'a>,
+    curves: &'a [&'a LawVerdict],
+    rows: Vec<Row>,
+    verdicts: VerdictTable,
+    /// True if every curve of the sweep is among the `curves`, so that a line can speak for all without naming them.
+    has_all_curves: bool,
 }
 
-/// Returns the head of the table. If one axis tells the curves apart, the corner names it.
-fn titles(summary: &SweepSummary, verdicts: &[&LawVerdict]) -> Row {
-    let has_both_kinds_of_work = summary.parts.len() > 1;
-    if let [axis] = &summary.curve_axes()[..]
-        && !has_both_kinds_of_work
-        && axis.path != "architecture"
-    {
-        let value =
-            |verdict: &&LawVerdict| conditions::value(&axis.name, summary.curve_values(verdict.last_point())[0]);
-        return (conditions::name(&axis.name), verdicts.iter().map(value).map(Some).collect());
+pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> VerdictTable {
+    let has_all_curves = curves.len() == words.summary.verdicts.curves.len();
+    let mut comparison =
+        Comparison { words, curves, rows: Vec::new(), verdicts: VerdictTable::default(), has_all_curves };
+    comparison.add_bounding_law(false);
+    comparison.add_bounding_law(true);
+    comparison.add_gunther();
+    comparison.add_bottleneck();
+
+    let Comparison { mut rows, mut verdicts, .. } = comparison;
+    if !rows.is_empty() {
+        rows.insert(0, titles(words, curves));
+        verdicts.table.parts = split_by_width(&rows);
     }
+    verdicts
+}
+
+/// Returns the value if all items have the same.
+fn common<T: PartialEq>(mut items: impl Iterator<Item = Option<T>>) -> Option<T> {
+    let first = items.next()??;
+    items.all(|item| item.as_ref() == Some(&first)).then_some(first)
+}
+
+/// Returns the head of the table. Its corner names the team that the figures are about.
+fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Row {
+    let corner = match common(curves.iter().map(|curve| Some(curve.largest()?.agents))) {
+        Some(agents) => format!("at {}", words.terms.in_short(agents, "")),
+        None => "at the largest size that finishes".to_owned(),
+    };
 
     let mut titles = Vec::new();
-    for verdict in verdicts {
-        let settings = summary.curve_settings(verdict.last_point());
+    for curve in curves {
+        let settings = words.summary.curve_settings(curve.last_point());
         let mut parts: Vec<String> = settings.chunks(1).map(conditions::phrase).collect();
-        if has_both_kinds_of_work {
-            parts.push(if verdict.is_scaled { "growing job" } else { "fixed job" }.to_owned());
+        if words.summary.parts.len() > 1 {
+            parts.push(if curve.is_scaled { "growing job" } else { "fixed job" }.to_owned());
         }
         titles.push(Some(parts.join(", ")));
     }
-    ("law".to_owned(), titles)
+    (corner, titles)
 }
 
-fn statements(summary: &SweepSummary, verdicts: &[&LawVerdict], terms: Terms) -> Vec<Row> {
-    let row = |subject: &str, cell: &dyn Fn(&LawVerdict) -> Option<String>| -> Row {
-        (subject.to_owned(), verdicts.iter().map(|verdict| cell(verdict)).collect())
-    };
-    let mut sizes: Vec<u32> = verdicts.iter().filter_map(|verdict| Some(verdict.largest()?.agents)).collect();
-    sizes.dedup();
-    let largest = if let [size] = sizes[..] { terms.in_short(size, "") } else { "the largest size".to_owned() };
-    let has_inherent_loss = verdicts.iter().any(|verdict| inherent_loss(summary, verdict).is_some());
-    let loss = if has_inherent_loss { "  avoidable loss" } else { "  largest loss" };
+impl Comparison<'_> {
+    /// Adds a row, unless it is empty.
+    fn add_row(&mut self, subject: &str, cell: impl Fn(&LawVerdict) -> Option<String>) {
+        let cells: Vec<Option<String>> = self.curves.iter().map(|curve| cell(curve)).collect();
+        if cells.iter().any(Option::is_some) {
+            self.rows.push((subject.to_owned(), cells));
+        }
+    }
 
-    vec![
-        row(words::serial_law(false), &|verdict| serial_law(verdict).filter(|_| !verdict.is_scaled)),
-        row(words::serial_law(true), &|verdict| serial_law(verdict).filter(|_| verdict.is_scaled)),
-        row(words::GUNTHER, &|verdict| verdict.prediction.map(|prediction| gunther(prediction.test))),
-        row("  σ", &|verdict| parameter(verdict, |fit| fit.sigma)),
-        row("  κ", &|verdict| parameter(verdict, |fit| fit.kappa)),
-        row("  peak", &|verdict| Some(terms.in_short(verdict.fit?.peak_agents()?, ""))),
-        row(&format!("speedup at {largest}"), &|verdict| Some(speedup(verdict.largest()?.speedup.estimate))),
-        row("  last doubling", &|verdict| {
-            verdict.last_doubling().filter(|_| verdict.follows == Follows::None).map(words::gain)
-        }),
-        row("  inherent loss", &|verdict| inherent_loss(summary, verdict)),
-        row(loss, &|verdict| verdict.loss().map(|(cause, _)| causes::label(cause))),
-        row("  without it", &|verdict| verdict.loss().map(|(_, freed)| speedup(*freed))),
-        row("limit", &|verdict| {
-            let limit = verdict.approached_limit()?;
-            Some(format!("{}, {}", speedup(limit.speedup.estimate), words::bound_label(&limit.kind)))
-        }),
-    ]
+    /// Adds Gustafson's law for the growing jobs, or Amdahl's for the fixed ones.
+    fn add_bounding_law(&mut self, is_scaled: bool) {
+        let words = self.words;
+        let law = bounding_law(is_scaled);
+        let curves: Vec<&LawVerdict> =
+            self.curves.iter().copied().filter(|curve| curve.is_scaled == is_scaled).collect();
+
+        if self.has_all_curves
+            && let Some(text) = common(curves.iter().map(|curve| words.against_bound(curve)))
+        {
+            self.verdicts.lines.push((law, text));
+            self.verdicts.lines.extend(one_curve::hint_on_waiting(words, curves[0]));
+            self.verdicts.explains_excess |= curves[0].above_law.is_some();
+            return;
+        }
+
+        if self.has_all_curves && !curves.is_empty() && curves.iter().all(|curve| laws::reaches_law(curve)) {
+            let errors = curves.iter().filter_map(|curve| curve.serial).map(|test| test.error().abs());
+            self.verdicts.lines.push((law, laws::within_law(words, &curves, errors.fold(0.0, f64::max))));
+        } else {
+            let subject = if is_scaled { "share of Gustafson's speedup" } else { "share of Amdahl's speedup" };
+            self.add_row(subject, |curve| if curve.is_scaled == is_scaled { share_of_law(curve) } else { None });
+            self.add_row("  tighter bound", |curve| {
+                let bound = curve.ceiling_below_law().filter(|_| curve.is_scaled == is_scaled)?;
+                Some(format!("{} {}", laws::bound_label(&bound.kind), words.speedup(bound.speedup)))
+            });
+        }
+
+        let note = "The laws do not count a lead.".to_owned();
+        if curves.iter().any(|curve| curve.has_lead) && !self.verdicts.table.notes.contains(&note) {
+            self.verdicts.table.notes.push(note);
+        }
+    }
+
+    fn add_gunther(&mut self) {
+        let words = self.words;
+        let fixed = self.curves.iter().copied().filter(|curve| !curve.is_scaled);
+        if self.has_all_curves
+            && let Some(text) = common(fixed.clone().map(|curve| words.gunther(curve)))
+        {
+            self.verdicts.lines.push((GUNTHER, text));
+            return;
+        }
+
+        if self.has_all_curves
+            && let Some(claim) = common(fixed.clone().map(|curve| words.gunther_claim(curve)))
+        {
+            self.verdicts.lines.push((GUNTHER, claim + "."));
+        } else if fixed.clone().any(|curve| curve.quoted_prediction().is_some()) {
+            self.add_row("error of Gunther's prediction", prediction_error);
+            let sizes = common(fixed.clone().map(|curve| Some(curve.prediction?.up_to)));
+            let sizes = sizes.map_or("half the largest size".to_owned(), |size| words.terms.in_words(size, ""));
+            self.verdicts.table.notes.insert(0, format!("Gunther's law is fitted up to {sizes}."));
+        }
+
+        let shown_fit = |curve: &LawVerdict| words.gunther_claim(curve).and(curve.shown_fit().copied());
+        self.add_row("contention σ", |curve| Some(laws::parameter(shown_fit(curve)?.sigma)));
+        if fixed.filter_map(shown_fit).any(|fit| fit.kappa.is_positive) {
+            self.add_row("coherency κ", |curve| Some(laws::parameter(shown_fit(curve)?.kappa)));
+        }
+    }
+
+    fn add_bottleneck(&mut self) {
+        let words = self.words;
+        let text = common(self.curves.iter().map(|curve| one_curve::bottleneck(words, curve)));
+        if self.has_all_curves
+            && let Some(text) = text.or_else(|| self.common_first_cause())
+        {
+            self.verdicts.lines.push((BOTTLENECK, text));
+            return;
+        }
+
+        self.add_row("bottleneck", |curve| {
+            let ranking = curve.ranking()?;
+            let named = ranking.causes.iter().take(if ranking.together.is_some() { 2 } else { 1 });
+            named.map(|finding| causes::label(&finding.cause)).reduce(|first, second| format!("{first} and {second}"))
+        });
+        self.add_row("  time saved without it", |curve| Some(number::whole_percent(time_saved(curve.ranking()?)?)));
+    }
+
+    /// Words the bottleneck if the same cause comes first on all curves, at the same size.
+    fn common_first_cause(&self) -> Option<String> {
+        let rankings: Vec<&CauseRanking> = self.curves.iter().map(|curve| curve.ranking()).collect::<Option<_>>()?;
+        if rankings.iter().any(|ranking| ranking.together.is_some()) {
+            return None;
+        }
+        let cause = common(self.curves.iter().map(|curve| curve.loss()))?;
+        let agents = common(rankings.iter().map(|ranking| Some(ranking.agents)))?;
+
+        let savings = rankings.into_iter().filter_map(time_saved);
+        let least = savings.clone().reduce(f64::min)?;
+        let saved = between(least, savings.reduce(f64::max)?, |share| format!("{:.0}", (100.0 * share).min(99.0)));
+        let team = conditions::capitalised(&self.words.terms.in_words(agents, ""));
+        Some(format!("{team} would take {saved} % less time {}.", ranking::removal(cause)))
+    }
 }
 
-fn serial_law(verdict: &LawVerdict) -> Option<String> {
-    let test = verdict.serial?;
-    let outcome = words::serial_outcome(verdict, test);
-    Some(if test.outcome == LawOutcome::Misses { outcome.to_owned() } else { with_error(outcome, test) })
+fn share_of_law(curve: &LawVerdict) -> Option<String> {
+    if curve.above_law.is_some() {
+        Some("does not apply".to_owned())
+    } else {
+        curve.share_of_law().map(number::percent)
+    }
 }
 
-fn gunther(test: LawTest) -> String {
-    with_error(words::gunther_outcome(test), test)
+fn prediction_error(curve: &LawVerdict) -> Option<String> {
+    let test = curve.prediction.filter(|_| !curve.is_scaled)?.test;
+    let error = number::whole_percent(test.error().abs());
+    Some(match curve.quoted_prediction() {
+        Some(_) if test.outcome == LawOutcome::Undecided => format!("about {error}"),
+        Some(_) => error,
+        None if curve.follows == Follows::Limit => "at a hard limit".to_owned(),
+        None => "as Amdahl's".to_owned(),
+    })
 }
 
-fn with_error(outcome: &str, test: LawTest) -> String {
-    format!("{outcome}, {} off", words::error(test))
-}
-
-fn parameter(verdict: &LawVerdict, select: fn(&GuntherFit) -> GuntherParameter) -> Option<String> {
-    verdict.shown_fit().map(select).filter(|parameter| parameter.is_positive).map(words::parameter)
-}
-
-/// Names the property of the job that holds the largest team back, if it costs more than any loss that can be removed.
-fn inherent_loss(summary: &SweepSummary, verdict: &LawVerdict) -> Option<String> {
-    let MainCause::Inherent { cause, .. } = summary.main_cause(verdict, verdict.largest()?)? else { return None };
-    Some(causes::label(&cause))
+/// Returns the share of the time that removing the first cause saves, or the first two if they hide each other.
+fn time_saved(ranking: &CauseRanking) -> Option<f64> {
+    Some(ranking.together.unwrap_or(ranking.causes.first()?.effect).time.estimate)
 }
 
 /// Lays out the rows, the first of which is the head. Curves that do not fit into `WIDTH` continue in a further table.
@@ -141,7 +228,8 @@ fn table_of(rows: &[Row], curves: &[usize]) -> Table {
     let (corner, titles) = &rows[0];
     let mut columns = vec![Column::text("law", corner)];
     for &curve in curves {
-        columns.push(Column::text(&format!("curve_{curve}"), &one_line(titles[curve].as_deref().unwrap_or_default())));
+        columns
+            .push(Column::number(&format!("curve_{curve}"), &one_line(titles[curve].as_deref().unwrap_or_default())));
     }
 
     let mut table = Table::new(columns);

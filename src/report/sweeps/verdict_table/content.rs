@@ -1,25 +1,34 @@
 //! What each layout of the verdicts fills in.
 
 use crate::report::render::table::Table;
-use crate::report::wording::findings::{LawLayout, ToldFinding};
+use crate::report::wording::findings::ToldFinding;
 
 /// The width for which the tables are laid out.
 pub(crate) const WIDTH: usize = 100;
+pub(super) const BOTTLENECK: &str = "Bottleneck";
 
-pub(crate) struct VerdictTable {
-    pub(super) layout: LawLayout,
-    /// A proviso above the table; usually empty.
-    pub(super) caption: &'static str,
+/// A table with the sentences below it.
+#[derive(Default)]
+pub(super) struct NotedTable {
     /// The table, in several parts if it is too wide.
     pub(super) parts: Vec<Table>,
-    /// The sentences below the table.
     pub(super) notes: Vec<String>,
-    /// A finding on the largest loss, if the table has no room for it.
-    pub(super) loss: Option<ToldFinding>,
 }
 
-impl VerdictTable {
-    pub(super) fn of_parts(layout: LawLayout, parts: Vec<Table>, notes: Vec<String>) -> VerdictTable {
-        VerdictTable { layout, caption: "", parts, notes, loss: None }
-    }
+/// What a report says about the laws and the bottleneck.
+#[derive(Default)]
+pub(crate) struct VerdictTable {
+    /// A proviso above the table; usually empty.
+    pub(super) caption: &'static str,
+    pub(super) table: NotedTable,
+    /// The table that takes its place under `-v` and on a page, if there is one.
+    pub(super) detailed_table: Option<NotedTable>,
+    /// Labelled lines, which follow the table.
+    pub(super) lines: Vec<(&'static str, String)>,
+    /// The bottleneck of one curve among many, which is listed with the findings.
+    pub(super) loss: Option<ToldFinding>,
+    /// True if a line says why a law is no bound.
+    pub(super) explains_excess: bool,
+    /// True if a line says that the largest team is slower than a smaller one.
+    pub(super) states_fall: bool,
 }

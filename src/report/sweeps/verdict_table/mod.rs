@@ -1,18 +1,19 @@
-//! The verdicts on the curves of a sweep as a small table. One curve gets a row for each statement, a few curves get a
-//! column each, and many curves are represented by the speedups of a few.
+//! The laws and the bottleneck on a screen. One curve gets a labelled line for each, a few curves get a column each, and
+//! many curves get the medians of their groups.
 
 mod by_curve;
-mod by_size;
+mod by_group;
 mod content;
 mod one_curve;
-mod words;
 
+use crate::experiment::causes::RemedyGoal;
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::Finding;
+use crate::experiment::summary::findings::{Claim, Finding};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, TableFit, with_label};
 use crate::report::render::table::broken;
+use crate::report::wording::conditions;
 use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
 pub(crate) use content::{VerdictTable, WIDTH};
@@ -23,43 +24,81 @@ const NOTE_INDENT: usize = 2;
 impl VerdictTable {
     /// Returns `None` if no curve has a verdict worth showing.
     pub(crate) fn new(summary: &SweepSummary, terms: Terms, basis: VerdictBasis) -> Option<VerdictTable> {
+        let words = FindingWords { summary, terms, advised: None };
         let mut shown: Vec<&LawVerdict> = summary.shown_verdicts();
         shown.retain(|verdict| verdict.is_telling());
 
         let mut table = match shown[..] {
             [] => return None,
-            _ if !summary.verdicts.are_few() => by_size::table(summary, terms),
-            [only] if summary.verdicts.curves.len() == 1 => one_curve::table(summary, only, terms, basis),
-            _ => by_curve::table(summary, &shown, terms),
+            _ if !summary.verdicts.are_few() => by_group::table(&words),
+            [only] if summary.verdicts.curves.len() == 1 => one_curve::table(&words, only),
+            _ => by_curve::table(&words, &shown),
         };
-        if shown.iter().any(|verdict| verdict.teams.len() < verdict.points.len()) {
-            table.notes.push("Only sizes whose runs finish are compared.".to_owned());
-        }
-        if shown.iter().any(|verdict| verdict.has_lead) {
-            table.notes.push("The laws do not count a lead.".to_owned());
-        }
-        if shown.iter().any(|verdict| words::has_margin(verdict)) && summary.verdicts.are_few() {
-            table.notes.push("± is a 95 % confidence interval.".to_owned());
-        }
         table.caption = match basis {
             VerdictBasis::Simulated => "",
+            VerdictBasis::Corrected => "In the simulation, before its times are corrected:",
             VerdictBasis::Guessed => "If the guesses about the recording are right:",
             VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
         };
         Some(table)
     }
 
-    /// Returns the findings that a screen shows below this table.
+    /// Returns the findings that add to these verdicts.
     pub(crate) fn findings(&self, words: FindingWords<'_>, found: &[Finding], telling: Telling) -> Vec<ToldFinding> {
-        let most = telling.most - usize::from(self.loss.is_some());
-        self.loss.iter().cloned().chain(words.told(found, Telling { most, laws: self.layout, ..telling })).collect()
+        let further: Vec<Finding> = found.iter().filter(|finding| !self.replaces(words, finding)).cloned().collect();
+        let most =
+            if telling.most == usize::MAX { telling.most } else { telling.most - usize::from(self.loss.is_some()) };
+        self.loss.iter().cloned().chain(words.told(&further, Telling { most, ..telling })).collect()
+    }
+
+    /// Returns true if these verdicts say what the finding says.
+    fn replaces(&self, words: FindingWords<'_>, finding: &Finding) -> bool {
+        match &finding.claim {
+            Claim::LawHolds { .. } | Claim::Ceiling(_) | Claim::Gunther { .. } => true,
+            Claim::LawBeaten { .. } => self.explains_excess,
+            Claim::Slower { .. } => self.states_fall,
+            // A screen has only one ranking of the causes of lost time.
+            Claim::Loss(loss) if loss.goal == RemedyGoal::Time => {
+                words.summary.verdicts.judged().any(|curve| curve.ranking().is_some())
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the verdicts as sentences, for a front end with its own layout. A row of a table becomes one of them.
+    pub(crate) fn sentences(&self) -> Vec<String> {
+        let mut sentences = Vec::from_iter((!self.caption.is_empty()).then(|| self.caption.to_owned()));
+        for table in &self.table.parts {
+            let Some((corner, titles)) = table.columns().split_first() else { continue };
+            for (subject, cells) in table.rows().iter().filter_map(|row| row.split_first()) {
+                let filled = titles.iter().zip(cells).filter(|(_, cell)| !cell.raw.is_empty());
+                let cells: Vec<String> =
+                    filled.map(|(column, cell)| format!("{} ({})", cell.shown, column.title)).collect();
+                let subject = conditions::capitalised(subject.shown.trim());
+                sentences.push(format!("{subject}, {}: {}.", corner.title, cells.join(", ")));
+            }
+        }
+        sentences.extend_from_slice(&self.table.notes);
+        sentences.extend(self.lines.iter().map(|(label, text)| with_label(label, text)));
+        sentences
     }
 
     pub(crate) fn add_to(self, document: &mut Document, detail: Detail) {
-        for (index, part) in self.parts.into_iter().enumerate() {
-            document.end_section().captioned_table(if index == 0 { self.caption } else { "" }, part, TableFit::Wrap);
+        let is_detailed = detail.is_verbose || detail.is_page();
+        let table = self.detailed_table.filter(|_| is_detailed).unwrap_or(self.table);
+        if table.parts.is_empty() && self.lines.is_empty() {
+            return;
         }
-        let notes = self.notes.join(" ");
+
+        document.end_section().paragraphs([self.caption]);
+        for (index, part) in table.parts.into_iter().enumerate() {
+            if index > 0 {
+                document.gap();
+            }
+            document.table(part, TableFit::Wrap);
+        }
+
+        let notes = table.notes.join(" ");
         if detail.is_terminal() {
             for line in broken(&notes, WIDTH.min(detail.columns) - NOTE_INDENT) {
                 document.table_note(&line);
@@ -67,5 +106,6 @@ impl VerdictTable {
         } else {
             document.table_note(&notes);
         }
+        document.labelled_lines(self.lines);
     }
 }

@@ -3,13 +3,12 @@
 use crate::experiment::summary::findings::{Claim, Finding, Gap, KindComparison};
 use crate::problem::plural;
 use crate::report::listed;
-use crate::report::wording::findings::LawLayout;
 use crate::report::wording::findings::names::FindingWords;
 use crate::report::wording::outcome::between;
 
 /// A sentence compares at most this many kinds.
 const MOST_KINDS: usize = 4;
-/// If the gaps under all conditions lie within a range this wide, the sentence gives only their mean.
+/// Gaps that lie within a range this wide are given as one figure.
 const NARROW: f64 = 0.05;
 
 /// A kind of team that a finding compares with the fastest kind.
@@ -20,8 +19,16 @@ struct ComparedKind<'a> {
     comparison: &'a KindComparison,
 }
 
+impl ComparedKind<'_> {
+    /// Returns true if the gap depends much on the conditions.
+    fn varies_widely(&self) -> bool {
+        let (smallest_gap, largest_gap) = self.comparison.range;
+        largest_gap - smallest_gap > NARROW
+    }
+}
+
 /// Compares kinds of team at their best sizes, and then names the sizes at which an equally fast kind is much slower.
-pub(super) fn sentences(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -> String {
+pub(super) fn sentences(words: &FindingWords<'_>, findings: &[&Finding]) -> String {
     let mut at_best_sizes = Vec::new();
     let mut at_other_sizes = Vec::new();
     for &finding in findings {
@@ -33,7 +40,7 @@ pub(super) fn sentences(words: &FindingWords<'_>, findings: &[&Finding], layout:
         }
     }
 
-    let mut sentences = Vec::from_iter(at_best(words, &at_best_sizes, layout));
+    let mut sentences = Vec::from_iter(at_best(words, &at_best_sizes));
     sentences.extend(at_other_sizes.into_iter().take(MOST_KINDS));
     sentences.join(" ")
 }
@@ -46,14 +53,21 @@ fn slower_at_sizes(
     (smallest, largest): (u32, u32),
 ) -> String {
     let from = if smallest < largest { format!("{smallest} to ") } else { String::new() };
-    let kind = ComparedKind { name: words.kind(finding.rows[0]), mean_gap: finding.figure.estimate, comparison };
-    let than = format!(" than {}", words.kind(finding.rows[1]));
-    format!("At {from}{}, {} {}.", plural(largest, "agent"), kind.name, difference(&kind, &than))
+    let (smallest_gap, largest_gap) = comparison.range;
+    // The finding has two rows for each condition.
+    let average = if finding.rows.len() > 2 { " on average" } else { "" };
+    format!(
+        "At {from}{}, {} takes {} % longer than {}{average}.",
+        plural(largest, "agent"),
+        words.kind(finding.rows[0]),
+        between(smallest_gap, largest_gap, percent),
+        words.kind(finding.rows[1])
+    )
 }
 
 /// Compares some kinds of team with the fastest kind: "At their best sizes, A and B are equally fast; C takes 20 %
 /// longer than B." In each finding, `rows[0]` is the compared kind and `rows[1]` the fastest.
-fn at_best(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -> Option<String> {
+fn at_best(words: &FindingWords<'_>, findings: &[&Finding]) -> Option<String> {
     let mut fastest = None;
     let mut compared = Vec::new();
     for finding in findings.iter().take(MOST_KINDS) {
@@ -79,10 +93,9 @@ fn at_best(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -
     let (equal, worse): (Vec<_>, Vec<_>) = compared.into_iter().partition(|kind| kind.comparison.gap == Gap::Equal);
     let mut clauses = Vec::new();
     if !equal.is_empty() {
-        clauses.push(equality_clause(&equal, &fastest, layout));
+        clauses.push(equality_clause(&equal, &fastest));
     }
-    let is_brief = layout == LawLayout::ManyCurves && !equal.is_empty();
-    if is_brief && let Some(clause) = joint_clause(&worse) {
+    if let Some(clause) = joint_clause(&worse, &fastest) {
         clauses.push(clause);
     } else {
         for (index, kind) in worse.iter().enumerate() {
@@ -94,33 +107,35 @@ fn at_best(words: &FindingWords<'_>, findings: &[&Finding], layout: LawLayout) -
     Some(format!("{opening}, {}.", clauses.join("; ")))
 }
 
-/// Returns `A and B take 7 to 9 % longer (35 % at worst)`, if there are several kinds and all are slower.
-fn joint_clause(kinds: &[ComparedKind<'_>]) -> Option<String> {
-    if kinds.len() < 2 || kinds.iter().any(|kind| kind.comparison.is_about_cost) {
+/// Returns `A and B take 7 to 9 % longer than C`, if there are several kinds and all are about equally much slower.
+fn joint_clause(kinds: &[ComparedKind<'_>], fastest: &str) -> Option<String> {
+    let means = kinds.iter().map(|kind| kind.mean_gap);
+    let lowest = means.clone().reduce(f64::min)?;
+    let highest = means.reduce(f64::max)?;
+    if kinds.len() < 2 || highest - lowest > NARROW || kinds.iter().any(|kind| kind.comparison.is_about_cost) {
         return None;
     }
-    let names: Vec<String> = kinds.iter().map(|kind| kind.name.clone()).collect();
-    let means = kinds.iter().map(|kind| kind.mean_gap);
-    let mean = between(means.clone().reduce(f64::min)?, means.reduce(f64::max)?, percent);
-    let worst = kinds.iter().map(|kind| kind.comparison.range.1).reduce(f64::max)?;
-    Some(format!("{} take {mean} % longer (at worst {} %)", listed(&names), percent(worst)))
+
+    let names: Vec<&str> = kinds.iter().map(|kind| kind.name.as_str()).collect();
+    let average = if kinds.iter().any(ComparedKind::varies_widely) { " on average" } else { "" };
+    Some(format!("{} take {} % longer than {fastest}{average}", listed(&names), between(lowest, highest, percent)))
 }
 
 /// Returns `A and B are equally fast`, followed by `on average` if they differ under some condition.
-fn equality_clause(kinds: &[ComparedKind<'_>], fastest: &str, layout: LawLayout) -> String {
+fn equality_clause(kinds: &[ComparedKind<'_>], fastest: &str) -> String {
     let mut names: Vec<String> = kinds.iter().map(|kind| kind.name.clone()).collect();
     names.push(fastest.to_owned());
 
     let is_always_close = kinds.iter().all(|kind| kind.comparison.is_always_close());
-    let verb = if layout == LawLayout::ManyCurves { "tie" } else { "are equally fast" };
-    format!("{} {verb}{}", listed(&names), if is_always_close { "" } else { " on average" })
+    format!("{} are equally fast{}", listed(&names), if is_always_close { "" } else { " on average" })
 }
 
 fn percent(share: f64) -> String {
     format!("{:.0}", 100.0 * share)
 }
 
-/// Returns `takes 20 to 40 % longer`, followed by the words `than`.
+/// Returns `takes 20 % longer`, followed by the words `than`. The extremes among the conditions are mostly noise, so
+/// only the mean is given.
 fn difference(kind: &ComparedKind<'_>, than: &str) -> String {
     let comparison = kind.comparison;
     let (verb, more) = if !comparison.is_about_cost {
@@ -131,12 +146,6 @@ fn difference(kind: &ComparedKind<'_>, than: &str) -> String {
         ("uses", "more tokens")
     };
 
-    let (smallest_gap, largest_gap) = comparison.range;
-    if largest_gap - smallest_gap <= NARROW {
-        format!("{verb} {} % {more}{than}", percent(kind.mean_gap))
-    } else if smallest_gap > NARROW {
-        format!("{verb} {} to {} % {more}{than}", percent(smallest_gap), percent(largest_gap))
-    } else {
-        format!("{verb} {} % {more}{than} on average (up to {} %)", percent(kind.mean_gap), percent(largest_gap))
-    }
+    let average = if kind.varies_widely() { " on average" } else { "" };
+    format!("{verb} {} % {more}{than}{average}", percent(kind.mean_gap))
 }

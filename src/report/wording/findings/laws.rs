@@ -1,38 +1,24 @@
-//! Findings on the scaling laws, in words.
+//! What a verdict says about the scaling laws, in words. The lines of a screen and the findings in JSON share them.
 //!
-//! A law either holds, is beaten by a team, or is a ceiling that the teams fall short of. A further finding reports
-//! that larger teams are slower, which Gunther's law describes. A curve is a set of rows that differ only in team size.
-//!
-//! The sentences give the size of a team in agents, as in "8 agents". For a workflow, they give its concurrency.
+//! Amdahl's and Gustafson's laws are bounds, so a team reaches a share of them. Gunther's law is a prediction: it is
+//! fitted to the smaller teams, and tested on the larger ones. Each text follows the name of its law.
 
 use crate::experiment::causes::{Cause, DeclineCauses};
-use crate::experiment::summary::findings::{Ceiling, Finding, MainCause, SerialLaw, TestedSizes};
-use crate::problem::plural;
-use crate::report::render::number::{self, significant, whole_percent};
-use crate::report::wording::findings::names::{FindingWords, under};
-use crate::report::wording::{causes, conditions, grounds};
-use crate::scaling::bounds;
+use crate::experiment::summary::findings::{Finding, SerialLaw};
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
+use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherParameter, GuntherPrediction, LawVerdict};
+use crate::report::render::number::{self, whole_percent};
+use crate::report::wording::findings::names::FindingWords;
+use crate::report::wording::{causes, conditions, grounds, job};
+
+pub(crate) const GUNTHER: &str = "Gunther's law";
 
 /// For each cause that can lift a team above a law, the words that explain how it does so.
 const GAINS: [(&str, &str); 4] = [
     ("hedging", "spare agents hedge slow calls with second attempts"),
     ("fast_member", "other members are faster than the baseline agent"),
-    ("beside_serial", "tasks run beside the serial ones"),
+    ("beside_serial", "the parallel tasks start before the serial ones have ended"),
     ("context_growth", "each agent's context stays smaller"),
-];
-/// Causes that cannot be removed from a simulation. To measure the effect of such a cause, the simulation is repeated
-/// with the cause taking no time, so the text says "without waiting for".
-const MADE_INSTANT: [&str; 10] = [
-    "checkpoints",
-    "escalation",
-    "lead",
-    "locks",
-    "merge_queue",
-    "messages",
-    "resource",
-    "review",
-    "tests",
-    "verification",
 ];
 /// Speedups get a second decimal if the law predicts less than this.
 const SMALL_LAW_SPEEDUP: f64 = 2.0;
@@ -46,42 +32,25 @@ pub(crate) fn law_name(law: SerialLaw) -> &'static str {
     }
 }
 
+/// Names the law that bounds a growing job, or a fixed one.
+pub(crate) fn bounding_law(is_scaled: bool) -> &'static str {
+    if is_scaled { "Gustafson's law" } else { "Amdahl's law" }
+}
+
 /// Formats a speedup, such as `3.1x`. Small speedups get two decimals.
 ///
-/// `predicted` is the law's speedup. It only selects the precision, so that all speedups of one comparison look alike.
-pub(crate) fn times(speedup: f64, predicted: f64) -> String {
-    let decimals = if predicted < SMALL_LAW_SPEEDUP || speedup < TINY_SPEEDUP { 2 } else { 1 };
+/// `highest` only selects the precision, so that all speedups of one comparison look alike.
+pub(crate) fn times(speedup: f64, highest: f64) -> String {
+    let decimals = if highest < SMALL_LAW_SPEEDUP || speedup < TINY_SPEEDUP { 2 } else { 1 };
     number::speedup(speedup, decimals)
 }
 
-/// Formats the speedup that a law predicts.
-fn format_prediction(predicted: f64) -> String {
-    times(predicted, predicted)
-}
-
-/// Formats `speedup` like `times`, but with two decimals if it would otherwise look equal to the speedup `other`.
-fn times_distinct_from(speedup: f64, other: f64, predicted: f64) -> String {
-    let shown = times(speedup, predicted);
-    if shown == times(other, predicted) { number::speedup(speedup, 2) } else { shown }
-}
-
-/// Returns the phrase for a simulation from which a cause is removed: `without conflicts`.
-pub(crate) fn without(cause: &Cause) -> String {
-    let waiting = if MADE_INSTANT.contains(&cause.kind.key) { "waiting for " } else { "" };
-    format!("without {waiting}{}", causes::name(cause))
-}
-
-/// Returns a clause that explains how a cause lifts a team above a law: "tasks run beside the serial ones".
+/// Returns a clause that explains how a cause lifts a team above a law: "each agent's context stays smaller".
 pub(crate) fn gain_reason(cause: &Cause) -> String {
     match GAINS.iter().find(|(key, _)| *key == cause.kind.key) {
         Some((_, reason)) => (*reason).to_owned(),
         None => format!("one agent loses more to {} than a team", causes::name(cause)),
     }
-}
-
-/// Names the setting that keeps a team from beating its law because of this cause, if there is one.
-pub(crate) fn remedy_for_gain(cause: &Cause) -> Option<&'static str> {
-    (cause.kind.key == "beside_serial").then_some("With free: after, the other tasks wait for the serial ones.")
 }
 
 /// Formats an error as a whole percentage. It is rounded up, since it is quoted as a bound: 0.021 becomes `3 %`.
@@ -90,157 +59,264 @@ pub(crate) fn at_most(error: f64) -> String {
     whole_percent((100.0 * error - 1e-6).ceil().max(1.0) / 100.0)
 }
 
-/// States that a law holds, with its error: "Amdahl's law holds within 3 % up to 8 agents with no conflicts."
-/// `settings` are the settings that the curves share. If it is `None`, the settings of each curve are listed.
-pub(super) fn holds(
-    words: &FindingWords<'_>,
-    finding: &Finding,
-    law: SerialLaw,
-    sizes: TestedSizes,
-    settings: Option<&[String]>,
-    has_lead: bool,
-) -> String {
-    let rows = finding.rows.iter().copied();
-    // Each row is the largest team of one curve. The claim covers all curves only up to the smallest of these teams.
-    let smallest = rows.clone().min_by_key(|&row| words.summary.agents(row)).unwrap_or_default();
-    let curve = |row: usize| format!("with {}", conditions::phrase(&words.summary.curve_settings(row)));
-    let settings_clause = match settings {
-        Some([]) => String::new(),
-        Some(settings) => format!(" with {}", conditions::phrase(settings)),
-        None => format!(" {}", rows.map(curve).collect::<Vec<_>>().join(", and ")),
-    };
-
-    let lead = if has_lead { ", not counting a lead" } else { "" };
-    let error = at_most(finding.figure.high);
-    let noun = if words.terms.is_workflow { "concurrencies" } else { "sizes" };
-    let extent = match sizes {
-        TestedSizes::Every => format!("up to {}", words.size(smallest)),
-        TestedSizes::Tried => format!("at the {noun} tried"),
-        TestedSizes::Finishing => format!("at the {noun} tried whose runs finish"),
-    };
-    format!("{}'s law holds within {error} {extent}{settings_clause}{lead}.", law_name(law))
+/// Names what sets a bound, with its article.
+pub(crate) fn bound_name(kind: &BoundKind) -> String {
+    match kind {
+        BoundKind::TeamSize => "the size of the team".to_owned(),
+        BoundKind::SerialShare => "the serial work".to_owned(),
+        BoundKind::CriticalPath => "the critical path".to_owned(),
+        BoundKind::Capacity(cause) => causes::name(cause),
+    }
 }
 
-/// States that a team exceeds the `predicted` speedup, and the reason if it is known.
-pub(super) fn beaten(
-    words: &FindingWords<'_>,
-    finding: &Finding,
-    law: SerialLaw,
-    predicted: f64,
-    reason: Option<&Cause>,
-) -> String {
-    let row = finding.rows[0];
-    let reached = finding.figure.estimate;
-    let remedy = reason.and_then(remedy_for_gain).map_or(String::new(), |remedy| format!(" {remedy}"));
-    let reason = reason.map_or(String::new(), |cause| format!(", as {}", gain_reason(cause)));
-
-    let clause = format!(
-        "{}'s law predicts {} for {}, but {} {}, {} above it{reason}.{remedy}",
-        law_name(law),
-        format_prediction(predicted),
-        words.size(row),
-        reach_phrase(words),
-        times(reached, predicted),
-        whole_percent(reached / predicted - 1.0)
-    );
-    under(&words.summary.curve_settings(row), &clause)
+/// Like `bound_name`, without the article.
+pub(crate) fn bound_label(kind: &BoundKind) -> String {
+    match kind {
+        BoundKind::TeamSize => "team size".to_owned(),
+        BoundKind::SerialShare => "serial work".to_owned(),
+        BoundKind::CriticalPath => "critical path".to_owned(),
+        BoundKind::Capacity(cause) => causes::label(cause),
+    }
 }
 
-/// Returns the subject and the verb that introduce a simulated speedup.
-fn reach_phrase(words: &FindingWords<'_>) -> &'static str {
-    if words.terms.is_workflow { "it reaches" } else { "they reach" }
+/// Formats sigma or kappa with two significant digits.
+pub(crate) fn parameter(parameter: GuntherParameter) -> String {
+    const MOST_DECIMALS: usize = 12;
+    let estimate = parameter.value.estimate;
+    if parameter.is_negligible {
+        return "0".to_owned();
+    }
+
+    // Rounding first keeps 0.0999 from getting a third digit.
+    let rounded: f64 = format!("{estimate:.1e}").parse().unwrap_or(estimate);
+    let first_digit = format!("{rounded:.MOST_DECIMALS$}").find(|c| c != '0' && c != '.');
+    number::fixed(rounded, first_digit.unwrap_or(0).max(1))
 }
 
-/// States the ceiling on the speedup, what the team reaches, and the main cause of the gap. For example: "Amdahl's law
-/// caps 8 agents at 4.7x, and they reach 3.1x. Without conflicts, that would be 4.4x."
-pub(super) fn ceiling(words: &FindingWords<'_>, finding: &Finding, ceiling: &Ceiling) -> String {
-    let row = finding.rows[0];
-    let team = limited_team(words, row, ceiling);
-    let reached = finding.figure.estimate;
-    let shown = times(reached, lowest_bound(ceiling));
+/// Says that the teams of some curves reach their law. `error` is the largest relative distance from it.
+pub(crate) fn within_law(words: &FindingWords<'_>, curves: &[&LawVerdict], error: f64) -> String {
+    let subject = if words.terms.is_workflow { "concurrency" } else { "team" };
+    let all_finish = curves.iter().all(|curve| curve.teams.len() == curve.points.len());
+    let finishing = if all_finish { "" } else { " that finishes" };
+    let is_certain = curves.iter().all(|curve| curve.serial.is_some_and(|test| test.outcome == LawOutcome::Holds));
+    let about = if is_certain { "" } else { "about " };
+    format!("Every {subject}{finishing} is within {about}{} of the speedup that the law allows.", at_most(error))
+}
 
-    let statement = match bounds_clause(words, ceiling, &team) {
-        // A bare speedup above the prediction would seem to contradict the ceiling.
-        Some(bounds) if !bounds::is_within(reached, ceiling.predicted) => {
-            format!("{bounds}, and {} about that ({shown})", reach_phrase(words))
+/// Returns true if every mean speedup of a curve is close to Amdahl's or Gustafson's law.
+pub(crate) fn reaches_law(curve: &LawVerdict) -> bool {
+    matches!(curve.follows, Follows::Amdahl | Follows::Gustafson) && curve.above_law.is_none()
+}
+
+impl FindingWords<'_> {
+    /// Formats a speedup with the precision of the table of points.
+    pub(crate) fn speedup(&self, speedup: f64) -> String {
+        let best = self.summary.verdicts.judged().filter_map(LawVerdict::best);
+        times(speedup, best.map(|team| team.speedup.estimate).fold(0.0, f64::max))
+    }
+
+    /// Returns `8 agents reach`, or `a concurrency of 8 reaches`.
+    fn team_reaches(&self, agents: u32) -> String {
+        let verb = if self.terms.is_workflow || agents == 1 { "reaches" } else { "reach" };
+        format!("{} {verb}", self.terms.in_words(agents, ""))
+    }
+
+    /// Compares a curve with Amdahl's or Gustafson's law. Returns `None` if its baseline is not one agent.
+    pub(crate) fn against_bound(&self, curve: &LawVerdict) -> Option<String> {
+        if curve.above_law.is_some() {
+            return self.excess(curve);
         }
-        Some(bounds) => format!("{bounds}, and {} {shown}", reach_phrase(words)),
-        None => format!("{team} {} {shown}", if words.terms.is_workflow { "reaches" } else { "reach" }),
-    };
-    under(&words.summary.curve_settings(row), &format!("{statement}{}", cause_clause(ceiling, reached)))
-}
 
-/// Returns the bound that a speedup is compared with. It has the same precision as in the table of laws.
-fn lowest_bound(ceiling: &Ceiling) -> f64 {
-    let resource = ceiling.resource.as_ref().map(|(_, speedup)| *speedup);
-    resource.or(ceiling.critical_path).unwrap_or(ceiling.predicted)
-}
-
-/// States the law's bound and any tighter one: "Amdahl's law allows 8 agents 4.7x, but the critical path only 3.0x".
-/// The law is left out if it only repeats the number of workers.
-fn bounds_clause(words: &FindingWords<'_>, ceiling: &Ceiling, team: &str) -> Option<String> {
-    let law = format!("{}'s law", law_name(ceiling.law));
-    let predicted = format_prediction(ceiling.predicted);
-    let resource = ceiling.resource.as_ref().map(|(cause, speedup)| (causes::name(cause), *speedup));
-    let tighter = resource.or_else(|| ceiling.critical_path.map(|speedup| ("the critical path".to_owned(), speedup)));
-
-    if let Some((name, speedup)) = tighter {
-        let speedup = times_distinct_from(speedup, ceiling.predicted, speedup);
-        return Some(if ceiling.has_serial_part {
-            format!("{law} allows {}, but {name} only {speedup}", allowance(words, team, &predicted))
+        let text = if reaches_law(curve) {
+            within_law(self, &[curve], curve.serial?.error().abs())
         } else {
-            format!("{name} can give {}", allowance(words, team, &speedup))
-        });
+            self.share_of_bound(curve)?
+        };
+        Some(if curve.has_lead { text + " The law does not count the lead." } else { text })
     }
-    ceiling.has_serial_part.then(|| match ceiling.law {
-        SerialLaw::Gustafson => {
-            format!("{law} allows {} the work per hour on a growing job", allowance(words, team, &predicted))
-        }
-        SerialLaw::Amdahl if ceiling.is_cap => format!("{law} caps {team} at {predicted}"),
-        // The law is no strict maximum for this job, or a simulated team exceeds it.
-        SerialLaw::Amdahl => format!("{law} predicts {predicted} for {team}"),
-    })
-}
 
-/// Returns `8 agents 4.7x`. For a workflow the speedup comes first, because two numbers in a row read as one.
-fn allowance(words: &FindingWords<'_>, team: &str, speedup: &str) -> String {
-    if words.terms.is_workflow { format!("{speedup} at {team}") } else { format!("{team} {speedup}") }
-}
+    /// Returns "64 agents reach 7.3x of a possible 8.8x (83 %).", followed by a tighter bound if there is one.
+    pub(super) fn share_of_bound(&self, curve: &LawVerdict) -> Option<String> {
+        let team = curve.largest()?;
+        let law = team.law?;
+        let share = team.speedup.estimate / law;
 
-/// Ends the sentence with the main cause of the gap: ", mainly because of conflicts.", or just a full stop.
-fn cause_clause(ceiling: &Ceiling, reached: f64) -> String {
-    match &ceiling.cause {
-        None => ".".to_owned(),
-        Some(MainCause::Inherent { cause, is_most }) => {
-            format!(", {} because of {}.", if *is_most { "mainly" } else { "partly" }, causes::name(cause))
+        let reached = self.speedup(team.speedup.estimate);
+        // Without serial work, the law is just the number of workers.
+        let bound = if curve.serial_share == Some(0.0) { format!("{law:.0}x") } else { self.speedup(law) };
+        let is_bound = curve.above_law.is_none() && !curve.has_tasks_beside_serial;
+        let comparison = if share > 1.0 && reached != self.speedup(law) {
+            format!(", about the law's {bound}")
+        } else {
+            let whose = if is_bound { "a possible" } else { "the law's" };
+            format!(" of {whose} {bound} ({})", number::percent(share))
+        };
+        let first = conditions::capitalised(&format!("{} {reached}{comparison}.", self.team_reaches(team.agents)));
+
+        let mut sentences = vec![first];
+        if team.point != curve.last_point() {
+            sentences.push("Beyond that, too few runs finish.".to_owned());
         }
-        Some(MainCause::Removable(cause, speedup)) => {
-            let is_already_named = ceiling.resource.as_ref().is_some_and(|(resource, _)| resource == cause);
-            let opening =
-                if is_already_named { "Without it".to_owned() } else { conditions::capitalised(&without(cause)) };
-            format!(". {opening}, that would be {}.", times_distinct_from(*speedup, reached, ceiling.predicted))
+        sentences.extend(self.tighter_bound(curve).or_else(|| self.dip(curve)));
+        Some(sentences.join(" "))
+    }
+
+    /// Names the capacity or the critical path that allows less than the law.
+    fn tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
+        let ceiling = curve.ceiling_below_law()?;
+        let is_plural = matches!(&ceiling.kind, BoundKind::Capacity(cause) if cause.kind.key == "tests");
+        let verb = if is_plural { "allow" } else { "allows" };
+        let subject = conditions::capitalised(&bound_name(&ceiling.kind));
+
+        let limit = curve.approached_limit().filter(|limit| limit.kind == ceiling.kind);
+        Some(match limit.map(|limit| self.speedup(limit.speedup.estimate)) {
+            Some(limit) if self.terms.is_workflow => format!("{subject} {verb} no more than {limit}."),
+            Some(limit) => format!("{subject} {verb} no team more than {limit}."),
+            None => format!("{subject} {verb} no more than {} at that size.", self.speedup(ceiling.speedup)),
+        })
+    }
+
+    /// Names a smaller team that clearly falls short of the law, although the largest team reaches it.
+    fn dip(&self, curve: &LawVerdict) -> Option<String> {
+        let test = curve.serial.filter(|test| test.outcome == LawOutcome::Misses && test.error() < 0.0)?;
+        if curve.share_of_law()? < 1.0 - HOLDS_WITHIN || test.agents == curve.largest()?.agents {
+            return None;
         }
+        let share = whole_percent(1.0 + test.error());
+        Some(format!("But {} only {share} of what the law allows at that size.", self.team_reaches(test.agents)))
+    }
+
+    /// Says why the law is no bound for a curve, and gives the team that exceeds it most.
+    pub(super) fn excess(&self, curve: &LawVerdict) -> Option<String> {
+        let team = curve.above_law?;
+        let reason = match self.summary.reason_above_law(curve) {
+            Some(cause) if cause.kind.key == "fast_member" => {
+                let baseline = job::first_agent(curve.has_lead);
+                format!(", because speedups are over {baseline}, and other agents are faster")
+            }
+            Some(cause) => format!(", because {}", gain_reason(&cause)),
+            None => " here".to_owned(),
+        };
+
+        let reached = self.speedup(team.speedup.estimate);
+        let law = self.speedup(team.law?);
+        Some(format!("It does not apply{reason}: {} {reached}, above its {law}.", self.team_reaches(team.agents)))
+    }
+
+    /// Says how well Gunther's law describes a fixed job, with its parameters if they fit. Returns `None` for a growing
+    /// job, and if there are too few sizes to test the law.
+    pub(crate) fn gunther(&self, curve: &LawVerdict) -> Option<String> {
+        let claim = self.gunther_claim(curve)?;
+        let Some(fit) = curve.shown_fit() else { return Some(claim + ".") };
+
+        let sigma = parameter(fit.sigma);
+        let kappa = parameter(fit.kappa);
+        // The parameters come from all sizes. They also describe the prediction only if that holds.
+        let is_mispredicted = curve.quoted_prediction().is_some_and(|found| found.test.outcome != LawOutcome::Holds);
+        Some(if is_mispredicted {
+            format!("{claim}. Fitted to all sizes, it has contention σ {sigma} and coherency κ {kappa}.")
+        } else {
+            format!("{claim} (contention σ {sigma}, coherency κ {kappa}).")
+        })
+    }
+
+    /// Returns the first sentence on Gunther's law, without its parameters and its full stop.
+    pub(crate) fn gunther_claim(&self, curve: &LawVerdict) -> Option<String> {
+        let prediction = curve.prediction.as_ref().filter(|_| !curve.is_scaled)?;
+        if curve.quoted_prediction().is_some() {
+            return Some(format!("Fitted to {}, {}", self.fitted_sizes(prediction), outcome(curve, prediction)));
+        }
+
+        let fit = curve.shown_fit();
+        Some(match (curve.follows, fit) {
+            (Follows::Limit, None) if self.dip(curve).is_some() => "It does not fit a curve with steps".to_owned(),
+            (Follows::Limit, None) => "It does not fit a curve that ends at a hard limit".to_owned(),
+            // A contended server sets a limit too, but the curve approaches it just as the law does.
+            (Follows::Limit, Some(fit)) => format!("Fitted to all sizes, it is within {}", at_most(fit.error.abs())),
+            (_, Some(fit)) if !fit.kappa.is_negligible => "It is close to Amdahl's law at these sizes".to_owned(),
+            _ => "It is the same as Amdahl's law here".to_owned(),
+        })
+    }
+
+    /// Names the sizes behind Gunther's prediction: `1 to 24 agents`.
+    pub(crate) fn fitted_sizes(&self, prediction: &GuntherPrediction) -> String {
+        let range = format!("{} to {}", prediction.from, prediction.up_to);
+        if self.terms.is_workflow { format!("concurrencies of {range}") } else { format!("{range} agents") }
+    }
+
+    /// Compares the fastest team of a curve with the largest, if Gunther's law has found a peak between them.
+    pub(crate) fn fall_after_peak(&self, curve: &LawVerdict) -> Option<String> {
+        curve.fit?.peak?;
+        let best = curve.best()?;
+        let largest = curve.largest()?;
+
+        let size = conditions::capitalised(&self.terms.in_words(best.agents, ""));
+        let was = if self.terms.is_workflow || best.agents == 1 { "was" } else { "were" };
+        let takes = if self.terms.is_workflow { "takes" } else { "take" };
+        let longer = whole_percent(best.speedup.estimate / largest.speedup.estimate - 1.0);
+        Some(format!("{size} {was} fastest, and {} {takes} {longer} longer.", largest.agents))
     }
 }
 
-/// Names the team that the ceiling is stated for: `8 agents`, or `a lead and 7 workers (the most that finish)`.
-fn limited_team(words: &FindingWords<'_>, row: usize, ceiling: &Ceiling) -> String {
-    let agents = words.summary.agents(row);
-    let team = if ceiling.has_lead { format!("a lead and {}", plural(agents - 1, "worker")) } else { words.size(row) };
-    let tried_larger_team = words.summary.largest_team.is_some_and(|largest| largest > agents);
-    // A dip is a size at which a curve stays far below its limit, although the largest team reaches its own limit.
-    // A team in a dip is therefore not the largest team that finishes.
-    if tried_larger_team && !ceiling.is_dip { team + " (the most that finish)" } else { team }
+/// Says how well a prediction did: "it predicts 32 and 48 within 1 %".
+fn outcome(curve: &LawVerdict, prediction: &GuntherPrediction) -> String {
+    let test = prediction.test;
+    let error = test.error().abs();
+    let predicted: Vec<u32> =
+        curve.teams.iter().map(|team| team.agents).filter(|&agents| agents > prediction.up_to).collect();
+
+    match (test.outcome, &predicted[..]) {
+        (LawOutcome::Holds, [first, last]) => format!("it predicts {first} and {last} within {}", at_most(error)),
+        (LawOutcome::Holds, [first, .., last]) => format!("it predicts {first} to {last} within {}", at_most(error)),
+        (LawOutcome::Undecided, _) => {
+            format!("it is about {} off at {}; more runs would tell", whole_percent(error), test.agents)
+        }
+        _ => format!("it is {} off at {}", whole_percent(error), test.agents),
+    }
+}
+
+/// Returns the text of a finding on one curve: the `law`, the curve's settings, and the line that `describe` words.
+pub(super) fn about_curve(
+    words: &FindingWords<'_>,
+    finding: &Finding,
+    law: &str,
+    describe: impl Fn(&LawVerdict) -> Option<String>,
+) -> String {
+    let row = finding.rows[0];
+    let text = words.summary.verdicts.of_row(row).and_then(describe).unwrap_or_default();
+    format!("{law}{}: {text}", with_settings(&words.summary.curve_settings(row)))
+}
+
+/// Returns the text of the finding that some curves reach their law. `settings` are the settings that single them out.
+/// If it is `None`, the settings of each curve are listed.
+pub(super) fn holds(words: &FindingWords<'_>, finding: &Finding, settings: Option<&[String]>) -> String {
+    let summary = words.summary;
+    let curves: Vec<&LawVerdict> = finding.rows.iter().filter_map(|&row| summary.verdicts.of_row(row)).collect();
+    let scope = match settings {
+        Some(settings) => with_settings(settings),
+        None => {
+            let each: Vec<String> =
+                finding.rows.iter().map(|&row| with_settings(&summary.curve_settings(row))).collect();
+            each.join(", and")
+        }
+    };
+
+    let law = bounding_law(summary.is_scaled(finding.rows[0]));
+    let error = curves.iter().filter_map(|curve| curve.serial).map(|test| test.error().abs()).fold(0.0, f64::max);
+    format!("{law}{scope}: {}", within_law(words, &curves, error))
+}
+
+fn with_settings(settings: &[String]) -> String {
+    if settings.is_empty() { String::new() } else { format!(" with {}", conditions::phrase(settings)) }
 }
 
 /// States that the largest team is slower than a smaller team, and why: "More agents are slower because of conflicts:
-/// 8 agents take 20 % longer than 4." A `place`, such as "on the falling curve", replaces the curve's settings.
+/// 8 agents take 20 % longer than 4."
 pub(super) fn slower(
     words: &FindingWords<'_>,
     finding: &Finding,
     is_scaled: bool,
     causes: Option<&DeclineCauses>,
-    place: Option<&str>,
 ) -> String {
     let largest = finding.rows[0];
     let fastest = finding.rows[1];
@@ -248,11 +324,8 @@ pub(super) fn slower(
     let why = causes.and_then(grounds::reason).map_or(String::new(), |reason| format!(" because {reason}"));
 
     let settings = words.summary.curve_settings(largest);
-    let settings_clause = match place {
-        Some(place) => format!("{place}, "),
-        None if settings.is_empty() => String::new(),
-        None => format!("with {}, ", conditions::phrase(&settings)),
-    };
+    let settings_clause =
+        if settings.is_empty() { String::new() } else { format!("with {}, ", conditions::phrase(&settings)) };
     let sometimes = if settings.is_empty() { "" } else { "sometimes " };
     let per_task = if is_scaled { " per task" } else { "" };
     let takes = if words.terms.is_workflow { "takes" } else { "take" };
@@ -262,16 +335,5 @@ pub(super) fn slower(
         words.size(largest),
         whole_percent(finding.figure.estimate),
         words.summary.agents(fastest)
-    )
-}
-
-/// States how well Gunther's law fits a falling curve, and where the fit peaks.
-pub(super) fn gunther(words: &FindingWords<'_>, finding: &Finding, parameters: [f64; 2], error: f64) -> String {
-    let [sigma, kappa] = parameters;
-    format!(
-        "Gunther's law matches each speedup of that curve within {}; the fit peaks at {} (σ {sigma:.2}, κ {}).",
-        at_most(error),
-        words.terms.in_words(finding.figure.estimate as u32, ""),
-        significant(kappa)
     )
 }

@@ -1,13 +1,12 @@
 //! Findings in words and as JSON, and the choice of those that a screen shows.
 //!
-//! A finding is one claim that the runs support, such as "Amdahl's law holds". Related findings, such as a loss and its
+//! A finding is one claim that the runs support, such as "more agents are slower". Related findings, such as a loss and its
 //! remedy, form one list item. The items are ranked by importance, and a screen shows only the top few. To *tell*
 //! findings is to select them and put them into words.
 
 mod choices;
 mod failures;
-mod laws;
-mod layout;
+pub(crate) mod laws;
 mod names;
 
 use serde_json::{Value, json};
@@ -16,23 +15,21 @@ use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, ComparedTime, Diagnosis, RemedyGoal};
 use crate::experiment::measured::{Agreement, OtherSpeedup};
 use crate::experiment::result::{is_agents, short};
-use crate::experiment::summary::findings::{Claim, Finding, MainCause, Sensitivity, SerialLaw, of_diagnosis};
+use crate::experiment::summary::findings::{Claim, Finding, Sensitivity, SerialLaw, of_diagnosis};
 use crate::problem::one_line;
 use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, grounds};
-pub(crate) use laws::{at_most, gain_reason, law_name, remedy_for_gain, times, without};
-pub(crate) use layout::LawLayout;
-pub(crate) use names::FindingWords;
+pub(crate) use laws::{at_most, gain_reason, law_name, times};
+pub(crate) use names::{FindingWords, under};
 
-/// A screen shows at most this many findings.
-pub(crate) const ON_SCREEN: usize = 5;
-/// Below the two tables of a large sweep, minor findings are listed only until there are this many.
-const BELOW_TWO_TABLES: usize = 2;
+/// A screen shows at most this many findings besides the laws and the bottleneck.
+pub(crate) const ON_SCREEN: usize = 3;
 
 /// One item in a list of findings, put into words.
 #[derive(Clone)]
 pub(crate) struct ToldFinding {
+    /// It is empty for a remedy whose loss the report has already named.
     pub(crate) text: String,
     /// The changes that would help.
     pub(crate) remedies: Vec<String>,
@@ -40,7 +37,11 @@ pub(crate) struct ToldFinding {
 
 impl ToldFinding {
     pub(crate) fn joined(&self) -> String {
-        self.remedies.iter().fold(self.text.clone(), |text, remedy| text + " " + remedy)
+        self.lines().collect::<Vec<_>>().join(" ")
+    }
+
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(&self.text).chain(&self.remedies).map(String::as_str).filter(|line| !line.is_empty())
     }
 }
 
@@ -51,9 +52,8 @@ pub(crate) struct Telling {
     pub(crate) most: usize,
     /// True if the question is what the job costs.
     pub(crate) is_about_cost: bool,
-    /// True if the findings cover many conditions, so that the losses of one team matter little.
+    /// True if the findings cover many curves and conditions, so that the losses of one team matter little.
     pub(crate) is_overview: bool,
-    pub(crate) laws: LawLayout,
 }
 
 /// How important a list item is. The variants are ordered from the most to the least important.
@@ -61,7 +61,9 @@ pub(crate) struct Telling {
 enum Importance {
     /// A comparison with measurements, or runs that fail.
     Validity,
-    /// The verdict on a law, or an axis without effect.
+    /// The bottleneck, and what to try against it.
+    TimeLoss,
+    /// A team that beats its law, or an axis without effect.
     Verdict,
     /// Larger teams are slower.
     Slowdown,
@@ -69,11 +71,8 @@ enum Importance {
     SeriousLoss,
     /// A comparison between kinds of team.
     Choice,
-    TimeLoss,
     /// An assumption that the advice depends on.
     Sensitivity,
-    /// A ceiling of a law after the first.
-    FurtherCeiling,
     CostLoss,
     /// Shown only if the length of the list has no limit.
     Detail,
@@ -100,16 +99,20 @@ impl FindingWords<'_> {
             Claim::NoEffect { name, .. } => format!("Time and cost differ by less than 5 % with {name}."),
             Claim::Failure { .. } => failures::failure(self, finding),
             Claim::NoBaseline { law } => failures::no_baseline(self, finding, *law),
-            Claim::LawHolds { law, sizes, settings, has_lead } => {
-                laws::holds(self, finding, *law, *sizes, settings.as_deref(), *has_lead)
+            Claim::LawHolds { settings, .. } => laws::holds(self, finding, settings.as_deref()),
+            Claim::LawBeaten { law, .. } => {
+                laws::about_curve(self, finding, &format!("{}'s law", law_name(*law)), |curve| self.excess(curve))
             }
-            Claim::LawBeaten { law, predicted, reason } => {
-                laws::beaten(self, finding, *law, *predicted, reason.as_ref())
+            Claim::Ceiling(ceiling) => {
+                let law = format!("{}'s law", law_name(ceiling.law));
+                laws::about_curve(self, finding, &law, |curve| self.share_of_bound(curve))
             }
-            Claim::Ceiling(ceiling) => laws::ceiling(self, finding, ceiling),
-            Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref(), None),
-            Claim::Gunther { sigma, kappa, error } => laws::gunther(self, finding, [*sigma, *kappa], *error),
-            Claim::Choice(_) => choices::sentences(self, &[finding], LawLayout::Sentences),
+            Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref()),
+            Claim::Gunther { .. } => laws::about_curve(self, finding, laws::GUNTHER, |curve| {
+                let sentences = [self.gunther(curve), self.fall_after_peak(curve)];
+                Some(sentences.into_iter().flatten().collect::<Vec<_>>().join(" "))
+            }),
+            Claim::Choice(_) => choices::sentences(self, &[finding]),
             Claim::Loss(_) | Claim::Remedy { .. } | Claim::Split { .. } => {
                 causes::text(finding, &self.diagnosed_team(finding), &causes::name)
             }
@@ -119,12 +122,15 @@ impl FindingWords<'_> {
         one_line(&text).into_owned()
     }
 
-    /// Returns the words after "Bottleneck"; empty if the reader knows which team is meant.
+    /// Returns words such as " with 8 agents"; empty if the reader knows which team is meant.
     fn diagnosed_team(&self, finding: &Finding) -> String {
-        match finding.rows.first() {
-            Some(&row) if self.advised != Some(row) && self.summary.points > 1 => format!(" with {}", self.point(row)),
-            _ => String::new(),
+        let Some(&row) = finding.rows.first().filter(|_| self.summary.points > 1) else { return String::new() };
+        // The ranking of a curve is about its largest team, so a finding on another team of the curve must name it.
+        let is_beside_ranking = self.summary.verdicts.of_row(row).is_some_and(|curve| curve.ranking().is_some());
+        if self.advised == Some(row) && !is_beside_ranking {
+            return String::new();
         }
+        format!(" with {}", self.point(row))
     }
 
     fn agreement(&self, agreement: &Agreement) -> String {
@@ -163,53 +169,33 @@ impl FindingWords<'_> {
         let mut items = Vec::new();
         for (position, group) in findings.chunk_by(belong_together).enumerate() {
             let importance = importance(&group[0], findings, telling);
-            if (has_limit && importance == Importance::Detail) || telling.laws.replaces(&group[0]) {
-                continue;
+            if !has_limit || importance != Importance::Detail {
+                items.push(RankedItem { position, importance, told: self.describe_group(group) });
             }
-            items.push(RankedItem { position, importance, told: self.describe_group(group, telling.laws) });
         }
 
         // Keep the most important items, and then restore their original order.
         items.order_by_key(|item| (item.importance, item.position));
         items.truncate(telling.most);
-        if telling.laws == LawLayout::ManyCurves && telling.is_overview {
-            let major = items.partition_point(|item| item.importance <= Importance::Choice);
-            items.truncate(major.max(BELOW_TWO_TABLES));
-        }
         items.order_by_key(|item| item.position);
         items.into_iter().map(|item| item.told).collect()
     }
 
     /// Puts findings that belong together into one list item.
-    fn describe_group(&self, group: &[Finding], layout: LawLayout) -> ToldFinding {
-        let first = &group[0];
-        let text = match &first.claim {
-            Claim::Choice(_) => {
-                let text = choices::sentences(self, &group.iter().collect::<Vec<_>>(), layout);
-                return ToldFinding { text: one_line(&text).into_owned(), remedies: Vec::new() };
-            }
-            Claim::Slower { is_scaled, causes } if layout == LawLayout::ManyCurves && self.is_falling_curve(first) => {
-                let text = laws::slower(self, first, *is_scaled, causes.as_ref(), Some("on the falling curve"));
-                one_line(&text).into_owned()
-            }
-            _ => self.text(first),
-        };
+    fn describe_group(&self, group: &[Finding]) -> ToldFinding {
+        if matches!(group[0].claim, Claim::Choice(_)) {
+            let text = choices::sentences(self, &group.iter().collect::<Vec<_>>());
+            return ToldFinding { text: one_line(&text).into_owned(), remedies: Vec::new() };
+        }
 
-        let mut texts = vec![text];
-        let mut remedies = Vec::new();
-        for finding in group[1..].iter().filter(|finding| !layout.replaces(finding)) {
+        let mut told = ToldFinding { text: String::new(), remedies: Vec::new() };
+        for finding in group {
             match finding.claim {
-                Claim::Remedy { .. } | Claim::Split { .. } => remedies.push(self.text(finding)),
-                _ => texts.push(self.text(finding)),
+                Claim::Remedy { .. } | Claim::Split { .. } => told.remedies.push(self.text(finding)),
+                _ => told.text = self.text(finding),
             }
         }
-        ToldFinding { text: texts.join(" "), remedies }
-    }
-
-    /// Returns true if the finding is about the curve that the table of many curves calls "falling".
-    fn is_falling_curve(&self, finding: &Finding) -> bool {
-        let falling = self.summary.highlights.laws.first().and_then(|law| law.falling.as_ref());
-        falling.is_some_and(|(curve, _)| curve.largest().point == finding.rows[0])
+        told
     }
 
     /// Returns the value of `answer.findings`.
@@ -223,9 +209,7 @@ fn belong_together(first: &Finding, second: &Finding) -> bool {
     match (&first.claim, &second.claim) {
         (Claim::Loss(loss), Claim::Remedy { goal, .. }) => loss.goal == *goal,
         (Claim::Failure { .. }, Claim::Remedy { goal, .. }) => *goal == RemedyGoal::Completion,
-        (Claim::Choice(_), Claim::Choice(_))
-        | (Claim::Slower { .. }, Claim::Gunther { .. })
-        | (Claim::Loss(_) | Claim::Remedy { .. }, Claim::Split { .. }) => true,
+        (Claim::Choice(_), Claim::Choice(_)) | (Claim::Loss(_) | Claim::Remedy { .. }, Claim::Split { .. }) => true,
         _ => false,
     }
 }
@@ -240,78 +224,33 @@ fn law_of_finding(finding: &Finding) -> Option<SerialLaw> {
 
 /// Rates one of the `findings`.
 fn importance(finding: &Finding, findings: &[Finding], telling: Telling) -> Importance {
-    let of_loss = |goal| loss_importance(goal, finding, findings, telling);
     match &finding.claim {
         Claim::Measured(_) | Claim::Failure { .. } | Claim::NoBaseline { .. } => Importance::Validity,
-        Claim::NoEffect { .. } | Claim::LawHolds { .. } | Claim::LawBeaten { .. } => Importance::Verdict,
-        Claim::Ceiling(ceiling) => {
-            if is_first_ceiling(finding, ceiling.law, findings) {
-                Importance::Verdict
-            } else {
-                Importance::FurtherCeiling
-            }
+        Claim::NoEffect { .. } | Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_) => {
+            Importance::Verdict
         }
         Claim::Slower { .. } | Claim::Gunther { .. } => Importance::Slowdown,
         Claim::Choice(_) => Importance::Choice,
         Claim::Sensitive(_) => Importance::Sensitivity,
-        Claim::Split { .. } => of_loss(RemedyGoal::Time),
-        Claim::Loss(loss) => of_loss(loss.goal),
-        Claim::Remedy { goal, .. } => of_loss(*goal),
+        Claim::Split { .. } => loss_importance(RemedyGoal::Time, findings, telling),
+        Claim::Loss(loss) => loss_importance(loss.goal, findings, telling),
+        Claim::Remedy { goal, .. } => loss_importance(*goal, findings, telling),
     }
 }
 
-/// Returns true if `finding` is the first of the `findings` that states a ceiling of this law.
-fn is_first_ceiling(finding: &Finding, law: SerialLaw, findings: &[Finding]) -> bool {
-    let first = findings.iter().find(|other| matches!(&other.claim, Claim::Ceiling(ceiling) if ceiling.law == law));
-    first.is_some_and(|first| std::ptr::eq(first, finding))
-}
-
 /// Rates a finding on a loss or on its remedy. `goal` says what is lost.
-fn loss_importance(goal: RemedyGoal, finding: &Finding, findings: &[Finding], telling: Telling) -> Importance {
+fn loss_importance(goal: RemedyGoal, findings: &[Finding], telling: Telling) -> Importance {
     match goal {
         RemedyGoal::Completion | RemedyGoal::Quality => Importance::SeriousLoss,
         RemedyGoal::Cost if telling.is_about_cost => Importance::SeriousLoss,
         RemedyGoal::Cost if has_remedy(findings, goal) => Importance::CostLoss,
-        RemedyGoal::Time if is_time_loss_notable(finding, findings, telling) => Importance::TimeLoss,
+        RemedyGoal::Time if !telling.is_overview => Importance::TimeLoss,
         RemedyGoal::Cost | RemedyGoal::Time => Importance::Detail,
     }
 }
 
-/// Returns true if a loss of time adds something to the findings on the laws. An overview lists such a loss only if
-/// there is no finding on Amdahl's or Gustafson's law.
-fn is_time_loss_notable(finding: &Finding, findings: &[Finding], telling: Telling) -> bool {
-    if telling.is_overview {
-        return findings.iter().all(|other| law_of_finding(other).is_none());
-    }
-    has_remedy(findings, RemedyGoal::Time) || !is_named_by_verdict(finding, findings)
-}
-
 fn has_remedy(findings: &[Finding], wanted: RemedyGoal) -> bool {
-    findings.iter().any(|finding| match finding.claim {
-        Claim::Remedy { goal, .. } => goal == wanted,
-        Claim::Split { .. } => wanted == RemedyGoal::Time,
-        _ => false,
-    })
-}
-
-/// Returns true if `finding` is a loss whose largest cause is already covered by the verdict on a law.
-fn is_named_by_verdict(finding: &Finding, findings: &[Finding]) -> bool {
-    let Claim::Loss(loss) = &finding.claim else { return false };
-    let (largest, _) = &loss.causes[0];
-    // A finding that a law holds or is a ceiling already says that the dependencies between tasks limit the speedup.
-    let is_task_graph = largest.is_about_tasks();
-
-    findings.iter().any(|other| match &other.claim {
-        Claim::LawHolds { .. } => is_task_graph,
-        Claim::Ceiling(ceiling) => {
-            let is_main_cause = match &ceiling.cause {
-                Some(MainCause::Removable(cause, _) | MainCause::Inherent { cause, .. }) => cause == largest,
-                None => false,
-            };
-            loss.together.is_none() && (is_task_graph || is_main_cause)
-        }
-        _ => false,
-    })
+    findings.iter().any(|finding| matches!(finding.claim, Claim::Remedy { goal, .. } if goal == wanted))
 }
 
 /// Returns a finding for programs: its kind, rows, figure and text, and then the fields specific to its kind.
@@ -355,11 +294,6 @@ fn claim_details(finding: &Finding) -> Value {
             json!({ "predicted": rounded(*predicted), "cause": reason.as_ref().map(key) })
         }
         Claim::Ceiling(ceiling) => {
-            let (cause, without) = match &ceiling.cause {
-                Some(MainCause::Removable(cause, speedup)) => (Some(key(cause)), Some(rounded(*speedup))),
-                Some(MainCause::Inherent { cause, .. }) => (Some(key(cause)), None),
-                None => (None, None),
-            };
             let resource = ceiling.resource.as_ref();
             json!({
                 "predicted": rounded(ceiling.predicted),
@@ -368,8 +302,8 @@ fn claim_details(finding: &Finding) -> Value {
                 "resource": resource.map(|(cause, _)| key(cause)),
                 "resource_allows": resource.map(|(_, allows)| rounded(*allows)),
                 "reached": [rounded(finding.figure.estimate)],
-                "cause": cause,
-                "without_cause": without,
+                "cause": ceiling.cause.as_ref().map(key),
+                "without_cause": ceiling.without_cause.map(rounded),
             })
         }
         Claim::Slower { causes, .. } => {

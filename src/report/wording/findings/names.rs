@@ -77,7 +77,7 @@ impl FindingWords<'_> {
 }
 
 /// Starts a sentence with a clause that applies under some settings: `With 30s tasks, they reach 2.0x`.
-pub(super) fn under(settings: &[String], clause: &str) -> String {
+pub(crate) fn under(settings: &[String], clause: &str) -> String {
     if settings.is_empty() {
         conditions::capitalised(clause)
     } else {

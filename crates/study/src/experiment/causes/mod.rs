@@ -4,6 +4,7 @@
 //! like a causal profiler (Curtsinger and Berger, "Coz", SOSP 2015), a study removes one thing at a time and repeats
 //! the same runs.
 
+mod agent_outline;
 mod capacity;
 mod contrast;
 mod decline;
@@ -25,6 +26,8 @@ mod trial;
 mod tuned;
 mod work;
 
+#[doc(hidden)]
+pub use agent_outline::AgentOutline;
 pub(crate) use capacity::{Capacity, Usage};
 pub(crate) use decline::DeclineBudget;
 #[doc(hidden)]

@@ -68,8 +68,6 @@ const MOST_JOB_DRAWS: u64 = SCREENING_RUNS;
 const NOTABLE_ASSIGNMENT_LOSS: f64 = NOTABLE_SHARE_OF_LOSSES;
 /// A smaller part of the gap is a rounding error.
 const NEGLIGIBLE_PART: f64 = 1e-6;
-/// A part can be won back if it is at most this multiple of the gain from removing its cause alone.
-const MAX_PART_PER_GAIN: f64 = 3.0;
 /// Causes that can by themselves lift a team above a law. These are preferred as the explanation of a high speedup.
 const DIRECT_GAINS: [&str; 4] = ["hedging", "fast_member", "beside_serial", "context_growth"];
 /// The causes whose switches give team members the speed of the baseline's agent.
@@ -99,8 +97,6 @@ pub struct SpeedupStack {
     pub sizes: Vec<StackSize>,
     /// The runs of each subset of the causes.
     pub runs: u64,
-    /// True if the job is so large that causes or team sizes were left out.
-    pub is_reduced: bool,
 }
 
 /// The stack of one team size.
@@ -164,16 +160,6 @@ impl StackSize {
         let mut gains = self.lost.iter().rev().filter(|(cause, part)| -part >= min_gain && !cause.is_other());
         gains.clone().find(|(cause, _)| DIRECT_GAINS.contains(&cause.kind.key)).or_else(|| gains.next())
     }
-
-    /// Returns true if removing the cause alone wins back at least a third of its `part`. A negligible part, or a cause
-    /// whose removal was not simulated, also gives true.
-    pub fn can_be_won_back(&self, cause: &Cause, part: f64) -> bool {
-        if part < NOTABLE_SHARE_OF_LAW * self.law {
-            return true;
-        }
-        let effect = self.effects.iter().find(|effect| effect.cause == *cause);
-        effect.is_none_or(|effect| MAX_PART_PER_GAIN * effect.gain.estimate * self.speedup >= part)
-    }
 }
 
 /// Measures the stack of a curve, whose teams ascend in size. Returns `None` if the scenario switches the diagnosis
@@ -195,8 +181,7 @@ pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
     let mut sizes = measure_smaller_teams(&mut study, smaller_points, size_count, &chosen, runs);
     sizes.push(largest_size);
 
-    let is_reduced = sizes.len() < curve.len() || chosen.len() < wanted_cause_count;
-    Some(SpeedupStack { sizes, runs, is_reduced })
+    Some(SpeedupStack { sizes, runs })
 }
 
 /// Measures evenly spaced teams among `points`, which are all points of a curve except the largest. `size_count` is the

@@ -67,6 +67,7 @@ impl Subject<'_> {
             diagnosis.roles = halved_steps.map_or_else(|| study.halve_steps(), <[_]>::to_vec);
             diagnosis.roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
             study.explain(&mut diagnosis, row_runs);
+            study.find_remedies(&mut diagnosis);
             self.check_stream(&study.team, &mut diagnosis);
         }
         // The warning of an overload names a size that keeps up. The size of a remedy may still be overloaded.
@@ -75,6 +76,19 @@ impl Subject<'_> {
                 finding.remedies.retain(|remedy| !remedy.set.iter().any(|setting| setting.starts_with(TEAM_SIZE)));
             }
         }
+        Some(diagnosis)
+    }
+
+    /// Like `diagnose_row`, but looks for no remedies, and always judges by the time of the whole job. Returns `None`
+    /// also if the team is too large to be studied.
+    pub(crate) fn find_causes(self, row_runs: u64) -> Option<Diagnosis> {
+        if self.stated_runs() == Some(0) {
+            return None;
+        }
+
+        let team = Trial { has_arrivals: false, ..self.with(&[])? };
+        let mut diagnosis = Diagnosis::new(&team);
+        CauseStudy::new(self, team)?.explain(&mut diagnosis, row_runs);
         Some(diagnosis)
     }
 }
@@ -173,7 +187,7 @@ impl<'a> CauseStudy<'a> {
         PairedEffect::between(&self.unchanged_runs[self.runs as usize..], &self.confirm(trial))
     }
 
-    /// Fills in the causes of the team's losses, and the remedies against them.
+    /// Fills in the causes of the team's losses.
     fn explain(&self, diagnosis: &mut Diagnosis, row_runs: u64) {
         diagnosis.runs = self.unchanged_runs.len();
         diagnosis.completed = self.unchanged_runs.iter().filter(|run| run.is_complete).count();
@@ -195,7 +209,6 @@ impl<'a> CauseStudy<'a> {
             }
         }
         self.blame_queueing_if_unexplained(diagnosis);
-        self.find_remedies(diagnosis);
     }
 
     /// Measures the causes that a report names on the first `row_runs` runs, which are those behind the team's time and

@@ -9,7 +9,6 @@ use crate::experiment::causes::trial::Trial;
 use crate::experiment::sweep::baseline_settings;
 use crate::experiment::work_bounds::{PLANNED as MAX_DRAWS, SerialShare};
 use crate::scenario::{Node, ScenarioFile};
-use crate::workload::serial::serial_tasks;
 
 /// The usual number of runs of each variant, from which the causes are ranked and a remedy is chosen.
 const SCREENING_RUNS: u64 = 8;
@@ -53,10 +52,6 @@ pub struct JobOutline {
     pub serial: f64,
     /// The capacities that the agents compete for.
     pub shared: Vec<Cause>,
-    /// False if the scenario switches the diagnosis off.
-    pub is_diagnosed: bool,
-    /// True if other tasks may run beside the stated serial part, so that Amdahl's law is no upper bound.
-    pub overlaps_serial_part: bool,
 }
 
 impl<'a> Subject<'a> {
@@ -85,7 +80,6 @@ impl<'a> Subject<'a> {
         let team = self.with(&[])?;
         let shared = Cause::active_among(&team, Cause::is_shared_limit);
         let scenario = &team.scenario;
-        let states_serial_part = scenario.parallel_fraction.is_some_and(|parallel| parallel < 1.0);
 
         let is_random_job = scenario.graphs.is_some();
         let wanted_draws = if is_random_job { DRAWN_TASKS / scenario.graph.len().max(1) as u64 } else { 1 };
@@ -98,9 +92,6 @@ impl<'a> Subject<'a> {
             is_drawn: task_counts.iter().any(|count| *count != task_counts[0]),
             serial: SerialShare::over(scenario, draws).value(),
             shared,
-            is_diagnosed: self.stated_runs() != Some(0),
-            // `serial_tasks` finds only the tasks that no other task can run beside.
-            overlaps_serial_part: states_serial_part && serial_tasks(&scenario.graph).is_empty(),
         })
     }
 

@@ -16,10 +16,6 @@ const MOST_STUDIED: usize = 64;
 #[derive(Default)]
 #[doc(hidden)]
 pub struct Declines {
-    /// The number of curves with at least two team sizes.
-    pub curves: usize,
-    /// The number of curves that decline.
-    pub declining: usize,
     /// The steepest declines.
     pub steepest: Vec<Decline>,
     source: SweepSource,
@@ -34,8 +30,6 @@ pub struct Declines {
 pub struct Decline {
     /// The size of the fastest team.
     pub peak: u32,
-    /// True if the curve falls from its smallest team on. An even smaller team, which was not tried, may be faster.
-    pub is_from_start: bool,
     /// The point of the largest team.
     pub(super) last_point: usize,
     /// The point of the fastest team.
@@ -52,16 +46,14 @@ struct FallingCurve {
     last_point: usize,
     /// The speedup at `peak_point` divided by the speedup at `last_point`.
     ratio: f64,
-    /// The smallest team size of the curve.
-    smallest_size: u32,
 }
 
 impl FallingCurve {
     fn to_decline(&self, store: &PointStore) -> Decline {
-        let FallingCurve { peak_point, last_point, ratio, smallest_size } = *self;
+        let FallingCurve { peak_point, last_point, ratio } = *self;
         let labels = [store.labels(last_point), store.labels(peak_point)];
         let peak = store.points[peak_point].agents;
-        Decline { peak, is_from_start: peak == smallest_size, last_point, peak_point, ratio, labels }
+        Decline { peak, last_point, peak_point, ratio, labels }
     }
 }
 
@@ -76,13 +68,11 @@ impl Declines {
             .collect();
         let axes_except_size = store.varying(&[AxisRole::Architecture, AxisRole::Choice, AxisRole::Condition]);
 
-        let mut curve_count = 0;
         let mut falling = Vec::new();
         for curve in store.groups(&points, &axes_except_size) {
             let sizes = by_size(store, &curve);
             let [first, .., last] = &sizes[..] else { continue };
             let last_point = last[0];
-            curve_count += 1;
 
             // A curve of two sizes, or one that gains nothing, has no trend on record. It may still fall from its first
             // size.
@@ -90,20 +80,13 @@ impl Declines {
             if let Trend::Peak { at, slower } = trend {
                 let agents_in = |same_size: &[usize]| store.points[same_size[0]].agents;
                 let fastest = sizes.iter().find(|same_size| agents_in(same_size) == at as u32).unwrap_or(first);
-                falling.push(FallingCurve {
-                    peak_point: fastest[0],
-                    last_point,
-                    ratio: 1.0 + slower,
-                    smallest_size: agents_in(first),
-                });
+                falling.push(FallingCurve { peak_point: fastest[0], last_point, ratio: 1.0 + slower });
             }
         }
         // The steepest decline comes first.
         falling.order_by(|a, b| b.ratio.total_cmp(&a.ratio));
 
         Declines {
-            curves: curve_count,
-            declining: falling.len(),
             steepest: falling.iter().take(MOST_STUDIED).map(|curve| curve.to_decline(store)).collect(),
             source: store.source.clone(),
             axes: store.paths.clone(),
@@ -132,12 +115,6 @@ impl Declines {
             }
             causes
         });
-    }
-
-    /// Returns the causes of the declines that were studied, the steepest first.
-    pub fn studied(&self) -> impl Iterator<Item = &DeclineCauses> {
-        let causes = self.causes.get().map(Vec::as_slice).unwrap_or_default();
-        causes.iter().flatten()
     }
 }
 

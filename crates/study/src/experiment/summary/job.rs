@@ -1,8 +1,10 @@
-//! Describes the job of a sweep: how its number of tasks and its serial share range over the points.
+//! Describes what a sweep has simulated: how the number of tasks and the serial share range over the points, and what
+//! the agents of all points have in common.
 
-use crate::experiment::causes::{Cause, JobOutline};
+use crate::experiment::causes::{AgentOutline, Cause, JobOutline};
 use crate::experiment::result::evenly;
 use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::scenario::Node;
 
 /// The maximum number of different jobs that are examined, besides the job of the last point.
 const MOST_JOBS: usize = 12;
@@ -10,7 +12,6 @@ const MOST_JOBS: usize = 12;
 /// The facts about the work of a sweep that a report states. If a sweep has both fixed and scaled work, they describe
 /// the fixed work.
 #[doc(hidden)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct SweepJob {
     /// The least and the greatest mean number of tasks.
     pub tasks: (f64, f64),
@@ -21,11 +22,8 @@ pub struct SweepJob {
     pub serial: (f64, f64),
     /// The capacities that the agents compete for at every point.
     pub shared: Vec<Cause>,
-    /// False if the scenario switches the diagnosis off.
-    pub is_diagnosed: bool,
-    /// True if other tasks may run beside the part that the scenario declares serial. Amdahl's law is then not an upper
-    /// bound.
-    pub overlaps_serial_part: bool,
+    /// True if the job is `workload.amdahl`, whose key `free` decides whether tasks run beside the serial ones.
+    pub is_amdahl_workload: bool,
 }
 
 impl SweepJob {
@@ -59,8 +57,7 @@ impl SweepJob {
             is_scaled,
             serial: range(&jobs, |job| job.serial),
             shared,
-            is_diagnosed: jobs[0].is_diagnosed,
-            overlaps_serial_part: jobs.iter().any(|job| job.overlaps_serial_part),
+            is_amdahl_workload: store.source.scenario()?.root().get("workload.amdahl").is_some(),
         })
     }
 }
@@ -68,4 +65,43 @@ impl SweepJob {
 /// Returns the least and the greatest value of a figure.
 fn range(jobs: &[JobOutline], figure: fn(&JobOutline) -> f64) -> (f64, f64) {
     (jobs.iter().map(figure).fold(f64::INFINITY, f64::min), jobs.iter().map(figure).fold(0.0, f64::max))
+}
+
+/// Returns what the agents of all points have in common. It examines the largest team at several values of each axis
+/// that can change the agents.
+#[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+pub(super) fn common_agents(store: &PointStore) -> Option<AgentOutline> {
+    let all: Vec<usize> = (0..store.points.len()).collect();
+    let largest = |points: &[usize]| points.iter().copied().max_by_key(|&point| store.points[point].agents);
+
+    let mut picked = Vec::from_iter(largest(&all));
+    for axis in store.curve_axes() {
+        let by_value = store.groups(&all, &[axis]);
+        picked.extend(evenly(by_value.len(), MOST_JOBS).into_iter().filter_map(|value| largest(&by_value[value])));
+    }
+    picked.sort_unstable();
+    picked.dedup();
+
+    let outlines = picked.into_iter().filter_map(|point| store.inspect(point, |team| team.agent_outline()));
+    outlines.reduce(|common, outline| common.shared_with(&outline))
+}
+
+/// Returns true if a part of a scenario states tokens, sizes or prices, or names a source that has its own tokens: a
+/// file, a recording, or a profile other than the default.
+pub(super) fn states_tokens(node: &Node) -> bool {
+    node.items().iter().any(states_tokens)
+        || node.entries().iter().any(|(key, value)| is_about_tokens(&key.name, value) || states_tokens(value))
+}
+
+/// `path` is a key, or the path of an axis, whose `value` is then a list.
+fn is_about_tokens(path: &str, value: &Node) -> bool {
+    let names_other_profile = |value: &Node| value.text().is_some_and(|name| name != AgentOutline::DEFAULT_PROFILE);
+    path.split('.').any(|key| match key {
+        "size" | "join_size" | "prices" | "file" | "trace" | "workflow" | "tool_loop" => true,
+        "profile" | "base" if path.ends_with(key) => {
+            names_other_profile(value) || value.items().iter().any(names_other_profile)
+        }
+        "metric" => value.text() == Some("tokens"),
+        _ => key.contains("tokens"),
+    })
 }

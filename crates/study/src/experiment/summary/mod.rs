@@ -52,7 +52,7 @@ use std::sync::OnceLock;
 
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
-use crate::experiment::causes::Diagnosis;
+use crate::experiment::causes::{AgentOutline, Diagnosis};
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::stats;
 use best_teams::BestTeams;
@@ -116,6 +116,7 @@ pub struct SweepSummary {
     is_about_whole_jobs: bool,
     failing: Option<FailingPoint>,
     job: OnceLock<Option<SweepJob>>,
+    agent_outline: OnceLock<Option<AgentOutline>>,
     store: PointStore,
     criterion: Criterion,
 }
@@ -147,15 +148,26 @@ impl SweepSummary {
         SummaryBuilder::of_sweep(sweep, focus).finish_with(ruling)
     }
 
-    /// Runs all simulations that explain the summary. They cover failing runs, the highlighted curves, declines, the
-    /// advice's assumptions, overloads, and the gaps between the speedups and the scaling laws.
-    ///
-    /// The gaps are studied for the largest team and the worst shortfall of each `LawRow`. With `every_size`, they are
-    /// studied for the other team sizes too.
-    pub fn study_gaps(&self, every_size: bool) {
+    /// Runs the simulations behind the text of a report. They cover failing runs, the rankings of causes, declines, the
+    /// advice's assumptions and overloads.
+    pub fn study_text(&self) {
+        self.study_text_after(None);
+    }
+
+    /// Like `study_text`, but reuses a row's diagnosis.
+    pub(crate) fn study_text_after(&self, diagnosed: Option<(usize, &Diagnosis)>) {
         self.study_failures();
-        self.study_verdicts();
-        self.highlights.study(self.runs);
+        let quoted =
+            if self.verdicts.are_few() { self.shown_verdicts() } else { Vec::from_iter(self.typical_verdict()) };
+        for verdict in quoted {
+            verdict.rank_causes(&self.store, self.runs, diagnosed);
+        }
+
+        // Only a speedup stack can tell why a team beats its law, unless the task graph already does.
+        if self.verdicts.judged().any(|verdict| verdict.above_law.is_some() && !verdict.has_tasks_beside_serial) {
+            self.highlights.study(self.runs);
+        }
+
         self.declines.study(self.runs);
         for assumption_test in &self.rests_on {
             assumption_test.study(self.runs);
@@ -163,6 +175,17 @@ impl SweepSummary {
         if let Some(overload) = &self.overload {
             overload.study();
         }
+    }
+
+    /// Runs all simulations that explain the summary: those of `study_text`, and those behind figures and files, such
+    /// as the speedup stacks and the gaps between the speedups and the scaling laws.
+    ///
+    /// The gaps are studied for the largest team and the worst shortfall of each `LawRow`. With `every_size`, they are
+    /// studied for the other team sizes too.
+    pub fn study_gaps(&self, every_size: bool) {
+        self.study_text();
+        self.study_verdicts();
+        self.highlights.study(self.runs);
         for law_row in self.law_rows() {
             self.study_law_row(law_row, every_size);
         }
@@ -190,16 +213,17 @@ impl SweepSummary {
         }
     }
 
-    /// Finds the largest loss of each curve that a report shows, and the causes of Gunther's parameters.
+    /// Ranks the causes of each of the `shown_verdicts`, and finds the causes of Gunther's parameters.
     pub fn study_verdicts(&self) {
         self.study_verdicts_after(None);
     }
 
-    /// Like `study_verdicts`, but reuses the runs of a row's diagnosis.
+    /// Like `study_verdicts`, but reuses a row's diagnosis.
     pub(crate) fn study_verdicts_after(&self, diagnosed: Option<(usize, &Diagnosis)>) {
         let shown = self.shown_verdicts();
         for verdict in &shown {
-            verdict.study(&self.store, self.runs / shown.len() as u64, diagnosed);
+            verdict.rank_causes(&self.store, self.runs, diagnosed);
+            verdict.study(&self.store, self.runs / shown.len() as u64);
         }
     }
 
@@ -220,6 +244,18 @@ impl SweepSummary {
         shown
     }
 
+    /// Returns the verdict on the curve that represents the sweep: the advised kind of team under middling conditions.
+    pub fn typical_verdict(&self) -> Option<&LawVerdict> {
+        self.verdicts.of_row(self.highlights.laws.first()?.typical.largest().point)
+    }
+
+    /// Returns the names of the axes that vary. The size comes first, and the scaling last.
+    pub fn varied_axes(&self) -> Vec<&str> {
+        let store = &self.store;
+        let axes = [store.varying(&[AxisRole::Size]), store.curve_axes(), store.varying(&[AxisRole::Scaling])];
+        axes.iter().flatten().map(|&axis| store.axes[axis].name.as_str()).collect()
+    }
+
     /// Returns the axes that distinguish the curves of one kind of work.
     pub fn curve_axes(&self) -> Vec<CurveAxis> {
         self.store.curve_axes().into_iter().map(|axis| CurveAxis::new(&self.store, axis)).collect()
@@ -227,7 +263,7 @@ impl SweepSummary {
 
     /// Returns the value of a row on each of the `curve_axes`.
     pub fn curve_values(&self, row: usize) -> Vec<&str> {
-        self.store.curve_axes().into_iter().map(|axis| self.store.value(row, axis)).collect()
+        self.store.curve_axes().into_iter().map(|axis| self.store.label(row, axis)).collect()
     }
 
     /// Returns the architecture of a row, with its parameters only if the name does not identify it.
@@ -255,6 +291,16 @@ impl SweepSummary {
     /// Returns the description of the job that the teams work on; `None` if the scenario is not available.
     pub fn job(&self) -> Option<&SweepJob> {
         self.job.get_or_init(|| SweepJob::new(&self.store, self.parts.first()?.is_scaled)).as_ref()
+    }
+
+    /// Returns what the agents of all points have in common; `None` if the scenario is not available.
+    pub fn agent_outline(&self) -> Option<&AgentOutline> {
+        self.agent_outline.get_or_init(|| job::common_agents(&self.store)).as_ref()
+    }
+
+    /// Returns false if the scenario says nothing about tokens or prices, so that its tokens are only defaults.
+    pub fn states_tokens(&self) -> bool {
+        self.store.source.scenario().is_none_or(|file| job::states_tokens(file.root()))
     }
 
     /// Returns true if the scaling laws apply to the sweep. This says nothing about how well they predict its curves.
@@ -434,6 +480,7 @@ impl SummaryBuilder {
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
             failing: FailingPoint::new(&store),
             job: OnceLock::new(),
+            agent_outline: OnceLock::new(),
             store,
             criterion,
         }

@@ -13,6 +13,7 @@ use crate::experiment::result::{evenly, middle_index};
 use crate::experiment::summary::leads::Leads;
 use crate::experiment::sweep::law_fits::{Overheads, TimeScatter, has_lead};
 use crate::experiment::sweep::law_fits::{measured_speedup, predicted_speedup, ratio_noise};
+use crate::experiment::value_names;
 use crate::scaling::{Interval, Proportion};
 use crate::table::measurements::MIN_FINISHED_SHARE;
 
@@ -47,8 +48,10 @@ pub struct TeamKind {
 pub(super) struct StoredAxis {
     pub(super) name: String,
     pub(super) role: AxisRole,
-    /// The values by level, ascending if they are numbers. Filled by [`PointStore::arrange`].
+    /// The values by level, ascending if they are numbers, as reports name them. Filled by [`PointStore::arrange`].
     pub(super) values: Vec<String>,
+    /// The same values as files have them. They differ only for maps, which reports give short names.
+    labels: Vec<String>,
     /// By level, a value that the scenario accepts. For a range, this is its lower end.
     pub(super) settable_values: Vec<String>,
     /// Maps each value to its provisional level, which numbers the values in order of appearance.
@@ -66,7 +69,14 @@ impl StoredAxis {
             _ => AxisRole::Condition,
         };
         let name = axis_name(paths, index).to_owned();
-        StoredAxis { name, role, values: Vec::new(), settable_values: Vec::new(), levels: SortedMap::new() }
+        StoredAxis {
+            name,
+            role,
+            values: Vec::new(),
+            labels: Vec::new(),
+            settable_values: Vec::new(),
+            levels: SortedMap::new(),
+        }
     }
 
     /// Returns the level of `value` in order of appearance. A new value gets the next level.
@@ -109,6 +119,9 @@ impl StoredAxis {
                 self.settable_values.push(range[0].text.clone());
             }
         }
+
+        self.labels.clone_from(&self.values);
+        self.values = value_names(&self.labels);
         new_levels
     }
 }
@@ -320,6 +333,11 @@ impl PointStore {
         &self.axes[axis].values[self.level(point, axis)]
     }
 
+    /// Like `value`, in the form that files have.
+    pub(super) fn label(&self, point: usize, axis: usize) -> &str {
+        &self.axes[axis].labels[self.level(point, axis)]
+    }
+
     /// Returns the architecture of a point. The parameters are included only if the name alone does not identify it.
     pub(super) fn architecture(&self, point: usize) -> &str {
         let Some(axis) = self.axes.iter().position(|axis| axis.role == AxisRole::Architecture) else {
@@ -335,7 +353,7 @@ impl PointStore {
 
     /// Returns the values of a point on all axes.
     pub(super) fn labels(&self, point: usize) -> Vec<String> {
-        (0..self.axes.len()).map(|axis| self.value(point, axis).to_owned()).collect()
+        (0..self.axes.len()).map(|axis| self.label(point, axis).to_owned()).collect()
     }
 
     /// Like `study`, for a question whose effort does not depend on the size of the sweep.

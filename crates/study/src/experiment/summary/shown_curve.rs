@@ -90,7 +90,7 @@ impl ShownCurve {
             settings: store.settings(last, &axes),
             conditions: axes
                 .iter()
-                .map(|&axis| (store.paths[axis].clone(), store.value(last, axis).to_owned()))
+                .map(|&axis| (store.paths[axis].clone(), store.label(last, axis).to_owned()))
                 .collect(),
             parallel_fraction: LawLine::new(store, points).map_or(f64::NAN, |line| line.parallel_fraction),
             teams,

@@ -3,7 +3,7 @@
 
 use crate::engine::rng;
 use crate::experiment::result::is_agents;
-use crate::scenario::{Baseline, Node, ScenarioFile};
+use crate::scenario::{Baseline, Node, NodeKind, ScenarioFile};
 
 /// Paths of the team size and of the architecture.
 const AGENTS: &str = "team.agents";
@@ -15,7 +15,8 @@ pub(crate) type PointValues<'v> = Vec<(&'v str, &'v Node)>;
 /// Label of a value: `preassigned`, or `self_claim (claims: at_decision)` for a name with parameters.
 pub fn label(value: &Node) -> String {
     match value.entries() {
-        [(name, parameters)] => {
+        // A map with one plain value, such as `{latency: 10s}`, is not a name with parameters.
+        [(name, parameters)] if matches!(parameters.kind, NodeKind::Map(_) | NodeKind::Null) => {
             let parameters = parameters.entries().iter().map(|(key, value)| format!("{}: {value}", key.name));
             format!("{} ({})", name.name, parameters.collect::<Vec<_>>().join(", "))
         }

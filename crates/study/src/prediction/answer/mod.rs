@@ -91,6 +91,8 @@ impl SupportedFindings {
 #[doc(hidden)]
 pub enum VerdictBasis {
     Simulated,
+    /// The verdicts are on the simulated times, but the advice uses times that recorded teams have corrected.
+    Corrected,
     /// The simulation rests on a guess about a recording.
     Guessed,
     /// Measured speedups are far from the simulated ones.
@@ -189,8 +191,11 @@ impl Findings {
             SupportedFindings::None => None,
             SupportedFindings::WithoutLaws if self.is_unconfirmed_session() => None,
             SupportedFindings::WithoutLaws => Some(VerdictBasis::Guessed),
-            SupportedFindings::All if self.refuted_rows.is_empty() => Some(VerdictBasis::Simulated),
-            SupportedFindings::All => Some(VerdictBasis::Contradicted),
+            SupportedFindings::All if !self.refuted_rows.is_empty() => Some(VerdictBasis::Contradicted),
+            SupportedFindings::All if self.teams.outcomes.iter().flatten().any(|team| team.correction.is_some()) => {
+                Some(VerdictBasis::Corrected)
+            }
+            SupportedFindings::All => Some(VerdictBasis::Simulated),
         }
     }
 
@@ -253,6 +258,12 @@ impl Findings {
             let row = self.row_to_diagnose.as_ref()?;
             self.focus.source.study((&self.axes, &row.labels), self.runs, |team| team.diagnose_row(row.runs))
         });
+    }
+
+    /// Runs the further simulations behind the text of a report, which needs no speedup stacks.
+    pub fn study_text(&self) {
+        self.study_bottleneck();
+        self.summary.study_text_after(self.diagnosis());
     }
 
     /// Runs further simulations to find the bottleneck, and to explain why the speedups differ from the scaling laws.

@@ -84,15 +84,21 @@ fn compare_sizes(points: &Points<'_>, best_pairs: &[[usize; 2]]) -> Option<Findi
         }
     }
 
-    let mut slower = Vec::new();
+    // One entry for each size, which is `None` unless the kind is much slower at that size.
+    let mut by_size = Vec::new();
     for (agents, pairs) in &pairs_by_size {
         let gaps: Vec<Interval> = pairs.iter().filter_map(|&[point, other]| points.time_gap(point, other)).collect();
-        if let Some(gap) = average(&gaps).filter(|gap| gap.estimate > LARGE_GAP && Gap::of(*gap) == Gap::Higher) {
-            slower.push((*agents, gap, pairs));
-        }
+        let gap = average(&gaps).filter(|gap| gap.estimate > LARGE_GAP && Gap::of(*gap) == Gap::Higher);
+        by_size.push(gap.map(|gap| (*agents, gap, pairs)));
     }
 
-    let &(_, largest_gap, pairs) = slower.iter().max_by(|(_, a, _), (_, b, _)| a.estimate.total_cmp(&b.estimate))?;
+    // The finding names a range of sizes, so it covers only the unbroken range around the largest gap.
+    let &(worst_size, largest_gap, pairs) =
+        by_size.iter().flatten().max_by(|(_, a, _), (_, b, _)| a.estimate.total_cmp(&b.estimate))?;
+    let mut ranges = by_size.split(Option::is_none);
+    let range = ranges.find(|range| range.iter().flatten().any(|(agents, ..)| *agents == worst_size))?;
+    let slower: Vec<_> = range.iter().flatten().collect();
+
     let smallest_gap = slower.iter().map(|(_, gap, _)| gap.estimate).reduce(f64::min)?;
     let comparison = KindComparison {
         gap: Gap::Higher,
@@ -131,16 +137,23 @@ fn best_of_kinds(points: &Points<'_>, group: &[usize], axes: &[usize]) -> BestOf
 
     let mut best = BestOfKinds::new();
     for kind in store.groups(&rivals, axes) {
-        // A team whose adaptive runs stopped early may have been lucky. It counts only if no team of its kind has more
-        // runs.
         let most_runs = kind.iter().map(|&point| store.points[point].runs).max().unwrap_or(0);
-        let well_sampled = kind.iter().filter(|&&point| store.points[point].runs >= most_runs.min(SURE_RUNS));
-        let timed = well_sampled.filter_map(|&point| Some((point, points.time(point)?)));
-        if let Some((point, _)) = timed.min_by(|(_, time), (_, other_time)| time.total_cmp(other_time)) {
-            best.insert(store.levels_on(point, axes), point);
-        }
+        let is_well_sampled = |point: &usize| store.points[*point].runs >= most_runs.min(SURE_RUNS);
+        let Some(surest) = fastest_point(points, kind.iter().copied().filter(is_well_sampled)) else { continue };
+
+        // A team whose adaptive runs stopped early may have been lucky, so it counts only if it is clearly faster.
+        let is_clearly_faster =
+            |point: &usize| points.time_gap(*point, surest).is_some_and(|gap| Gap::of(gap) == Gap::Lower);
+        let fastest = fastest_point(points, kind.iter().copied().filter(is_clearly_faster)).unwrap_or(surest);
+        best.insert(store.levels_on(fastest, axes), fastest);
     }
     best
+}
+
+fn fastest_point(points: &Points<'_>, candidates: impl Iterator<Item = usize>) -> Option<usize> {
+    let timed = candidates.filter_map(|point| Some((point, points.time(point)?)));
+    let (point, _) = timed.min_by(|(_, time), (_, other_time)| time.total_cmp(other_time))?;
+    Some(point)
 }
 
 /// Returns true if the `group` has a single agent of the same kind as the `team` that takes less time.

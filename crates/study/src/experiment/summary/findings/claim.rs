@@ -97,11 +97,8 @@ pub enum Claim {
     /// curves, and the figure is the largest relative error.
     LawHolds {
         law: SerialLaw,
-        sizes: TestedSizes,
         /// The settings that distinguish these curves from the others, each as `name value`; `None` if no settings do.
         settings: Option<Vec<String>>,
-        /// True if the teams of any of these curves have a lead.
-        has_lead: bool,
     },
     /// A team is faster than the law predicts. The figure is its speedup.
     LawBeaten { law: SerialLaw, predicted: f64, reason: Option<Cause> },
@@ -170,10 +167,9 @@ impl Claim {
     }
 }
 
-/// The upper bounds on the speedup of one team, which is the largest of its curve unless `is_dip` is set.
+/// The upper bounds on the speedup of the largest team of a curve.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about the team")]
 pub struct Ceiling {
     pub law: SerialLaw,
     /// The speedup that the law predicts.
@@ -181,30 +177,14 @@ pub struct Ceiling {
     /// True if `predicted` can be reported as a strict maximum. It cannot if the law is no upper bound for this job,
     /// or if a simulated team exceeds the law.
     pub is_cap: bool,
-    /// False if the job has no serial part, so that the law only repeats the number of workers.
-    pub has_serial_part: bool,
-    /// True if the team has a lead, whom the law does not count.
-    pub has_lead: bool,
-    /// True if the finding is about a dip in a curve: this team stays far below its ceiling, although the largest team
-    /// of the curve reaches its own.
-    pub is_dip: bool,
     /// The speedup that the critical path allows, if that is the lowest bound and less than the law predicts.
     pub critical_path: Option<f64>,
     /// Likewise, a shared capacity and the speedup that it allows.
     pub resource: Option<(Cause, f64)>,
-    /// Why the team stays below the law.
-    pub cause: Option<MainCause>,
-}
-
-/// The main reason why a team misses its ceiling.
-#[derive(Clone, Debug)]
-#[doc(hidden)]
-pub enum MainCause {
-    /// A cause that was switched off, and the speedup without it.
-    Removable(Cause, f64),
-    /// A property of the job or of its division into tasks, which cannot be switched off. `is_most` is true if the
-    /// property accounts for at least half of the speedup that the team lacks.
-    Inherent { cause: Cause, is_most: bool },
+    /// The first cause of the curve's ranking.
+    pub cause: Option<Cause>,
+    /// The speedup without that cause.
+    pub without_cause: Option<f64>,
 }
 
 /// The comparison of a kind of team with the fastest kind, each at its best size.
@@ -258,6 +238,8 @@ pub struct DiagnosedTeam {
     /// The number of those runs that finished.
     pub completed: usize,
     pub has_prices: bool,
+    /// False if the report leaves out the tokens, because nobody stated tokens or prices.
+    pub has_stated_spending: bool,
     /// True if tasks or requests arrive during a run, so that times are response times.
     pub has_arrivals: bool,
     pub is_workflow: bool,
@@ -271,6 +253,7 @@ impl DiagnosedTeam {
             runs: diagnosis.runs,
             completed: diagnosis.completed,
             has_prices: diagnosis.has_prices,
+            has_stated_spending: true,
             has_arrivals: diagnosis.has_arrivals,
             is_workflow: !diagnosis.roles.is_empty(),
             is_overloaded: diagnosis.enough_agents.is_some(),
@@ -308,16 +291,4 @@ mod tests {
         assert_eq!(gap(0.04, 0.02), Gap::Open);
         assert_eq!(gap(0.0, f64::INFINITY), Gap::Open);
     }
-}
-
-/// The sizes at which a law was tested. Between them it may fail, for example where the tasks do not divide evenly.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum TestedSizes {
-    /// Every size up to the largest team.
-    Every,
-    /// All sizes of the sweep, which leaves some out.
-    Tried,
-    /// The sizes of the sweep whose runs finish.
-    Finishing,
 }

@@ -5,18 +5,14 @@
 //! slower.
 
 use crate::engine::OrderBy;
-use crate::experiment::causes::{Cause, NOTABLE, StackSize};
+use crate::experiment::causes::{Cause, StackSize};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, Gap, MainCause, SerialLaw, TestedSizes};
+use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, Gap, SerialLaw};
 use crate::experiment::summary::findings::comparison::Points;
-use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
+use crate::experiment::summary::law_test::LawOutcome;
 use crate::experiment::summary::verdict::{BoundKind, FEW_CURVES, FEWEST_SIZES, JudgedTeam, LawVerdict};
 use crate::scaling::{Proportion, Ranged, bounds};
 
-/// A curve has a dip if a smaller team falls short of its ceiling by more than this share.
-const MIN_DIP_SHARE: f64 = 0.25;
-/// A property of the job is the main cause only if it explains more than this share of the gap to the bound.
-const MIN_INHERENT_SHARE: f64 = 0.25;
 /// A law with three parameters fits four speedups too easily, so a finding on Gunther's law needs this many.
 const FEWEST_GUNTHER_SIZES: usize = 5;
 
@@ -45,8 +41,7 @@ fn verdicts_on(points: &Points<'_>, is_scaled: bool) -> Vec<Finding> {
     let beaten = law_beaten(summary, &curves, law);
     let is_few = summary.verdicts.are_few();
     for curve in curves.iter().filter(|curve| is_few || has_panel(summary, curve)) {
-        let dip = if curve_count == 1 { dip(curve) } else { None };
-        findings.extend(ceiling(summary, curve, dip, law, beaten.is_some()));
+        findings.extend(ceiling(curve, law, beaten.is_some()));
     }
     findings.extend(beaten);
     findings
@@ -64,16 +59,6 @@ fn is_main_curve(summary: &SweepSummary, curve: &LawVerdict) -> bool {
 fn has_panel(summary: &SweepSummary, curve: &LawVerdict) -> bool {
     let mut others = summary.highlights.laws.iter().flat_map(|law| &law.other_fractions);
     is_main_curve(summary, curve) || others.any(|other| curve.points.contains(&other.largest().point))
-}
-
-/// Returns the team that is furthest below its ceiling, if it is far below while the largest team reaches its own.
-fn dip(curve: &LawVerdict) -> Option<&JudgedTeam> {
-    let highest_share = |team: &JudgedTeam| team.ceiling.map_or(1.0, |ceiling| team.speedup.high() / ceiling);
-    let lowest = curve.teams.iter().min_by(|a, b| highest_share(a).total_cmp(&highest_share(b)))?;
-
-    let largest = curve.largest()?;
-    let is_reached = largest.speedup.estimate >= (1.0 - HOLDS_WITHIN) * largest.ceiling?;
-    (is_reached && highest_share(lowest) < 1.0 - MIN_DIP_SHARE).then_some(lowest)
 }
 
 /// Reports that one agent finishes too rarely, if larger teams of the curve do finish.
@@ -119,27 +104,8 @@ fn law_holds(points: &Points<'_>, curves: &[&LawVerdict], law: SerialLaw, are_al
 
     let error = holding.iter().filter_map(|curve| curve.serial_error()).max_by(|a, b| a.high().total_cmp(&b.high()))?;
 
-    let has_lead = holding.iter().any(|curve| curve.has_lead);
-    let sizes = tested_sizes(points, &holding);
-    let claim = Claim::LawHolds { law, sizes, settings: settings_identify_curves.then_some(common_settings), has_lead };
+    let claim = Claim::LawHolds { law, settings: settings_identify_curves.then_some(common_settings) };
     Some(Finding { claim, rows, figure: error.into() })
-}
-
-/// Returns which team sizes a verdict on these curves covers.
-fn tested_sizes(points: &Points<'_>, curves: &[&LawVerdict]) -> TestedSizes {
-    if curves.iter().all(|curve| has_every_size(curve)) {
-        TestedSizes::Every
-    } else if curves.iter().flat_map(|curve| &curve.points).any(|&point| !points.finishes(point)) {
-        TestedSizes::Finishing
-    } else {
-        TestedSizes::Tried
-    }
-}
-
-/// Returns true if no size between one agent, which is the baseline, and the largest team is left out.
-fn has_every_size(curve: &LawVerdict) -> bool {
-    let sizes = curve.teams.iter().map(|team| team.agents).filter(|&agents| agents > 1);
-    curve.largest().is_some_and(|largest| sizes.eq(2..=largest.agents))
 }
 
 /// Returns the settings that the curves of all these rows share, or `None` if there are no rows.
@@ -163,22 +129,16 @@ fn law_beaten(summary: &SweepSummary, curves: &[&LawVerdict], law: SerialLaw) ->
     Some(Finding { claim, rows: vec![team.point], figure: team.speedup.into() })
 }
 
-/// Reports the bounds on the largest team of a curve, or on the team in its `dip`. Returns `None` if that team is the
-/// one that beats the law. `is_beaten` says that some team of the sweep does.
-fn ceiling(
-    summary: &SweepSummary,
-    curve: &LawVerdict,
-    dip: Option<&JudgedTeam>,
-    law: SerialLaw,
-    is_beaten: bool,
-) -> Option<Finding> {
-    let team = dip.or(curve.largest())?;
+/// Reports the bounds on the largest team of a curve, unless that team beats the law. `is_beaten` says that some team
+/// of the sweep does.
+fn ceiling(curve: &LawVerdict, law: SerialLaw, is_beaten: bool) -> Option<Finding> {
+    let team = curve.largest()?;
     let predicted = team.law?;
     if curve.above_law.is_some() && team.speedup.low() > predicted {
         return None;
     }
 
-    let tighter = curve.ceiling_below_law().filter(|_| dip.is_none());
+    let tighter = curve.ceiling_below_law();
     let (critical_path, resource) = match tighter.map(|bound| (&bound.kind, bound.speedup)) {
         Some((BoundKind::CriticalPath, speedup)) => (Some(speedup), None),
         Some((BoundKind::Capacity(cause), speedup)) => (None, Some((cause.clone(), speedup))),
@@ -188,12 +148,10 @@ fn ceiling(
         law,
         predicted,
         is_cap: bounds::is_within(team.speedup.estimate, predicted) && !is_beaten && !curve.has_tasks_beside_serial,
-        has_serial_part: curve.serial_share != Some(0.0),
-        has_lead: curve.has_lead,
-        is_dip: dip.is_some(),
         critical_path,
         resource,
-        cause: summary.main_cause(curve, team),
+        cause: curve.loss().cloned(),
+        without_cause: curve.speedup_without_loss(),
     };
     Some(Finding { claim: Claim::Ceiling(ceiling), rows: vec![team.point], figure: team.speedup.into() })
 }
@@ -201,45 +159,13 @@ fn ceiling(
 impl SweepSummary {
     /// Returns the cause that lifts a curve above its law, if that is known.
     pub fn reason_above_law(&self, curve: &LawVerdict) -> Option<Cause> {
-        let gain = self.highlights.stack_at(curve.above_law?.point).and_then(StackSize::main_gain);
-        gain.map(|(cause, _)| cause.clone()).or_else(|| curve.has_tasks_beside_serial.then(Cause::beside_serial))
-    }
-
-    /// Returns the main reason why a team of a curve stays below its law and its critical path. This is the curve's
-    /// largest loss, unless a property of the job, which cannot be removed, costs more.
-    pub fn main_cause(&self, curve: &LawVerdict, team: &JudgedTeam) -> Option<MainCause> {
-        let reached = team.speedup.estimate;
-        let bound = team.law?.min(self.store.points[team.point].work_span);
-        let gap = bound - reached;
-        // The largest loss is known only for the largest team.
-        let is_largest = curve.largest()?.point == team.point;
-        let removable = curve.loss().filter(|_| is_largest);
-
-        let stack = self.highlights.stack_at(team.point);
-        let first_part = stack.and_then(|stack| stack.main_losses().first().map(|(cause, part)| (cause, *part)));
-        let inherent = if is_largest { stack.and_then(|stack| inherent_loss(stack, bound)) } else { first_part };
-
-        // A property of the job must cost more than the largest loss, be notable, and explain a fair share of the gap.
-        let removable_loss = removable.map_or(0.0, |(_, without)| without - reached);
-        let min_inherent_loss = removable_loss.max(NOTABLE * reached).max(MIN_INHERENT_SHARE * gap);
-        let is_gap_clear = gap > NOTABLE * reached && team.speedup.high() < bound;
-        if let Some((cause, loss)) = inherent
-            && loss > min_inherent_loss
-            && is_gap_clear
-        {
-            return Some(MainCause::Inherent { cause: cause.clone(), is_most: 2.0 * loss >= gap });
+        let team = curve.above_law?;
+        if curve.has_tasks_beside_serial {
+            return Some(Cause::beside_serial());
         }
-        removable.map(|(cause, without)| MainCause::Removable(cause.clone(), *without))
+        let (cause, _) = self.highlights.stack_at(team.point).and_then(StackSize::main_gain)?;
+        Some(cause.clone())
     }
-}
-
-/// Returns the first cause in a stack that no simulated change removes, and the speedup that is lost to it.
-fn inherent_loss(stack: &StackSize, bound: f64) -> Option<(&Cause, f64)> {
-    let is_removable = |cause: &Cause| stack.effects.iter().any(|effect| effect.cause == *cause);
-    let (cause, loss) = stack.lost.iter().find(|(cause, _)| !cause.is_other() && !is_removable(cause))?;
-    // The loss to the critical path is reported separately.
-    let lost_to_critical_path = stack.law - bound;
-    Some((cause, loss - lost_to_critical_path))
 }
 
 /// Returns the finding that more agents are slower. It prefers the curve in the report's chart to the steepest curve.

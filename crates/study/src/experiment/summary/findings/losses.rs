@@ -12,7 +12,11 @@ const MOST_CAUSES: usize = 3;
 /// `rows` holds the diagnosed row of the sweep, if there is one.
 #[doc(hidden)]
 pub fn of_diagnosis(diagnosis: &Diagnosis, rows: &[usize]) -> Vec<Finding> {
-    let team = DiagnosedTeam::of(diagnosis);
+    of_team(diagnosis, DiagnosedTeam::of(diagnosis), rows)
+}
+
+/// Like `of_diagnosis`, given the facts by which the findings are worded.
+pub(super) fn of_team(diagnosis: &Diagnosis, team: DiagnosedTeam, rows: &[usize]) -> Vec<Finding> {
     let main_goal = diagnosis.goal();
     let mut claims = Vec::new();
 
@@ -32,6 +36,9 @@ pub fn of_diagnosis(diagnosis: &Diagnosis, rows: &[usize]) -> Vec<Finding> {
     }
 
     for goal in [RemedyGoal::Cost, RemedyGoal::Quality] {
+        if goal == RemedyGoal::Cost && !team.has_stated_spending {
+            continue;
+        }
         if let Some((_, largest)) = diagnosis.largest(goal) {
             let is_reported = goal == RemedyGoal::Cost && main_time_cause.as_ref() == Some(&largest.cause);
             if !is_reported {

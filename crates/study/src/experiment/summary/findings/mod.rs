@@ -10,9 +10,7 @@ mod laws;
 mod losses;
 
 #[doc(hidden)]
-pub use claim::{
-    Ceiling, Claim, DiagnosedTeam, Finding, Gap, KindComparison, Loss, MainCause, Sensitivity, SerialLaw, TestedSizes,
-};
+pub use claim::{Ceiling, Claim, DiagnosedTeam, Finding, Gap, KindComparison, Loss, Sensitivity, SerialLaw};
 #[doc(hidden)]
 pub use losses::of_diagnosis;
 
@@ -43,7 +41,9 @@ pub fn of_sweep(summary: &SweepSummary, diagnosed: Option<(usize, &Diagnosis)>) 
     if let Some((row, diagnosis)) = diagnosed
         && !(are_failures_explained && diagnosis.goal() == RemedyGoal::Completion)
     {
-        findings.extend(of_diagnosis(diagnosis, &[row]));
+        let has_stated_spending = diagnosis.has_prices || summary.states_tokens();
+        let team = DiagnosedTeam { has_stated_spending, ..DiagnosedTeam::of(diagnosis) };
+        findings.extend(losses::of_team(diagnosis, team, &[row]));
     }
     findings.extend(conditions::sensitivity(summary));
     findings

@@ -1,11 +1,44 @@
-//! The part of a verdict that needs further runs: the largest loss, and the causes of Gunther's parameters.
+//! The part of a verdict that needs further runs: the ranking of causes, and the causes of Gunther's parameters.
 
-use crate::experiment::causes::{Cause, Diagnosis, KnownTeam, Subject, parameter_causes};
-use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::engine::OrderBy;
+use crate::experiment::causes::{
+    Cause, CauseFinding, Diagnosis, KnownTeam, NOTABLE, PairedEffect, RemedyGoal, Subject, parameter_causes,
+};
+use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict, VerdictCauses};
 
-/// At most this many other rows are searched for the team without its largest loss.
-const MOST_NEIGHBOURS: usize = 32;
+/// What holds back the largest team of a curve that finishes. Screens, figures, pages and `check` quote no other ranking.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct CauseRanking {
+    /// The row of the team.
+    pub row: usize,
+    pub agents: u32,
+    /// The causes whose removal saves a notable share of the time, the largest first. It may be empty.
+    pub causes: Vec<CauseFinding>,
+    /// The effect of removing the first two causes at once. It is set if they hide each other, and they then come first
+    /// even if neither saves much alone.
+    pub together: Option<PairedEffect>,
+    /// The study behind the ranking, which also has the small causes and those of cost.
+    pub diagnosis: Diagnosis,
+}
+
+impl CauseRanking {
+    fn new(team: &JudgedTeam, diagnosis: Diagnosis) -> CauseRanking {
+        let joint = if diagnosis.goal() == RemedyGoal::Time { diagnosis.joint.as_ref() } else { None };
+        let is_joint = |finding: &CauseFinding| joint.is_some_and(|joint| joint.causes.contains(&finding.cause));
+
+        let mut causes = diagnosis.findings.clone();
+        causes.retain(|finding| is_joint(finding) || finding.effect.improves(RemedyGoal::Time, NOTABLE));
+        causes.order_by(|a, b| {
+            let larger_saving_first = b.effect.time.estimate.total_cmp(&a.effect.time.estimate);
+            is_joint(b).cmp(&is_joint(a)).then(larger_saving_first)
+        });
+
+        let together = joint.map(|joint| joint.effect);
+        CauseRanking { row: team.point, agents: team.agents, causes, together, diagnosis }
+    }
+}
 
 /// What Gunther's sigma is due to.
 #[derive(Clone)]
@@ -17,25 +50,48 @@ pub enum SigmaCause {
 }
 
 impl LawVerdict {
-    /// Finds the causes, on the first call only. `runs`, this curve's share of the sweep's runs, limits the effort.
-    /// `diagnosed` is a row of the sweep with its diagnosis.
-    pub(in crate::experiment::summary) fn study(
+    /// Ranks the causes, on the first call only. `runs`, the number of runs in the sweep, limits the effort.
+    /// `diagnosed` is a row of the sweep with its diagnosis, which is reused if that row is the largest team.
+    pub(in crate::experiment::summary) fn rank_causes(
         &self,
         store: &PointStore,
         runs: u64,
         diagnosed: Option<(usize, &Diagnosis)>,
     ) {
+        self.ranking.get_or_init(|| {
+            let team = self.largest().filter(|_| self.has_known_noise)?;
+            let diagnosis = match diagnosed {
+                Some((row, known)) if row == team.point && known.runs > 0 && !known.has_arrivals => known.clone(),
+                _ => study_teams(store, &[*team], runs, |known| known[0].team.find_causes(known[0].runs))?,
+            };
+            Some(CauseRanking::new(team, diagnosis))
+        });
+    }
+
+    /// Finds what only files show, on the first call only. The causes must have been ranked. `runs`, this curve's share
+    /// of the sweep's runs, limits the effort.
+    pub(in crate::experiment::summary) fn study(&self, store: &PointStore, runs: u64) {
         self.causes.get_or_init(|| {
             if !self.has_known_noise {
                 return VerdictCauses::default();
             }
             let [sigma, kappa] = self.find_parameter_causes(store, runs).unwrap_or_default();
-            VerdictCauses { loss: self.find_loss(store, runs, diagnosed), sigma, kappa }
+            VerdictCauses { speedup_without_loss: self.find_speedup_without_loss(store, runs), sigma, kappa }
         });
     }
 
-    pub fn loss(&self) -> Option<&(Cause, f64)> {
-        self.causes()?.loss.as_ref()
+    /// Returns `None` if the curve has not been studied, or is too large for that.
+    pub fn ranking(&self) -> Option<&CauseRanking> {
+        self.ranking.get()?.as_ref()
+    }
+
+    /// Returns the first cause of the ranking.
+    pub fn loss(&self) -> Option<&Cause> {
+        Some(&self.ranking()?.causes.first()?.cause)
+    }
+
+    pub fn speedup_without_loss(&self) -> Option<f64> {
+        self.causes()?.speedup_without_loss
     }
 
     pub fn sigma_cause(&self) -> Option<SigmaCause> {
@@ -46,11 +102,9 @@ impl LawVerdict {
         self.causes()?.sigma.clone().map(SigmaCause::Removable)
     }
 
-    fn find_loss(&self, store: &PointStore, runs: u64, diagnosed: Option<(usize, &Diagnosis)>) -> Option<(Cause, f64)> {
-        let mut teams = vec![*self.largest()?];
-        teams.extend(neighbours(store, teams[0].point));
-        let diagnosis = diagnosed.filter(|(row, _)| *row == teams[0].point).map(|(_, diagnosis)| diagnosis);
-        study_teams(store, &teams, runs, |known| known[0].largest_loss(&known[1..], diagnosis))
+    fn find_speedup_without_loss(&self, store: &PointStore, runs: u64) -> Option<f64> {
+        let loss = self.ranking()?.causes.first()?;
+        study_teams(store, &[*self.largest()?], runs, |known| known[0].speedup_without(loss))
     }
 
     fn find_parameter_causes(&self, store: &PointStore, runs: u64) -> Option<[Option<Cause>; 2]> {
@@ -69,17 +123,6 @@ impl LawVerdict {
     }
 }
 
-/// Returns the teams that differ from a point in one setting other than the size, the architecture and the scaling.
-fn neighbours(store: &PointStore, point: usize) -> Vec<JudgedTeam> {
-    let settings = store.varying(&[AxisRole::Choice, AxisRole::Condition]);
-    let is_neighbour = |&other: &usize| {
-        let mut differing = (0..store.axes.len()).filter(|&axis| store.level(other, axis) != store.level(point, axis));
-        differing.next().is_some_and(|axis| settings.contains(&axis)) && differing.next().is_none()
-    };
-    let points = (0..store.points.len()).filter(is_neighbour);
-    points.filter_map(|other| JudgedTeam::new(store, other)).take(MOST_NEIGHBOURS).collect()
-}
-
 fn study_teams<R>(
     store: &PointStore,
     teams: &[JudgedTeam],
@@ -88,11 +131,10 @@ fn study_teams<R>(
 ) -> Option<R> {
     let labels: Vec<Vec<String>> = teams.iter().map(|team| store.labels(team.point)).collect();
     store.source.study_teams((&store.paths, &labels), runs, |subjects: &[Subject<'_>]| {
-        let known = subjects.iter().zip(teams).map(|(&subject, team)| KnownTeam {
-            team: subject,
-            speedup: team.speedup,
-            runs: store.points[team.point].runs.into(),
-        });
+        let known = subjects
+            .iter()
+            .zip(teams)
+            .map(|(&subject, team)| KnownTeam { team: subject, runs: store.points[team.point].runs.into() });
         study(&known.collect::<Vec<_>>())
     })
 }

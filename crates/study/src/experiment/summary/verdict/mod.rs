@@ -28,7 +28,7 @@ use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 #[doc(hidden)]
 pub use bounds::{Bound, BoundKind, Limit};
 #[doc(hidden)]
-pub use causes::SigmaCause;
+pub use causes::{CauseRanking, SigmaCause};
 #[doc(hidden)]
 pub use groups::LawGroup;
 #[doc(hidden)]
@@ -75,8 +75,8 @@ impl Follows {
 #[derive(Default)]
 #[doc(hidden)]
 pub struct VerdictCauses {
-    /// The cause, other than the task graph, whose removal gains the largest team most, and the speedup without it.
-    pub loss: Option<(Cause, f64)>,
+    /// The speedup of the largest team without the first cause of the ranking.
+    speedup_without_loss: Option<f64>,
     sigma: Option<Cause>,
     pub kappa: Option<Cause>,
 }
@@ -112,6 +112,7 @@ pub struct LawVerdict {
     pub follows: Follows,
     /// True if the intervals decide which teams finish, the test behind `follows`, and the tests before it.
     pub is_settled: bool,
+    ranking: OnceLock<Option<CauseRanking>>,
     causes: OnceLock<VerdictCauses>,
 }
 
@@ -168,6 +169,7 @@ impl LawVerdict {
             fit: GuntherFit::new(store, &teams, leads),
             follows: Follows::None,
             is_settled: false,
+            ranking: OnceLock::new(),
             causes: OnceLock::new(),
             points,
             teams,

@@ -1,0 +1,86 @@
+//! The few facts about a team's agents that a report states beside its results.
+
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::trial::Trial;
+use crate::scaling::stats::mean;
+use crate::team::Latency;
+
+/// The name that the scenario reader gives a profile without a name.
+const UNNAMED_PROFILE: &str = "inline";
+
+/// What the agents that do tasks have in common. A figure is `None` if it differs between them.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct AgentOutline {
+    pub profile: Option<String>,
+    /// The mean time of one attempt at a task; `None` also for coding agents and learned policies.
+    pub task_seconds: Option<f64>,
+    pub error_rate: Option<f64>,
+    pub conflict_probability: Option<f64>,
+    /// True if the agent of the baseline, which is the team's first, has another profile than some worker.
+    pub differs_from_baseline: bool,
+    pub has_lead: bool,
+}
+
+impl AgentOutline {
+    /// The profile of a scenario that names none.
+    pub const DEFAULT_PROFILE: &str = "plain";
+
+    /// Returns what both outlines have in common.
+    pub(crate) fn shared_with(self, other: &AgentOutline) -> AgentOutline {
+        AgentOutline {
+            profile: if self.profile == other.profile { self.profile } else { None },
+            task_seconds: if_equal(self.task_seconds, other.task_seconds),
+            error_rate: if_equal(self.error_rate, other.error_rate),
+            conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
+            differs_from_baseline: self.differs_from_baseline && other.differs_from_baseline,
+            has_lead: self.has_lead && other.has_lead,
+        }
+    }
+}
+
+/// Returns the figure if the other one is the same, apart from rounding.
+fn if_equal(figure: Option<f64>, other: Option<f64>) -> Option<f64> {
+    let (figure, other) = figure.zip(other)?;
+    ((figure - other).abs() <= 1e-9 * figure.abs()).then_some(figure)
+}
+
+impl Subject<'_> {
+    /// Describes the team's agents. Returns `None` if the scenario is invalid at this point.
+    pub(crate) fn agent_outline(&self) -> Option<AgentOutline> {
+        let team = self.with(&[])?;
+        let agents = &team.scenario.team;
+        let mut workers: Vec<usize> = team.workers().collect();
+        workers.dedup_by(|a, b| agents[*a].profile == agents[*b].profile);
+        let differs_from_baseline = workers.iter().any(|&worker| agents[worker].profile != agents[0].profile);
+
+        let outlines = workers.iter().map(|&worker| {
+            let profile = &agents[worker].profile;
+            AgentOutline {
+                profile: (profile.name != UNNAMED_PROFILE).then(|| profile.name.clone()),
+                task_seconds: mean_task_seconds(&team, worker),
+                error_rate: Some(profile.fallibility.error_rate),
+                conflict_probability: Some(profile.fallibility.conflict_probability),
+                differs_from_baseline,
+                has_lead: team.has_lead(),
+            }
+        });
+        outlines.reduce(|common, outline| common.shared_with(&outline))
+    }
+}
+
+fn mean_task_seconds(team: &Trial, worker: usize) -> Option<f64> {
+    let profile = &team.scenario.team[worker].profile;
+    if profile.learned_policy.is_some() || team.rules.agent_model.tool_loops().is_some() {
+        return None;
+    }
+    if team.scenario.graphs.is_none() {
+        return mean(team.task_seconds(worker));
+    }
+
+    // Each run draws other tasks, so only a stated time of a task holds for all runs.
+    match &profile.latency {
+        Latency::PerTask { task, .. } if profile.tool.is_none() => Some(task.mean()),
+        _ => None,
+    }
+}
