@@ -334,6 +334,16 @@ impl<'a> Answer<'a> {
         self.advice.chart()
     }
 
+    /// Finds the causes that a document shows. Only a page has figures, which need the speedup stacks.
+    fn study_for_document(&self, detail: Detail) {
+        match &self.findings {
+            Some(findings) if self.causes_shown == CauseVisibility::Everywhere && !detail.is_page() => {
+                findings.study_text();
+            }
+            _ => self.study_for_text(),
+        }
+    }
+
     /// Finds the causes that text, figures and pages show.
     fn study_for_text(&self) {
         let Some(findings) = &self.findings else { return };
@@ -372,15 +382,29 @@ impl<'a> Answer<'a> {
     }
 }
 
+#[cfg(feature = "cli")]
+impl crate::report::laws::fit_of_sweep::SweepJudgement for Answer<'_> {
+    fn verdict(&self, detail: Detail) -> Option<Document> {
+        self.study_for_document(detail);
+        let is_verbose = false;
+        let (laws, _) = self.advice.sweep()?.laws_and_findings(is_verbose);
+
+        let mut document = Document::default();
+        document.wrapped_headline(self.headline());
+        laws?.add_to(&mut document, detail);
+        Some(document)
+    }
+
+    fn judgement_json(&self) -> Value {
+        self.study_for_stored_tables();
+        let mut sweep = self.advice.json();
+        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take() })
+    }
+}
+
 impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
-        match &self.findings {
-            // Only a page has figures, which need the speedup stacks.
-            Some(findings) if self.causes_shown == CauseVisibility::Everywhere && !detail.is_page() => {
-                findings.study_text();
-            }
-            _ => self.study_for_text(),
-        }
+        self.study_for_document(detail);
         let mut document = self.advice.document(detail);
         self.add_measurements(&mut document, detail);
         // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.

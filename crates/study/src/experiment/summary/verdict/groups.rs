@@ -22,8 +22,6 @@ pub struct LawGroup {
     pub largest_agents: u32,
     /// The median speedup of each curve's largest team.
     pub speedup: f64,
-    /// The median of the speedups that the law allows those teams.
-    pub law_speedup: Option<f64>,
     /// The median of [`LawVerdict::share_of_law`].
     pub share_of_law: Option<f64>,
     /// The median absolute error of Gunther's prediction; `None` for growing jobs, as are the fields below.
@@ -49,7 +47,6 @@ impl LawGroup {
             reaching_law: reaching.count(),
             largest_agents: largest_teams().map(|team| team.agents).max().unwrap_or_default(),
             speedup: median(largest_teams().map(|team| team.speedup.estimate)).unwrap_or_default(),
-            law_speedup: median(largest_teams().filter_map(|team| team.law)),
             share_of_law: median(curves.iter().filter_map(|curve| curve.share_of_law())),
             gunther_error: median(predictions.iter().map(|prediction| prediction.test.error().abs())),
             guess_error: median(predictions.iter().map(|prediction| prediction.guess_error)),
