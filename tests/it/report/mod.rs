@@ -4,6 +4,7 @@ mod answer_pages;
 mod answers;
 mod application;
 mod findings;
+mod law_lines;
 mod lesson_causes;
 mod lesson_exercises;
 mod lesson_guesses;

@@ -105,7 +105,7 @@ fn is_clearly_less(value: f64, other: f64) -> bool {
 /// - Amdahl's and Gustafson's law, unless they just predict the team size;
 /// - the bound of the critical path, if it is below the law.
 ///
-/// A curve that beats its law has neither.
+/// Both are left out if some curve beats the law, which is then no bound.
 pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<FigureColumn> {
     if !summary.follows_laws() || summary.largest_team.is_none() {
         return Vec::new();
@@ -113,9 +113,12 @@ pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(
 
     // One column serves teams with and without a lead. It leaves the lead out only if all teams have one.
     let all_have_leads = summary.law_rows().next().is_some() && summary.law_rows().all(|row| row.has_lead);
+    let [is_amdahl_beaten, is_gustafson_beaten] = [false, true].map(|is_scaled| {
+        summary.verdicts.judged().any(|curve| curve.is_scaled == is_scaled && curve.above_law.is_some())
+    });
     let mut law_speedups = Vec::new();
     for row in 0..sweep.rows.len() {
-        let is_beaten = summary.verdicts.of_row(row).is_some_and(|curve| curve.above_law.is_some());
+        let is_beaten = if summary.is_scaled(row) { is_gustafson_beaten } else { is_amdahl_beaten };
         let speedup = summary
             .law_at(row)
             .filter(|_| !is_beaten)

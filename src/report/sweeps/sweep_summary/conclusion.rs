@@ -14,18 +14,26 @@ const ON_STREAMS: &str =
     "The laws of Amdahl, Gustafson and Gunther predict the time of a whole job, not response times.";
 const ON_SAMPLES: &str = "Sampled points form no curves, so the laws of Amdahl, Gustafson and Gunther were not tested; \
                           --design grid tests them.";
+const ON_TEAM_BASELINES: &str =
+    "The laws of Amdahl and Gustafson need speedups over one agent; add --set baseline=self to compare with them.";
 const FEW_FINISHED_RUNS: &str = "too few runs finish";
 
-/// Explains why a sweep with several team sizes has no verdicts.
+/// Explains why a sweep with several team sizes is not compared with Amdahl's or Gustafson's law.
 pub(in crate::report) fn why_laws_are_untested(summary: &SweepSummary) -> Option<&'static str> {
     summary.law_rows().next()?;
+    let mut curves = summary.verdicts.judged().peekable();
+    let is_over_a_team = curves.peek().is_some() && curves.all(|curve| curve.serial.is_none());
+    if is_over_a_team { Some(ON_TEAM_BASELINES) } else { why_there_are_no_verdicts(summary) }
+}
+
+fn why_there_are_no_verdicts(summary: &SweepSummary) -> Option<&'static str> {
     if summary.is_stream { Some(ON_STREAMS) } else { summary.is_sampled.then_some(ON_SAMPLES) }
 }
 
 /// Returns a sentence for each law; `None` without curves.
 pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
     summary.law_rows().next()?;
-    if let Some(reason) = why_laws_are_untested(summary) {
+    if let Some(reason) = why_there_are_no_verdicts(summary) {
         return Some(reason.to_owned());
     }
     Some([serial_law_line(summary, false), serial_law_line(summary, true), gunther_line(summary)].join(" "))

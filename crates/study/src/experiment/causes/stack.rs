@@ -52,8 +52,6 @@ const NO_EFFECT: f64 = 0.002;
 const NOTABLE_SHARE_OF_LOSSES: f64 = 0.07;
 /// A named part must also be at least this share of the law's speedup.
 const NOTABLE_SHARE_OF_LAW: f64 = 0.015;
-/// A team that reaches this share of Amdahl's speedup is limited by the serial work.
-const NEAR_THE_LAW: f64 = 0.85;
 /// The part `other` includes noise, so it must reach this larger share of all losses to be named.
 const NOTABLE_SHARE_FOR_OTHER: f64 = 0.25;
 /// The largest number of losses that are named.
@@ -132,11 +130,6 @@ impl StackSize {
         StackSize { agents, law: point.law, speedup: point.speedup, lost, effects: Vec::new() }
     }
 
-    /// Returns true if the serial work limits the team, rather than any of its losses.
-    pub fn is_limited_by_law(&self) -> bool {
-        self.speedup >= NEAR_THE_LAW * self.law
-    }
-
     /// Returns the largest losses that are worth naming.
     pub fn main_losses(&self) -> Vec<&(Cause, f64)> {
         let total = self.all_losses();
@@ -148,7 +141,7 @@ impl StackSize {
     }
 
     /// Returns the sum of the positive parts.
-    pub fn all_losses(&self) -> f64 {
+    fn all_losses(&self) -> f64 {
         self.lost.iter().map(|(_, part)| part.max(0.0)).sum()
     }
 

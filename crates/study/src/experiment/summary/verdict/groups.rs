@@ -18,8 +18,6 @@ pub struct LawGroup {
     pub falling: usize,
     /// The number of curves that follow Amdahl's or Gustafson's law.
     pub reaching_law: usize,
-    /// The largest team that finishes on any curve.
-    pub largest_agents: u32,
     /// The median speedup of each curve's largest team.
     pub speedup: f64,
     /// The median of [`LawVerdict::share_of_law`].
@@ -45,7 +43,6 @@ impl LawGroup {
             curves: curves.len(),
             falling: curves.iter().filter_map(|curve| curve.fit?.peak).count(),
             reaching_law: reaching.count(),
-            largest_agents: largest_teams().map(|team| team.agents).max().unwrap_or_default(),
             speedup: median(largest_teams().map(|team| team.speedup.estimate)).unwrap_or_default(),
             share_of_law: median(curves.iter().filter_map(|curve| curve.share_of_law())),
             gunther_error: median(predictions.iter().map(|prediction| prediction.test.error().abs())),

@@ -1,0 +1,164 @@
+//! The lines of a sweep's screen on the agents, the laws and the bottleneck, on jobs whose figures are known exactly.
+
+use serde_json::json;
+
+use crate::support::binary::{brooks, screen, sweep_json};
+
+/// One agent needs 800 s. Eight need 80 s for the serial tasks and 90 s for the rest, or 100 s without the chain.
+const SERIAL_TENTH: &str = "
+workload: { amdahl: { tasks: 80, parallel_fraction: 0.9, free: after } }
+team: { profile: { latency: 10s } }
+sweep: { agents: [1, 2, 4, 8] }
+replications: 2
+";
+
+/// Four slots allow a speedup of 4.
+const FOUR_SLOTS: &str = "
+workload: { tasks: 32 }
+team: { profile: { latency: 10s } }
+servers: [{ slots: 4 }]
+sweep: { agents: [1, 2, 4, 8, 16] }
+replications: 2
+";
+
+#[track_caller]
+fn assert_says(text: &str, sentences: &[&str]) {
+    let joined = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for sentence in sentences {
+        assert!(joined.contains(sentence), "{sentence}\n{text}");
+    }
+}
+
+#[test]
+fn one_curve_gets_its_speedup_its_agents_and_a_line_for_each_law() {
+    let text = screen(SERIAL_TENTH, "");
+
+    assert_says(
+        &text,
+        &[
+            "Use 8 agents: 2m 50s, 4.7 times as fast as one.",
+            "Agents: 10s a task. They claim tasks from a shared board (self_claim).",
+            "Amdahl's law Every team is within 1 % of the speedup that the law allows.",
+            "Gunther's law It is the same as Amdahl's law here (contention σ 0.10, coherency κ 0).",
+            "Bottleneck 8 agents would take 41 % less time without dependencies between tasks.",
+        ],
+    );
+    assert!(!text.contains("tokens") && !text.contains("8 in 10"), "{text}");
+}
+
+#[test]
+fn hard_limit_is_named_and_gets_no_error_of_gunthers_law() {
+    assert_says(
+        &screen(FOUR_SLOTS, ""),
+        &[
+            "16 agents reach 4.0x of a possible 16x (25 %). The shared model server allows no team more than 4.0x.",
+            "Gunther's law It does not fit a curve that ends at a hard limit.",
+            "16 agents would take 75 % less time if every call had the model server to itself.",
+        ],
+    );
+}
+
+#[test]
+fn bars_show_the_gap_to_the_law_and_are_cut_at_twice_the_best_speedup() {
+    let text = brooks("sweep -").stdin(FOUR_SLOTS.as_bytes()).run().done();
+    let bar_of = |agents: &str| {
+        let row = text.lines().find(|line| line.split_whitespace().next() == Some(agents)).expect("a row");
+        row.split_whitespace().last().expect("a bar").to_owned()
+    };
+
+    assert_eq!(bar_of("1"), "█".repeat(3));
+    assert_eq!(bar_of("8"), "█".repeat(12) + &"░".repeat(12));
+    assert_eq!(bar_of("16"), "█".repeat(12) + &"░".repeat(11) + "…");
+    assert!(!screen(FOUR_SLOTS, "--format markdown").contains('█'));
+}
+
+#[test]
+fn screen_figure_page_and_json_quote_one_ranking() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let law = sweep_json(SERIAL_TENTH, "")["laws"][0].take();
+    assert_eq!([&law["loss"], &law["causes"][0]["cause"]], ["dependencies", "dependencies"]);
+    assert_eq!([&law["causes"][0]["time_saved"], &law["speedup_without_loss"]], [&json!(0.4118), &json!(8.0)]);
+
+    let text = brooks("sweep - -v -o out").stdin(SERIAL_TENTH.as_bytes()).within(&folder).run().done();
+    assert_eq!(text.matches("would take").count(), 1, "{text}");
+    for name in ["out/curve.svg", "out/report.html"] {
+        let file = std::fs::read_to_string(folder.path().join(name)).expect("a file");
+        assert!(file.contains("41 %") && file.contains("dependencies"), "{name}");
+    }
+}
+
+#[test]
+fn remedy_names_the_advised_team_beside_the_ranking_of_the_largest() {
+    let text = screen(FOUR_SLOTS, "-n 1,2,4,8,16,32 --set servers=[{slots:6}]");
+
+    assert_says(&text, &["Use 8 agents", "Bottleneck 32 agents would take", ": with 8 agents, "]);
+}
+
+#[test]
+fn beaten_law_loses_its_column_and_says_why() {
+    let text = screen(SERIAL_TENTH, "--set workload.amdahl.free=beside");
+
+    assert_says(&text, &["It does not apply, because the parallel tasks start", "--set workload.amdahl.free=after."]);
+    assert_eq!(text.matches("Amdahl").count(), 1, "{text}");
+}
+
+#[test]
+fn speedups_over_a_slow_lead_are_called_so() {
+    let scenario = "
+workload: { tasks: 24 }
+team:
+  profile: { latency: { task: 10s, idle: 0s } }
+  members: [{ role: lead, profile: { latency: { task: 30s, idle: 0s } } }]
+architecture: lead_dynamic
+sweep: { agents: [2, 3, 5] }
+replications: 2
+";
+
+    assert_says(
+        &screen(scenario, ""),
+        &["12.0 times as fast as the lead alone", "It does not apply, because speedups are over the lead alone"],
+    );
+}
+
+#[test]
+fn few_curves_get_a_column_each_and_a_line_for_what_they_share() {
+    let text = screen(FOUR_SLOTS, "--axis servers[0].slots=2,4");
+
+    assert_says(
+        &text,
+        &[
+            "at 16 agents slots 2 slots 4 share of Amdahl's speedup 13 % 25 %",
+            "Gunther's law It does not fit a curve that ends at a hard limit.",
+            "Bottleneck 16 agents would take 75 to 88 % less time if every call had the model server to itself.",
+        ],
+    );
+}
+
+#[test]
+fn many_curves_get_the_medians_of_their_bounds() {
+    let options = "--axis servers[0].slots=2,3,4,16,32,64,128";
+
+    assert_says(
+        &screen(FOUR_SLOTS, options),
+        &[
+            "Amdahl: a fixed job 16.0x 16.0x 2.9x",
+            "The tightest bound is the shared model server on 3 of the 7 fixed jobs.",
+        ],
+    );
+    assert_says(&screen(FOUR_SLOTS, &format!("{options} -v")), &["4 of 7 fixed jobs reach Amdahl's bound."]);
+}
+
+#[test]
+fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
+    let scenario =
+        |profiles: &str| format!("workload: {{tasks: 8}}\nsweep: {{agents: [1, 2, 4], team.profile: [{profiles}]}}");
+    for (profiles, name) in [
+        ("{name: slow, latency: 20s}, {name: fast, latency: 10s}", "fast"),
+        ("{latency: 20s, detection: 1}, {latency: 10s, detection: 1}", "{latency: 10s}"),
+        ("{latency: 20s}, {latency: 10s}", "{latency: 10s}"),
+    ] {
+        let text = screen(&scenario(profiles), "-r 2");
+        assert_says(&text, &[&format!("Use 4 agents with profile {name}: 20.0 s.")]);
+        assert_eq!(sweep_json(&scenario(profiles), "-r 2")["laws"].as_array().map(Vec::len), Some(2));
+    }
+}
