@@ -5,49 +5,49 @@ models:
   chatgpt-4o-latest: { input: 5, output: 15 }
   claude-2: { input: 8, output: 24 }
   claude-2.1: { input: 8, output: 24 }
-  claude-3-5-haiku-20241022: { input: 0.8, cache_write: 1, cached_input: 0.08, output: 4 }
-  claude-3-5-haiku-latest: { input: 0.8, cache_write: 1, cached_input: 0.08, output: 4 }
-  claude-3-5-sonnet-20240620: { input: 3, cache_write: 3.75, cached_input: 0.3, output: 15 }
-  claude-3-5-sonnet-20241022: { input: 3, cache_write: 3.75, cached_input: 0.3, output: 15 }
-  claude-3-5-sonnet-latest: { input: 3, cache_write: 3.75, cached_input: 0.3, output: 15 }
+  claude-3-5-haiku-20241022: { input: 0.8, cache_write: 1, cache_write_1h: 1.6, cached_input: 0.08, output: 4 }
+  claude-3-5-haiku-latest: { input: 0.8, cache_write: 1, cache_write_1h: 1.6, cached_input: 0.08, output: 4 }
+  claude-3-5-sonnet-20240620: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
+  claude-3-5-sonnet-20241022: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
+  claude-3-5-sonnet-latest: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
   claude-3-7-sonnet-20250219: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
-  claude-3-7-sonnet-latest: { input: 3, cache_write: 3.75, cached_input: 0.3, output: 15 }
-  claude-3-haiku-20240307: { input: 0.25, cache_write: 0.3, cached_input: 0.03, output: 1.25 }
-  claude-3-opus-20240229: { input: 15, cache_write: 18.75, cached_input: 1.5, output: 75 }
-  claude-3-opus-latest: { input: 15, cache_write: 18.75, cached_input: 1.5, output: 75 }
+  claude-3-7-sonnet-latest: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
+  claude-3-haiku-20240307: { input: 0.25, cache_write: 0.3, cache_write_1h: 0.5, cached_input: 0.03, output: 1.25 }
+  claude-3-opus-20240229: { input: 15, cache_write: 18.75, cache_write_1h: 30, cached_input: 1.5, output: 75 }
+  claude-3-opus-latest: { input: 15, cache_write: 18.75, cache_write_1h: 30, cached_input: 1.5, output: 75 }
   claude-3-sonnet-20240229: { input: 3, output: 15 }
-  claude-fable-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50, batch: 0.5 }
-  claude-fable-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50, batch: 0.5 }
-  claude-fable-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, batch: 0.5, fast: 2 }
-  claude-haiku-4-5: { input: 1, cache_write: 1.25, cache_write_1h: 2, cached_input: 0.1, output: 5, batch: 0.5 }
-  claude-haiku-5-5: { input: 0.1, cache_write: 0.125, cache_write_1h: 0.2, cached_input: 0.01, output: 0.5, batch: 0.5, tiers: [{ above: 100k, input: 0.5, cache_write: 0.625, cache_write_1h: 1, cached_input: 0.05, output: 2.5 }] }
-  claude-mythos-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50, batch: 0.5 }
-  claude-mythos-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50, batch: 0.5 }
-  claude-mythos-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, batch: 0.5, fast: 2 }
-  claude-mythos-preview: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50 }
+  claude-fable-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50, batch: 0.5, cache_min_tokens: 512 }
+  claude-fable-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50, batch: 0.5, cache_min_tokens: 512 }
+  claude-fable-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, batch: 0.5, fast: 2, cache_min_tokens: 512 }
+  claude-haiku-4-5: { input: 1, cache_write: 1.25, cache_write_1h: 2, cached_input: 0.1, output: 5, batch: 0.5, cache_min_tokens: 4096 }
+  claude-haiku-5-5: { input: 0.1, cache_write: 0.125, cache_write_1h: 0.2, cached_input: 0.01, output: 0.5, batch: 0.5, cache_min_tokens: 512, tiers: [{ above: 100k, input: 0.5, cache_write: 0.625, cache_write_1h: 1, cached_input: 0.05, output: 2.5 }] }
+  claude-mythos-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50, batch: 0.5, cache_min_tokens: 512 }
+  claude-mythos-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50, batch: 0.5, cache_min_tokens: 512 }
+  claude-mythos-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, batch: 0.5, fast: 2, cache_min_tokens: 512 }
+  claude-mythos-preview: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50, cache_min_tokens: 512 }
   claude-opus-4-0: { input: 15, cache_write: 18.75, cache_write_1h: 30, cached_input: 1.5, output: 75 }
   claude-opus-4-1: { input: 15, cache_write: 18.75, cache_write_1h: 30, cached_input: 1.5, output: 75 }
   claude-opus-4-20250514: { input: 15, cache_write: 18.75, cache_write_1h: 30, cached_input: 1.5, output: 75 }
-  claude-opus-4-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5 }
-  claude-opus-4-6: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5 }
-  claude-opus-4-7: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5 }
-  claude-opus-4-8: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5 }
-  claude-opus-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, fast: 2 }
-  claude-opus-5-5: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, batch: 0.5, fast: 2 }
-  claude-opus-5-6: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, batch: 0.5, fast: 2 }
+  claude-opus-4-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, cache_min_tokens: 4096 }
+  claude-opus-4-6: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, cache_min_tokens: 4096 }
+  claude-opus-4-7: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, cache_min_tokens: 2048 }
+  claude-opus-4-8: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, cache_min_tokens: 1024 }
+  claude-opus-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, batch: 0.5, fast: 2, cache_min_tokens: 512 }
+  claude-opus-5-5: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, batch: 0.5, fast: 2, cache_min_tokens: 512 }
+  claude-opus-5-6: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, batch: 0.5, fast: 2, cache_min_tokens: 512 }
   claude-sonnet-4-0: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, tiers: [{ above: 200k, input: 6, cache_write: 7.5, cached_input: 0.6, output: 22.5 }] }
   claude-sonnet-4-20250514: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, tiers: [{ above: 200k, input: 6, cache_write: 7.5, cached_input: 0.6, output: 22.5 }] }
-  claude-sonnet-4-5: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, batch: 0.5, tiers: [{ above: 200k, input: 6, cache_write: 7.5, cache_write_1h: 12, cached_input: 0.6, output: 22.5 }] }
-  claude-sonnet-4-6: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, batch: 0.5 }
-  claude-sonnet-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.2, output: 10, batch: 0.5 }
-  claude-sonnet-5-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10, batch: 0.5 }
-  claude-sonnet-5-6: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10, batch: 0.5 }
+  claude-sonnet-4-5: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 200k, input: 6, cache_write: 7.5, cache_write_1h: 12, cached_input: 0.6, output: 22.5 }] }
+  claude-sonnet-4-6: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15, batch: 0.5, cache_min_tokens: 1024 }
+  claude-sonnet-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.2, output: 10, batch: 0.5, cache_min_tokens: 1024 }
+  claude-sonnet-5-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10, batch: 0.5, cache_min_tokens: 512 }
+  claude-sonnet-5-6: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10, batch: 0.5, cache_min_tokens: 512 }
   codestral-2508: { input: 0.3, cached_input: 0.03, output: 0.9 }
   codestral-embed: { input: 0.15, output: 0 }
   codestral-embed-2505: { input: 0.15, output: 0 }
   codestral-latest: { input: 0.3, cached_input: 0.03, output: 0.9 }
   codestral-mamba-latest: { input: 0.25, cached_input: 0.025, output: 0.25 }
-  codex-mini-latest: { input: 1.5, cached_input: 0.375, output: 6 }
+  codex-mini-latest: { input: 1.5, cached_input: 0.375, output: 6, cache_min_tokens: 1024 }
   command-a-03-2025: { input: 2.5, output: 10 }
   command-light: { input: 0.3, output: 0.6 }
   command-r-08-2024: { input: 0.15, output: 0.6 }
@@ -97,7 +97,7 @@ models:
   gemini-2.5-flash-native-audio-preview-12-2025: { input: 0.5, output: 2, audio_input: 3, audio_output: 12 }
   gemini-2.5-flash-preview-04-17: { input: 0.15, output: 0.6, audio_input: 1 }
   gemini-2.5-flash-preview-09-2025: { input: 0.3, cached_input: 0.075, output: 2.5, audio_input: 1 }
-  gemini-2.5-pro: { input: 1.25, cached_input: 0.125, output: 10, fast: 1.8, flex: 0.5, batch: 0.5, tiers: [{ above: 200k, input: 2.5, cached_input: 0.25, output: 15 }] }
+  gemini-2.5-pro: { input: 1.25, cached_input: 0.125, output: 10, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 2048, tiers: [{ above: 200k, input: 2.5, cached_input: 0.25, output: 15 }] }
   gemini-2.5-pro-preview-03-25: { input: 1.25, output: 10, audio_input: 0.7, tiers: [{ above: 200k, input: 2.5, output: 15 }] }
   gemini-2.5-pro-preview-05-06: { input: 1.25, cached_input: 0.31, output: 10, audio_input: 0.7, tiers: [{ above: 200k, input: 2.5, output: 15 }] }
   gemini-2.5-pro-preview-06-05: { input: 1.25, cached_input: 0.31, output: 10, audio_input: 0.7, tiers: [{ above: 200k, input: 2.5, output: 15 }] }
@@ -105,23 +105,23 @@ models:
   gemini-3-pro-preview: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, batch: 0.5, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
   gemini-3.1-flash-lite: { input: 0.25, cached_input: 0.025, output: 1.5, audio_input: 0.5, fast: 1.8, flex: 0.5, batch: 0.5 }
   gemini-3.1-flash-lite-preview: { input: 0.25, cached_input: 0.025, output: 1.5, audio_input: 0.5, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-3.1-pro-preview: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
-  gemini-3.1-pro-preview-customtools: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
-  gemini-3.5-flash: { input: 1.5, cached_input: 0.15, output: 9, audio_input: 1.5, fast: 1.8, flex: 0.5, batch: 0.5 }
+  gemini-3.1-pro-preview: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
+  gemini-3.1-pro-preview-customtools: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
+  gemini-3.5-flash: { input: 1.5, cached_input: 0.15, output: 9, audio_input: 1.5, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
   gemini-3.5-flash-lite: { input: 0.3, cached_input: 0.03, output: 2.5, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-3.6-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-3.7-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-3.8-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-4-argon: { input: 4, cached_input: 0.2, output: 20, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-4-carbon: { input: 4, cached_input: 0.2, output: 20, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-4-hydrogen: { input: 1.5, cached_input: 0.075, output: 7.5, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-4-neon: { input: 3, cached_input: 0.15, output: 15, fast: 1.8, flex: 0.5, batch: 0.5 }
+  gemini-3.6-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-3.7-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-3.8-flash: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-4-argon: { input: 4, cached_input: 0.2, output: 20, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-4-carbon: { input: 4, cached_input: 0.2, output: 20, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-4-hydrogen: { input: 1.5, cached_input: 0.075, output: 7.5, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
+  gemini-4-neon: { input: 3, cached_input: 0.15, output: 15, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
   gemini-embedding-001: { input: 0.15, output: 0 }
   gemini-embedding-2: { input: 0.2, output: 0 }
   gemini-embedding-2-preview: { input: 0.2, output: 0 }
-  gemini-flash-latest: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5 }
+  gemini-flash-latest: { input: 0.75, cached_input: 0.075, output: 3.75, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096 }
   gemini-flash-lite-latest: { input: 0.3, cached_input: 0.03, output: 2.5, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gemini-pro-latest: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
+  gemini-pro-latest: { input: 2, cached_input: 0.2, output: 12, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 4096, tiers: [{ above: 200k, input: 4, cached_input: 0.4, output: 18 }] }
   glm-4-32b-0414-128k: { input: 0.1, output: 0.1 }
   glm-4.5: { input: 0.6, cached_input: 0.11, output: 2.2 }
   glm-4.5-air: { input: 0.2, cached_input: 0.03, output: 1.1 }
@@ -156,78 +156,78 @@ models:
   gpt-4-turbo: { input: 10, output: 30 }
   gpt-4-turbo-2024-04-09: { input: 10, output: 30, batch: 0.5 }
   gpt-4-turbo-preview: { input: 10, output: 30 }
-  gpt-4.1: { input: 2, cached_input: 0.5, output: 8, fast: 1.75, batch: 0.5 }
-  gpt-4.1-mini: { input: 0.4, cached_input: 0.1, output: 1.6, fast: 1.75, batch: 0.5 }
-  gpt-4.1-nano: { input: 0.1, cached_input: 0.025, output: 0.4, fast: 2, batch: 0.5 }
-  gpt-4.5-preview: { input: 75, cached_input: 37.5, output: 150, batch: 0.5 }
-  gpt-4o: { input: 2.5, cached_input: 1.25, output: 10, fast: 1.7, batch: 0.5 }
+  gpt-4.1: { input: 2, cached_input: 0.5, output: 8, fast: 1.75, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-4.1-mini: { input: 0.4, cached_input: 0.1, output: 1.6, fast: 1.75, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-4.1-nano: { input: 0.1, cached_input: 0.025, output: 0.4, fast: 2, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-4.5-preview: { input: 75, cached_input: 37.5, output: 150, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-4o: { input: 2.5, cached_input: 1.25, output: 10, fast: 1.7, batch: 0.5, cache_min_tokens: 1024 }
   gpt-4o-2024-05-13: { input: 5, output: 15, fast: 1.75, batch: 0.5 }
   gpt-4o-audio-preview: { input: 2.5, output: 10, audio_input: 40, audio_output: 80 }
   gpt-4o-audio-preview-2024-10-01: { input: 2.5, output: 10, audio_input: 100, audio_output: 200 }
-  gpt-4o-mini: { input: 0.15, cached_input: 0.075, output: 0.6, fast: 1.67, batch: 0.5 }
+  gpt-4o-mini: { input: 0.15, cached_input: 0.075, output: 0.6, fast: 1.67, batch: 0.5, cache_min_tokens: 1024 }
   gpt-4o-mini-audio-preview: { input: 0.15, output: 0.6, audio_input: 10, audio_output: 20 }
-  gpt-4o-mini-realtime-preview: { input: 0.6, cached_input: 0.3, output: 2.4, audio_input: 10, audio_output: 20 }
-  gpt-4o-realtime-preview: { input: 5, cached_input: 2.5, output: 20, audio_input: 40, audio_output: 80 }
-  gpt-4o-realtime-preview-2024-10-01: { input: 5, cached_input: 2.5, output: 20, audio_input: 100, audio_output: 200 }
-  gpt-5: { input: 1.25, cached_input: 0.125, output: 10, fast: 2, flex: 0.5, batch: 0.5 }
-  gpt-5-chat: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5-chat-latest: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5-codex: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5-mini: { input: 0.25, cached_input: 0.025, output: 2, fast: 1.8, flex: 0.5, batch: 0.5 }
-  gpt-5-nano: { input: 0.05, cached_input: 0.005, output: 0.4, flex: 0.5, batch: 0.5 }
+  gpt-4o-mini-realtime-preview: { input: 0.6, cached_input: 0.3, output: 2.4, audio_input: 10, audio_output: 20, cache_min_tokens: 1024 }
+  gpt-4o-realtime-preview: { input: 5, cached_input: 2.5, output: 20, audio_input: 40, audio_output: 80, cache_min_tokens: 1024 }
+  gpt-4o-realtime-preview-2024-10-01: { input: 5, cached_input: 2.5, output: 20, audio_input: 100, audio_output: 200, cache_min_tokens: 1024 }
+  gpt-5: { input: 1.25, cached_input: 0.125, output: 10, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-5-chat: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5-chat-latest: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5-codex: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5-mini: { input: 0.25, cached_input: 0.025, output: 2, fast: 1.8, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-5-nano: { input: 0.05, cached_input: 0.005, output: 0.4, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
   gpt-5-pro: { input: 15, output: 120, batch: 0.5 }
-  gpt-5.1: { input: 1.25, cached_input: 0.125, output: 10, fast: 2, flex: 0.5, batch: 0.5 }
-  gpt-5.1-chat-latest: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5.1-codex: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5.1-codex-max: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5.1-codex-mini: { input: 0.25, cached_input: 0.025, output: 2 }
-  gpt-5.2: { input: 1.75, cached_input: 0.175, output: 14, fast: 2, flex: 0.5, batch: 0.5 }
-  gpt-5.2-chat-latest: { input: 1.75, cached_input: 0.175, output: 14 }
-  gpt-5.2-codex: { input: 1.75, cached_input: 0.175, output: 14 }
+  gpt-5.1: { input: 1.25, cached_input: 0.125, output: 10, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-5.1-chat-latest: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5.1-codex: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5.1-codex-max: { input: 1.25, cached_input: 0.125, output: 10, cache_min_tokens: 1024 }
+  gpt-5.1-codex-mini: { input: 0.25, cached_input: 0.025, output: 2, cache_min_tokens: 1024 }
+  gpt-5.2: { input: 1.75, cached_input: 0.175, output: 14, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-5.2-chat-latest: { input: 1.75, cached_input: 0.175, output: 14, cache_min_tokens: 1024 }
+  gpt-5.2-codex: { input: 1.75, cached_input: 0.175, output: 14, cache_min_tokens: 1024 }
   gpt-5.2-pro: { input: 21, output: 168, batch: 0.5 }
-  gpt-5.3-chat-latest: { input: 1.75, cached_input: 0.175, output: 14 }
-  gpt-5.3-codex: { input: 1.75, cached_input: 0.175, output: 14, fast: 2 }
-  gpt-5.4: { input: 2.5, cached_input: 0.25, output: 15, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 5, cached_input: 0.5, output: 22.5 }] }
-  gpt-5.4-mini: { input: 0.75, cached_input: 0.075, output: 4.5, fast: 2, flex: 0.5, batch: 0.5 }
-  gpt-5.4-nano: { input: 0.2, cached_input: 0.02, output: 1.25, flex: 0.5, batch: 0.5 }
+  gpt-5.3-chat-latest: { input: 1.75, cached_input: 0.175, output: 14, cache_min_tokens: 1024 }
+  gpt-5.3-codex: { input: 1.75, cached_input: 0.175, output: 14, fast: 2, cache_min_tokens: 1024 }
+  gpt-5.4: { input: 2.5, cached_input: 0.25, output: 15, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 5, cached_input: 0.5, output: 22.5 }] }
+  gpt-5.4-mini: { input: 0.75, cached_input: 0.075, output: 4.5, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  gpt-5.4-nano: { input: 0.2, cached_input: 0.02, output: 1.25, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
   gpt-5.4-pro: { input: 30, output: 180, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 60, output: 270 }] }
-  gpt-5.5: { input: 5, cached_input: 0.5, output: 30, fast: 2.5, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 10, cached_input: 1, output: 45 }] }
-  gpt-5.5-cyber: { input: 12.5, cached_input: 1.25, output: 75 }
-  gpt-5.5-cyber-preview: { input: 12.5, cached_input: 1.25, output: 75 }
+  gpt-5.5: { input: 5, cached_input: 0.5, output: 30, fast: 2.5, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 10, cached_input: 1, output: 45 }] }
+  gpt-5.5-cyber: { input: 12.5, cached_input: 1.25, output: 75, cache_min_tokens: 1024 }
+  gpt-5.5-cyber-preview: { input: 12.5, cached_input: 1.25, output: 75, cache_min_tokens: 1024 }
   gpt-5.5-pro: { input: 30, output: 180, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 60, output: 270 }] }
-  gpt-5.6: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
-  gpt-5.6-cyber: { input: 12.5, cache_write: 15.625, cached_input: 1.25, output: 75, tiers: [{ above: 272k, input: 25, cache_write: 31.25, cached_input: 2.5, output: 112.5 }] }
-  gpt-5.6-luna: { input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 1.2, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 0.4, cache_write: 0.5, cached_input: 0.04, output: 1.8 }] }
-  gpt-5.6-sol: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
-  gpt-5.6-terra: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 12, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 18 }] }
-  gpt-6-astra: { input: 10, cache_write: 12.5, cached_input: 1, output: 50, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
-  gpt-6-astra-healthcare: { input: 10, cached_input: 1, output: 50, fast: 2, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
-  gpt-6-astra-law: { input: 10, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
-  gpt-6-cyber: { input: 20, cache_write: 25, cached_input: 2, output: 100, tiers: [{ above: 272k, input: 40, cache_write: 50, cached_input: 4, output: 150 }] }
-  gpt-6-luna: { input: 0.1, cache_write: 0.125, cached_input: 0.01, output: 0.5, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 0.75 }] }
-  gpt-6-rosalind: { input: 10, cache_write: 12.5, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
-  gpt-6-sol: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 10, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 15 }] }
-  gpt-6.1-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
-  gpt-6.1-sol-healthcare: { input: 2, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cached_input: 0.2, output: 15 }] }
-  gpt-6.1-terra: { input: 1, cache_write: 1.25, cached_input: 0.05, output: 5, fast: 2, flex: 0.5, batch: 0.5, tiers: [{ above: 272k, input: 2, cache_write: 2.5, cached_input: 0.1, output: 7.5 }] }
-  gpt-6.2-astra: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, fast: 2, batch: 0.5, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
-  gpt-6.2-astra-healthcare: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, fast: 2, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
-  gpt-6.2-astra-law: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
-  gpt-6.2-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, batch: 0.5, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
-  gpt-6.2-sol-healthcare: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
-  gpt-6.3-astra: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, fast: 2, batch: 0.5, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-5.6: { input: 5, cache_write: 6.25, cache_write_1h: 6.25, cached_input: 0.5, output: 30, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
+  gpt-5.6-cyber: { input: 12.5, cache_write: 15.625, cache_write_1h: 15.625, cached_input: 1.25, output: 75, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 25, cache_write: 31.25, cached_input: 2.5, output: 112.5 }] }
+  gpt-5.6-luna: { input: 0.2, cache_write: 0.25, cache_write_1h: 0.25, cached_input: 0.02, output: 1.2, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 0.4, cache_write: 0.5, cached_input: 0.04, output: 1.8 }] }
+  gpt-5.6-sol: { input: 5, cache_write: 6.25, cache_write_1h: 6.25, cached_input: 0.5, output: 30, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
+  gpt-5.6-terra: { input: 2, cache_write: 2.5, cache_write_1h: 2.5, cached_input: 0.2, output: 12, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 18 }] }
+  gpt-6-astra: { input: 10, cache_write: 12.5, cache_write_1h: 12.5, cached_input: 1, output: 50, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
+  gpt-6-astra-healthcare: { input: 10, cached_input: 1, output: 50, fast: 2, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
+  gpt-6-astra-law: { input: 10, cached_input: 1, output: 50, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
+  gpt-6-cyber: { input: 20, cache_write: 25, cache_write_1h: 25, cached_input: 2, output: 100, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 40, cache_write: 50, cached_input: 4, output: 150 }] }
+  gpt-6-luna: { input: 0.1, cache_write: 0.125, cache_write_1h: 0.125, cached_input: 0.01, output: 0.5, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 0.75 }] }
+  gpt-6-rosalind: { input: 10, cache_write: 12.5, cache_write_1h: 12.5, cached_input: 1, output: 50, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
+  gpt-6-sol: { input: 2, cache_write: 2.5, cache_write_1h: 2.5, cached_input: 0.2, output: 10, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 15 }] }
+  gpt-6.1-sol: { input: 2, cache_write: 2.5, cache_write_1h: 2.5, cached_input: 0.1, output: 10, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.1-sol-healthcare: { input: 2, cached_input: 0.1, output: 10, fast: 2, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cached_input: 0.2, output: 15 }] }
+  gpt-6.1-terra: { input: 1, cache_write: 1.25, cache_write_1h: 1.25, cached_input: 0.05, output: 5, fast: 2, flex: 0.5, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 2, cache_write: 2.5, cached_input: 0.1, output: 7.5 }] }
+  gpt-6.2-astra: { input: 8, cache_write: 10, cache_write_1h: 10, cached_input: 0.4, output: 40, fast: 2, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-6.2-astra-healthcare: { input: 8, cache_write: 10, cache_write_1h: 10, cached_input: 0.4, output: 40, fast: 2, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-6.2-astra-law: { input: 8, cache_write: 10, cache_write_1h: 10, cached_input: 0.4, output: 40, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-6.2-sol: { input: 2, cache_write: 2.5, cache_write_1h: 2.5, cached_input: 0.1, output: 10, fast: 2, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.2-sol-healthcare: { input: 2, cache_write: 2.5, cache_write_1h: 2.5, cached_input: 0.1, output: 10, fast: 2, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.3-astra: { input: 8, cache_write: 10, cache_write_1h: 10, cached_input: 0.4, output: 40, fast: 2, batch: 0.5, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
   gpt-audio: { input: 2.5, output: 10, audio_input: 32, audio_output: 64 }
   gpt-audio-1.5: { input: 2.5, output: 10, audio_input: 32, audio_output: 64 }
   gpt-audio-mini: { input: 0.6, output: 2.4, audio_input: 10, audio_output: 20 }
-  gpt-daybreak-blue-latest: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
-  gpt-daybreak-red-latest: { input: 12.5, cache_write: 15.625, cached_input: 1.25, output: 75, tiers: [{ above: 272k, input: 25, cache_write: 31.25, cached_input: 2.5, output: 112.5 }] }
-  gpt-realtime: { input: 4, cached_input: 0.4, output: 16, audio_input: 32, audio_output: 64 }
-  gpt-realtime-1.5: { input: 4, cached_input: 0.4, output: 16, audio_input: 32, audio_output: 64 }
-  gpt-realtime-2: { input: 4, cached_input: 0.4, output: 24, audio_input: 32, audio_output: 64 }
-  gpt-realtime-2.1: { input: 4, cached_input: 0.4, output: 24, audio_input: 32, audio_output: 64 }
-  gpt-realtime-2.1-mini: { input: 0.6, cached_input: 0.06, output: 2.4, audio_input: 10, audio_output: 20 }
-  gpt-realtime-mini: { input: 0.6, cached_input: 0.06, output: 2.4, audio_input: 10, audio_output: 20 }
-  gpt-rosalind-discovery: { input: 5, cached_input: 0.5, output: 25 }
+  gpt-daybreak-blue-latest: { input: 5, cache_write: 6.25, cache_write_1h: 6.25, cached_input: 0.5, output: 30, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
+  gpt-daybreak-red-latest: { input: 12.5, cache_write: 15.625, cache_write_1h: 15.625, cached_input: 1.25, output: 75, cache_min_tokens: 1024, tiers: [{ above: 272k, input: 25, cache_write: 31.25, cached_input: 2.5, output: 112.5 }] }
+  gpt-realtime: { input: 4, cached_input: 0.4, output: 16, audio_input: 32, audio_output: 64, cache_min_tokens: 1024 }
+  gpt-realtime-1.5: { input: 4, cached_input: 0.4, output: 16, audio_input: 32, audio_output: 64, cache_min_tokens: 1024 }
+  gpt-realtime-2: { input: 4, cached_input: 0.4, output: 24, audio_input: 32, audio_output: 64, cache_min_tokens: 1024 }
+  gpt-realtime-2.1: { input: 4, cached_input: 0.4, output: 24, audio_input: 32, audio_output: 64, cache_min_tokens: 1024 }
+  gpt-realtime-2.1-mini: { input: 0.6, cached_input: 0.06, output: 2.4, audio_input: 10, audio_output: 20, cache_min_tokens: 1024 }
+  gpt-realtime-mini: { input: 0.6, cached_input: 0.06, output: 2.4, audio_input: 10, audio_output: 20, cache_min_tokens: 1024 }
+  gpt-rosalind-discovery: { input: 5, cached_input: 0.5, output: 25, cache_min_tokens: 1024 }
   grok-2: { input: 2, output: 10 }
   grok-2-1212: { input: 2, output: 10 }
   grok-2-latest: { input: 2, output: 10 }
@@ -289,11 +289,11 @@ models:
   magistral-small-1-2-2509: { input: 0.5, output: 1.5 }
   magistral-small-2506: { input: 0.5, output: 1.5 }
   magistral-small-latest: { input: 0.15, cached_input: 0.015, output: 0.6 }
-  MiniMax-M2: { input: 0.3, cache_write: 0.375, cached_input: 0.03, output: 1.2 }
-  MiniMax-M2.1: { input: 0.3, cache_write: 0.375, cached_input: 0.03, output: 1.2 }
-  MiniMax-M2.1-lightning: { input: 0.3, cache_write: 0.375, cached_input: 0.03, output: 2.4 }
-  MiniMax-M2.5: { input: 0.3, cache_write: 0.375, cached_input: 0.03, output: 1.2 }
-  MiniMax-M2.5-lightning: { input: 0.3, cache_write: 0.375, cached_input: 0.03, output: 2.4 }
+  MiniMax-M2: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.03, output: 1.2 }
+  MiniMax-M2.1: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.03, output: 1.2 }
+  MiniMax-M2.1-lightning: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.03, output: 2.4 }
+  MiniMax-M2.5: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.03, output: 1.2 }
+  MiniMax-M2.5-lightning: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.03, output: 2.4 }
   MiniMax-M3: { input: 0.3, cached_input: 0.06, output: 1.2, tiers: [{ above: 512k, input: 0.6, cached_input: 0.12, output: 2.4 }] }
   MiniMax-M3.1-Flash: { input: 0.15, cached_input: 0.015, output: 0.6 }
   ministral-14b-2512: { input: 0.2, cached_input: 0.02, output: 0.2 }
@@ -331,14 +331,14 @@ models:
   mistral-vibe-cli-fast: { input: 0.15, cached_input: 0.015, output: 0.6 }
   mistral-vibe-cli-latest: { input: 1.5, cached_input: 0.15, output: 7.5 }
   mistral-vibe-cli-with-tools: { input: 1.5, cached_input: 0.15, output: 7.5 }
-  o1: { input: 15, cached_input: 7.5, output: 60, batch: 0.5 }
-  o1-mini: { input: 1.1, cached_input: 0.55, output: 4.4 }
-  o1-preview: { input: 15, cached_input: 7.5, output: 60 }
+  o1: { input: 15, cached_input: 7.5, output: 60, batch: 0.5, cache_min_tokens: 1024 }
+  o1-mini: { input: 1.1, cached_input: 0.55, output: 4.4, cache_min_tokens: 1024 }
+  o1-preview: { input: 15, cached_input: 7.5, output: 60, cache_min_tokens: 1024 }
   o1-pro: { input: 150, output: 600, batch: 0.5 }
-  o3: { input: 2, cached_input: 0.5, output: 8, fast: 1.75, flex: 0.5, batch: 0.5 }
-  o3-mini: { input: 1.1, cached_input: 0.55, output: 4.4, batch: 0.5 }
+  o3: { input: 2, cached_input: 0.5, output: 8, fast: 1.75, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
+  o3-mini: { input: 1.1, cached_input: 0.55, output: 4.4, batch: 0.5, cache_min_tokens: 1024 }
   o3-pro: { input: 20, output: 80, batch: 0.5 }
-  o4-mini: { input: 1.1, cached_input: 0.275, output: 4.4, fast: 1.82, flex: 0.5, batch: 0.5 }
+  o4-mini: { input: 1.1, cached_input: 0.275, output: 4.4, fast: 1.82, flex: 0.5, batch: 0.5, cache_min_tokens: 1024 }
   open-mistral-7b: { input: 0.25, output: 0.25 }
   open-mistral-nemo: { input: 0.15, cached_input: 0.015, output: 0.15 }
   open-mixtral-8x22b: { input: 2, output: 6 }
@@ -346,10 +346,10 @@ models:
   pixtral-large-2411: { input: 2, output: 6 }
   pixtral-large-latest: { input: 2, cached_input: 0.2, output: 6 }
   qwen-coder: { input: 0.3, output: 1.5 }
-  qwen-flash: { input: 0.05, cache_write: 0.0625, cached_input: 0.01, output: 0.4, tiers: [{ above: 256k, input: 0.25, cache_write: 0.3125, cached_input: 0.05, output: 2 }] }
+  qwen-flash: { input: 0.05, cache_write: 0.0625, cache_write_1h: 0.0625, cached_input: 0.01, output: 0.4, tiers: [{ above: 256k, input: 0.25, cache_write: 0.3125, cached_input: 0.05, output: 2 }] }
   qwen-flash-2025-07-28: { input: 0.05, output: 0.4, tiers: [{ above: 256k, input: 0.25, output: 2 }] }
   qwen-max: { input: 1.6, cached_input: 0.32, output: 6.4 }
-  qwen-plus: { input: 0.4, cache_write: 0.5, cached_input: 0.08, output: 1.2, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 3.6 }] }
+  qwen-plus: { input: 0.4, cache_write: 0.5, cache_write_1h: 0.5, cached_input: 0.08, output: 1.2, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 3.6 }] }
   qwen-plus-2025-01-25: { input: 0.4, output: 1.2 }
   qwen-plus-2025-04-28: { input: 0.4, output: 1.2 }
   qwen-plus-2025-07-14: { input: 0.4, output: 1.2 }
@@ -359,7 +359,7 @@ models:
   qwen-plus-latest: { input: 0.4, output: 1.2, tiers: [{ above: 256k, input: 1.2, output: 3.6 }] }
   qwen-turbo: { input: 0.05, output: 0.2 }
   qwen-turbo-latest: { input: 0.05, output: 0.2 }
-  qwen3-coder-flash: { input: 0.3, cache_write: 0.375, cached_input: 0.06, output: 1.5, tiers: [{ above: 32k, input: 0.5, cache_write: 0.625, cached_input: 0.1, output: 2.5 }, { above: 128k, input: 0.8, cache_write: 1, cached_input: 0.16, output: 4 }, { above: 256k, input: 1.6, cache_write: 2, cached_input: 0.32, output: 9.6 }] }
+  qwen3-coder-flash: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.06, output: 1.5, tiers: [{ above: 32k, input: 0.5, cache_write: 0.625, cached_input: 0.1, output: 2.5 }, { above: 128k, input: 0.8, cache_write: 1, cached_input: 0.16, output: 4 }, { above: 256k, input: 1.6, cache_write: 2, cached_input: 0.32, output: 9.6 }] }
   qwen3-coder-flash-2025-07-28: { input: 0.3, output: 1.5, tiers: [{ above: 32k, input: 0.5, output: 2.5 }, { above: 128k, input: 0.8, output: 4 }, { above: 256k, input: 1.6, output: 9.6 }] }
   qwen3-coder-plus: { input: 1, cached_input: 0.1, output: 5, tiers: [{ above: 32k, input: 1.8, cached_input: 0.18, output: 9 }, { above: 128k, input: 3, cached_input: 0.3, output: 15 }, { above: 256k, input: 6, cached_input: 0.6, output: 60 }] }
   qwen3-coder-plus-2025-07-22: { input: 1, output: 5, tiers: [{ above: 32k, input: 1.8, output: 9 }, { above: 128k, input: 3, output: 15 }, { above: 256k, input: 6, output: 60 }] }
@@ -371,19 +371,19 @@ models:
   qwen3-vl-235b-a22b-thinking: { input: 0.4, output: 4 }
   qwen3-vl-32b-instruct: { input: 0.16, output: 0.64 }
   qwen3-vl-32b-thinking: { input: 0.16, output: 2.87 }
-  qwen3-vl-plus: { input: 0.2, cache_write: 0.25, cached_input: 0.04, output: 1.6, tiers: [{ above: 32k, input: 0.3, cache_write: 0.375, cached_input: 0.06, output: 2.4 }, { above: 128k, input: 0.6, cache_write: 0.75, cached_input: 0.12, output: 4.8 }] }
-  qwen3.5-flash: { input: 0.1, cache_write: 0.125, output: 0.4 }
+  qwen3-vl-plus: { input: 0.2, cache_write: 0.25, cache_write_1h: 0.25, cached_input: 0.04, output: 1.6, tiers: [{ above: 32k, input: 0.3, cache_write: 0.375, cached_input: 0.06, output: 2.4 }, { above: 128k, input: 0.6, cache_write: 0.75, cached_input: 0.12, output: 4.8 }] }
+  qwen3.5-flash: { input: 0.1, cache_write: 0.125, cache_write_1h: 0.125, output: 0.4 }
   qwen3.5-flash-2026-02-23: { input: 0.1, output: 0.4 }
-  qwen3.5-plus: { input: 0.4, cache_write: 0.5, output: 2.4, tiers: [{ above: 256k, input: 0.5, cache_write: 0.625, output: 3 }] }
+  qwen3.5-plus: { input: 0.4, cache_write: 0.5, cache_write_1h: 0.5, output: 2.4, tiers: [{ above: 256k, input: 0.5, cache_write: 0.625, output: 3 }] }
   qwen3.5-plus-2026-02-15: { input: 0.4, output: 2.4, tiers: [{ above: 256k, input: 0.5, output: 3 }] }
-  qwen3.6-flash: { input: 0.25, cache_write: 0.3125, output: 1.5, tiers: [{ above: 256k, input: 1, cache_write: 1.25, output: 4 }] }
+  qwen3.6-flash: { input: 0.25, cache_write: 0.3125, cache_write_1h: 0.3125, output: 1.5, tiers: [{ above: 256k, input: 1, cache_write: 1.25, output: 4 }] }
   qwen3.6-flash-2026-04-16: { input: 0.25, output: 1.5, tiers: [{ above: 256k, input: 1, output: 4 }] }
-  qwen3.6-plus: { input: 0.5, cache_write: 0.625, output: 3, tiers: [{ above: 256k, input: 2, cache_write: 2.5, output: 6 }] }
+  qwen3.6-plus: { input: 0.5, cache_write: 0.625, cache_write_1h: 0.625, output: 3, tiers: [{ above: 256k, input: 2, cache_write: 2.5, output: 6 }] }
   qwen3.6-plus-2026-04-02: { input: 0.5, output: 3, tiers: [{ above: 256k, input: 2, output: 6 }] }
-  qwen3.7-flash: { input: 0.03, cache_write: 0.0375, cached_input: 0.006, output: 0.13, tiers: [{ above: 32k, input: 0.1, cache_write: 0.125, cached_input: 0.02, output: 0.4 }, { above: 256k, input: 0.2, cache_write: 0.25, cached_input: 0.04, output: 0.8 }] }
-  qwen3.7-max: { input: 2.5, cache_write: 3.125, cached_input: 0.5, output: 7.5 }
-  qwen3.7-plus: { input: 0.4, cache_write: 0.5, cached_input: 0.08, output: 1.6, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 4.8 }] }
-  qwen3.8-flash: { input: 0.15, cache_write: 0.2, cached_input: 0.016, output: 0.47 }
+  qwen3.7-flash: { input: 0.03, cache_write: 0.0375, cache_write_1h: 0.0375, cached_input: 0.006, output: 0.13, tiers: [{ above: 32k, input: 0.1, cache_write: 0.125, cached_input: 0.02, output: 0.4 }, { above: 256k, input: 0.2, cache_write: 0.25, cached_input: 0.04, output: 0.8 }] }
+  qwen3.7-max: { input: 2.5, cache_write: 3.125, cache_write_1h: 3.125, cached_input: 0.5, output: 7.5 }
+  qwen3.7-plus: { input: 0.4, cache_write: 0.5, cache_write_1h: 0.5, cached_input: 0.08, output: 1.6, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 4.8 }] }
+  qwen3.8-flash: { input: 0.15, cache_write: 0.2, cache_write_1h: 0.2, cached_input: 0.016, output: 0.47 }
   qwen3.8-max: { input: 2, cached_input: 0.25, output: 6 }
   qwen4-max: { input: 1.5, cache_write: 1.875, cache_write_1h: 3, cached_input: 0.075, output: 4.5 }
   qwq-plus: { input: 0.8, output: 2.4 }

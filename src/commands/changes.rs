@@ -4,7 +4,7 @@
 //! (`--agents 1..8`). A change remembers the option that it came from, so that an error can name that option.
 
 use crate::experiment::named_architecture;
-use crate::problem::Problems;
+use crate::problem::{Note, Problems};
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, given_by};
 
 /// The key for the number of votes per task.
@@ -90,6 +90,12 @@ impl Changes {
     /// Unknown keys and invalid values.
     pub fn apply(&self, file: ScenarioFile) -> Result<ScenarioFile, Problems> {
         self.apply_axes(self.apply_settings(file)?)
+    }
+
+    /// Returns the notes on settings that replace more of `file` than they seem to.
+    pub(super) fn notes(&self, file: &ScenarioFile) -> Vec<Note> {
+        let settings: Vec<_> = self.settings.iter().map(|setting| (&*setting.path, &*setting.value)).collect();
+        file.setting_notes(&settings)
     }
 
     /// Returns the same changes for a pilot. Every agent casts one vote, so the sizes are the numbers of votes, unless
@@ -193,6 +199,11 @@ impl Changes {
             let values =
                 if option == "--architecture" { named_architecture::axis(&file, value) } else { value.clone() };
             file = file.with_axis(path, &values).map_err(|problems| given_by(option, None, problems))?;
+        }
+
+        // An axis over a whole section would erase the settings inside it.
+        for setting in self.settings.iter().rev() {
+            file = file.with_setting_inside_axis(&setting.path, &setting.value).unwrap_or(file);
         }
         Ok(file)
     }

@@ -77,6 +77,8 @@ pub struct Job {
     recording_notes: Vec<Note>,
     /// The same notes as lines of text, for [`Job::notes`].
     note_lines: Vec<String>,
+    /// The notes on the settings that [`Job::with`] has applied.
+    setting_notes: Vec<Note>,
     /// The command line that an answer quotes; may be empty.
     pub(super) command: String,
 }
@@ -125,6 +127,7 @@ impl Job {
             voting_scenario,
             recording_notes: Vec::new(),
             note_lines: Vec::new(),
+            setting_notes: Vec::new(),
             command: String::new(),
         }
     }
@@ -188,7 +191,9 @@ impl Job {
     ///
     /// Unknown keys and invalid values.
     pub fn with(&self, changes: &Changes) -> Result<Job, Problems> {
-        self.apply_changes(changes, Changes::apply)
+        let mut job = self.apply_changes(changes, Changes::apply)?;
+        job.setting_notes.extend(changes.notes(&self.file));
+        Ok(job)
     }
 
     /// Like [`Job::with`], but applies only the axes. The caller has already applied the settings.
@@ -212,7 +217,8 @@ impl Job {
         {
             *outdated = reproduction_note(session, reproduction);
         }
-        Ok(Job { voting_scenario, command: self.command.clone(), ..job }.with_notes(notes))
+        let setting_notes = self.setting_notes.clone();
+        Ok(Job { voting_scenario, setting_notes, command: self.command.clone(), ..job }.with_notes(notes))
     }
 
     /// Returns the job with measurements to compare its sweep with, as `--measured` does. `table` is the content of a
@@ -268,6 +274,7 @@ impl Job {
         let mut notes = self.file.plan_notes();
         notes.extend_from_slice(&self.recording_notes);
         notes.extend(self.file.assumed_prices());
+        notes.extend_from_slice(&self.setting_notes);
         notes.extend(self.file.axis_notes());
         notes
     }

@@ -174,7 +174,7 @@ class Branch:
     scope: Scope
     lanes: Slots  # `team.agents`
     context: Context = ()
-    cache: dict[str, tuple[Context, float]] = field(default_factory=dict)  # By role: its last context, and its end.
+    cache: dict[str, tuple[Context, float]] = field(default_factory=dict)  # By role: last context, time of sending.
     has_run: bool = False
 
     def fork(self, scope: Scope | None = None) -> Branch:
@@ -359,7 +359,6 @@ class Run:
             yield from self.holding(at.lanes, at.scope, self.attempts(step, read, at))
         )
         if is_call(step):
-            at.cache = at.cache | {step["role"]: (read, self.now if is_answered else -math.inf)}
             if self.history == "previous" or step.get("compacts"):
                 at.context = ()
         at.context, at.has_run = (
@@ -394,10 +393,12 @@ class Run:
             prompt = step["input"] + sum(tokens for _, tokens in read)
             price = prompt * prices["input"]
             if "cache_lifetime" in self.workload:
-                before, ended = at.cache.get(step["role"], ((), -math.inf))
+                before, last_sent = at.cache.get(step["role"], ((), -math.inf))
                 cached = step["input"] + sum(tokens for _, tokens in before) * (read[: len(before)] == before)
-                cached *= sent - ended <= law(self.workload["cache_lifetime"])[1]
+                cached *= sent - last_sent <= law(self.workload["cache_lifetime"])[1]
                 price = cached * prices["cached_input"] + (prompt - cached) * prices["cache_write"]
+                if is_answered:
+                    at.cache = at.cache | {step["role"]: (read, sent)}
             at.request.calls += 1
             at.request.tokens += prompt + output
             at.request.cost += (price + output * prices["output"]) / 1e6

@@ -16,5 +16,6 @@ mod published_consistency;
 mod published_quality;
 mod published_reading;
 mod published_teams;
+mod spellings;
 mod studies;
 mod workload;

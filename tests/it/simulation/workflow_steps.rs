@@ -252,15 +252,6 @@ fn cache_that_is_billed_for_another_lifetime_gets_a_warning() {
 }
 
 #[test]
-fn calls_that_take_much_of_the_cache_lifetime_get_a_warning() {
-    let warns = |time: &str| {
-        let calls = scenario(&format!("{{ role: a, time: {time}, input: 9, repeats: 2 }}"), "cache_lifetime: 5m", "");
-        flat(&ask(&calls, "run -").stderr).contains("counts from the start of a call")
-    };
-    assert_eq!(["30s", "3m"].map(warns), [false, true]);
-}
-
-#[test]
 fn settings_for_rare_errors_are_not_called_idle() {
     let call = scenario("{ role: a, time: 1s, input: 9, timeout: 2m }", "", "api_errors: { timeout_rate: 0.001 }");
     let notes = flat(&ask(&call, "sweep - -t 1 -r 2 --set api_errors.timeout=120s").stderr);

@@ -14,6 +14,8 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ReadingRules {
     #[default]
     Current,
+    /// As in brooks 0.9.0. A column that a mapping names as the run id may also be guessed to identify a call.
+    Model10,
     /// As in brooks 0.8.0. Times are not repaired, repeated rows stay, calls without a duration are left out, any model
     /// span around another is a wrapper, a run id is one request, and a workflow does not bill failed attempts.
     Model9,
@@ -27,12 +29,18 @@ impl ReadingRules {
         match model {
             0..=8 => ReadingRules::Model8,
             9 => ReadingRules::Model9,
+            10 => ReadingRules::Model10,
             _ => ReadingRules::Current,
         }
     }
 
     pub fn is_current(self) -> bool {
         self == ReadingRules::Current
+    }
+
+    /// Returns true if times are repaired, repeated rows are merged and failed attempts are billed.
+    pub fn repairs_recordings(self) -> bool {
+        matches!(self, ReadingRules::Current | ReadingRules::Model10)
     }
 }
 

@@ -147,13 +147,18 @@ impl TokenUsage {
     /// If the tokens of a category have several prices, the mean is used.
     #[doc(hidden)]
     pub fn prices(self, model: &ModelPrices) -> Option<Prices> {
+        let one_hour_share = share(self.cache_write_1h, self.cache_write + self.cache_write_1h);
+        self.prices_from(model, model.at(self.input(), one_hour_share))
+    }
+
+    /// Applies the service tier and the audio of this call to the model's standard `text_prices`.
+    #[doc(hidden)]
+    pub fn prices_from(self, model: &ModelPrices, text_prices: Prices) -> Option<Prices> {
         // The prices of a provider's API do not apply to a model that ran on a local server.
         if self.tier == ServiceTier::Local && model.terms.api_only {
             return None;
         }
 
-        let one_hour_share = share(self.cache_write_1h, self.cache_write + self.cache_write_1h);
-        let text_prices = model.at(self.input(), one_hour_share);
         let [audio_input, audio_output] = self.audio.map(u64::from);
         let factor = self.tier.factor(model).unwrap_or(1.0);
 

@@ -11,4 +11,4 @@ pub(super) use super::model::Model;
 pub(super) use super::sizing::{Size, reading_us, size_work};
 pub(super) use super::slab::Slab;
 pub(super) use super::wait_sets::Signals;
-pub(super) use super::world::{KernelEffect, ReplyContent, World, step_entity};
+pub(super) use super::world::{AuthoredTask, KernelEffect, ReplyContent, World, step_entity};

@@ -153,7 +153,7 @@ pub(crate) struct AttemptBill {
     pub(crate) overhead: Time,
     /// Time in requests that failed, in addition to `latency`.
     pub(crate) failed: Time,
-    /// How long the prompt cache had been unused when a tool loop started, if the cache had not expired.
+    /// The time since a tool loop's previous call was sent, if the prompt cache has not expired by itself.
     pub(crate) cache_age: Time,
     /// The number of calls of a tool loop; 0 for a single call.
     pub(crate) calls: u32,
@@ -263,6 +263,27 @@ impl Attempt {
         if start < end && self.state == AttemptState::Running {
             self.waits.push(Wait { agent: self.agent, cause, start, end });
         }
+    }
+
+    /// Adds further work of `time_us` microseconds to the bill, and returns its duration. The tokens and calls grow by
+    /// the same factor as the time. A detached attempt keeps no agent busy, so it is billed only the tokens.
+    #[inline]
+    pub(crate) fn repair(&mut self, time_us: f64) -> Time {
+        let bill = &mut self.bill;
+        if bill.latency > Time::ZERO {
+            // The latency, the tokens and the calls all include the earlier repairs.
+            let growth = 1.0 + time_us / bill.latency.as_us() as f64;
+            for tokens in bill.tokens_mut() {
+                *tokens = (f64::from(*tokens) * growth).round() as u32;
+            }
+            bill.calls = (f64::from(bill.calls) * growth).round() as u32;
+        }
+
+        let time = Time::from_us_f64(time_us);
+        if self.state == AttemptState::Running {
+            bill.add_repair(time);
+        }
+        time
     }
 
     /// Drops the part of the current wait that lies after `now`.

@@ -328,7 +328,7 @@ fn vacate(cx: &mut Context<'_>, id: AttemptId) {
     world.totals.detached -= 1;
 }
 
-/// Gives back the claims of an attempt that will not commit. A learned policy keeps its claims from call to call.
+/// Gives back the claims that an attempt has made, because it will not commit.
 #[inline(never)]
 fn release_claims(cx: &mut Context<'_>, mechanisms: &Mechanisms, id: AttemptId) {
     let agent = cx.world.attempts[id].agent;
@@ -339,8 +339,9 @@ fn release_claims(cx: &mut Context<'_>, mechanisms: &Mechanisms, id: AttemptId) 
             continue;
         }
 
-        // The claim stays if a learned policy has planned the attempt, or if the agent has other work on the task.
-        let is_still_needed = mechanisms.is_recorded(cx, id) || cx.world.is_under_way(agent, planned.task);
+        // The claim stays if an earlier call has made it, or if the agent has other work on the task.
+        let is_still_needed =
+            mechanisms.has_earlier_claim(cx, id, planned.task) || cx.world.is_under_way(agent, planned.task);
         if !is_still_needed {
             cx.put_back(planned.task, agent);
         }

@@ -232,6 +232,20 @@ impl<'s> Model<'s> {
         working_profile.prices.unwrap_or(self.scenario.prices)
     }
 
+    /// Returns the shortest prompt that the model of an attempt caches. It belongs to the prices of `prices_in`.
+    pub(crate) fn cache_min_tokens(&self, attempt: &Attempt) -> u32 {
+        let hard_tasks = &self.rules().hard_tasks;
+        let stronger = if attempt.worked_by == WorkedBy::Stronger { hard_tasks.stronger.as_deref() } else { None };
+
+        match (self.graph.script(), stronger) {
+            (Some(workflow), _) if stronger.is_none_or(|profile| profile.prices.is_none()) => {
+                workflow.steps[attempt.task.index()].cache_min_tokens
+            }
+            (_, Some(_)) => hard_tasks.stronger_cache_min_tokens,
+            (_, None) => self.rules().extras_of(attempt.agent).cache_min_tokens,
+        }
+    }
+
     /// Returns true if reading messages costs agents tokens. Messages that only the harness handles are free.
     pub(crate) fn reads_mail(&self) -> bool {
         self.charges_for_mail

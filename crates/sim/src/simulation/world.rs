@@ -167,6 +167,9 @@ pub(crate) struct World {
     pub(crate) dictated: Option<ReplyContent>,
 }
 
+/// A task, and the agent that works on it or has done it.
+pub(crate) type AuthoredTask = (TaskId, AgentId);
+
 impl World {
     pub(crate) fn new(model: &Model<'_>) -> World {
         let graph = model.graph();
@@ -290,10 +293,23 @@ impl World {
         })
     }
 
-    /// Returns true if one person does both tasks. People build on their own work, even while it awaits tests or a
-    /// merge.
-    pub(crate) fn have_same_person(&self, one: TaskId, other: TaskId) -> bool {
-        self.tasks[one].person.is_some() && self.tasks[one].person == self.tasks[other].person
+    /// Returns true if the work of `agent` on `task` can conflict with a task that was `accepted` after the work began.
+    ///
+    /// Agents and people build on their own work, even while it waits for tests, a review or a merge. An attempt that
+    /// resumes from a checkpoint is an exception: the saved work lacks what its agent has finished since.
+    /// `is_before_resuming` is true for a task that was accepted between the checkpoint and the attempt.
+    #[inline]
+    pub(crate) fn can_conflict(
+        &self,
+        (task, agent): AuthoredTask,
+        (accepted, author): AuthoredTask,
+        is_before_resuming: bool,
+    ) -> bool {
+        let is_own_work = match (self.tasks[task].person, self.tasks[accepted].person) {
+            (None, None) => agent == author && !is_before_resuming,
+            (person, other_person) => person == other_person,
+        };
+        task != accepted && !is_own_work
     }
 
     /// Returns true if two agents are on different sides of a split board. The harness is on all sides.

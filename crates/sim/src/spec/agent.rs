@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use crate::engine::Time;
+use crate::team::settings::settings;
 use crate::team::tool_loop::LoopSettings;
 
 /// The model of the agents of a team.
@@ -15,6 +17,18 @@ pub enum AgentModel {
     ToolLoop(Arc<LoopSettings>),
     /// Agents whose profile has a learned policy follow its recorded calls. Any others make one call per task.
     Learned,
+}
+
+settings! {
+    /// The keys of an agent's profile for which the released `Profile` has no field.
+    #[derive(Clone, Copy, Default, PartialEq)]
+    #[doc(hidden)]
+    pub struct ProfileExtras {
+        /// The shortest prompt that the agent's model caches. A tool loop and a workflow's step have their own.
+        pub cache_min_tokens: u32,
+        /// The time in which the agent resolves a detected conflict. With `None`, it repeats the whole task.
+        pub conflict_cost: Option<Time>,
+    }
 }
 
 impl AgentModel {

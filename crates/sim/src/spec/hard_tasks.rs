@@ -29,5 +29,7 @@ settings! {
         /// The fractional part of the key `agreement.options`, the number of possible wrong answers to a task. With
         /// `options: 1.4` this is 0.4: 40 % of the tasks have two possible wrong answers, and the rest have one.
         pub extra_option: f64,
+        /// The shortest prompt that the model of the stronger profile caches.
+        pub stronger_cache_min_tokens: u32,
     }
 }

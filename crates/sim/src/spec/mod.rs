@@ -16,11 +16,11 @@ use std::sync::Arc;
 
 use crate::architecture::Architecture;
 use crate::team::settings::settings;
-use crate::team::{Agent, Agreement, Consistency, Knowledge, Prices, QualityControl, Resource, TeamPrices};
+use crate::team::{Agent, AgentId, Agreement, Consistency, Knowledge, Prices, QualityControl, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
 #[doc(hidden)]
-pub use agent::AgentModel;
+pub use agent::{AgentModel, ProfileExtras};
 #[doc(hidden)]
 pub use failure::{Checkpointing, FailureSpec, ScriptedCrash};
 #[doc(hidden)]
@@ -77,6 +77,8 @@ settings! {
         pub panel_correlation: f64,
         /// The agents of a workflow that has races but no load. Its racers run beside the steps of its team.
         pub racers: Option<RequestPool>,
+        /// By agent. The last item also applies to all further agents. Empty if all have the defaults.
+        pub profile_extras: Vec<ProfileExtras>,
     }
 }
 
@@ -84,6 +86,11 @@ impl Rules {
     /// Returns the agents that replace the team of a workflow with a load or with races.
     pub fn pool(&self) -> Option<&RequestPool> {
         self.requests.as_ref().or(self.racers.as_ref())
+    }
+
+    #[inline]
+    pub fn extras_of(&self, agent: AgentId) -> ProfileExtras {
+        self.profile_extras.get(agent.index()).or(self.profile_extras.last()).copied().unwrap_or_default()
     }
 
     /// Returns the prices of each agent, and then those of the stronger profile if there is one.

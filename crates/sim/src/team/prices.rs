@@ -1,5 +1,8 @@
 //! Prices of tokens.
 
+/// The lifetime of a cache entry that is written at the standard price.
+const STANDARD_CACHE_SECONDS: f64 = 300.0;
+
 /// Prices per million tokens, in the scenario's currency.
 #[derive(Clone, Copy, Debug, PartialEq, Default)]
 pub struct Prices {
@@ -110,6 +113,8 @@ pub struct PriceTerms {
     pub audio_input: Option<f64>,
     /// Price per million audio output tokens.
     pub audio_output: Option<f64>,
+    /// The shortest prompt that the model caches.
+    pub cache_min_tokens: u32,
     /// True if the prices do not apply to a model that ran on a local server.
     pub api_only: bool,
 }
@@ -118,10 +123,14 @@ impl PriceTerms {
     /// Reads the terms. `number` looks up a key in the model's entry of a price file.
     pub fn from_keys(number: &dyn Fn(&str) -> Option<f64>, api_only: bool) -> PriceTerms {
         let [fast, flex, batch, audio_input, audio_output] = PriceTerms::KEYS.map(number);
-        PriceTerms { fast, flex, batch, audio_input, audio_output, api_only }
+        let cache_min_tokens = number(PriceTerms::CACHE_MIN_TOKENS).map_or(0, |tokens| tokens as u32);
+        PriceTerms { fast, flex, batch, audio_input, audio_output, cache_min_tokens, api_only }
     }
 
-    /// The keys of the numbers in a price file.
+    /// The key of the shortest cached prompt in a price file.
+    pub const CACHE_MIN_TOKENS: &str = "cache_min_tokens";
+
+    /// The keys of the optional numbers in a price file.
     const KEYS: [&str; 5] = ["fast", "flex", "batch", "audio_input", "audio_output"];
 
     /// Returns the numbers in the order of `KEYS`.
@@ -195,6 +204,32 @@ impl ModelPrices {
         Prices { cache_write, ..tier.prices }
     }
 
+    /// Returns the prices of a simulated call with a prompt of `context_tokens`.
+    ///
+    /// Its cache writes have the one-hour price if they are kept for more than five minutes, unless the model does not
+    /// charge extra for writes at all. `billed_seconds` is a lifetime that the user has chosen for the price alone.
+    #[doc(hidden)]
+    pub fn for_cache_lifetime(&self, context_tokens: u64, kept_seconds: f64, billed_seconds: Option<f64>) -> Prices {
+        let standard = self.at(context_tokens, 0.0);
+        let bills_an_hour = match billed_seconds {
+            Some(seconds) => ModelPrices::needs_hour_cache(seconds),
+            None => ModelPrices::needs_hour_cache(kept_seconds) && standard.cache_write > standard.input,
+        };
+        if bills_an_hour { self.at(context_tokens, 1.0) } else { standard }
+    }
+
+    /// Returns true if a cache lasts so long that providers bill it as their one-hour cache.
+    #[doc(hidden)]
+    pub fn needs_hour_cache(seconds: f64) -> bool {
+        seconds > STANDARD_CACHE_SECONDS
+    }
+
+    /// Returns the threshold of the highest tier that a prompt of `context_tokens` reaches, if it reaches one.
+    #[doc(hidden)]
+    pub fn tier_of(&self, context_tokens: u64) -> Option<u64> {
+        self.long_context.iter().map(|(above, _)| *above).rfind(|above| context_tokens > *above)
+    }
+
     /// Returns the size of the largest prompt that has the base prices, or `None` if all prompts have them.
     pub fn long_context_above(&self) -> Option<u64> {
         self.long_context.first().map(|(above, _)| *above)
@@ -217,6 +252,9 @@ impl ModelPrices {
             if let Some(number) = number {
                 json[key] = number.into();
             }
+        }
+        if self.terms.cache_min_tokens > 0 {
+            json[PriceTerms::CACHE_MIN_TOKENS] = self.terms.cache_min_tokens.into();
         }
         if self.terms.api_only {
             json["api_only"] = true.into();

@@ -137,7 +137,7 @@ pub struct Tokens {
     /// A fixed share of the input that counts as cached, in [0, 1]. It is ignored if `cache_lifetime` is set, because
     /// the prompt cache is then simulated call by call.
     pub cached_share: f64,
-    /// Time for which the prompt cache keeps the prefix of an agent's last call. With `None`, no cache is simulated.
+    /// Time for which the prompt cache keeps a prompt after it was last sent. With `None`, no cache is simulated.
     pub cache_lifetime: Option<Time>,
 }
 

@@ -15,7 +15,7 @@ pub struct ScriptPolicy {
     pub timeouts: Vec<StepTimeout>,
     /// True if the workflow has a race, a hedge or a fallback.
     pub has_scopes: bool,
-    /// How long a role's prompt stays in the cache after its answer.
+    /// How long a role's prompt stays in the cache after it was last sent.
     pub cache_lifetime: Option<Time>,
 }
 

@@ -140,6 +140,8 @@ pub struct ScriptStep {
     pub cache_read: u32,
     /// The input tokens that are written to the prompt cache.
     pub cache_write: u32,
+    /// The shortest prompt that the call's model caches; 0 unless the cache is simulated.
+    pub cache_min_tokens: u32,
     /// The prices per million tokens of input, cache writes, cache reads and output, in this order.
     pub prices: [f64; 4],
     /// An index into [`ScriptSlots::tools`], for a tool with a limit.
@@ -232,9 +234,10 @@ impl Script {
 }
 
 fn step_identity(step: &ScriptStep) -> String {
-    let ScriptStep { request, is_call, gap, cache_read, cache_write, prices, .. } = step;
+    let ScriptStep { request, is_call, gap, cache_read, cache_write, cache_min_tokens, prices, .. } = step;
+    let minimum = if *cache_min_tokens > 0 { format!(", cache_min_tokens: {cache_min_tokens}") } else { String::new() };
     format!(
         "ScriptStep {{ request: {request}, is_call: {is_call}, gap: {gap:?}, cache_read: {cache_read}, \
-         cache_write: {cache_write}, prices: {prices:?} }}"
+         cache_write: {cache_write}, prices: {prices:?}{minimum} }}"
     )
 }

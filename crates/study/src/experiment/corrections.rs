@@ -4,7 +4,7 @@
 //! it concerns. Built-in profiles and prices are not listed, because stored results include a copy of them.
 
 use crate::engine::{MODEL_VERSION, Time};
-use crate::scenario::{Mentions, ScenarioFile};
+use crate::scenario::{Axis, Mentions, ScenarioFile, is_within};
 use crate::simulation::Scenario;
 
 /// The table lists every change since this model. Earlier ones changed nearly all results.
@@ -30,6 +30,24 @@ const FAULTS_AND_REVIEWS: [&str; 15] = [
 ];
 /// The keys with which an agent reads more than the input of its step.
 const READING: [&str; 4] = ["profile.tokens", "base.tokens", "input_tokens_per_second", "cached_tokens_per_second"];
+
+/// The keys that can keep a call from being committed.
+const LOST_CALLS: [&str; 7] =
+    ["api_errors", "rate_limits", "no_progress", "crash_rate", "failure", "network", "release_after"];
+/// The keys and architectures with which an agent moves on before its reply is accepted.
+const BACKGROUND_WORK: [&str; 9] = [
+    "worktree",
+    "merge_queue",
+    "blocks.nobody",
+    "verification",
+    "peer_review",
+    "planner_worker_judge",
+    "agreement",
+    "independent",
+    "escalation.person",
+];
+/// The keys that take prices from a table.
+const NAMED_PRICES: [&str; 2] = ["prices.model", "prices.file"];
 
 /// A change to the results of unchanged scenarios.
 #[doc(hidden)]
@@ -110,6 +128,47 @@ static CORRECTIONS: &[Correction] = &[
         model: 10,
         text: "in atomic_commit, a worker that has not voted may abort, and one in doubt keeps asking",
         concerns: |_, mentions| mentions.has_any(&["atomic_commit"]),
+    },
+    Correction {
+        model: 11,
+        text: "a learned agent returns the claims of a call that fails, and does not remember an unanswered one",
+        concerns: |_, mentions| mentions.has_any(&["habits", "behaviour"]) && mentions.has_any(&LOST_CALLS),
+    },
+    Correction {
+        model: 11,
+        text: "an agent does not conflict with its own work while that waits for a merge, tests or a review",
+        concerns: |_, mentions| mentions.has_any(&BACKGROUND_WORK),
+    },
+    Correction {
+        model: 11,
+        text: "the prompt cache counts from the sending of a call, shares the system prompt, and skips short prompts",
+        concerns: |_, mentions| mentions.has_any(&["tokens.cache_lifetime", "workload.cache_lifetime"]),
+    },
+    Correction {
+        model: 11,
+        text: "a coding agent's cache also ages during a call, and skips short prompts",
+        concerns: |_, mentions| mentions.has_any(&["tool_loop"]),
+    },
+    Correction {
+        model: 11,
+        text: "cache writes have the one-hour price of their model if their agent keeps them over five minutes",
+        concerns: |_, mentions| mentions.has_any(&["cache_lifetime"]) && mentions.has_any(&NAMED_PRICES),
+    },
+    Correction {
+        model: 11,
+        text: "a workflow's steps have the tier of their whole prompt, also under prices.model",
+        concerns: |file, mentions| {
+            file.workflow().is_some() && (mentions.has_any(&NAMED_PRICES) || mentions.has_any(&["tokens.system"]))
+        },
+    },
+    Correction {
+        model: 11,
+        text: "an axis over a section keeps the axes and settings inside that section",
+        concerns: |file, _| {
+            let is_inside =
+                |inner: &Axis, outer: &Axis| inner.path != outer.path && is_within(&inner.path, &outer.path);
+            file.axes().iter().any(|inner| file.axes().iter().any(|outer| is_inside(inner, outer)))
+        },
     },
 ];
 

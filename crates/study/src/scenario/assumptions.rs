@@ -4,31 +4,17 @@
 //! A point is one combination of the values of a sweep.
 
 use crate::problem::quantity;
+use crate::scenario::default_profile::{TEAM_PROFILE, team_profile};
 use crate::scenario::file::ScenarioFile;
-use crate::scenario::keys::{Expects, expected_at};
+use crate::scenario::keys::{Expects, expected_at, is_descriptive};
 use crate::scenario::syntax::node::{Node, NodeKind, is_within};
 use crate::scenario::syntax::path::canonical;
 use crate::scenario::syntax::read::read;
 
-/// Top-level sections without assumptions. They say what to compute and how to price it, not how the agents behave.
-const SKIPPED_SECTIONS: &[&str] = &[
-    "name",
-    "about",
-    "question",
-    "metric",
-    "architecture",
-    "limits",
-    "prices",
-    "baseline",
-    "sweep",
-    "replications",
-    "adaptive",
-    "diagnosis",
-    "seed",
-    "check",
-    "assert",
-    "measured",
-];
+/// Further top-level sections without assumptions, besides the descriptive ones. They say what to compute and how to
+/// price it, not how the agents behave.
+const SKIPPED_SECTIONS: &[&str] =
+    &["architecture", "limits", "prices", "baseline", "sweep", "replications", "seed", "measured"];
 /// Keys that are skipped at any depth. They hold the structure of the job or the team, names, prices, or values that
 /// were learned from recordings.
 const SKIPPED_KEYS: &[&str] = &[
@@ -59,8 +45,6 @@ const SKIPPED_KEYS: &[&str] = &[
 ];
 /// The longest chain of named profiles that is followed, where each profile names the next as its `base`.
 const MAX_PROFILE_DEPTH: usize = 8;
-/// The profile of a team that names none.
-const DEFAULT_PROFILE: &str = "plain";
 /// An arbitrary factor, used to test whether scaling changes a value.
 const TRIAL_FACTOR: f64 = 2.0;
 
@@ -102,9 +86,7 @@ pub(crate) fn assumptions(file: &ScenarioFile, point: &[(&str, &Node)], varied: 
     for (key, value) in file.root().entries() {
         collector.add_root(&key.name, value);
     }
-    if file.root().get("team.profile").is_none() {
-        collector.add_root("team.profile", &Node::from(DEFAULT_PROFILE));
-    }
+    collector.add_root(TEAM_PROFILE, &team_profile(file.root()));
 
     collector.all.retain(|assumption| {
         let is_varied = varied.iter().any(|path| overlap(&canonical(path), &assumption.path));
@@ -129,7 +111,7 @@ impl Collector<'_> {
     /// get here.
     fn add(&mut self, path: &str, value: &Node, profile_depth: usize) {
         let key = path.rsplit('.').next();
-        if is_listed(SKIPPED_SECTIONS, path.split('.').next()) || is_listed(SKIPPED_KEYS, key) {
+        if is_descriptive(path) || is_listed(SKIPPED_SECTIONS, path.split('.').next()) || is_listed(SKIPPED_KEYS, key) {
             return;
         }
 

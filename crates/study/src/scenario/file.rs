@@ -25,7 +25,7 @@ use crate::plan::{Plan, ReadOptions};
 use crate::problem::{Note, Problems};
 use crate::scenario::axes::{self, Axis};
 use crate::scenario::built_ins::BuiltIns;
-use crate::scenario::checks::{check, idle_mechanisms, job_kinds, member_notes, unused_keys};
+use crate::scenario::checks::{check, idle_mechanisms, job_kinds, partial_profiles, unused_keys};
 use crate::scenario::from_plan::workload_file::{NamedPlan, reprice};
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::library::{BuiltIn, Files};
@@ -344,7 +344,8 @@ impl ScenarioFile {
             notes.extend(idle_mechanisms::notes(&self.root, points));
         }
         if !is_pilot {
-            notes.extend(member_notes::note(&self.root));
+            let is_written_by_user = |note: &Note| note.key().is_none_or(|key| !self.is_built_in_value(key));
+            notes.extend(partial_profiles::notes(&self.root).into_iter().filter(is_written_by_user));
         }
         // The user wrote neither the scenario of a plan nor the values of a built-in scenario, so notes on the kind of
         // job are left out for both.

@@ -5,32 +5,29 @@
 
 use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::file::ScenarioFile;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::library::{PAPER, no_files};
 use crate::scenario::syntax::node::Node;
 use crate::table::commas::DecimalMark;
 
 const KEY: &str = "measured";
 
-/// Keys in which a scenario may differ from the paper's experiment. Each either does not affect the runs, or is a
-/// column of the table of measurements.
-const NOT_COMPARED: [&str; 16] = [
-    "about",
-    "adaptive",
+/// Keys in which a scenario may differ from the paper's experiment, besides the descriptive ones. Each either does not
+/// affect the runs, or is a column of the table of measurements.
+const NOT_COMPARED: [&str; 8] = [
     "architecture",
-    "assert",
-    "check",
-    "diagnosis",
     "measured",
-    "metric",
-    "name",
     "prices",
-    "question",
     "replications",
     "seed",
     "sweep",
     "team.agents",
     "workload.amdahl.parallel_fraction",
 ];
+
+fn is_compared(path: &str) -> bool {
+    !is_descriptive(path) && !NOT_COMPARED.contains(&path)
+}
 
 impl ScenarioFile {
     /// Returns the name of the table of measurements.
@@ -89,7 +86,7 @@ impl ScenarioFile {
                 axis.values.iter().any(|value| has_other_parameters(value, &paper))
             } else {
                 // An axis with a single value is a fixed setting.
-                axis.values.len() == 1 && !NOT_COMPARED.contains(&axis.path.as_str())
+                axis.values.len() == 1 && is_compared(&axis.path)
             };
             if is_changed && !paths.contains(&axis.path) {
                 paths.push(axis.path.clone());
@@ -114,7 +111,7 @@ fn has_other_parameters(architecture: &Node, paper: &ScenarioFile) -> bool {
 
 /// Adds the innermost paths at which two documents differ.
 fn add_differences(path: &str, one: Option<&Node>, other: Option<&Node>, paths: &mut Vec<String>) {
-    if NOT_COMPARED.contains(&path) || one.map(Node::to_string) == other.map(Node::to_string) {
+    if !is_compared(path) || one.map(Node::to_string) == other.map(Node::to_string) {
         return;
     }
 

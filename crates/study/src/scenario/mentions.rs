@@ -1,6 +1,7 @@
 //! The keys, built-in profiles and models that a scenario names: in its document, on its axes and in its profiles.
 
 use crate::engine::SortedSet;
+use crate::scenario::default_profile::team_profile;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::syntax::node::{Node, NodeKind};
@@ -37,9 +38,7 @@ impl Mentions {
     pub(crate) fn new(file: &ScenarioFile) -> Mentions {
         let mut mentions = Mentions::default();
         mentions.add(file, "", file.root());
-        if file.root().get("team.profile").is_none() && file.workflow().is_none() {
-            mentions.add_profile(file, "plain");
-        }
+        mentions.add(file, "profile", &team_profile(file.root()));
         mentions
     }
 
@@ -55,8 +54,8 @@ impl Mentions {
             NodeKind::Text(name) if key == "model" => {
                 self.models.insert(name.clone());
             }
-            // `architecture: solo` means the same as `architecture: { solo: {} }`.
-            NodeKind::Text(name) if key == "architecture" => {
+            // `architecture: solo` means the same as `architecture: { solo: {} }`. Other choices count alike.
+            NodeKind::Text(name) if ["architecture", "consistency", "blocks"].contains(&key) => {
                 self.add_path(key, name);
             }
             NodeKind::List(items) => items.iter().for_each(|item| self.add(file, key, item)),

@@ -9,6 +9,7 @@ mod axis_values;
 mod built_ins;
 mod checks;
 pub mod compatibility;
+mod default_profile;
 mod defaults;
 pub mod extrapolation;
 mod file;
@@ -45,6 +46,7 @@ pub use built_ins::BuiltIns;
 #[doc(hidden)]
 pub use checks::concepts::concept_hint;
 pub(crate) use checks::unused_keys::is_given;
+pub(crate) use default_profile::{DEFAULT_PROFILE, TEAM_PROFILE};
 pub(crate) use defaults::UnsetDefault;
 #[doc(hidden)]
 pub use defaults::assumed_defaults;

@@ -19,6 +19,7 @@ use crate::scenario::sections::consistency;
 use crate::scenario::sections::failure;
 use crate::scenario::sections::hard_tasks;
 use crate::scenario::sections::prices;
+use crate::scenario::sections::profile::ScenarioPrices;
 use crate::scenario::sections::provider;
 use crate::scenario::sections::quotas;
 use crate::scenario::sections::servers;
@@ -29,6 +30,7 @@ use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::simulation::Scenario;
 use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules};
+use crate::team::prices::ModelPrices;
 use crate::team::{Agent, Blocks, Consistency, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
@@ -38,6 +40,8 @@ pub(super) struct Parts {
     pub(super) name: String,
     pub(super) seed: u64,
     workload: Workload,
+    /// The team as it was read, which points with other prices can share.
+    unpriced_team: TeamTemplate,
     team: TeamTemplate,
     architecture: architecture::NamedArchitecture,
     pacing: Pacing,
@@ -47,7 +51,7 @@ pub(super) struct Parts {
     rules: Rules,
     coding_team: CodingTeam,
     limits: GivenLimits,
-    prices: Prices,
+    prices: ScenarioPrices,
 }
 
 /// The limits that the document sets. The defaults of the others depend on the workload.
@@ -126,8 +130,8 @@ impl Resolver<'_> {
         let name = text_at("name").map_or_else(|| stem(&self.file).to_owned(), ToOwned::to_owned);
         let seed = root.key("seed").and_then(Node::whole).map_or(1, |seed| seed as u64);
 
-        let team = match keep.and_then(|keep| keep.team) {
-            Some(parts) => parts.team.clone(),
+        let unpriced_team = match keep.and_then(|keep| keep.team) {
+            Some(parts) => parts.unpriced_team.clone(),
             None => self.team(),
         };
         let workload = self.reuse_or_read_workload(keep.and_then(|keep| keep.graph), seed);
@@ -135,20 +139,21 @@ impl Resolver<'_> {
         let mut resources = self.resources();
         let consistency = self.consistency();
         resources.extend(self.merge_queue());
-        let rules = self.rules();
-        // Timeouts and attempts are common axes of a handwritten workflow, so an idle `retry` only gets a note there.
         let workflow = workload.as_ref().and_then(|workload| workload.workflow.as_ref());
+        let prices = self.scenario_prices(&unpriced_team, workflow);
+        let rules = self.rules(&prices);
+        // Timeouts and attempts are common axes of a handwritten workflow, so an idle `retry` only gets a note there.
         if workload.is_some() && workflow.is_none_or(|workflow| workflow.recording().is_some()) {
             self.refuse_idle_retry();
         }
-        let prices = root.key("prices").map_or(Prices::default(), |node| self.prices(node, "prices"));
         self.check_asserts();
 
         let default_architecture = Node::new(NodeKind::Text("self_claim".to_owned()));
         Some(Parts {
             name,
             seed,
-            team,
+            team: unpriced_team.priced(&prices),
+            unpriced_team,
             workload: workload?,
             architecture: architecture::known(root.key("architecture").unwrap_or(&default_architecture), registry)?,
             pacing: pacing(root),
@@ -177,7 +182,17 @@ impl Resolver<'_> {
         self.workload(seed)
     }
 
-    fn rules(&mut self) -> Rules {
+    fn scenario_prices(&mut self, team: &TeamTemplate, workflow: Option<&ResolvedWorkflow>) -> ScenarioPrices {
+        let stated = self.root.key("prices").map(|node| self.prices(node, "prices")).unwrap_or_default();
+        ScenarioPrices {
+            common: stated.of_agent(team.common_cache_seconds()),
+            stated,
+            is_workflow: workflow.is_some(),
+            workflow_cache_seconds: workflow.and_then(ResolvedWorkflow::cache_seconds),
+        }
+    }
+
+    fn rules(&mut self, prices: &ScenarioPrices) -> Rules {
         Rules {
             // A placeholder: the agent model depends on the team of each point.
             agent_model: AgentModel::default(),
@@ -187,12 +202,14 @@ impl Resolver<'_> {
             provider: self.provider(),
             quality: self.quality_control(),
             agreement: self.agreement(),
-            hard_tasks: self.hard_tasks(),
+            hard_tasks: self.hard_tasks(prices),
             // A placeholder too: `adapt_to_team` fills in the pool of agents that serves the requests.
             requests: None,
             racers: None,
             servers: servers::read(self.root),
             panel_correlation: self.panel_correlation(),
+            // It depends on the size of the team.
+            profile_extras: Vec::new(),
         }
     }
 
@@ -277,6 +294,13 @@ impl Parts {
         self.workload.workflow.as_ref()
     }
 
+    /// Returns the list prices that an agent's calls would have if they were billed one by one. The last item applies
+    /// to all further agents.
+    pub(super) fn list_prices(&self, agents: u32) -> Vec<ModelPrices> {
+        let stated = self.team.profiles(agents).map(|profile| profile.prices.as_ref().unwrap_or(&self.prices.stated));
+        stated.map(|prices| prices.list().clone()).collect()
+    }
+
     /// Returns the scenario of a point: this team size and architecture, or those of the document.
     pub(super) fn scenario(
         &self,
@@ -333,7 +357,7 @@ impl Parts {
     ) -> Result<Rules, Problems> {
         let loops = self.team.tool_loops(size);
         let agent_model = self.coding_team.apply(scenario, loops, &self.rules.hard_tasks, &self.workload, source)?;
-        let mut rules = Rules { agent_model, ..self.rules.clone() };
+        let mut rules = Rules { agent_model, profile_extras: self.team.extras(size), ..self.rules.clone() };
         if let Some(workflow) = self.workflow() {
             workflow.add_pool(&mut rules, scenario, source)?;
         }
@@ -372,7 +396,7 @@ impl Parts {
     /// always keeps its own prices.
     fn prices_for(&self, team: &[Agent], source: ScenarioDocument<'_>) -> Result<Prices, Problems> {
         let workflow = self.workflow();
-        let mut prices = workflow.map_or(self.prices, ResolvedWorkflow::prices);
+        let mut prices = workflow.map_or(self.prices.common, ResolvedWorkflow::prices);
         if self.limits.cost.is_none() {
             return Ok(prices);
         }

@@ -56,6 +56,10 @@ pub(super) struct Resolver<'a> {
     pub(super) lead_only_keys: Vec<GivenKey>,
     /// Built up while a profile and its bases are read: the profile's tool loop.
     pub(super) tool_loop: Option<ToolLoop>,
+    /// Likewise, the profile's key `prices` with its file and path.
+    pub(super) profile_prices: Option<(String, String, Node)>,
+    /// Likewise, the profile's `conflict_cost`.
+    pub(super) conflict_cost: Option<Time>,
     /// The recorded runs of the scenario's workflow, if the caller has already read them.
     pub(super) runs: Option<&'a Arc<RecordedRuns>>,
     /// While a point of a sweep is resolved: the graph of the unchanged file.
@@ -85,6 +89,8 @@ impl<'a> Resolver<'a> {
             problems,
             lead_only_keys,
             tool_loop: None,
+            profile_prices: None,
+            conflict_cost: None,
             runs: None,
             file_graph: None,
         }

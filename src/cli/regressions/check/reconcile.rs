@@ -11,6 +11,7 @@ use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::{
     self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
 };
+use crate::experiment::corrections;
 use crate::experiment::requests::RequestFigure;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
@@ -18,6 +19,9 @@ use crate::report::check::first_few;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
 use crate::scenario::{ScenarioFile, library};
+
+/// Baselines of earlier models hold no fingerprints of the files that their scenario names.
+const FIRST_MODEL_WITH_NAMED_FILES: u32 = 10;
 
 /// Works out which parts of a job can be compared with its baseline, and adds notes on the other parts. Fails if the
 /// comparison is impossible or refused.
@@ -252,7 +256,7 @@ fn note_other_release(job: &mut CheckJob) {
 fn account_for_scenario_change(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failure> {
     let Some((path, stored)) = &job.baseline else { return Ok(()) };
     let Some(change) = ScenarioChange::find(job, stored) else { return Ok(()) };
-    if refuses_change(command, job, stored) {
+    if refuses_change(command, job, stored) && !change.is_due_to_correction(job, stored) {
         return Err(change.refusal(job, path, stored));
     }
 
@@ -359,12 +363,27 @@ impl ScenarioChange {
     /// Describes the change, as in "the team changed since the baseline was recorded". For the baseline of an older
     /// model, the text allows for brooks itself being the cause.
     fn describe(&self, job: &CheckJob, stored: &StoredBaseline) -> String {
+        if self.is_due_to_correction(job, stored) {
+            return "its settings are as recorded, but brooks has corrected how it resolves them".to_owned();
+        }
         if stored.older_model.is_some()
             && let Some(text) = self.describe_uncertain_cause(job)
         {
             return text.to_owned();
         }
         format!("{} changed since the baseline was recorded{}", self.changed_part, self.edits_suffix())
+    }
+
+    /// Returns true if no setting was edited, and a corrected result, such as a price, explains the other fingerprint.
+    fn is_due_to_correction(&self, job: &CheckJob, stored: &StoredBaseline) -> bool {
+        let file = &job.now.file;
+        // A plan and a recording can change without any setting.
+        let knows_all_edits =
+            stored.model() >= FIRST_MODEL_WITH_NAMED_FILES && file.plan().is_none() && !job.now.is_recording();
+        knows_all_edits
+            && self.edits.is_empty()
+            && job.steps.is_none()
+            && !corrections::since(stored.model(), file).is_empty()
     }
 
     /// Describes a change since the baseline of an older model, if brooks itself may have caused it. Returns `None` if

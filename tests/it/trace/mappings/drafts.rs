@@ -1,8 +1,12 @@
 //! The draft of a mapping that a refusal or an incomplete reading prints.
 
+use std::path::PathBuf;
+
 use serde_json::json;
 
 use super::{Totals, at, lines, replay, run, totals};
+use crate::support::binary::brooks;
+use crate::support::files::{names, project, root};
 
 /// Returns a log whose keys brooks does not know, with private text under several keys.
 fn unknown_log() -> String {
@@ -105,4 +109,38 @@ fn draft_mapping_adds_number_suffix_to_repeated_label() {
 
     let stderr = run("replay", "app.log", &log, &[]).exits(2).stderr;
     assert!(stderr.contains("input_2"), "{stderr}");
+}
+
+/// Returns the files in some folders of the repository.
+fn files_in(folders: &[&str]) -> Vec<PathBuf> {
+    let folders = folders.iter().map(|folder| root().join(folder));
+    folders.flat_map(|folder| names(&folder).into_iter().map(move |name| folder.join(name))).collect()
+}
+
+#[test]
+fn slow_pasting_the_draft_changes_no_result() {
+    let vote = |request: u32, seconds: u32| {
+        json!({ "request_id": format!("r{request}"), "model": "gpt-4.1", "start": at(60 * request),
+            "end": at(60 * request + seconds), "input_tokens": 1000, "output_tokens": 100 * seconds })
+    };
+    let votes = lines(&[vote(0, 2), vote(0, 3), vote(0, 4), vote(1, 2), vote(1, 3), vote(1, 5)]);
+    let folder = project(&[("votes.jsonl", &votes)]);
+    let mut logs = files_in(&["tests/fixtures/model-9-logs", "tests/fixtures/spans", "tests/workflows", "traces"]);
+    logs.push(folder.path().join("votes.jsonl"));
+
+    let mut drafts = 0;
+    for log in &logs {
+        let replay = ["replay", log.to_str().expect("a path"), "--format", "json"];
+        let guessed = brooks(&[&replay[..], &["-v"]].concat()[..]).run();
+        // Some of the files are no logs, and logs of a known format need no mapping.
+        if guessed.stdout.is_empty() || !guessed.stderr.contains("--columns '") {
+            continue;
+        }
+        drafts += 1;
+
+        let columns = drafted_columns(&guessed.stderr).to_owned();
+        let pasted = brooks(&[&replay[..], &["--columns", &columns]].concat()[..]).run();
+        assert_eq!(pasted.json()["summary"], guessed.json()["summary"], "{}: {columns}", log.display());
+    }
+    assert!(drafts >= 4, "{drafts}");
 }

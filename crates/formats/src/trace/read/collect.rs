@@ -155,7 +155,7 @@ impl Collector {
 
     /// Adds the warnings of a valid run to the report.
     fn register(&mut self, mut trace: Trace) -> Trace {
-        if !self.rules.is_current() {
+        if !self.rules.repairs_recordings() {
             trace.header.set_former_rules();
         }
         self.intake.notes.extend(trace.header.warnings().map(|warning| Note::warning(STORED_WARNING, warning)));

@@ -41,7 +41,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::{StepKind, TimeSplit};
-use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome, Stage, WorkedBy};
+use crate::simulation::attempt::{AttemptState, AttemptVerdict, Conflict, Gate, Hold, Outcome, Stage, WorkedBy};
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;
@@ -95,10 +95,10 @@ macro_rules! mechanisms {
 /// a hook leaves the calling function. A hook that contains another `each!` runs only if both mechanisms are present.
 ///
 /// ```text
-/// each!(self: cache.forget(agent), locks => return locks.admit(cx, id));
+/// each!(self: crashes.forget(id), locks => return locks.admit(cx, id));
 ///
 /// // means
-/// if let Some(cache) = &mut self.cache { cache.forget(agent); }
+/// if let Some(crashes) = &mut self.crashes { crashes.forget(id); }
 /// if let Some(locks) = &mut self.locks { return locks.admit(cx, id); }
 /// ```
 macro_rules! each {
@@ -354,7 +354,7 @@ impl Mechanisms {
                     return Continue(cx.now() + cx.world.attempts[id].bill.latency);
                 }
             },
-            cache.expire(cx, id),
+            cache.before_sending(cx, id),
             provider => provider.send(cx, id)?,
             cache.on_sent(cx, id),
             locks => deferred = locks.plan(cx, id),
@@ -417,6 +417,7 @@ impl Mechanisms {
         );
         cx.world.attempts[id].stage = Stage::Landing;
         each!(self:
+            cache.on_answer(cx, id),
             // A task that was escalated to a person waits for that person.
             escalation => if let Some(until) = escalation.await_person(cx, id) {
                 self.read_again(cx, id);
@@ -426,6 +427,10 @@ impl Mechanisms {
             loops => if let Some(end) = loops.merge(cx, id) {
                 each!(self: provider => provider.add_calls(cx, id, end)?);
                 return Break(Hold::Until(end));
+            },
+            // An agent resolves the conflicts that it can see before it hands its reply in.
+            history => if cx.world.attempts[id].state == AttemptState::Running {
+                self.resolve_conflicts(cx, id)?;
             },
             // The reply is tested, served by shared resources, and reviewed or voted on.
             learned => learned.run_tests(cx, id)?,
@@ -445,9 +450,28 @@ impl Mechanisms {
                 each!(self: resources.repeat_last(id));
                 return Break(Hold::Until(until));
             },
+            history => self.resolve_conflicts(cx, id)?,
             coordination => coordination.before_commit(cx, id)?,
         );
         Continue(())
+    }
+
+    /// Holds a reply while its agent resolves detected conflicts, if the agent's profile has a `conflict_cost`.
+    #[inline]
+    fn resolve_conflicts(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        let Some(cost) = cx.model.rules().extras_of(cx.world.attempts[id].agent).conflict_cost else {
+            return Continue(());
+        };
+        let Some(history) = &mut self.history else { return Continue(()) };
+        let Some(until) = history.resolve(cx, id, cost, self.coordination.seen_by(id).as_ref()) else {
+            return Continue(());
+        };
+
+        each!(self: contents.read(cx, id));
+        if cx.world.attempts[id].state == AttemptState::Running {
+            each!(self: provider => provider.add_calls(cx, id, until)?);
+        }
+        Break(Hold::Until(until))
     }
 
     /// Returns the conflict of a planned task with the work accepted since the attempt read its artifacts.
@@ -456,7 +480,7 @@ impl Mechanisms {
         each!(self:
             contents => if contents.rejects(cx, id, index) { return Some(Conflict::Stale) },
             locks => if locks.has_expired(id) { return Some(Conflict::Stale) },
-            history => return history.conflict(cx, id, index, self.coordination.seen_by(id)),
+            history => return history.conflict(cx, id, index, self.coordination.seen_by(id).as_ref()),
         );
         None
     }
@@ -481,11 +505,10 @@ impl Mechanisms {
         self.on_done(cx, task, agent);
         each!(self:
             hedging.on_accept(cx, id, task),
-            history.on_accept(cx, task),
+            history.on_accept(cx, task, agent),
             contents.write(cx, id, index, None),
+            contents.show_to_author(cx.world, id, task),
         );
-        // This hook runs only in scenarios with escalation.
-        each!(self: escalation => each!(self: contents.show_to_author(cx.world, task)));
         each!(self: reading.on_write(agent, || &cx.graph()[task].writes));
         let is_partial = false;
         each!(self: loops.on_accept(cx, id, task), coordination.on_write(cx, agent, task, is_partial));
@@ -522,7 +545,7 @@ impl Mechanisms {
     /// Removes an attempt that is stopped early from all queues.
     pub(super) fn on_interrupt(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         each!(self: locks.leave_queue(cx, id), resources.leave(cx, id), provider.on_interrupt(cx, id));
-        each!(self: servers.leave(cx, id), crashes.forget(id));
+        each!(self: servers.leave(cx, id), crashes.forget(id), cache.on_interrupt(cx, id));
     }
 
     /// Tells the mechanisms that an attempt has ended and is about to be billed.
@@ -533,10 +556,9 @@ impl Mechanisms {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
         if outcome == Outcome::Unanswered {
-            each!(self: cache.on_unanswered(cx.world.attempts[id].agent));
             each!(self: reading.on_unanswered(&mut cx.world.attempts[id]));
         }
-        each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome));
+        each!(self: cache.on_finish(id), learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome));
         each!(self:
             loops.on_finish(cx, id, outcome),
             panels.on_finish(cx, id, outcome),
@@ -561,7 +583,7 @@ impl Mechanisms {
     }
 
     pub(super) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
-        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(agent));
+        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(cx, agent));
         each!(self: loops.on_crash(cx, agent));
         self.coordination.on_crash(cx, agent);
     }
@@ -608,6 +630,12 @@ impl Mechanisms {
     #[inline]
     pub(super) fn is_recorded(&self, cx: &Context<'_>, id: AttemptId) -> bool {
         self.learned.as_ref().is_some_and(|learned| learned.has_planned(cx, id))
+    }
+
+    /// Returns true if an attempt's claim on a task dates from an earlier call. Only a learned policy keeps claims from
+    /// call to call.
+    pub(super) fn has_earlier_claim(&self, cx: &Context<'_>, id: AttemptId, task: TaskId) -> bool {
+        self.learned.as_ref().is_some_and(|learned| learned.has_planned(cx, id) && !learned.has_claimed(id, task))
     }
 
     /// Returns true if it is enough to wake the owner of a task when the task becomes ready. That is so if an idle

@@ -37,7 +37,7 @@ settings! {
         pub cache_miss: f64,
         /// Share of the new input that is billed as plain input instead of a cache write.
         pub uncached: f64,
-        /// Idle time after which the prompt cache expires.
+        /// Time from the sending of a call until its prompt expires from the cache.
         pub cache_lifetime: f64,
         /// Size above which a context is compacted. It is larger than `compact_to` and `context`.
         pub compact_at: f64,
@@ -51,6 +51,8 @@ settings! {
         pub keep_context: f64,
         /// Extra calls that an agent with a fresh context needs to learn the state of a job that is under way.
         pub orientation: f64,
+        /// The shortest prompt that the model caches; 0 if every context is long enough.
+        pub cache_min_tokens: f64,
     }
 }
 
@@ -76,6 +78,7 @@ impl Default for ToolLoop {
             compact_output: 4_000.0,
             keep_context: 80_000.0,
             orientation: 4.0,
+            cache_min_tokens: 0.0,
         }
     }
 }
@@ -90,6 +93,8 @@ pub struct LoopContext {
     tokens: f64,
     /// The part of that input that is in the cache.
     cached: f64,
+    /// The seconds of the latest call and its tools, for which the cache has aged when they end.
+    age: f64,
 }
 
 impl LoopContext {
@@ -146,10 +151,10 @@ impl ToolLoop {
         let mut calls_left = f64::from(calls);
         let mut usage =
             LoopUsage { calls, seconds: calls_left * pace, output: calls_left * self.output, ..LoopUsage::default() };
-        // The cache expires while a slow tool runs.
-        let tool_seconds = pace - self.model_seconds();
-        let hit_share = if tool_seconds > self.cache_lifetime { 0.0 } else { 1.0 - self.cache_miss };
+        // The lifetime counts from the sending of a call, so the call and its tools use it up.
+        let hit_share = if pace > self.cache_lifetime { 0.0 } else { 1.0 - self.cache_miss };
         let fresh_tokens = self.context;
+        let mut plain_input = 0.0;
 
         while calls_left > 0.0 {
             if context.is_fresh() {
@@ -159,19 +164,29 @@ impl ToolLoop {
             }
 
             // The inputs of these calls grow evenly from `context.tokens` to `last_input`.
-            let count = self.calls_before_compaction(context, calls_left);
+            let mut count = self.calls_before_compaction(context, calls_left);
+            let is_too_short = context.tokens < self.cache_min_tokens;
+            if is_too_short {
+                count = count.min(((self.cache_min_tokens - context.tokens) / self.growth).ceil());
+            }
             let last_input = context.tokens + self.growth * (count - 1.0);
             let total_input = count * context.tokens.midpoint(last_input);
             usage.input += total_input;
-            // Every call but the first finds `hit_share` of the previous call's input in the cache.
-            usage.cached += context.cached + (total_input - last_input) * hit_share;
+            if is_too_short {
+                plain_input += total_input;
+                context.cached = 0.0;
+            } else {
+                // Every call but the first finds `hit_share` of the previous call's input in the cache.
+                usage.cached += context.cached + (total_input - last_input) * hit_share;
+                context.cached = last_input * hit_share;
+            }
 
             context.tokens = last_input + self.growth;
-            context.cached = last_input * hit_share;
+            context.age = pace;
             calls_left -= count;
         }
 
-        usage.written = (usage.input - usage.cached) * (1.0 - self.uncached);
+        usage.written = (usage.input - usage.cached - plain_input) * (1.0 - self.uncached);
         usage
     }
 
@@ -207,11 +222,15 @@ impl ToolLoop {
         ToolLoop { calls: Dist::Constant(1.0), output, growth, ..*self }
     }
 
-    /// Accounts for `seconds` of idle time: the context's cache expires if the agent was idle for too long.
-    pub(crate) fn pause(&self, seconds: f64, context: &mut LoopContext) {
-        if seconds > self.cache_lifetime {
+    /// Accounts for `seconds` of idle time, in which the context's cache may expire. Returns the age of the cache, or
+    /// `None` if it has expired or the conversation has not begun.
+    pub(crate) fn pause(&self, seconds: f64, context: &mut LoopContext) -> Option<f64> {
+        let age = context.age + seconds;
+        if age > self.cache_lifetime {
             context.cached = 0.0;
+            return None;
         }
+        context.is_open.then_some(age)
     }
 
     /// Returns true if the agent keeps this context for its next task.
@@ -227,6 +246,6 @@ impl ToolLoop {
 
     /// Returns a new or compacted context of this size. Only the system prompt, which other sessions share, is cached.
     fn open_context(&self, tokens: f64) -> LoopContext {
-        LoopContext { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens) }
+        LoopContext { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens), age: 0.0 }
     }
 }

@@ -11,27 +11,17 @@ use serde::Deserialize;
 use crate::engine::{Digest, OrderBy};
 use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::problem::one_line;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::{Node, NodeKind, ScenarioFile, UsedBuiltIns, to_yaml};
 use crate::trace::workflow::RequestRecord;
 
-/// Settings that are left out of the settings fingerprint of a recorded application. They either change no run, or
-/// follow from the recording.
-const IGNORED_FOR_RECORDINGS: [&str; 11] = [
-    "measured",
-    "name",
-    "about",
-    "question",
-    "sweep",
-    "assert",
-    "check",
-    "seed",
-    "replications",
-    "team.agents",
-    "workload.workflow",
-];
-
-/// Settings that change no run of any scenario.
-const WITHOUT_EFFECT: [&str; 8] = ["measured", "name", "about", "question", "assert", "check", "seed", "replications"];
+/// Descriptive keys that stored baselines hold among their values and in their fingerprints.
+const STORED_DESCRIPTIVE_KEYS: [&str; 3] = ["metric", "diagnosis", "adaptive"];
+/// Settings that a baseline records apart from its values, or not at all.
+const NOT_VALUES: [&str; 3] = ["measured", "seed", "replications"];
+/// Further settings that are left out of the fingerprint of a recorded application, because they follow from the
+/// recording.
+const IGNORED_FOR_RECORDINGS: [&str; 3] = ["sweep", "team.agents", "workload.workflow"];
 /// A longer value is stored as a fingerprint, which starts with [`FINGERPRINT_PREFIX`].
 const MAX_VALUE_LENGTH: usize = 60;
 const FINGERPRINT_PREFIX: char = '#';
@@ -114,6 +104,11 @@ impl BaselineDetails {
     }
 }
 
+/// Returns true if a baseline stores the value of a top-level key.
+fn is_stored(key: &str) -> bool {
+    STORED_DESCRIPTIVE_KEYS.contains(&key) || !(is_descriptive(key) || NOT_VALUES.contains(&key))
+}
+
 /// Returns the values that affect the runs of a scenario, by their paths.
 pub(super) fn values_of(file: &ScenarioFile) -> Values {
     leaves_of(file).into_iter().map(|(path, node)| (path, stored_text(node))).collect()
@@ -122,7 +117,7 @@ pub(super) fn values_of(file: &ScenarioFile) -> Values {
 /// Like [`values_of`], but returns the nodes instead of their text.
 pub(super) fn leaves_of(file: &ScenarioFile) -> Vec<(String, &Node)> {
     let mut leaves = Vec::new();
-    for (key, node) in file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str())) {
+    for (key, node) in file.root().entries().iter().filter(|(key, _)| is_stored(&key.name)) {
         add_leaves(key.name.clone(), node, &mut leaves);
     }
     leaves
@@ -130,7 +125,7 @@ pub(super) fn leaves_of(file: &ScenarioFile) -> Vec<(String, &Node)> {
 
 /// Returns the settings that affect the runs of a scenario.
 pub(super) fn document_of(file: &ScenarioFile) -> Node {
-    let entries = file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str()));
+    let entries = file.root().entries().iter().filter(|(key, _)| is_stored(&key.name));
     Node::new(NodeKind::Map(entries.cloned().collect()))
 }
 
@@ -203,13 +198,13 @@ pub(super) fn add_leaves<'a>(path: String, node: &'a Node, leaves: &mut Vec<(Str
     }
 }
 
-/// Returns a fingerprint of all settings except those in [`IGNORED_FOR_RECORDINGS`], independent of their order.
+/// Returns a fingerprint of all stored settings except those in [`IGNORED_FOR_RECORDINGS`], independent of their order.
 fn fingerprint_settings(file: &ScenarioFile) -> Digest {
     let is_relevant = |path: &str| !IGNORED_FOR_RECORDINGS.contains(&path);
 
     // Each setting becomes a text such as `team.profile=fast`. Only the two top levels are split into paths.
     let mut texts = Vec::new();
-    for (key, node) in file.root().entries().iter().filter(|(key, _)| is_relevant(&key.name)) {
+    for (key, node) in file.root().entries().iter().filter(|(key, _)| is_stored(&key.name) && is_relevant(&key.name)) {
         if node.entries().is_empty() {
             texts.push(format!("{}={node}", key.name));
         }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiment::baseline::details::{BaselineDetails, NOT_SET, Values, changed_paths, describe_change};
 use crate::problem::one_line;
-use crate::scenario::is_within;
+use crate::scenario::{DEFAULT_PROFILE, TEAM_PROFILE, is_within};
 
 const WORKFLOW: &str = "workload.workflow";
 
@@ -20,8 +20,9 @@ impl BaselineDetails {
 
         // Values from profile files are compared only if both baselines are new enough to hold them.
         let knows_files = self.contract.is_some() && now.contract.is_some();
-        let [old, new] =
+        let [mut old, mut new] =
             [self, now].map(|details| if knows_files { details.all_values() } else { details.values.clone() });
+        resolve_profiles([&mut old, &mut new]);
         let (step_paths, other_paths): (Vec<_>, Vec<_>) =
             changed_paths(&old, &new).into_iter().partition(|path| is_in_step(path));
         let mut edits: Vec<String> =
@@ -48,6 +49,37 @@ impl BaselineDetails {
         changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
         changes
     }
+}
+
+/// Writes out the profiles that two versions of a scenario imply, so that their difference shows a profile that an edit
+/// has dropped. For example, adding `profile: { error_rate: 0.1 }` changes `team.profile.base` from `plain` to nothing.
+fn resolve_profiles(mut versions: [&mut Values; 2]) {
+    for values in &mut versions {
+        if !has_section(values, TEAM_PROFILE) {
+            values.insert(TEAM_PROFILE.to_owned(), DEFAULT_PROFILE.to_owned());
+        }
+    }
+
+    // These profiles are a map in at least one version. In the other version, a name is short for `base: NAME`.
+    let paths = versions.iter().flat_map(|values| values.keys()).filter(|path| !is_within(path, "sweep"));
+    let maps: BTreeSet<String> =
+        paths.filter_map(|path| Some(format!("{}.profile", path.split_once(".profile.")?.0))).collect();
+    for profile in maps {
+        for values in &mut versions {
+            let member = profile.strip_suffix(".profile").filter(|owner| owner.starts_with("team.members["));
+            let has_team_profile =
+                member.is_some_and(|member| has_section(values, member)) && !has_section(values, &profile);
+
+            let base = if has_team_profile { Some(TEAM_PROFILE.to_owned()) } else { values.remove(&profile) };
+            if let Some(base) = base.filter(|base| base != "{}") {
+                values.insert(format!("{profile}.base"), base);
+            }
+        }
+    }
+}
+
+fn has_section(values: &Values, section: &str) -> bool {
+    values.keys().any(|path| is_within(path, section))
 }
 
 /// Returns true for the path of a value within a listed step or group.

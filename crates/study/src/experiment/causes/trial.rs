@@ -12,7 +12,7 @@ use crate::experiment::replication::{for_each_run, runner};
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, Stats};
 use crate::scaling::Interval;
 use crate::scaling::stats::{mean, paired_difference, paired_ratio};
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, ScenarioFile, is_within};
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::{AgentModel, GraphSource, Rules, Spec};
 use crate::team::tool_loop::{LoopSettings, ToolLoop};
@@ -86,7 +86,7 @@ impl Trial {
     /// Returns the team at a `point` of the file, with further `settings`. A setting replaces the point's value of the
     /// same path. Returns `None` if the result is not a valid scenario.
     pub(crate) fn at(file: &ScenarioFile, point: &[(&str, &Node)], settings: &[(&str, &Node)]) -> Option<Trial> {
-        let is_kept = |(path, _): &(&str, &Node)| settings.iter().all(|(replaced, _)| replaced != path);
+        let is_kept = |(path, _): &(&str, &Node)| settings.iter().all(|(replaced, _)| !is_within(path, replaced));
         let values: Vec<(&str, &Node)> =
             point.iter().copied().filter(is_kept).chain(settings.iter().copied()).collect();
         file.at(&values).ok().map(Trial::new)

@@ -12,6 +12,7 @@ use crate::experiment::measured::endings::Endings;
 use crate::experiment::measured::figures::{self, RATE, SPEEDUP, TIME};
 use crate::experiment::result::axis_number;
 use crate::experiment::sweep::label;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::library::PROFILES;
 use crate::scenario::{MODEL_AXIS, Node, ScenarioFile, TEAM_SIZE};
 use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
@@ -173,7 +174,7 @@ impl<'a> ColumnRoles<'a> {
         for column in std::mem::take(&mut self.unknown) {
             let path = path_named_by(column, file);
             // A profile is matched by its values, and labels such as `name` only describe the runs.
-            let is_description = ["name", "about", "baseline", "metric", PROFILE].contains(&path.as_str());
+            let is_description = is_descriptive(&path) || ["baseline", PROFILE].contains(&path.as_str());
             let is_taken = self.settings.iter().any(|setting| setting.path == path);
             // A column such as `tasks` that follows the team size shows growing work.
             let has_other_meaning = column.follows_size || (path == SCALING && !holds_kinds_of_scaling(column));

@@ -13,14 +13,14 @@ use crate::experiment::scenario_notes::question::{Question, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
 use crate::problem::Note;
 use crate::record::Metrics;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
 use crate::spec::Spec;
 use crate::workload::Script;
 
-/// Keys that describe or judge runs and do not change them, separated by spaces. `limits` is among them, because a
-/// trial run without limits might take very long.
-const DESCRIPTIVE_KEYS: &str =
-    "measured name about question metric replications adaptive diagnosis baseline assert check sweep prices limits";
+/// Keys that choose or judge runs and do not change them, besides the descriptive ones, separated by spaces. `limits` is
+/// among them, because a trial run without limits might take very long.
+const JUDGING_KEYS: &str = "measured replications baseline sweep prices limits";
 /// Further keys that are never tried, separated by spaces. Some define the job, and some are only labels. Others, such
 /// as the time of a lead's task, matter only for the baseline.
 const UNTRIED_KEYS: &str =
@@ -36,7 +36,7 @@ const MAX_TASKS_FOR_KEYS: usize = 2_000;
 
 /// Returns false for a key that only describes or judges runs.
 pub fn changes_runs(path: &str) -> bool {
-    !is_among(DESCRIPTIVE_KEYS, path.split(['.', '[']).next().unwrap_or_default())
+    !is_descriptive(path) && !is_among(JUDGING_KEYS, path.split(['.', '[']).next().unwrap_or_default())
 }
 
 /// Returns true if `name` is in `names`, a list separated by spaces.

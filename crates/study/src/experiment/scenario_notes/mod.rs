@@ -4,6 +4,7 @@ mod codes;
 mod full_bucket;
 mod idle_keys;
 mod model_limits;
+mod price_tiers;
 mod question;
 mod replaced_parameters;
 mod token_counts;

@@ -4,7 +4,7 @@ use crate::architecture::TeachingProtocol;
 use crate::engine::{Digest, Samplers};
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{Question, borrowed, scenario_at};
-use crate::experiment::scenario_notes::{full_bucket, replaced_parameters, token_counts};
+use crate::experiment::scenario_notes::{full_bucket, price_tiers, replaced_parameters, token_counts};
 use crate::experiment::{Replications, independent_errors, oversized_calls};
 use crate::problem::Note;
 use crate::problem::listed;
@@ -53,6 +53,7 @@ pub(super) fn notes(question: &Question) -> Vec<Note> {
     }
     notes.extend(replaced_parameters::note(question));
     notes.extend(scenarios.iter().find_map(token_counts::note));
+    notes.extend(price_tiers::note(question));
 
     notes.extend(aborted_commit_note(file, &specs));
     notes.extend(independent_errors_note(question, &specs));

@@ -18,6 +18,7 @@ use crate::experiment::work_bounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
 use crate::scenario::extrapolation;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::{Axis, Node, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::team::Learned;
@@ -29,9 +30,11 @@ pub(super) const MAX_PREBUILT_POINTS: usize = 4096;
 /// The most team sizes that are built before a larger sweep runs.
 const MAX_CHECKED_SIZES: usize = 32;
 
-/// Keys of a scenario that describe it or choose its runs. [`Sweep::identity`] leaves them out of the settings.
-const NOT_SETTINGS: [&str; 10] =
-    ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive", "diagnosis", "measured"];
+/// Returns true for a key that [`Sweep::identity`] lists among the settings. It leaves out those that describe a
+/// scenario or choose its runs, except for `check`, which the identities of stored sweeps contain.
+fn is_setting(key: &str) -> bool {
+    key == "check" || !(is_descriptive(key) || ["sweep", "replications", "measured"].contains(&key))
+}
 
 /// Number of replications of a point.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -318,8 +321,7 @@ impl<'a> Sweep<'a> {
 
     /// Writes a line for each top-level setting of the scenario, ordered by key.
     fn write_settings(&self, text: &mut String) {
-        let mut settings: Vec<_> =
-            self.file.root().entries().iter().filter(|(key, _)| !NOT_SETTINGS.contains(&key.name.as_str())).collect();
+        let mut settings: Vec<_> = self.file.root().entries().iter().filter(|(key, _)| is_setting(&key.name)).collect();
         settings.order_by(|(a, _), (b, _)| a.name.cmp(&b.name));
 
         for (key, value) in settings {

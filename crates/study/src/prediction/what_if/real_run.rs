@@ -12,6 +12,7 @@ use crate::experiment::result::is_agents;
 use crate::experiment::{PointResult, Replications, WorkBounds};
 use crate::prediction::calibration::graph_of;
 use crate::prediction::what_if::WhatIf;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::{Node, ScenarioFile};
 use crate::trace::replay::replay;
 use crate::trace::{RecordedWork, Trace, TraceStep, TraceSummary};
@@ -21,23 +22,8 @@ use crate::workload::Measure;
 const MOST_ANCHOR_RUNS: u64 = 1_000;
 /// The smallest share of the listed tasks that must have a recorded time, if each task is simulated with that time.
 const FEWEST_TIMED_TASKS: f64 = 0.5;
-/// The keys of a scenario that do not change what its agents do.
-const PASSIVE_KEYS: [&str; 14] = [
-    "about",
-    "adaptive",
-    "assert",
-    "baseline",
-    "check",
-    "diagnosis",
-    "measured",
-    "metric",
-    "name",
-    "prices",
-    "question",
-    "replications",
-    "seed",
-    "sweep",
-];
+/// The keys of a scenario that do not change what its agents do, besides the descriptive ones.
+const PASSIVE_KEYS: [&str; 6] = ["baseline", "measured", "prices", "replications", "seed", "sweep"];
 
 /// Returns true for a run of real agents in rounds.
 #[doc(hidden)]
@@ -183,9 +169,12 @@ pub(super) fn median_run(runs: &[&Trace]) -> Option<usize> {
 /// Returns true if `file` sets and sweeps nothing that would change what the recorded agents do, except for their
 /// number.
 pub(super) fn is_as_recorded(file: &ScenarioFile, what_if: &WhatIf) -> bool {
-    let is_passive =
-        |path: &str| is_agents(path) || path.split('.').next().is_some_and(|key| PASSIVE_KEYS.contains(&key));
-    file.axes().iter().all(|axis| is_passive(&axis.path)) && active_settings(file) == active_settings(&what_if.file)
+    file.axes().iter().all(|axis| is_agents(&axis.path) || is_passive(&axis.path))
+        && active_settings(file) == active_settings(&what_if.file)
+}
+
+fn is_passive(path: &str) -> bool {
+    is_descriptive(path) || path.split('.').next().is_some_and(|key| PASSIVE_KEYS.contains(&key))
 }
 
 /// Returns the settings that decide what the agents do, as sorted lines of text.
@@ -195,7 +184,7 @@ fn active_settings(file: &ScenarioFile) -> Vec<String> {
         if key.name == "team" {
             let others = value.entries().iter().filter(|(key, _)| key.name != "agents");
             settings.extend(others.map(|(key, value)| format!("team.{}: {value}", key.name)));
-        } else if !PASSIVE_KEYS.contains(&key.name.as_str()) {
+        } else if !is_passive(&key.name) {
             settings.push(format!("{}: {value}", key.name));
         }
     }

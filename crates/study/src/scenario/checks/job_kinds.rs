@@ -83,6 +83,13 @@ const DIFFERENCES: &[Difference] = &[
         meaning: "for a coding agent, the probability applies per task, not per call of its tool loop",
     },
     Difference {
+        keys: &["profile.conflict_probability"],
+        when: |spec| spec.has_tool_loops() && spec.is_team(),
+        unless: &["teamwork.unknown_conflict", "teamwork.file_conflict"],
+        meaning: "coding agents have merge conflicts besides these, even at 0; teamwork.unknown_conflict and \
+                  teamwork.file_conflict set how often",
+    },
+    Difference {
         keys: &["workload.time"],
         when: |spec| spec.has_tool_loops(),
         unless: &["workload.uncertainty", "workload.file"],

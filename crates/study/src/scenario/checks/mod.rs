@@ -8,7 +8,7 @@ pub(super) mod hints;
 pub(super) mod idle_mechanisms;
 pub(super) mod job_kinds;
 pub(super) mod mechanism_checks;
-pub(super) mod member_notes;
+pub(super) mod partial_profiles;
 pub(super) mod recording_notes;
 pub(super) mod team_checks;
 pub(super) mod unused_keys;

@@ -34,6 +34,12 @@ const UNUSED: &[Unused] = &[
         because: "it selects a model of a learned profile, and no agent has one; prices.model sets the prices",
     },
     Unused {
+        paths: &["profile.conflict_cost"],
+        when: |spec| spec.team.iter().all(|agent| agent.profile.fallibility.conflict_probability <= 0.0),
+        because: "it applies to the conflicts of conflict_probability, which is 0; merges take \
+                  consistency.worktree.rebase, or teamwork.resolve for coding agents",
+    },
+    Unused {
         paths: &["profile.variation.round"],
         when: |spec| spec.pacing == Pacing::Async,
         because: "there are no rounds",
@@ -62,8 +68,10 @@ const UNUSED: &[Unused] = &[
         paths: &[
             "prices.cache_write",
             "prices.cache_lifetime",
+            "prices.cache_min_tokens",
             "profile.prices.cache_write",
             "profile.prices.cache_lifetime",
+            "profile.prices.cache_min_tokens",
         ],
         when: |spec| !writes_cache(spec),
         because: "no agent writes to a prompt cache",

@@ -3,16 +3,15 @@
 //! A point is one combination of values on the axes of a sweep. It relies on a default from the `DEFAULTS` table if
 //! the default can affect its team, and neither the scenario nor the point sets the key.
 
+use crate::scenario::default_profile::{TEAM_PROFILE, is_implied, team_profile};
 use crate::scenario::defaults::plan::TASK_TIME;
 use crate::scenario::defaults::table::{AssumedDefault, DEFAULTS, OtherValue, Point};
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::sections::organisation;
 use crate::scenario::syntax::node::{Node, NodeKind};
-use crate::scenario::syntax::path::{base_of_point, canonical, put};
+use crate::scenario::syntax::path::{base_of_point, canonical, order_outer_first, put};
 use crate::spec::Spec;
-
-const TEAM_PROFILE: &str = "team.profile";
 
 /// A default that a point leaves unset.
 pub(crate) struct UnsetDefault {
@@ -79,8 +78,7 @@ impl ScenarioFile {
 
         let uses_team_profile = spec.team.len() as i128 > agents_with_own_profile;
         if uses_team_profile {
-            let plain = Node::from("plain");
-            let chain = ProfileChain::new(root.get(TEAM_PROFILE).unwrap_or(&plain), self.files());
+            let chain = ProfileChain::new(&team_profile(root), self.files());
             profiles.push((TEAM_PROFILE.to_owned(), chain));
         }
         profiles
@@ -102,6 +100,10 @@ fn guessed_task_time(seconds: f64) -> UnsetDefault {
 /// Returns the value to try in place of the row's default.
 fn other_value(row: &AssumedDefault, root: &Node) -> Option<Node> {
     match row.other {
+        OtherValue::Written(text) if row.key == TEAM_PROFILE => {
+            let (_, other) = ScenarioFile::setting(row.key, text).ok()?;
+            with_own_keys(other, &team_profile(root))
+        }
         OtherValue::Written(text) => ScenarioFile::setting(row.key, text).ok().map(|(_, value)| value),
         OtherValue::OfInputPrice(factor) => {
             // Rounded, so that a tenth of 3 reads 0.3.
@@ -111,17 +113,39 @@ fn other_value(row: &AssumedDefault, root: &Node) -> Option<Node> {
     }
 }
 
+/// Returns the profile `other` with the keys that the user has set on top of the default `profile`.
+fn with_own_keys(other: Node, profile: &Node) -> Option<Node> {
+    let mut settings = Vec::new();
+    for (key, value) in profile.entries().iter().filter(|(key, _)| key.name != "base") {
+        let path = format!("{TEAM_PROFILE}.{}", key.name);
+        // A key such as `latency.mean` changes only one part of the latency.
+        if key.name == "latency" && value.key("tokens_per_second").is_none() && !value.entries().is_empty() {
+            settings.extend(value.entries().iter().map(|(part, value)| (format!("{path}.{}", part.name), value)));
+        } else {
+            settings.push((path, value));
+        }
+    }
+
+    let mut document = Node::new(NodeKind::Null);
+    document.set(TEAM_PROFILE, other).ok()?;
+    for (path, value) in settings {
+        put(&mut document, &path, value.clone()).ok()?;
+    }
+    document.get(TEAM_PROFILE).cloned()
+}
+
 /// Returns the document with the settings of a point.
 fn document_at(root: &Node, point: &[(&str, &Node)]) -> Node {
     let with_workload = true;
     let mut document = base_of_point(root, with_workload);
-    for (path, value) in point {
-        let path = canonical(path);
+    let mut settings: Vec<_> = point.iter().map(|&(path, value)| (canonical(path), value)).collect();
+    order_outer_first(&mut settings);
+    for (path, value) in settings {
         // Setting a part of a latency also writes its other parts, which would then look as if the user had set them.
         let is_part_of_latency = path.contains(".latency.") && document.get("team.profile.latency").is_some();
         if !is_part_of_latency {
             // The point has been resolved, so its paths are valid.
-            let _ = put(&mut document, &path, (*value).clone());
+            let _ = put(&mut document, &path, value.clone());
         }
     }
     document
@@ -141,9 +165,11 @@ impl Places<'_> {
     /// Returns the paths at which the row's key is unset, in groups. The paths of one group are changed together: all
     /// profiles form one group, as do all items of a list (`[]`), while each entry of a map (`*`) is a group by itself.
     fn unset_paths(&self, row: &AssumedDefault) -> Vec<Vec<String>> {
-        // The team's profile does not matter if every agent has a profile of its own.
-        if row.key == TEAM_PROFILE && self.profiles.iter().all(|(path, _)| path != TEAM_PROFILE) {
-            return Vec::new();
+        if row.key == TEAM_PROFILE {
+            // The team's profile does not matter if every agent has a profile of its own.
+            let is_used = self.profiles.iter().any(|(path, _)| path == TEAM_PROFILE);
+            let is_assumed = is_used && is_implied(&team_profile(self.given));
+            return if is_assumed { vec![vec![TEAM_PROFILE.to_owned()]] } else { Vec::new() };
         }
 
         if let Some(key) = row.key.strip_prefix("team.profile.") {

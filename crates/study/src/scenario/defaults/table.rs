@@ -105,6 +105,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // No rate is negative, so the sum is above zero if any of these faults can happen.
     row("team.profile.detection", "0", "agents catch all their errors",
         |team| team.has_fault(|rates| rates.error_rate + rates.conflict_probability + rates.premature_completion)),
+    row("team.profile.conflict_cost", "0s", "a conflict repeats the whole task",
+        |team| team.spec.is_team() && team.has_fault(|rates| rates.conflict_probability)),
     row("team.profile.recovery", "0s", "a crashed agent is back after 30 s", |team| team.spec.can_crash()),
     row("team.profile.stall", "10s", "a stall lasts 60 s", |team| team.has_fault(|rates| rates.stall_rate)),
     row("team.profile.lease", "60s", "a forgotten claim is never released",
@@ -115,6 +117,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.is_set("failure.checkpoint") && team.spec.can_crash()),
 
     // Coordination.
+    row("workload.amdahl.free", "after", "free tasks run beside the serial ones",
+        |team| team.is_set("workload.amdahl") && team.spec.is_team()),
     row("architecture.lead_dynamic.per_call", "one", "the lead assigns all ready tasks in one call",
         |team| team.uses_architecture("lead_dynamic")),
     row("architecture.hierarchical.run_by", "harness", "every assignment down the tree takes a model call",
@@ -125,6 +129,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("pacing.rounds.idle_calls", "false", "agents without work are called in every round",
         |team| team.spec.pacing != Pacing::Async && team.spec.is_team() && !team.spec.is_all_learned()),
     row("network.resend", "10s", "a lost message is sent again after 2 s", |team| team.is_set("network.loss")),
+    row("consistency", "{ worktree: {} }", "agents overwrite each other's changes to a file, as in last_writer_wins",
+        |team| !team.has_tool_loops() && (team.uses_architecture("worktrees") || team.uses_architecture("peers"))),
     row("consistency.lock.held", "write", "locks are held for a whole call",
         |team| team.chooses("consistency", "lock")),
     row("consistency.advisory.repair", "0.5", "a repair takes 22 % of a call",

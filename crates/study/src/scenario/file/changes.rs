@@ -4,8 +4,8 @@ use super::ScenarioFile;
 use crate::problem::{Problem, Problems};
 use crate::scenario::checks::hints;
 use crate::scenario::keys::{Expects, expected_at};
-use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
-use crate::scenario::syntax::path::{canonical, put};
+use crate::scenario::syntax::node::{Node, NodeKey, NodeKind, is_within};
+use crate::scenario::syntax::path::{ARCHITECTURE, canonical, put};
 use crate::scenario::syntax::{commas, read, short_paths};
 use crate::scenario::{axis_values, model_axis};
 
@@ -77,6 +77,27 @@ impl ScenarioFile {
         let Some(range) = hints::range(values) else { return Err(errors) };
         let message = format!("{values} is not a range; write '{range}'");
         Err(Problems::one(Problem::new("sweep", "--set", 0, path, message, "")))
+    }
+
+    /// Returns a copy in which the setting `path=value` also holds for each value of an axis that replaces the section
+    /// around it, such as `team.profile`. It becomes an axis with one value, which is applied after that axis.
+    ///
+    /// Returns `None` if there is no such axis, or if the setting does not suit one of its values.
+    #[doc(hidden)]
+    pub fn with_setting_inside_axis(&self, path: &str, value: &str) -> Option<ScenarioFile> {
+        let path = canonical(&self.full_path(path));
+        let is_swept = self.axes.iter().any(|axis| canonical(&axis.path) == path);
+        // The values of an axis of architectures take the parameters of the scenario in their own way.
+        let outer =
+            self.axes.iter().find(|axis| axis.path != ARCHITECTURE && is_within(&path, &canonical(&axis.path)))?;
+        if is_swept {
+            return None;
+        }
+
+        let changed = self.with_axis(&path, value).ok()?;
+        let [inner_value] = &changed.axes.last()?.values[..] else { return None };
+        let suits = |outer_value| changed.at(&[(&outer.path, outer_value), (&path, inner_value)]).is_ok();
+        outer.values.iter().all(suits).then_some(changed)
     }
 
     /// Returns a copy with the axis `path`, where `values` is a range or a list without brackets.

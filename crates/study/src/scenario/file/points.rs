@@ -11,11 +11,14 @@ use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::resolve::{self, Parts, ReusableParts};
 use crate::scenario::sections::{architecture, organisation, team};
-use crate::scenario::syntax::node::Node;
-use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put, reshaped_key};
+use crate::scenario::syntax::node::{Node, is_within};
+use crate::scenario::syntax::path::{
+    ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, order_outer_first, put, reshaped_key,
+};
+use crate::scenario::workflow::SharedSteps;
 use crate::scenario::workflow::known_graph::POOL;
-use crate::scenario::workflow::{ResolvedWorkflow, SharedSteps};
 use crate::simulation::Scenario;
+use crate::team::prices::ModelPrices;
 
 /// The memo of resolved documents has a budget, which it counts in tasks. The tasks of a document with changed
 /// workflow steps count this many times, so that few such documents are kept.
@@ -56,28 +59,39 @@ impl ScenarioFile {
         self.at_with(point, &mut |_, _| ())
     }
 
-    /// Like [`ScenarioFile::at`], but a handwritten workflow shares its random numbers with the others in `shared`.
-    pub(crate) fn aligned_at(&self, point: &[(&str, &Node)], shared: &mut SharedSteps) -> Result<Scenario, Problems> {
-        self.at_with(point, &mut |workflow, scenario| workflow.share_draws(scenario, &self.root, shared))
+    /// Returns the list prices of the agents at a point. The last item applies to all further agents.
+    pub(crate) fn list_prices_at(&self, point: &[(&str, &Node)]) -> Vec<ModelPrices> {
+        let mut list_prices = Vec::new();
+        let _ = self.at_with(point, &mut |parts, scenario| list_prices = parts.list_prices(scenario.team.len() as u32));
+        list_prices
     }
 
-    /// Builds the scenario at a point. If the workload is a workflow, `adjust` may change the result.
+    /// Like [`ScenarioFile::at`], but a handwritten workflow shares its random numbers with the others in `shared`.
+    pub(crate) fn aligned_at(&self, point: &[(&str, &Node)], shared: &mut SharedSteps) -> Result<Scenario, Problems> {
+        self.at_with(point, &mut |parts, scenario| {
+            if let Some(workflow) = parts.workflow() {
+                workflow.share_draws(scenario, &self.root, shared);
+            }
+        })
+    }
+
+    /// Builds the scenario at a point. `adjust` gets the parts that it was built from, and may change it.
     fn at_with(
         &self,
         point: &[(&str, &Node)],
-        adjust: &mut dyn FnMut(&ResolvedWorkflow, &mut Scenario),
+        adjust: &mut dyn FnMut(&Parts, &mut Scenario),
     ) -> Result<Scenario, Problems> {
         let PointSettings { agents, protocol, mut other_settings } = self.split_settings(point);
         let build = |parts: &Parts, root: &Node| -> Result<Scenario, Problems> {
             let mut scenario = parts.scenario(self.document(root), agents, protocol)?;
-            if let Some(workflow) = parts.workflow() {
-                adjust(workflow, &mut scenario);
-            }
+            adjust(parts, &mut scenario);
             Ok(scenario)
         };
         if other_settings.is_empty() {
             return build(&self.parts, &self.root);
         }
+
+        order_outer_first(&mut other_settings);
 
         // The team's members are checked against the size in the file or in the point, whichever is larger. A smaller
         // team then takes the first members.
@@ -201,14 +215,16 @@ impl ScenarioFile {
     fn changes_workload(&self, path: &str) -> bool {
         let is_workload_key = WORKLOAD_KEYS.iter().any(|part| path.starts_with(part));
         let reprices_workflow = path.starts_with("prices") && self.workflow().is_some();
-        // The profile's `cache_lifetime` is another name for the workflow's.
-        let may_set_cache = path.starts_with("team.profile") && "team.profile.tokens.cache_lifetime".starts_with(path);
+        // The profile's `cache_lifetime` is another name for the workflow's, and its system prompt counts toward a tier.
+        let keys_of_prices = ["team.profile.tokens.cache_lifetime", "team.profile.tokens.system", "team.profile.base"];
+        let may_change_prices =
+            path.starts_with("team.profile") && keys_of_prices.iter().any(|key| is_within(key, path));
         // The expected use of fallbacks depends on the attempts and the errors.
         let may_change_failures = ["retry.attempts", "api_errors.rate", "api_errors.timeout_rate"]
             .iter()
             .any(|key| key.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')));
-        let changes_steps = (may_set_cache || may_change_failures) && self.is_handwritten_workflow();
-        is_workload_key || reprices_workflow || changes_steps
+        let changes_steps = may_change_failures && self.is_handwritten_workflow();
+        is_workload_key || reprices_workflow || changes_steps || (may_change_prices && self.workflow().is_some())
     }
 }
 

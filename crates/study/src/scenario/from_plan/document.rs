@@ -328,12 +328,8 @@ impl PlanScenario {
         };
 
         // The scenario has a single price for each kind of token, so it takes the prices for short prompts.
-        let short_prompt_prices = |hour_cache_share: f64| entry.prices.at(0, hour_cache_share);
-        let base_prices = short_prompt_prices(0.0);
-        // Only providers that charge for cache writes charge more for keeping them an hour.
-        let keeps_an_hour = base_prices.cache_write > base_prices.input && cache_lifetime(settings) >= SECONDS_PER_HOUR;
-        let hour_cache_share = if keeps_an_hour { 1.0 } else { 0.0 };
-        let prices = settings.recorded_prices.unwrap_or(short_prompt_prices(hour_cache_share));
+        let list_prices = entry.prices.for_cache_lifetime(0, cache_lifetime(settings), None);
+        let prices = settings.recorded_prices.unwrap_or(list_prices);
 
         let name = if PriceFile::is_alias(model) { entry.name } else { model };
         let origin = describe_price_origin(name, table, settings);
@@ -344,7 +340,7 @@ impl PlanScenario {
         self.explain_price_origin(origin, model, settings);
         self.assumptions.extend(table.prefix_note(model));
 
-        let lacks_cache_discount = base_prices.input > 0.0 && base_prices.cached_input >= base_prices.input;
+        let lacks_cache_discount = list_prices.input > 0.0 && list_prices.cached_input >= list_prices.input;
         if lacks_cache_discount {
             self.assumptions.push(
                 "no cache price, so all input costs the full price; with caching it would cost far less".to_owned(),

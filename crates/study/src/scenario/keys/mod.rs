@@ -46,6 +46,14 @@ use crate::workload::MAX_TASKS;
 
 const TEXTS: Expects = Expects::ListOf(&Expects::Text);
 
+/// The top-level keys that only describe a scenario, or say how its runs are examined. None of them changes a run.
+const DESCRIPTIVE_KEYS: [&str; 8] = ["name", "about", "question", "metric", "diagnosis", "check", "assert", "adaptive"];
+
+/// Returns true if a path is, or lies within, a key that only describes a scenario.
+pub(crate) fn is_descriptive(path: &str) -> bool {
+    path.split(['.', '[']).next().is_some_and(|key| DESCRIPTIVE_KEYS.contains(&key))
+}
+
 /// Root of a scenario.
 pub static SCENARIO: Section = section(
     "One team on one workload, and the axes of its sweep.",

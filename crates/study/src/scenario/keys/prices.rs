@@ -3,6 +3,7 @@
 use crate::scenario::keys::key::{Expects, Section, key, needed, section};
 
 const PRICE: Expects = Expects::Number(0.0, 1e9);
+const TOKENS: Expects = Expects::Count(0, 1_000_000_000);
 const FACTOR: Expects = Expects::Number(0.0, 1e3);
 
 /// Prices of a scenario or a profile.
@@ -14,13 +15,14 @@ pub(super) static PRICES: Section = section(
         key(
             "cache_lifetime",
             Expects::OneOf(&[("5m", "the standard price"), ("1h", "the one-hour price")]),
-            "(5m; for a model, that of the tool loop)",
+            "(5m; for a model, 1h if the cache lasts longer than that)",
             "Lifetime for which cache writes are billed. A tool loop's cache expires then too, unless your own profile sets `tool_loop.cache_lifetime`.",
         ),
         key("input", PRICE, "0", "Input tokens."),
         key("cache_write", PRICE, "(as input)", "Input tokens written to the cache."),
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
         key("output", PRICE, "0", "Output tokens."),
+        key("cache_min_tokens", TOKENS, "(that of the model; else 0)", "Shortest prompt that is cached."),
     ],
 );
 
@@ -44,6 +46,7 @@ static LISTED: Section = section(
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
         needed("output", PRICE, "Output tokens."),
         key("cache_write_1h", PRICE, "(twice the input)", "Input tokens written to the cache for one hour."),
+        key("cache_min_tokens", TOKENS, "0", "Shortest prompt that is cached."),
         key(
             "fast",
             Expects::Number(1.0, 1e3),

@@ -16,6 +16,9 @@ const SIGMA: Expects = Expects::Number(0.0, 5.0);
 pub(in crate::scenario) const PROFILE_OR_NAME: Expects =
     Expects::Either(&[Expects::ProfileName, Expects::Section(&PROFILE)]);
 
+const CONFLICT_COST: Expects =
+    Expects::Either(&[Expects::OneOf(&[("redo", "the whole task is done again")]), Expects::Duration]);
+
 /// Profile, in a file of its own or inside a scenario.
 pub static PROFILE: Section = section(
     "Latency, tokens, batching and faults of one kind of agent.",
@@ -75,6 +78,12 @@ pub static PROFILE: Section = section(
             Expects::Probability,
             "0",
             "Probability that an attempt conflicts with each task that was accepted while it ran, unless both name their files and share none.",
+        ),
+        key(
+            "conflict_cost",
+            CONFLICT_COST,
+            "redo",
+            "Time in which the agent resolves such a conflict once it is detected, with tokens in proportion.",
         ),
         key(
             "premature_completion",

@@ -6,6 +6,7 @@
 use crate::problem::Problems;
 use crate::scaling::votes::shared_difficulty::MAX_VOTES;
 use crate::scenario::axes::Axis;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::pilot::answers::Pilot;
 use crate::scenario::pilot::document::name_in;
 use crate::scenario::syntax::node::Node;
@@ -14,12 +15,8 @@ use crate::team::VoteRule;
 
 /// The sizes of the default mixed teams. A mixed team of size `n` consists of the `n` most accurate models.
 const MIXED_TEAM_SIZES: [usize; 3] = [2, 3, 5];
-/// The keys that a scenario can change and still be answered in closed form.
-const CLOSED_FORM_KEYS: [&str; 14] = [
-    "name",
-    "about",
-    "question",
-    "metric",
+/// The keys that a scenario can change and still be answered in closed form, besides the descriptive ones.
+const CLOSED_FORM_KEYS: [&str; 10] = [
     "seed",
     "replications",
     "prices",
@@ -204,5 +201,7 @@ fn key_needing_simulation(root: &Node, original: &Node) -> Option<String> {
     }
 
     let is_changed = |path: &str| root.get(path) != original.get(path);
-    paths.into_iter().find(|path| !CLOSED_FORM_KEYS.contains(&path.as_str()) && is_changed(path))
+    paths
+        .into_iter()
+        .find(|path| !is_descriptive(path) && !CLOSED_FORM_KEYS.contains(&path.as_str()) && is_changed(path))
 }

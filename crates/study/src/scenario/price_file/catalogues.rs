@@ -49,11 +49,11 @@ pub(super) fn read(document: &Value) -> Vec<(String, ModelPrices)> {
         // A top-level entry is a model in `LiteLLM`, and a provider with its models in models.dev. Both forms are
         // tried.
         let provider = entry["litellm_provider"].as_str().unwrap_or(name);
-        if let Some(prices) = read_litellm_model(entry) {
+        if let Some(prices) = read_litellm_model(name, entry) {
             offers.push(Offer { rank: rank(provider, name), name: name.clone(), prices });
         }
         for (id, model) in entries(&entry["models"]) {
-            if let Some(prices) = read_models_dev_model(&model["cost"]) {
+            if let Some(prices) = read_models_dev_model(id, &model["cost"]) {
                 offers.push(Offer { rank: rank(provider, id), name: format!("{name}/{id}"), prices });
             }
         }
@@ -74,6 +74,15 @@ fn price(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.trim().parse().ok()).filter(|price| (0.0..=1e9).contains(price))
 }
 
+/// Completes the price of long-lived cache writes. Claude models have a one-hour cache at the default price, even where
+/// a catalogue omits it. Any other model that lists only one price of writes has that price for every lifetime.
+fn with_hour_price(model: &str, listed: ListedPrices) -> ListedPrices {
+    if model.to_lowercase().contains("claude") {
+        return listed;
+    }
+    ListedPrices { cache_write_1h: listed.cache_write_1h.or(listed.cache_write), ..listed }
+}
+
 /// Reads the prices of a `LiteLLM` entry whose keys end in `suffix`.
 fn litellm_prices(entry: &Value, suffix: &str) -> ListedPrices {
     let per_million = |key: &str| price(&entry[format!("{key}{suffix}")]).map(|price| shifted(price, 6));
@@ -87,12 +96,12 @@ fn litellm_prices(entry: &Value, suffix: &str) -> ListedPrices {
 }
 
 /// Reads a `LiteLLM` entry, whose prices are per token.
-fn read_litellm_model(entry: &Value) -> Option<ModelPrices> {
+fn read_litellm_model(model: &str, entry: &Value) -> Option<ModelPrices> {
     // An entry with a list of ranges may state its base prices only in the first range.
     let first_range = &entry["tiered_pricing"][0];
     let base =
         [entry, first_range].into_iter().map(|entry| litellm_prices(entry, "")).find(ListedPrices::is_complete)?;
-    Some(ModelPrices::new(base, litellm_tiers(entry)).with_terms(litellm_terms(entry)))
+    Some(ModelPrices::new(with_hour_price(model, base), litellm_tiers(entry)).with_terms(litellm_terms(entry)))
 }
 
 /// Reads the prices of long prompts, each with the number of tokens above which it applies. They are given by keys
@@ -121,6 +130,7 @@ fn litellm_terms(entry: &Value) -> PriceTerms {
         batch: factor("batches"),
         audio_input: audio("input_cost_per_audio_token"),
         audio_output: audio("output_cost_per_audio_token"),
+        cache_min_tokens: entry["prompt_cache_min_tokens"].as_f64().map_or(0, |tokens| tokens as u32),
         api_only: true,
     }
 }
@@ -137,7 +147,7 @@ fn models_dev_prices(cost: &Value) -> ListedPrices {
 
 /// Reads the cost of a models.dev entry, whose prices are per million tokens. Tiers are a list, or the older key
 /// `context_over_200k`.
-fn read_models_dev_model(cost: &Value) -> Option<ModelPrices> {
+fn read_models_dev_model(model: &str, cost: &Value) -> Option<ModelPrices> {
     let tiers = match cost["tiers"].as_array() {
         Some(tiers) => {
             tiers.iter().filter_map(|tier| Some((tier["tier"]["size"].as_u64()?, models_dev_prices(tier)))).collect()
@@ -149,5 +159,5 @@ fn read_models_dev_model(cost: &Value) -> Option<ModelPrices> {
     let terms = PriceTerms { audio_input, audio_output, api_only: true, ..PriceTerms::default() };
 
     let base = models_dev_prices(cost);
-    base.is_complete().then(|| ModelPrices::new(base, tiers).with_terms(terms))
+    base.is_complete().then(|| ModelPrices::new(with_hour_price(model, base), tiers).with_terms(terms))
 }

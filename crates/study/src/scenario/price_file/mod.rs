@@ -94,8 +94,12 @@ impl PriceFile {
         if self.models.len() <= MAX_INCLUDED {
             models.extend(self.names());
         }
-        let entries =
-            models.into_iter().filter_map(|model| Some((model.to_owned(), self.find(model)?.prices.to_json())));
+        let entries = models.into_iter().filter_map(|model| {
+            // Recorded calls have their recorded use of the cache, and baselines hold a fingerprint of this text.
+            let mut prices = self.find(model)?.prices.clone();
+            prices.terms.cache_min_tokens = 0;
+            Some((model.to_owned(), prices.to_json()))
+        });
         serde_json::Value::Object(entries.collect()).to_string()
     }
 

@@ -10,6 +10,7 @@ use crate::problem::{Note, Problems};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
+use crate::scenario::sections::profile::ScenarioPrices;
 use crate::scenario::syntax::node::Node;
 use crate::spec::{HardTaskSpec, Rules, Spec};
 use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
@@ -30,7 +31,7 @@ pub(in crate::scenario) static ESCALATION: Section = section(
 
 impl Resolver<'_> {
     /// Resolves `error_correlation` and `escalation`.
-    pub(in crate::scenario) fn hard_tasks(&mut self) -> HardTaskSpec {
+    pub(in crate::scenario) fn hard_tasks(&mut self, prices: &ScenarioPrices) -> HardTaskSpec {
         let correlation = self.root.key("error_correlation").and_then(Node::number).unwrap_or_default();
         // `agreement.options` is the mean number of wrong answers of a task. Its fractional part is the share of
         // tasks with one more: with 1.4, 60 % of the tasks have one wrong answer and 40 % have two.
@@ -39,7 +40,7 @@ impl Resolver<'_> {
             return HardTaskSpec { correlation, extra_option, ..HardTaskSpec::default() };
         };
 
-        let stronger = node.key("profile").map(|profile| self.profile(profile, "escalation.profile"));
+        let stronger = node.key("profile").map(|profile| self.profile(profile, "escalation.profile").priced(prices));
         let person = node.key("person").map(|time| self.dist(time, Unit::Seconds, "escalation.person"));
         if stronger.is_none() && person.is_none() {
             let message = "nobody takes the task over";
@@ -58,6 +59,7 @@ impl Resolver<'_> {
             correlation,
             after: count("after").unwrap_or_default(),
             stronger_loop: stronger.as_ref().and_then(|resolved| resolved.tool_loop.clone()),
+            stronger_cache_min_tokens: stronger.as_ref().map_or(0, |resolved| resolved.extras.cache_min_tokens),
             stronger: stronger.map(|resolved| resolved.profile),
             person,
             people: count("people").unwrap_or_default(),

@@ -1,24 +1,18 @@
 //! Reads the key `prices` of a scenario or a profile. It holds prices per million tokens, or names a model of the
 //! built-in table or of a price file.
 
-use crate::engine::SECONDS_PER_HOUR;
+use std::sync::Arc;
+
 use crate::problem::Problems;
 use crate::problem::quantity::duration;
 use crate::problem::suggest::suggestion;
 use crate::scenario::price_file::{PriceFile, model_prices};
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::syntax::node::{Node, quoted};
-use crate::team::prices::{ModelPrices, Prices, TeamPrices};
+use crate::team::prices::{ModelPrices, PriceTerms, Prices, TeamPrices};
 
 /// The largest number of model names that an error message lists.
 const MOST_NAMES: usize = 12;
-/// The size of request, in input tokens, at which prices are looked up. Higher prices for long requests do not apply.
-const SHORT_REQUEST: u64 = 0;
-/// The share of cache writes that are billed at the price for keeping them an hour: none, or all.
-const NO_HOUR_WRITES: f64 = 0.0;
-pub(in crate::scenario) const ALL_HOUR_WRITES: f64 = 1.0;
-/// The lifetime of a cache entry that is written at the standard price.
-const STANDARD_CACHE_SECONDS: f64 = 300.0;
 /// The two names of the lifetime of a handwritten workflow's prompt cache.
 pub(in crate::scenario) const CACHE_LIFETIME_PATHS: [&str; 2] =
     ["workload.cache_lifetime", "team.profile.tokens.cache_lifetime"];
@@ -31,20 +25,53 @@ pub(in crate::scenario) fn workflow_cache_lifetime(root: &Node) -> Option<f64> {
     CACHE_LIFETIME_PATHS.iter().find_map(|path| duration(root.get(path)?.text()?).ok())
 }
 
-/// Returns true if a workflow's cache lasts so long that providers bill it as their one-hour cache.
-pub(in crate::scenario) fn needs_hour_cache(seconds: f64) -> bool {
-    seconds > STANDARD_CACHE_SECONDS
+/// The value of a key `prices`. What a call costs also depends on its prompt, and on how long its cache lasts.
+#[derive(Clone)]
+pub(in crate::scenario) struct StatedPrices {
+    list: Arc<ModelPrices>,
+    /// The lifetime for which cache writes are billed, however long they are kept.
+    billed_seconds: Option<f64>,
+}
+
+impl Default for StatedPrices {
+    fn default() -> StatedPrices {
+        StatedPrices::fixed(Prices::default(), 0)
+    }
+}
+
+impl StatedPrices {
+    /// Returns prices that are the same for every call.
+    fn fixed(prices: Prices, cache_min_tokens: u32) -> StatedPrices {
+        let terms = PriceTerms { cache_min_tokens, ..PriceTerms::default() };
+        StatedPrices { list: Arc::new(ModelPrices::from(prices).with_terms(terms)), billed_seconds: Some(0.0) }
+    }
+
+    pub(in crate::scenario) fn list(&self) -> &ModelPrices {
+        &self.list
+    }
+
+    pub(in crate::scenario) fn billed_seconds(&self) -> Option<f64> {
+        self.billed_seconds
+    }
+
+    /// Returns the prices of an agent whose cache lasts `kept_seconds`. An agent has one price for each kind of token,
+    /// so the higher prices of long prompts do not apply.
+    pub(in crate::scenario) fn of_agent(&self, kept_seconds: Option<f64>) -> Prices {
+        self.list.for_cache_lifetime(0, kept_seconds.unwrap_or(0.0), self.billed_seconds)
+    }
 }
 
 impl Resolver<'_> {
     /// Returns the prices that a map contains, or those of the model that it names.
-    pub(in crate::scenario) fn prices(&mut self, node: &Node, path: &str) -> Prices {
+    pub(in crate::scenario) fn prices(&mut self, node: &Node, path: &str) -> StatedPrices {
         let file = node.key("file");
         let model = node.key("model");
+        let billed_seconds = node.key("cache_lifetime").and_then(Node::seconds);
         let Some(price_source) = file.or(model) else {
             // If `cache_write` is given, it already is the price for the stated lifetime.
-            let bills_an_hour = states_one_hour_cache(node) && node.key("cache_write").is_none();
-            return short_request_prices(&model_prices(node), bills_an_hour);
+            let billed_seconds = if node.key("cache_write").is_some() { None } else { billed_seconds };
+            let list = model_prices(node);
+            return StatedPrices::fixed(list.for_cache_lifetime(0, 0.0, billed_seconds), list.terms.cache_min_tokens);
         };
 
         let has_own_prices =
@@ -60,48 +87,11 @@ impl Resolver<'_> {
             Some(file) => self.prices_from_file(file, model, path),
             None => self.built_in_prices(price_source, path),
         };
-        let Some(list_prices) = list_prices else { return Prices::default() };
-
-        let bills_an_hour = self.bills_one_hour_cache(node, &list_prices);
-        short_request_prices(&list_prices, bills_an_hour)
-    }
-
-    /// Returns true if cache writes are billed at the model's price for keeping them an hour.
-    fn bills_one_hour_cache(&mut self, node: &Node, list_prices: &ModelPrices) -> bool {
-        if node.key("cache_lifetime").is_some() {
-            return states_one_hour_cache(node);
+        let Some(mut list) = list_prices else { return StatedPrices::default() };
+        if let Some(tokens) = node.key(PriceTerms::CACHE_MIN_TOKENS).and_then(Node::integer) {
+            list.terms.cache_min_tokens = tokens;
         }
-
-        // Without a stated lifetime, the workflow or the profile decides. Only providers that charge extra for cache
-        // writes charge more for keeping them an hour.
-        let base = list_prices.at(SHORT_REQUEST, NO_HOUR_WRITES);
-        let charges_for_cache_writes = base.cache_write > base.input;
-        let workflow_caches_an_hour = workflow_cache_lifetime(self.root).is_some_and(needs_hour_cache);
-        charges_for_cache_writes && (workflow_caches_an_hour || self.profile_caches_an_hour(node))
-    }
-
-    /// Returns true if the agents that these prices are for keep their cache for an hour.
-    fn profile_caches_an_hour(&mut self, prices: &Node) -> bool {
-        let is_top_level_key = self.root.key("prices").is_some_and(|top_level| std::ptr::eq(top_level, prices));
-        let lifetime = if is_top_level_key {
-            self.team_cache_lifetime()
-        } else {
-            // The prices belong to the profile that is being read.
-            self.tool_loop.as_ref().map(|tool_loop| tool_loop.cache_lifetime)
-        };
-        lifetime.is_some_and(|seconds| seconds >= SECONDS_PER_HOUR)
-    }
-
-    /// Returns the cache lifetime of `team.profile` in seconds, if that profile has a tool loop.
-    fn team_cache_lifetime(&mut self) -> Option<f64> {
-        let root = self.root;
-        let node = root.get("team.profile")?;
-
-        // Errors in the profile are discarded here, because they are reported when the team is read.
-        let earlier_problems = std::mem::take(&mut self.problems);
-        let profile = self.profile(node, "team.profile");
-        self.problems = earlier_problems;
-        Some(profile.tool_loop?.cache_lifetime)
+        StatedPrices { list: Arc::new(list), billed_seconds }
     }
 
     fn built_in_prices(&mut self, model: &Node, path: &str) -> Option<ModelPrices> {
@@ -149,15 +139,6 @@ impl Resolver<'_> {
         self.report("unknown-name", line, &format!("{path}.model"), message, &model_names.join(", "));
         None
     }
-}
-
-fn states_one_hour_cache(prices: &Node) -> bool {
-    prices.key("cache_lifetime").and_then(Node::text) == Some("1h")
-}
-
-/// Returns the prices of a short request. With `bills_an_hour`, cache writes have the price for keeping them an hour.
-fn short_request_prices(prices: &ModelPrices, bills_an_hour: bool) -> Prices {
-    prices.at(SHORT_REQUEST, if bills_an_hour { ALL_HOUR_WRITES } else { NO_HOUR_WRITES })
 }
 
 /// Returns the prices of the default model if a scenario limits its cost but states no price anywhere.

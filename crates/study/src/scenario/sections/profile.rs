@@ -18,10 +18,12 @@ use crate::scenario::library::{self, PROFILES};
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::profile_file;
 use crate::scenario::resolver::{GivenKey, Resolver, stem};
+use crate::scenario::sections::prices::StatedPrices;
 use crate::scenario::syntax::distribution::{with_cv, with_mean};
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::spec::ProfileExtras;
 use crate::team::tool_loop::ToolLoop;
-use crate::team::{BatchSize, Fallibility, Latency, LearnedPolicy, Profile, ReadingSpeed, SpreadOf, Tokens};
+use crate::team::{BatchSize, Fallibility, Latency, LearnedPolicy, Prices, Profile, ReadingSpeed, SpreadOf, Tokens};
 
 /// Seconds of a call, if a profile does not state a latency.
 const DEFAULT_LATENCY_S: f64 = 10.0;
@@ -54,10 +56,64 @@ pub(in crate::scenario) struct ResolvedProfile {
     /// The given keys that apply only to a lead. Empty unless the profile has a learned policy.
     pub(in crate::scenario) lead_only_keys: Arc<[GivenKey]>,
     pub(in crate::scenario) tool_loop: Option<Arc<ToolLoop>>,
+    pub(in crate::scenario) extras: ProfileExtras,
+    /// The profile's own key `prices`.
+    pub(in crate::scenario) prices: Option<StatedPrices>,
+}
+
+impl ResolvedProfile {
+    /// Returns the seconds for which the agent's prompts stay in the cache, if a cache is simulated.
+    pub(in crate::scenario) fn cache_seconds(&self) -> Option<f64> {
+        match &self.tool_loop {
+            Some(tool_loop) => Some(tool_loop.cache_lifetime),
+            None => self.profile.tokens.cache_lifetime.map(Time::as_secs),
+        }
+    }
+
+    /// Returns the profile with the prices of its tokens, and with the shortest prompt that its model caches.
+    pub(in crate::scenario) fn priced(&self, scenario: &ScenarioPrices) -> ResolvedProfile {
+        let mut priced = self.clone();
+        let stated = self.prices.as_ref().unwrap_or(&scenario.stated);
+        let prices = match &self.prices {
+            Some(own) => Some(own.of_agent(scenario.workflow_cache_seconds.or(self.cache_seconds()))),
+            // The steps of a workflow have their own prices.
+            None if scenario.is_workflow => return priced,
+            // An agent whose cache lasts longer or shorter than that of the others pays another price for writes.
+            None => {
+                let prices = self.cache_seconds().map(|seconds| stated.of_agent(Some(seconds)));
+                prices.filter(|prices| *prices != scenario.common)
+            }
+        };
+        if prices.is_some() {
+            Arc::make_mut(&mut priced.profile).prices = prices;
+        }
+
+        // The minimum is stored only where it can matter, because it is part of a baseline's fingerprint.
+        let min_tokens = stated.list().terms.cache_min_tokens;
+        if let Some(tool_loop) = &mut priced.tool_loop {
+            if tool_loop.context.min(tool_loop.compact_to) < f64::from(min_tokens) {
+                Arc::make_mut(tool_loop).cache_min_tokens = f64::from(min_tokens);
+            }
+        } else if scenario.workflow_cache_seconds.or(self.cache_seconds()).is_some() {
+            priced.extras.cache_min_tokens = min_tokens;
+        }
+        priced
+    }
+}
+
+/// What the prices of a profile depend on, besides the profile itself.
+#[derive(Clone)]
+pub(in crate::scenario) struct ScenarioPrices {
+    /// The scenario's key `prices`.
+    pub(in crate::scenario) stated: StatedPrices,
+    /// The prices of the agents that have none of their own.
+    pub(in crate::scenario) common: Prices,
+    pub(in crate::scenario) is_workflow: bool,
+    pub(in crate::scenario) workflow_cache_seconds: Option<f64>,
 }
 
 impl Resolver<'_> {
-    /// Returns the profile that a value names or contains.
+    /// Returns the profile that a value names or contains. [`ResolvedProfile::priced`] adds its prices.
     pub(in crate::scenario) fn profile(&mut self, node: &Node, path: &str) -> ResolvedProfile {
         self.lead_only_keys.clear();
         let profile = Arc::new(self.read_with_bases(node, path, 0));
@@ -67,7 +123,15 @@ impl Resolver<'_> {
         if let Some(tool_loop) = &mut tool_loop {
             tool_loop.cache_lifetime = self.billed_cache_lifetime(node).unwrap_or(tool_loop.cache_lifetime);
         }
-        ResolvedProfile { profile, lead_only_keys, tool_loop: tool_loop.map(Arc::new) }
+
+        let extras = ProfileExtras { conflict_cost: self.conflict_cost.take(), ..ProfileExtras::default() };
+        let prices = self.profile_prices.take().map(|(file, path, node)| {
+            let outer_file = std::mem::replace(&mut self.file, file);
+            let prices = self.prices(&node, &path);
+            self.file = outer_file;
+            prices
+        });
+        ResolvedProfile { profile, lead_only_keys, tool_loop: tool_loop.map(Arc::new), extras, prices }
     }
 
     /// Returns `prices.cache_lifetime` in seconds, which also sets when the cache of a tool loop expires. Returns
@@ -187,7 +251,11 @@ impl Resolver<'_> {
         self.overlay_faults(&mut profile.fallibility, node, path);
         self.overlay_tool_loop(node, &key_path);
         if let Some(prices) = node.key("prices") {
-            profile.prices = Some(self.prices(prices, &key_path("prices")));
+            self.profile_prices = Some((self.file.clone(), key_path("prices"), prices.clone()));
+        }
+        if let Some(cost) = node.key("conflict_cost") {
+            // The word `redo` is no duration, and so removes the cost that a base has.
+            self.conflict_cost = cost.seconds().map(Time::from_secs);
         }
 
         self.overlay_learned_behaviour(profile, node, path);

@@ -129,6 +129,10 @@ fn find_unsupported_feature(rules: &Rules, scenario: &Scenario) -> Option<(&'sta
         return Some(("a resource that limits concurrent calls", "the slots of the server in its place"));
     }
 
+    if rules.profile_extras.iter().any(|extras| extras.conflict_cost.is_some()) {
+        return Some(("repairs of a call", "a profile without conflict_cost"));
+    }
+
     match scenario.consistency {
         Consistency::Lock(locking) if locking.held != LockHeld::Call => {
             Some(("locks that are taken during a call", "consistency: lock"))

@@ -5,10 +5,12 @@
 use std::sync::Arc;
 
 use crate::engine::SortedSet;
+use crate::scenario::default_profile::{TEAM_PROFILE, team_profile};
 use crate::scenario::keys::MAX_AGENTS;
 use crate::scenario::resolver::{GivenKey, Resolver};
-use crate::scenario::sections::profile::ResolvedProfile;
+use crate::scenario::sections::profile::{ResolvedProfile, ScenarioPrices};
 use crate::scenario::syntax::node::Node;
+use crate::spec::ProfileExtras;
 use crate::team::tool_loop::ToolLoop;
 use crate::team::{Agent, Role};
 
@@ -77,8 +79,44 @@ impl TeamTemplate {
     /// Returns the tool loop of each listed member in a team of this size. If the team has further agents, one last
     /// entry holds the tool loop that they all share.
     pub(in crate::scenario) fn tool_loops(&self, size: u32) -> Vec<Option<Arc<ToolLoop>>> {
+        self.profiles(size).map(|profile| profile.tool_loop.clone()).collect()
+    }
+
+    /// Returns the further keys of the profiles in a team of this size, as `Rules::profile_extras` holds them.
+    pub(in crate::scenario) fn extras(&self, size: u32) -> Vec<ProfileExtras> {
+        if self.profiles(size).all(|profile| profile.extras == ProfileExtras::default()) {
+            return Vec::new();
+        }
+        let mut extras: Vec<ProfileExtras> = self.profiles(size).map(|profile| profile.extras).collect();
+        while extras.len() > 1 && extras[extras.len() - 2] == extras[extras.len() - 1] {
+            extras.pop();
+        }
+        extras
+    }
+
+    /// Returns the profile of each listed member in a team of this size, and then that of all further agents.
+    pub(in crate::scenario) fn profiles(&self, size: u32) -> impl Iterator<Item = &ResolvedProfile> {
         let members = self.members.iter().flat_map(|member| (0..member.count).map(move |_| &member.profile));
-        members.chain([&self.profile]).take(size as usize).map(|profile| profile.tool_loop.clone()).collect()
+        members.chain([&self.profile]).take(size as usize)
+    }
+
+    /// Returns the lifetime of the cache for which the scenario's prices are looked up: that of the first profile that
+    /// has a cache and no prices of its own.
+    pub(in crate::scenario) fn common_cache_seconds(&self) -> Option<f64> {
+        let profiles = self.members.iter().map(|member| &member.profile).chain([&self.profile]);
+        let mut without_prices = profiles.filter(|profile| profile.prices.is_none());
+        without_prices.find_map(ResolvedProfile::cache_seconds).or(self.profile.cache_seconds())
+    }
+
+    /// Returns the template with the prices of each profile.
+    pub(in crate::scenario) fn priced(&self, prices: &ScenarioPrices) -> TeamTemplate {
+        let profile = self.profile.priced(prices);
+        let mut members = self.members.clone();
+        for member in &mut members {
+            let has_team_profile = Arc::ptr_eq(&member.profile.profile, &self.profile.profile);
+            member.profile = if has_team_profile { profile.clone() } else { member.profile.priced(prices) };
+        }
+        TeamTemplate { size: self.size, profile, members }
     }
 
     /// Returns the profile keys that apply to no agent of `team`, which was made from this template. Such a key applies
@@ -108,10 +146,7 @@ impl Resolver<'_> {
     /// Resolves the team of the document.
     pub(in crate::scenario) fn team(&mut self) -> TeamTemplate {
         let node = self.root.key("team");
-        let profile = match node.and_then(|team| team.key("profile")) {
-            Some(profile) => self.profile(profile, "team.profile"),
-            None => self.built_in_profile("plain"),
-        };
+        let profile = self.profile(&team_profile(self.root), TEAM_PROFILE);
 
         let list = node.and_then(|team| team.key("members")).map_or(&[][..], Node::items);
         let members = self.members(list, &profile);

@@ -1,9 +1,11 @@
 //! Sets values in a scenario document by their paths, such as `team.agents`. Sweeps and the command line use this to
 //! change one setting and leave all others as they were.
 
+use crate::engine::OrderBy;
 use crate::problem::quantity::Unit;
+use crate::scenario::default_profile::team_profile;
 use crate::scenario::keys::{Expects, Key, SCENARIO, distribution_at};
-use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::node::{Node, NodeKind, is_within};
 use crate::scenario::{syntax::distribution, syntax::step_paths, syntax::typed_numbers};
 
 /// Path of the team size.
@@ -65,6 +67,12 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
     root.set(path, value)
 }
 
+/// Orders settings so that one that replaces a section comes before those inside that section, which it would erase.
+pub(in crate::scenario) fn order_outer_first(settings: &mut [(String, &Node)]) {
+    let paths: Vec<String> = settings.iter().map(|(path, _)| path.clone()).collect();
+    settings.order_by_key(|(path, _)| paths.iter().filter(|outer| *outer != path && is_within(path, outer)).count());
+}
+
 /// Handles the value `none` at `path`. Returns false if `none` must be set like any other value.
 fn switch_off(root: &mut Node, path: &str) -> bool {
     if let Some((entry_path, name)) = path.rsplit_once('.')
@@ -103,7 +111,7 @@ fn remove_with_companions(root: &mut Node, path: &str) {
 }
 
 /// Creates the profile that `path` leads into, if the document lacks it. The new profile is a copy of the team's
-/// profile, or else `plain`.
+/// profile, or else the default profile.
 fn add_missing_profile(root: &mut Node, path: &str) -> Result<(), (String, String)> {
     let Some(start) = path.find("profile.") else { return Ok(()) };
     let profile_path = &path[..start + "profile".len()];
@@ -111,7 +119,7 @@ fn add_missing_profile(root: &mut Node, path: &str) -> Result<(), (String, Strin
         return Ok(());
     }
 
-    let profile = root.get("team.profile").cloned().unwrap_or_else(|| Node::from("plain"));
+    let profile = team_profile(root).into_owned();
     root.set(profile_path, profile)
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::problem::Problems;
 use crate::scenario::checks::unused_keys::is_given;
+use crate::scenario::default_profile::{TEAM_PROFILE, team_profile};
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::syntax::distribution;
 use crate::scenario::syntax::node::{Node, quoted};
@@ -44,7 +45,7 @@ pub(in crate::scenario) fn default_time(source: ScenarioDocument<'_>) -> Option<
         return None;
     }
 
-    let team = Resolver::new(source).profile(root.get("team.profile").unwrap_or(&Node::from("plain")), "team.profile");
+    let team = Resolver::new(source).profile(&team_profile(root), TEAM_PROFILE);
     if team.tool_loop.is_some() {
         return None;
     }

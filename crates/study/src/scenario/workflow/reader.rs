@@ -9,7 +9,7 @@
 
 use std::sync::Arc;
 
-use crate::engine::{Dist, Sampler, SortedMap, SortedSet};
+use crate::engine::{Dist, Sampler, SortedSet};
 use crate::problem::quantity::Unit;
 use crate::scenario::library::Files;
 use crate::scenario::resolver::Resolver;
@@ -111,10 +111,10 @@ impl Resolver<'_> {
 
         let widest = most_concurrent_steps(&source);
         let has_partial_cost = source.lacks_prices();
-        let states_role_prices = source.roles.values().any(|role| role.prices.is_some());
+        let states_role_prices = !source.pricing.roles.is_empty();
         if has_partial_cost && !states_role_prices {
             // The cost of only some calls would be mistaken for the total, so tokens are compared instead.
-            source.model_prices.clear();
+            source.pricing.models.clear();
         }
 
         let is_drawn = has_random_draws(&source);
@@ -136,8 +136,6 @@ impl Resolver<'_> {
         let root = self.root;
         let runs = self.workflow_runs(node)?;
         let load = root.get("workload.requests").map(|requests| self.load(requests));
-        let prices = root.key("prices").map(|node| self.prices(node, "prices"));
-        let role_prices = self.role_prices();
 
         // The remaining settings are checked against the unchanged runs, so the source starts without them.
         let mut source = WorkflowSource {
@@ -146,10 +144,8 @@ impl Resolver<'_> {
             speakers: None,
             load,
             slots: ScriptSlots::default(),
-            roles: role_prices,
             changes: StepChanges::default(),
-            prices,
-            model_prices: SortedMap::new(),
+            pricing: self.step_pricing(),
             identity: settings_as_text(root),
             key_lender: None,
         };
@@ -204,7 +200,7 @@ impl Resolver<'_> {
         self.check_workflow_size(source, &unchanged_runs, items, speakers)?;
 
         source.changes = changes;
-        source.model_prices = model_prices;
+        source.pricing.models = model_prices;
         source.items = items;
         source.speakers = speakers;
         source.slots = slots;

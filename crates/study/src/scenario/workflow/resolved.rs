@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::engine::SortedSet;
 use crate::problem::{Note, Problems};
 use crate::scenario::axes::Axis;
+use crate::scenario::keys::is_descriptive;
 use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::TEAM_SIZE;
@@ -32,12 +33,8 @@ pub(super) const DEFAULTS: [(&str, &str); 3] = [
 ];
 /// The limit on the expected number of steps in all requests of a run together.
 pub(super) const MAX_LOAD_STEPS: u64 = 500_000;
-/// Top-level keys that add no randomness.
-const DETERMINISTIC_KEYS: [&str; 17] = [
-    "name",
-    "about",
-    "question",
-    "metric",
+/// Top-level keys that add no randomness, besides the descriptive ones.
+const DETERMINISTIC_KEYS: [&str; 12] = [
     "workload",
     "team",
     "architecture",
@@ -48,12 +45,9 @@ const DETERMINISTIC_KEYS: [&str; 17] = [
     "servers",
     "sweep",
     "seed",
-    "adaptive",
-    "assert",
-    "check",
+    "replications",
+    "measured",
 ];
-/// Further top-level keys that make the simulator draw nothing.
-const KEYS_WITHOUT_DRAWS: [&str; 2] = ["diagnosis", "replications"];
 /// The default number of replications is chosen so that a point simulates about this number of steps.
 const TARGET_STEPS_PER_POINT: usize = 100_000;
 /// The bounds on the default number of replications of a random workflow.
@@ -94,6 +88,11 @@ impl ResolvedWorkflow {
         self.source.recording()
     }
 
+    /// Returns the seconds for which prompts stay in the cache, if a cache is simulated.
+    pub(in crate::scenario) fn cache_seconds(&self) -> Option<f64> {
+        self.source.pricing.cache_seconds
+    }
+
     /// Returns the cost of a recorded call, if its model has a price.
     pub fn recorded_cost(&self, run: &Workflow, call: &WorkflowStep) -> Option<f64> {
         self.source.recorded_cost(run, call)
@@ -129,7 +128,7 @@ impl ResolvedWorkflow {
         };
 
         // Borrowing keys doubles the work of building a graph, and matters only if the simulator draws from them.
-        if !has_only_deterministic_settings(root, &KEYS_WITHOUT_DRAWS) {
+        if !has_only_deterministic_settings(root) {
             source.key_lender = Some(Arc::clone(first));
         }
         let aligned = ResolvedWorkflow { source: Arc::new(source), ..self.clone() };
@@ -214,6 +213,9 @@ impl ResolvedWorkflow {
         };
         notes.extend(roles::price_notes(root, axes, &self.roles(), self.recording().is_some()));
         notes.extend(self.serial_branches_note(root, axes, points));
+        if points.iter().any(|point| !point.resources.is_empty()) {
+            notes.extend(self.with_names(|names| slots::resources_named_like_tools(names, root, axes)));
+        }
         let varies_steps = axes.iter().any(|axis| axis.path.starts_with("workload") || axis.path.starts_with("tools"));
         if !varies_steps {
             notes.extend(slots::notes(&self.source, self.widest));
@@ -276,7 +278,7 @@ impl ResolvedWorkflow {
     /// Returns the least default number of replications. If nothing is random, there is one for each recorded run.
     /// Otherwise the number falls as the number of `steps` in a replication rises.
     pub(in crate::scenario) fn replications(&self, root: &Node, steps: usize) -> u64 {
-        let is_deterministic = !self.is_drawn && has_only_deterministic_settings(root, &[]);
+        let is_deterministic = !self.is_drawn && has_only_deterministic_settings(root);
 
         // `steps` comes from the first replication, which may have taken a short path. The mean is a lower bound.
         let counts = Counts::new(self.source.items, self.source.speakers);
@@ -389,16 +391,15 @@ pub(super) fn settings_as_text(root: &Node) -> String {
     ["workload", "roles", "prices"].map(text_of).join(" ") + &text_of("tools")
 }
 
-/// Returns true if neither the team nor any other setting or axis of a document adds randomness to its workflow. The
-/// keys in `ignored` do not count.
-fn has_only_deterministic_settings(root: &Node, ignored: &[&str]) -> bool {
+/// Returns true if neither the team nor any other setting or axis of a document adds randomness to its workflow.
+fn has_only_deterministic_settings(root: &Node) -> bool {
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
     has_default_team(root)
         && root
             .entries()
             .iter()
             .map(|(key, _)| key.name.as_str())
-            .all(|key| DETERMINISTIC_KEYS.contains(&key) || ignored.contains(&key))
+            .all(|key| is_descriptive(key) || DETERMINISTIC_KEYS.contains(&key))
         && axes.iter().all(|(axis, _)| is_deterministic_axis(&axis.name))
 }
 

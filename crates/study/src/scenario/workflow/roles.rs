@@ -1,7 +1,6 @@
-//! Resolves and checks the keys `roles` and `tools`, which change the time, model, prices or rounds of a workflow's
-//! steps.
+//! Resolves and checks the keys `roles` and `tools`, which change the time, model or rounds of a workflow's steps.
 
-use crate::engine::{SortedMap, SortedSet};
+use crate::engine::SortedSet;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
@@ -9,7 +8,6 @@ use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::{Node, NodeKey, quoted};
 use crate::scenario::workflow::changes::{StepChanges, names_role, role_key, speeds, unrecorded_length};
 use crate::scenario::workflow::names::StepNames;
-use crate::scenario::workflow::source::RoleChange;
 
 /// The largest number of names that an error message lists.
 const MOST_NAMES: usize = 12;
@@ -28,32 +26,6 @@ impl Resolver<'_> {
         let path = format!("{section}.{}", key.name);
         let message = format!("{what} {}{spelling_hint}", quoted(&key.name));
         self.report("unknown-name", key.line, &path, message, &expected_one_of(names));
-    }
-
-    /// Resolves the prices of roles.
-    pub(super) fn role_prices(&mut self) -> SortedMap<String, RoleChange> {
-        let mut changes = SortedMap::new();
-        for (key, node) in self.root.key("roles").map_or(&[][..], Node::entries) {
-            let prices = node.key("prices").map(|prices| self.overridden_prices(&key.name, prices));
-            changes.insert(role_key(&key.name), RoleChange { prices });
-        }
-        changes
-    }
-
-    /// Reads `roles.NAME.prices`. Returns the prices of input, cache writes, cached input and output, with `None` for
-    /// each price that stays as it is.
-    fn overridden_prices(&mut self, role: &str, node: &Node) -> [Option<f64>; 4] {
-        let stated = self.prices(node, &format!("roles.{role}.prices"));
-        let has_key = |key: &str| node.key(key).is_some();
-        // A model or a price file replaces all prices. A new input price also replaces the two cache prices.
-        let replaces_all = has_key("model") || has_key("file");
-        let replaces_input = replaces_all || has_key("input");
-        [
-            replaces_input.then_some(stated.input),
-            (replaces_input || has_key("cache_write")).then_some(stated.cache_write),
-            (replaces_input || has_key("cached_input")).then_some(stated.cached_input),
-            (replaces_all || has_key("output")).then_some(stated.output),
-        ]
     }
 
     /// Reads the changes to times, models and rounds under `roles` and `tools`. `known` holds the valid names.

@@ -1,6 +1,8 @@
 //! Resolves `tools.NAME.slots` and `workload.requests.slots`.
 
-use crate::problem::Note;
+use crate::engine::SortedSet;
+use crate::problem::{Note, one_line};
+use crate::scenario::axes::Axis;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::workflow::changes::role_key;
@@ -28,6 +30,25 @@ impl Resolver<'_> {
         let requests = self.root.get(POOL).and_then(Node::whole).map(|slots| slots as u32);
         ScriptSlots { requests, tools: tools.into() }
     }
+}
+
+/// Points out each resource that has the name of a tool, and so was probably meant to limit that tool.
+pub(super) fn resources_named_like_tools(known: StepNames<'_>, root: &Node, axes: &[Axis]) -> Vec<Note> {
+    let in_file = root.key("resources").map_or(&[][..], Node::entries).iter().map(|(key, _)| key.name.as_str());
+    let on_axes = axes.iter().filter_map(|axis| axis.path.strip_prefix("resources.")?.split('.').next());
+    let resources: SortedSet<&str> = in_file.chain(on_axes).collect();
+
+    let mut notes = Vec::new();
+    for resource in resources {
+        let name = role_key(resource);
+        if known.tools().iter().any(|(step, _)| step.name == name && step.kind == StepClass::Tool) {
+            let remark = format!(
+                "a resource applies to the model calls, whatever its name; to limit the tool, set tools.{name}.slots"
+            );
+            notes.push(Note::about("meaning", &one_line(&format!("resources.{resource}")), one_line(&remark)));
+        }
+    }
+    notes
 }
 
 /// Names the slots that can never all be in use. `widest` is the most steps of one request at a time.

@@ -7,16 +7,15 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use crate::engine::{Keys, Purpose, Sampler, SortedMap, SortedSet, Time, key_of};
-use crate::scenario::sections::prices::{ALL_HOUR_WRITES, needs_hour_cache};
 use crate::scenario::workflow::changes::{StepChanges, role_key};
 use crate::scenario::workflow::design::{Counts, Course, Design};
 use crate::scenario::workflow::known_graph::KnownGraph;
+use crate::scenario::workflow::prices::{RolePrices, StepPricing};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::simulation::GraphSource;
 use crate::team::Prices;
-use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
-use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep, role_stem};
+use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
 use crate::workload::{
     ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptPolicy, ScriptSlots, ScriptStep,
     TaskGraph, TaskId,
@@ -43,13 +42,6 @@ pub(super) struct Load {
     pub(super) mean: f64,
 }
 
-/// The changes that a scenario makes to the prices of one role.
-#[derive(Clone, Copy)]
-pub(super) struct RoleChange {
-    /// The prices of input, cache writes, cached input and output. Those that are not given stay as they are.
-    pub(super) prices: Option<[Option<f64>; 4]>,
-}
-
 /// A workflow with the changes that a scenario makes to it.
 #[derive(Clone)]
 pub(super) struct WorkflowSource {
@@ -58,12 +50,8 @@ pub(super) struct WorkflowSource {
     pub(super) speakers: Option<usize>,
     pub(super) load: Option<Load>,
     pub(super) slots: ScriptSlots,
-    /// The changes to the prices of roles, by [`role_key`].
-    pub(super) roles: SortedMap<String, RoleChange>,
     pub(super) changes: StepChanges,
-    /// The prices of the scenario, which replace those of the recorded models.
-    pub(super) prices: Option<Prices>,
-    pub(super) model_prices: SortedMap<String, ModelPrices>,
+    pub(super) pricing: StepPricing,
     /// The settings that shape the workflow, as text. They identify its graphs.
     pub(super) identity: String,
     /// The workflow whose steps lend their keys to the matching steps of this one. The simulator draws errors, delays
@@ -130,78 +118,41 @@ impl WorkflowSource {
         run.tool_names(step).into_iter().map(role_key).find_map(index_of).map(|index| index as u32)
     }
 
-    /// Returns the changes to the prices of a role. Changes for the full name (`worker1`) take precedence over changes
-    /// for the name without its number (`worker`).
-    pub(super) fn change_of(&self, role: &str) -> RoleChange {
-        if self.roles.is_empty() {
-            return RoleChange { prices: None };
-        }
-        let found = [role, role_stem(role)].map(|name| self.roles.get(&role_key(name)));
-        RoleChange { prices: found.iter().flatten().find_map(|change| change.prices) }
-    }
-
-    /// Returns the prices of a call: the role's own prices where given, else the scenario's, else those of the call's
-    /// model.
-    pub(super) fn prices_of(&self, run: &Workflow, step: &WorkflowStep, change: RoleChange) -> Option<Prices> {
-        let list_prices = || {
-            let model_prices = self.model_prices.get(&run.models[step.model?])?;
-            // A call without a recorded input has no known cost.
-            let has_input = step.usage.input.is_some();
-            let mut prices = if has_input { step.tokens().prices(model_prices)? } else { return None };
-            // Only providers that charge extra for cache writes charge more for keeping them an hour.
-            if self.has_hour_cache() && prices.cache_write > prices.input {
-                prices.cache_write = model_prices.at(step.tokens().input(), ALL_HOUR_WRITES).cache_write;
-            }
-            Some(prices)
-        };
-        let base_prices = self.prices.or_else(list_prices);
-        let Some([input, cache_write, cached_input, output]) = change.prices else { return base_prices };
-        let base_prices = base_prices.unwrap_or_default();
-        Some(Prices {
-            input: input.unwrap_or(base_prices.input),
-            cache_write: cache_write.unwrap_or(base_prices.cache_write),
-            cached_input: cached_input.unwrap_or(base_prices.cached_input),
-            output: output.unwrap_or(base_prices.output),
-        })
-    }
-
-    fn has_hour_cache(&self) -> bool {
-        let lifetime = self.design().and_then(|design| design.cache_lifetime);
-        lifetime.is_some_and(|lifetime| needs_hour_cache(lifetime.as_secs()))
+    /// Returns the prices of a call, if anything gives it prices.
+    pub(super) fn prices_of(&self, run: &Workflow, step: &WorkflowStep) -> Option<Prices> {
+        self.pricing.of_step(run, step, self.pricing.of_role(&run.roles[step.role]))
     }
 
     /// Returns true if a recorded call has input tokens but no price.
     pub(super) fn lacks_prices(&self) -> bool {
-        if self.recording().is_none() || self.prices.is_some() {
+        if self.recording().is_none() || self.pricing.scenario.is_some() {
             return false;
         }
 
         self.all_runs().any(|run| {
             let mut billed = run.billed_steps().filter(|step| step.usage.input.is_some_and(|tokens| tokens > 0));
-            billed.any(|step| self.prices_of(&run, step, self.change_of(&run.roles[step.role])).is_none())
+            billed.any(|step| self.prices_of(&run, step).is_none())
         })
     }
 
     /// Returns the cost of a call as it was recorded, whatever the scenario does to its role.
     pub(super) fn recorded_cost(&self, run: &Workflow, call: &WorkflowStep) -> Option<f64> {
-        Some(self.prices_of(run, call, RoleChange { prices: None })?.cost(call.tokens().billed()))
+        Some(self.pricing.of_step(run, call, None)?.cost(call.tokens().billed()))
     }
 
     /// Returns the cost of the embeddings of a run that have a price.
     fn embedding_cost(&self, run: &Workflow) -> f64 {
         // The prices of the scenario replace those of all models, and do not cover embeddings.
-        let embeddings = if self.prices.is_none() { &run.embeddings[..] } else { &[] };
+        let embeddings = if self.pricing.scenario.is_none() { &run.embeddings[..] } else { &[] };
         embeddings
             .iter()
-            .filter_map(|(model, tokens)| TokenUsage::of_embedding(*tokens).cost(self.model_prices.get(model)?))
+            .filter_map(|(model, tokens)| TokenUsage::of_embedding(*tokens).cost(self.pricing.models.get(model)?))
             .sum()
     }
 
     /// Returns the prices of the first call that has any.
     pub(super) fn first_prices(&self) -> Option<Prices> {
-        self.all_runs().find_map(|run| {
-            run.calls().find_map(|step| self.prices_of(&run, step, self.change_of(&run.roles[step.role])))
-        })
+        self.all_runs().find_map(|run| run.calls().find_map(|step| self.prices_of(&run, step)))
     }
 
     /// Appends a run to the graph as one request. Each step of the run becomes a task of the graph, and a final task
@@ -209,7 +160,7 @@ impl WorkflowSource {
     fn add_request(&self, run: &Workflow, course: &Course, arrival: Time, graph: &mut ScriptBuilder) {
         graph.begin_request(arrival);
         graph.add_controls(&course.controls, &course.scopes, &course.prefixes);
-        let changes: Vec<RoleChange> = run.roles.iter().map(|role| self.change_of(role)).collect();
+        let role_prices: Vec<_> = run.roles.iter().map(|role| self.pricing.of_role(role)).collect();
         let mut unbilled_embeddings = self.embedding_cost(run);
         let mut ends: Vec<TaskEnd> = Vec::with_capacity(run.tasks.len());
         let mut dependencies: Vec<TaskId> = Vec::new();
@@ -238,7 +189,7 @@ impl WorkflowSource {
                 };
 
                 let surcharge = take_embedding_surcharge(step, &mut unbilled_embeddings);
-                let scripted = self.script_step(run, step, changes[step.role], surcharge, graph);
+                let scripted = self.script_step(run, step, role_prices[step.role], surcharge, graph);
                 previous_step =
                     Some(graph.push([&run.roles[step.role], scripted.name_suffix()], waits_for, cost, scripted));
             }
@@ -267,11 +218,11 @@ impl WorkflowSource {
         &self,
         run: &Workflow,
         step: &WorkflowStep,
-        change: RoleChange,
+        role_prices: Option<&RolePrices>,
         input_surcharge: f64,
         graph: &ScriptBuilder,
     ) -> ScriptStep {
-        let prices = self.prices_of(run, step, change).unwrap_or_default();
+        let prices = self.pricing.of_step(run, step, role_prices).unwrap_or_default();
         ScriptStep {
             request: 0,
             is_call: step.is_call,
@@ -283,6 +234,7 @@ impl WorkflowSource {
             max_tokens: step.max_tokens.unwrap_or(0),
             cache_read: step.usage.cache_read.unwrap_or(0),
             cache_write: step.usage.cache_write.unwrap_or(0),
+            cache_min_tokens: self.pricing.cache_min_tokens(run, step, role_prices),
             prices: [
                 prices.input + input_surcharge,
                 prices.cache_write + input_surcharge,
@@ -309,11 +261,15 @@ impl WorkflowSource {
         let counts = Counts::new(self.items, self.speakers);
         let expectation = design.expect(counts);
         let run = self.changes.retime(Cow::Owned(design.mean_catalogue()));
+        let most_history = design.most_history(counts);
 
         let mut steps = Vec::new();
+        let mut has_flat_prices = true;
         for (listed, visits) in run.tasks.iter().flat_map(|task| &task.steps).zip(&expectation.steps) {
             let role = &run.roles[listed.role];
-            let step = self.script_step(&run, listed, self.change_of(role), 0.0, graph);
+            let role_prices = self.pricing.of_role(role);
+            has_flat_prices &= self.pricing.is_flat(listed, role_prices, most_history);
+            let step = self.script_step(&run, listed, role_prices, 0.0, graph);
             let [input_price, _, _, output_price] = step.prices;
             let input = visits.uses * (f64::from(listed.usage.input.unwrap_or(0)) + visits.context);
             let output = visits.uses * f64::from(listed.usage.output.unwrap_or(0));
@@ -334,7 +290,7 @@ impl WorkflowSource {
             success: expectation.success.min(1.0),
             widest: design.size(counts).widest as usize,
             is_random: design.has_drawn_times() || design.has_drawn_paths(),
-            has_flat_prices: self.prices.is_some() || self.model_prices.is_empty(),
+            has_flat_prices,
         }
     }
 

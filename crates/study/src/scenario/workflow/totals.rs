@@ -67,7 +67,7 @@ fn tokens(call: &WorkflowStep) -> f64 {
 }
 
 fn cost(source: &WorkflowSource, run: &Workflow, call: &WorkflowStep) -> Option<f64> {
-    Some(source.prices_of(run, call, source.change_of(&run.roles[call.role]))?.cost(call.tokens().billed()))
+    Some(source.prices_of(run, call)?.cost(call.tokens().billed()))
 }
 
 impl StepTotals {

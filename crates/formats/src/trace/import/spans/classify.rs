@@ -51,7 +51,7 @@ pub(super) fn classify(
         context.bad(source.file(span), span.line, &path, "it contains itself", "parents without a cycle");
     });
 
-    if source.rules.is_current() && nested_calls::lift(&mut spans, &tree) {
+    if source.rules.repairs_recordings() && nested_calls::lift(&mut spans, &tree) {
         // Any cycles of parents were reported above.
         tree = Tree::new(&spans, |_| {});
     }

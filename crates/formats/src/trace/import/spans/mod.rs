@@ -145,12 +145,12 @@ fn traces_of_recording(
 
     let mut counts = SpanCounts { spans: spans.len(), ..SpanCounts::default() };
     let mut runs = group_into_runs(source, spans, &mut counts, context);
-    let repairs = if source.rules.is_current() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
+    let repairs = if source.rules.repairs_recordings() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
     if let Some(warning) = times::delay_warning(file, &repairs) {
         context.tell(warning);
     }
 
-    if source.rules.is_current() {
+    if source.rules.repairs_recordings() {
         untimed::estimate(file, &mut runs, context);
     }
 
@@ -188,7 +188,7 @@ fn group_into_runs(
     context: &mut ImportContext,
 ) -> Vec<group::SpanGroup> {
     let mut by_trace = group_by_trace(spans);
-    if source.rules.is_current() {
+    if source.rules.repairs_recordings() {
         by_trace = reused_ids::split_at_restarts(by_trace, source.files, context);
     }
 
@@ -197,7 +197,7 @@ fn group_into_runs(
         groups.push(classify::classify(source, trace_spans, counts, context));
     }
     twins::merge(&mut groups);
-    if source.rules.is_current() {
+    if source.rules.repairs_recordings() {
         frames::merge(&mut groups);
     }
 

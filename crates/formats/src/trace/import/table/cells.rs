@@ -70,7 +70,7 @@ impl MappedTable<'_> {
 
     /// Returns true if imperfections of the log are repaired, which only those of an application's log are.
     pub(super) fn is_repaired(&self) -> bool {
-        self.is_application && self.rules.is_current()
+        self.is_application && self.rules.repairs_recordings()
     }
 
     /// Records that a row does not become a step.

@@ -46,7 +46,7 @@ impl Layout {
     /// Reads the columns that may hold a field, and chooses among them.
     pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, context: &mut ImportContext) -> Layout {
         let preset = TablePreset::find(rows.names);
-        let (map, guesses) = map_columns(rows.names, preset, mapping);
+        let (map, guesses) = map_columns(rows, preset, mapping);
 
         let maps_phase = mapping.fields.iter().any(|part| part.name == StepField::Phase.name());
         let should_guess_phase = guesses.has_model_or_tokens() && !maps_phase && !mapping.pairs_rows();
@@ -58,7 +58,7 @@ impl Layout {
             // `reshape` and `pairs` fill these extra columns, which are not in the user's file.
             wanted.extend([PAIR, FIRST, COUNTER, PAIR_END].map(str::to_owned));
         }
-        let should_find_call_ids = rows.rules.is_current() && !mapping.pairs_rows();
+        let should_find_call_ids = rows.rules.repairs_recordings() && !mapping.pairs_rows();
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
         }
@@ -68,7 +68,7 @@ impl Layout {
         let table = table::read(rows.file, &wanted, context);
         let mut layout =
             Layout { map, wanted, table, preset, is_team: false, removed: RemovedRows::default(), guesses };
-        if rows.rules.is_current() {
+        if rows.rules.repairs_recordings() {
             layout.drop_repeated_headers(&rows.file.path, context);
         }
         layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
@@ -305,7 +305,8 @@ fn sortable_time(cell: &CellValue) -> Option<f64> {
 }
 
 /// Maps fields to columns by their names and by the user's parts. Also returns the candidates for the other fields.
-fn map_columns(names: &[String], preset: Option<&TablePreset>, mapping: &Mapping) -> (Map, Guesses) {
+fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapping) -> (Map, Guesses) {
+    let names = rows.names;
     let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
     let is_fixed = preset.is_some() || mapping.is_team;
     let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
@@ -318,10 +319,13 @@ fn map_columns(names: &[String], preset: Option<&TablePreset>, mapping: &Mapping
             continue;
         };
 
-        // A column that holds another field may also serve as the run id.
+        // A column that holds another field may also serve as the run id. It then does not identify a call, or all calls
+        // of a run would count as copies of one.
         if field != StepField::Run {
             guesses.exclude(&name);
             map.retain(|_, other| other.name != name || other.is_explicit);
+        } else if rows.rules.is_current() {
+            map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
         }
         map.insert(field, MappedColumn { name, unit, is_explicit: true });
     }

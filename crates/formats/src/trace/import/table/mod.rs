@@ -108,7 +108,7 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
         let earlier_problems = context.problem_count();
         let mut reading = FileReading { mapping: &mapping, rules, removed: RemovedRows::default(), earlier_problems };
         let complete_lines =
-            if rules.is_current() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
+            if rules.repairs_recordings() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
         let file = complete_lines.as_ref().unwrap_or(file);
         let mut own_traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
             kv_cache::read(file, context).into_iter().collect()

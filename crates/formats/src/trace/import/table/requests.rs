@@ -125,7 +125,7 @@ pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, ru
         as_starts.log_pauses - as_ends.log_pauses > LOG_PAUSE_MARGIN + MIN_LOG_PAUSE_GAIN * pairs as f64;
     // Rounded starts of short calls all seem to come together with another start, which hides their overlaps.
     let only_ends_form_chains =
-        are_rounded && rules.is_current() && as_ends.concurrent == 0 && as_starts.concurrent > 0;
+        are_rounded && rules.repairs_recordings() && as_ends.concurrent == 0 && as_starts.concurrent > 0;
     has_far_fewer_overlaps || only_ends_form_chains || (as_ends.overlaps <= as_starts.overlaps && has_shorter_pauses)
 }
 

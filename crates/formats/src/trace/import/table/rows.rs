@@ -468,7 +468,7 @@ impl MappedTable<'_> {
         for rows in groups {
             requests::drop_wrappers(self, rows, are_rounded, |row| self.total_tokens(row.event.row));
             wrappers::remove(self, rows);
-            if are_rounded && !self.rules.is_current() {
+            if are_rounded && !self.rules.repairs_recordings() {
                 requests::undo_rounding(rows);
             }
         }

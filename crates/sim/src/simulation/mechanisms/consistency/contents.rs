@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::{IncidentKind, TaskEventKind};
-use crate::simulation::api::{AttemptId, AttemptState, Context, Model, Outcome, World, draw};
+use crate::simulation::api::{Attempt, AttemptId, AttemptState, Context, Model, Outcome, World, draw};
 use crate::team::{AgentId, Consistency, Status};
 use crate::workload::{ArtifactId, TaskId};
 
@@ -213,18 +213,23 @@ impl Contents {
         }
     }
 
-    /// Adds the update of an accepted task to the snapshots of the other tasks that have the same author. This applies
-    /// only if the scenario has people do the tasks, because a person builds on their own work.
-    pub(crate) fn show_to_author(&mut self, world: &World, task: TaskId) {
-        if world.tasks[task].person.is_none() {
+    /// Adds the update of a `task` that the attempt `accepted` has completed to the snapshots of the other attempts of
+    /// the same agent or person, because they build on their own work.
+    #[inline]
+    pub(crate) fn show_to_author(&mut self, world: &World, accepted: AttemptId, task: TaskId) {
+        // An author has several attempts only if it has moved on from one of them.
+        let Attempt { agent: author, state, .. } = world.attempts[accepted];
+        if state == AttemptState::Running && world.totals.detached == 0 {
             return;
         }
 
         let written = &self.accesses[task.index()];
         for (id, attempt) in world.attempts.iter() {
-            let is_by_same_person =
-                attempt.work().is_some_and(|other| other != task && world.have_same_person(task, other));
-            if !is_by_same_person {
+            let is_own_work = attempt.work().is_some_and(|other| {
+                let is_before_resuming = false;
+                other != task && !world.can_conflict((other, attempt.agent), (task, author), is_before_resuming)
+            });
+            if id == accepted || !is_own_work {
                 continue;
             }
 
@@ -322,8 +327,10 @@ impl Contents {
 
         cx.emit_incident(IncidentKind::Repaired, attempt.agent, Some(attempt.task));
         self.read(cx, id);
-        cx.world.attempts[id].read = now;
-        Some(now + bill_repair(cx, id, share))
+        let attempt = &mut cx.world.attempts[id];
+        attempt.read = now;
+        let call_us = (attempt.bill.latency - attempt.bill.repaired).as_us() as f64;
+        Some(now + attempt.repair(call_us * share))
     }
 
     /// Returns true if a task of the attempt is stale, although nobody has changed that task on the board.
@@ -444,24 +451,6 @@ fn set_bits(mut word: u64) -> impl Iterator<Item = usize> {
         word &= word - 1;
         Some(position)
     })
-}
-
-/// Adds a repair to the bill of an attempt, and returns its duration: a `share` of the call without earlier repairs.
-#[inline]
-fn bill_repair(cx: &mut Context<'_>, id: AttemptId, share: f64) -> Time {
-    let bill = &mut cx.world.attempts[id].bill;
-    let time_us = (bill.latency - bill.repaired).as_us() as f64 * share;
-
-    // The tokens and calls grow by the same factor as the latency. All three already include the earlier repairs.
-    let growth = 1.0 + time_us / bill.latency.as_us().max(1) as f64;
-    for tokens in bill.tokens_mut() {
-        *tokens = (f64::from(*tokens) * growth).round() as u32;
-    }
-    bill.calls = (f64::from(bill.calls) * growth).round() as u32;
-
-    let time = Time::from_us_f64(time_us);
-    bill.add_repair(time);
-    time
 }
 
 /// Notes that one more artifact holds the update of a task again. Once all of them do, the task counts as restored.

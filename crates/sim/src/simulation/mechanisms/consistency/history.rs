@@ -7,16 +7,16 @@
 //! Here q is the probability of a single conflict. For a semantic conflict, m counts the related tasks that the attempt
 //! has not seen. For the merge of a worktree, m counts the artifacts that both the attempt and an accepted task wrote.
 //!
-//! A scenario may have people do the tasks. A person builds on their own work, so their tasks do not conflict with
-//! each other.
+//! Nobody conflicts with their own work; see `World::can_conflict`. A detected semantic conflict repeats the whole task,
+//! unless the agent's profile has a `conflict_cost`.
 
 use crate::engine::rng::unit;
 use crate::engine::{IdVec, Purpose, Samplers, Time};
-use crate::record::IncidentKind;
+use crate::record::{Incident, IncidentKind};
 use crate::simulation::api::{
-    AttemptId, AttemptState, Conflict, Context, Model, Outcome, PlannedTask, WorkedBy, World, draw,
+    AttemptId, AttemptState, AuthoredTask, Conflict, Context, Model, Outcome, PlannedTask, WorkedBy, World, draw,
 };
-use crate::team::{Consistency, MergeConflict};
+use crate::team::{AgentId, Consistency, MergeConflict};
 use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 
 /// The tasks that have been accepted, and the point in that history from which each attempt works.
@@ -24,7 +24,7 @@ use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 pub(crate) struct History {
     policy: Consistency,
     /// Tasks in the order of their acceptance.
-    accepted: Vec<TaskId>,
+    accepted: Vec<AuthoredTask>,
     /// For each artifact, the length of `accepted` after its last write.
     last_write: IdVec<ArtifactId, usize>,
     footprints: IdVec<TaskId, Footprint>,
@@ -65,10 +65,14 @@ fn intersects(artifacts: &[ArtifactId], sorted: &[ArtifactId]) -> bool {
 struct Branch {
     /// The length of the history that the attempt builds on.
     base: usize,
+    /// The length of the history when the attempt started.
+    started: usize,
     /// How often the attempt has been rebased. Each rebase gets a new draw for its merge.
     rebases: u64,
     /// True while `base` comes from a checkpoint, and so is older than the agent's replica.
     is_resumed: bool,
+    /// True once the agent has resolved semantic conflicts. The attempt then draws no further one.
+    is_resolved: bool,
 }
 
 impl History {
@@ -98,7 +102,8 @@ impl History {
 
     #[inline]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
-        *self.branches.entry(id) = Branch { base: self.accepted.len(), ..Branch::default() };
+        let started = self.accepted.len();
+        *self.branches.entry(id) = Branch { base: started, started, ..Branch::default() };
     }
 
     /// Returns the number of accepted tasks that an attempt builds on.
@@ -108,7 +113,7 @@ impl History {
 
     /// Puts an attempt on the base that a checkpoint has saved.
     pub(crate) fn resume(&mut self, id: AttemptId, base: usize) {
-        self.branches[id] = Branch { base, rebases: 0, is_resumed: true };
+        self.branches[id] = Branch { base, rebases: 0, is_resumed: true, ..self.branches[id] };
     }
 
     /// Notes that an attempt has adapted to all accepted work.
@@ -119,8 +124,8 @@ impl History {
     }
 
     #[inline(always)]
-    pub(crate) fn on_accept(&mut self, cx: &Context<'_>, task: TaskId) {
-        self.accepted.push(task);
+    pub(crate) fn on_accept(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId) {
+        self.accepted.push((task, author));
         for &artifact in &cx.graph()[task].writes {
             self.last_write[artifact] = self.accepted.len();
         }
@@ -136,7 +141,7 @@ impl History {
         cx: &Context<'_>,
         id: AttemptId,
         index: usize,
-        replica: Option<(usize, impl Fn(TaskId) -> bool)>,
+        replica: Option<&(usize, impl Fn(TaskId) -> bool)>,
     ) -> Option<Conflict> {
         let planned = cx.world.attempts[id].tasks[index];
         let redoes_conflicting_merges =
@@ -144,26 +149,36 @@ impl History {
         if redoes_conflicting_merges && self.merge_conflicts(cx.world, id, planned) {
             return Some(Conflict::Stale);
         }
+        self.has_semantic_conflict(cx, id, planned, replica).then_some(Conflict::Semantic)
+    }
 
+    #[inline(always)]
+    fn has_semantic_conflict(
+        &self,
+        cx: &Context<'_>,
+        id: AttemptId,
+        planned: PlannedTask,
+        replica: Option<&(usize, impl Fn(TaskId) -> bool)>,
+    ) -> bool {
         let task = planned.task;
         let attempt = &cx.world.attempts[id];
+        let branch = &self.branches[id];
         let p_no_conflict = 1.0 - cx.model.source(attempt.agent).fallibility.conflict_probability;
-        if p_no_conflict >= 1.0 || !planned.intent.completes || attempt.worked_by == WorkedBy::Program {
-            return None;
+        let is_exempt = !planned.intent.completes || attempt.worked_by == WorkedBy::Program || branch.is_resolved;
+        if p_no_conflict >= 1.0 || is_exempt {
+            return false;
         }
 
         // The replica does not count for an attempt that resumes from a checkpoint, or for a person, who reads the
         // accepted work directly.
-        let branch = &self.branches[id];
-        let has_conflict = if let Some((replica_base, has_read)) = replica
+        if let Some((replica_base, has_read)) = replica
             && !branch.is_resumed
             && cx.world.tasks[task].person.is_none()
         {
-            self.draw_semantic_conflict(cx, task, replica_base, has_read, p_no_conflict)
+            self.draw_semantic_conflict(cx, id, task, *replica_base, has_read, p_no_conflict)
         } else {
-            self.draw_semantic_conflict(cx, task, branch.base, |_| false, p_no_conflict)
-        };
-        has_conflict.then_some(Conflict::Semantic)
+            self.draw_semantic_conflict(cx, id, task, branch.base, |_| false, p_no_conflict)
+        }
     }
 
     /// Draws whether `task` contradicts a related task that its attempt has not seen. The attempt has seen the first
@@ -172,19 +187,66 @@ impl History {
     fn draw_semantic_conflict(
         &self,
         cx: &Context<'_>,
+        id: AttemptId,
         task: TaskId,
         base: usize,
         has_read: impl Fn(TaskId) -> bool,
         p_no_conflict: f64,
     ) -> bool {
         let footprint = self.footprints[task];
-        let unseen_related_tasks = self.accepted[base..].iter().filter(|&&other| {
-            self.is_related(cx.graph(), task, footprint, other)
-                && is_independent_work(cx.world, task, other)
-                && !has_read(other)
-        });
+        let unseen_related_tasks = self
+            .rivals(cx.world, id, task, base)
+            .filter(|&other| self.is_related(cx.graph(), task, footprint, other) && !has_read(other));
         let random_bits = cx.commit_draws(task).nth(draw::SEMANTIC_CONFLICT);
         any_fails(unseen_related_tasks, p_no_conflict, random_bits)
+    }
+
+    /// Returns the accepted tasks, from position `base` on, that can conflict with an attempt's work on `task`.
+    #[inline(always)]
+    fn rivals(&self, world: &World, id: AttemptId, task: TaskId, base: usize) -> impl Iterator<Item = TaskId> {
+        let own = (task, world.attempts[id].agent);
+        let started = self.branches[id].started;
+        let accepted_since = self.accepted[base..].iter().zip(base..);
+        accepted_since
+            .filter(move |&(&accepted, position)| world.can_conflict(own, accepted, position < started))
+            .map(|(&(other, _), _)| other)
+    }
+
+    /// Starts to resolve the semantic conflicts of a reply that somebody detects, and returns when that ends. Each
+    /// conflicting task takes the time `cost`, and tokens in proportion. `replica` is as in [`History::conflict`].
+    #[cold]
+    pub(crate) fn resolve(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: AttemptId,
+        cost: Time,
+        replica: Option<&(usize, impl Fn(TaskId) -> bool)>,
+    ) -> Option<Time> {
+        let attempt = &cx.world.attempts[id];
+        if attempt.fate != Outcome::Replied {
+            return None;
+        }
+
+        let detection = cx.faults_in(id).detection;
+        let detected = attempt.tasks.iter().filter(|planned| {
+            cx.world.team.board.version(planned.task) == planned.seen
+                && self.has_semantic_conflict(cx, id, **planned, replica)
+                && detection.sample_at(cx.commit_draws(planned.task), draw::DETECTION)
+        });
+        let number = detected.count() as u32;
+        if number == 0 {
+            return None;
+        }
+
+        let now = cx.now();
+        let incident = Incident::new(IncidentKind::Repaired, attempt.agent, now);
+        cx.observer.incident(&Incident { task: Some(attempt.task), number, ..incident });
+        self.catch_up(id);
+        self.branches[id].is_resolved = true;
+
+        let attempt = &mut cx.world.attempts[id];
+        attempt.read = now;
+        Some(now + attempt.repair(f64::from(number) * cost.as_us() as f64))
     }
 
     /// Returns true if `other` can contradict `task`, which has the given `footprint`.
@@ -209,9 +271,9 @@ impl History {
             return false;
         }
 
-        let accepted_since = self.accepted[base..].iter().filter(|&&other| is_independent_work(world, task, other));
-        let shared_writes = accepted_since
-            .flat_map(|&other| &graph[other].writes)
+        let shared_writes = self
+            .rivals(world, id, task, base)
+            .flat_map(|other| &graph[other].writes)
             .filter(|&artifact| writes.binary_search(artifact).is_ok());
         // `attempts` counts only committed attempts, so it does not include this one yet.
         let attempt_number = u64::from(world.tasks[task].attempts) + 1;
@@ -246,12 +308,6 @@ impl History {
         }
         Some(now + time)
     }
-}
-
-/// Returns true if `other` is neither `task` itself nor done by the same person. Only such a task can conflict with it.
-#[inline]
-fn is_independent_work(world: &World, task: TaskId, other: TaskId) -> bool {
-    other != task && !world.have_same_person(task, other)
 }
 
 /// Decides with a single random number whether any of the `trials` fails, if each succeeds with probability

@@ -41,6 +41,8 @@ pub(crate) struct Memory {
     pub(super) run_deviation: f64,
     /// The index of the recorded call that the agent followed last.
     pub(super) last: Option<u32>,
+    /// The value of `last` before the latest call.
+    pub(super) before_last: Option<u32>,
     /// The number of calls in a row that had no effect.
     pub(super) idle: u16,
     /// A ring buffer with the sizes of the latest calls. The newest is at `(calls - 1) % REMEMBERED_CALLS`.
@@ -73,6 +75,7 @@ impl Memory {
 
         self.trajectory = trajectory;
         self.last = None;
+        self.before_last = None;
         self.finish_count = 0;
         self.idle = 0;
         self.history = 0.0;
@@ -112,5 +115,12 @@ impl Memory {
         self.window[self.calls % REMEMBERED_CALLS] = CallSize { tokens: tokens.round() as u32, messages };
         self.history += tokens.round();
         self.calls += 1;
+    }
+
+    /// Takes the latest call out of the history, because the model never answered it.
+    pub(super) fn forget_latest_call(&mut self) {
+        self.calls -= 1;
+        self.history -= f64::from(std::mem::take(&mut self.window[self.calls % REMEMBERED_CALLS]).tokens);
+        self.last = self.before_last;
     }
 }

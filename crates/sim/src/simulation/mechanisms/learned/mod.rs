@@ -66,6 +66,8 @@ pub(crate) struct LearnedAgents {
     habit_agents: IdVec<AgentId, Option<HabitAgent>>,
     /// The tasks of the latest reply that was drawn from habits.
     planned: IdSet<TaskId>,
+    /// The tasks that were claimed by the latest call that has planned them, and not by an earlier one.
+    new_claims: IdSet<TaskId>,
     memories: IdVec<AgentId, Memory>,
     plans: IdVec<AttemptId, CallPlan>,
     /// The time at which the tests that are running or queued end. No reply is processed while tests run.
@@ -118,6 +120,7 @@ impl LearnedAgents {
             habits,
             habit_agents: IdVec::new(model.agents()),
             planned: IdSet::empty(graph.len()),
+            new_claims: IdSet::empty(graph.len()),
             policies: policies.into(),
             memories: (0..model.agents()).map(|_| Memory::new(graph.len())).collect(),
             written: IdSet::empty(graph.artifacts().len()),
@@ -157,6 +160,11 @@ impl LearnedAgents {
     pub(crate) fn has_planned(&self, cx: &Context<'_>, id: AttemptId) -> bool {
         let attempt = &cx.world.attempts[id];
         self.plans.get(id.index()).is_some_and(|plan| plan.owner == Some((attempt.entity, attempt.kind)))
+    }
+
+    /// Returns true if a planned attempt has claimed a task when it started. The attempt's agent must hold the task.
+    pub(crate) fn has_claimed(&self, id: AttemptId, task: TaskId) -> bool {
+        self.plans[id].has_claimed && self.new_claims.contains(task)
     }
 
     /// Sorts the tasks that an agent sees into `by_class` and `done`, and returns their counts.
@@ -288,7 +296,7 @@ impl LearnedAgents {
         let agent = cx.world.attempts[id].agent;
         let Some(habit_agent) = &self.habit_agents[agent] else { return self.bill_recorded_call(cx, id) };
         if self.has_planned(cx, id) {
-            self.plans[id].has_claimed = habits::claim_at_decision(cx, id);
+            self.plans[id].has_claimed = habits::claim_at_decision(cx, id, &mut self.new_claims);
             return Some(habit_agent.bill_call(cx, id, &self.plans[id].call, &mut self.memories[agent]));
         }
         // An agent that a lock has refused is still called in each round.
@@ -331,7 +339,7 @@ impl LearnedAgents {
         bill.output_tokens = output_tokens.round() as u32;
         bill.cached_tokens = cx.model.profile(agent).cached(bill.input_tokens);
 
-        memory.last = Some(plan.row as u32);
+        memory.before_last = memory.last.replace(plan.row as u32);
         let added_tokens = call_model.board_tokens + output_tokens + f64::from(recorded.tests) * call_model.test_tokens;
         memory.remember(added_tokens, MESSAGES_PER_CALL + recorded.tests);
 
@@ -454,6 +462,9 @@ impl LearnedAgents {
     }
 
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
+        if outcome == Outcome::Unanswered && self.has_planned(cx, id) {
+            self.memories[cx.world.attempts[id].agent].forget_latest_call();
+        }
         if matches!(outcome, Outcome::Replied | Outcome::NoProgress) && self.has_planned(cx, id) {
             let attempt = &mut cx.world.attempts[id];
             // Recordings measure latency until the reply is processed.

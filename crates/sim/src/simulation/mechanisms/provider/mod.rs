@@ -102,6 +102,8 @@ struct Call {
     stall: Time,
     /// When the prompt cache of a tool loop expires, unless the call is answered first.
     cached_until: Time,
+    /// The time of the latest answered call of a tool loop, with its tools.
+    latest_time: Time,
 }
 
 impl Call {
@@ -179,6 +181,7 @@ impl Call {
         let time_each_us = self.time_left.as_us() / (calls_left + just_answered);
         let time = Time::from_us(time_each_us * just_answered);
         self.time_left = self.time_left - time;
+        self.latest_time = Time::from_us(time_each_us);
         time
     }
 
@@ -208,9 +211,10 @@ impl Call {
     fn expire_cache(&mut self, cx: &mut Context<'_>, request: &mut Request, lifetime: Time) -> u32 {
         let now = cx.now();
         if self.phase == Phase::New {
-            // The cache has already aged while the agent was idle before the attempt. That age is counted only once.
-            let cache_age = take(&mut cx.world.attempts[request.id].bill.cache_age);
-            self.cached_until = now + lifetime - cache_age;
+            // The cache has aged since the previous call was sent, which may have been part of an earlier attempt. If it
+            // has expired without any wait, the bill already says so.
+            let cache_age = take(&mut cx.world.attempts[request.id].bill.cache_age).max(self.latest_time);
+            self.cached_until = now + (lifetime - cache_age);
         }
         if now > self.cached_until { take(&mut request.cached) } else { 0 }
     }

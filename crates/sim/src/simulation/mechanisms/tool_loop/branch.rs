@@ -2,13 +2,13 @@
 //! work starts, and may conflict with the tasks that are accepted before it is merged.
 
 use crate::engine::{Purpose, Time};
-use crate::simulation::api::{Model, World};
+use crate::simulation::api::{AuthoredTask, Model, World};
 use crate::team::AgentId;
 use crate::team::tool_loop::{TaskDraw, Teamwork};
 use crate::workload::TaskId;
 
 /// Accepted tasks and their authors, in order. Nothing else can conflict with a branch.
-pub(super) type MainLine = Vec<(TaskId, AgentId)>;
+pub(super) type MainLine = Vec<AuthoredTask>;
 
 /// Where a branch left the main line.
 #[derive(Clone, Copy, Debug, Default)]
@@ -55,9 +55,7 @@ impl Branch {
         let graph = &world.team.graph;
         let mut conflicts = 0;
         for (index, &(other, other_author)) in main.iter().enumerate().skip(self.base) {
-            // An agent builds on its own work, even while that waits for a review or a merge.
-            let is_own_work = other_author == author && index >= self.started;
-            if other == task || is_own_work || world.have_same_person(task, other) {
+            if !world.can_conflict((task, author), (other, other_author), index < self.started) {
                 continue;
             }
 

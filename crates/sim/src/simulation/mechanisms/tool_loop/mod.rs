@@ -375,9 +375,8 @@ impl ToolLoops {
         }
 
         let idle = attempt.start - member.idle_since;
-        profile.pause(idle.as_secs(), &mut member.session.context);
-        if !member.session.context.is_fresh() && idle.as_secs() <= profile.cache_lifetime {
-            attempt.bill.cache_age = idle;
+        if let Some(age) = profile.pause(idle.as_secs(), &mut member.session.context) {
+            attempt.bill.cache_age = Time::from_secs(age);
         }
 
         member.earlier = member.session;

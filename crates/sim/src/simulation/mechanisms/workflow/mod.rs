@@ -10,14 +10,12 @@
 //! Three limits apply. A request may need one of a limited number of slots, and its tasks are hidden until a slot is
 //! free. A request may run only so many steps at a time. A tool may serve only so many steps at a time.
 
-mod role_cache;
 mod scopes;
 mod timeouts;
 mod tool_queues;
 
 use std::ops::ControlFlow::{Break, Continue};
 
-use self::role_cache::RoleCache;
 use self::scopes::Scopes;
 use self::timeouts::Timeouts;
 use self::tool_queues::ToolQueues;
@@ -44,7 +42,6 @@ pub(crate) struct WorkflowSteps {
     /// `None` unless the workflow has races or fallbacks.
     scopes: Option<Scopes>,
     timeouts: Timeouts,
-    cache: RoleCache,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -150,7 +147,6 @@ impl WorkflowSteps {
         let Some(script) = cx.graph().script() else { return };
         self.tools.reset(&script.slots.tools);
         self.timeouts.reset(script);
-        self.cache.reset(script);
         if let Some(scopes) = &mut self.scopes {
             scopes.reset(script);
         }
@@ -265,7 +261,6 @@ impl WorkflowSteps {
         if let Some(tool) = step.limited_tool {
             self.tools.enter(cx, id, tool as usize)?;
         }
-        self.cache.look_up(cx, script, id);
         Continue(step.is_call)
     }
 
@@ -303,12 +298,8 @@ impl WorkflowSteps {
         }
         state.running -= 1;
 
-        let is_done = cx.world.team.board.status(task) == Status::Done;
-        if is_done && !was_skipped {
-            self.cache.on_answer(cx, script, task, agent);
-        }
-
         // A request is answered when its last task is done.
+        let is_done = cx.world.team.board.status(task) == Status::Done;
         let last_task = TaskId::new(request.tasks.end - 1);
         if task == last_task && is_done {
             if !self.requests[index].has_failed {

@@ -4,19 +4,16 @@ use crate::engine::{Time, number};
 use crate::problem::quantity::duration;
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
-use crate::scenario::sections::prices::{CACHE_LIFETIME_PATHS, needs_hour_cache};
+use crate::scenario::sections::prices::CACHE_LIFETIME_PATHS;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::changes::role_key;
 use crate::scenario::workflow::design::tree::{Design, History, Step};
 use crate::spec::Spec;
 use crate::team::ApiErrors;
+use crate::team::prices::ModelPrices;
 
 /// Calls outlast `api_errors.timeout` notably if at least this share of them takes longer.
 const NOTABLE_LATE_SHARE: f64 = 0.01;
-/// A call is long if it takes more than this share of the cache's lifetime.
-const LONG_CALL_SHARE_OF_LIFETIME: f64 = 0.25;
-/// The long calls of a step matter to the cache if they are at least this share of its calls.
-const NOTABLE_LONG_SHARE: f64 = 0.1;
 
 pub(in crate::scenario::workflow) fn notes(
     design: &Design,
@@ -29,7 +26,7 @@ pub(in crate::scenario::workflow) fn notes(
     notes.extend(early_abandonment_note(design, root, axes, points));
     notes.extend(hour_price_note(root, axes, points));
     notes.extend(billed_lifetime_note(root, axes, points));
-    notes.extend(long_calls_note(design, points));
+    notes.extend(unshared_input_note(design, points));
 
     // An axis can make any of the other settings matter.
     if axes.iter().any(|axis| axis.path.starts_with("workload.workflow") || axis.path == "workload.history") {
@@ -112,9 +109,9 @@ fn billed_lifetime_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Opti
 
     settings.into_iter().find_map(|(path, value)| {
         let billed = value.text()?;
-        let bills_an_hour = needs_hour_cache(duration(billed).ok()?);
+        let bills_an_hour = ModelPrices::needs_hour_cache(duration(billed).ok()?);
         let mut lifetimes = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime());
-        let kept = lifetimes.find(|kept| needs_hour_cache(kept.as_secs()) != bills_an_hour)?;
+        let kept = lifetimes.find(|kept| ModelPrices::needs_hour_cache(kept.as_secs()) != bills_an_hour)?;
         let text = format!(
             "{path}: {billed} sets only the price of cache writes, and the cache still lasts {kept}, so the cost is \
              right only if no pause lies between the two; workload.cache_lifetime sets the expiry, for all roles alike"
@@ -123,20 +120,25 @@ fn billed_lifetime_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Opti
     })
 }
 
-/// Warns if calls are so long that it matters whether the cache's lifetime counts from their start or their end.
-fn long_calls_note(design: &Design, points: &[Spec<'_>]) -> Option<Note> {
-    const KEY: &str = "workload.cache_lifetime";
+/// Points out that requests could share a prompt, if each of them writes more to the cache than they share.
+fn unshared_input_note(design: &Design, points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "team.profile.tokens.system";
 
-    let lifetime = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime()).min()?;
-    let long = Time::from_secs(lifetime.as_secs() * LONG_CALL_SHARE_OF_LIFETIME);
-    let step = design.steps.iter().find(|step| step.is_call() && step.share_longer_than(long) >= NOTABLE_LONG_SHARE)?;
+    let step = design.steps.iter().max_by_key(|step| step.input)?;
+    let could_share = |spec: &Spec<'_>| {
+        let script = spec.graph.script()?;
+        let follows_in_time = spec.rules.requests.as_ref()?.interarrival <= script.cache_lifetime()?.as_secs();
+        let min_tokens = script.steps.iter().map(|step| step.cache_min_tokens).max()?;
+        let is_larger = step.input > spec.team[0].profile.tokens.system && step.input >= min_tokens;
+        Some(script.requests.len() > 1 && follows_in_time && is_larger)
+    };
+    if !points.iter().filter_map(could_share).any(|could_share| could_share) {
+        return None;
+    }
 
-    let text = format!(
-        "{KEY}: calls of {} take a large part of {lifetime}, which brooks counts from the answer; if your provider \
-         counts from the start of a call, the cache expires sooner, so subtract the call's time from the lifetime",
-        role_key(&step.role)
-    );
-    Some(Note::warning("meaning", text).with_key(KEY))
+    let role = role_key(&step.role);
+    let text = format!("requests share only {KEY}; each one writes the input of {role} to the cache again");
+    Some(Note::new("meaning", one_line(&text)).with_key(KEY))
 }
 
 /// Warns if the writes of a cache that outlasts five minutes have a price that may be meant for five minutes.
@@ -144,7 +146,7 @@ fn hour_price_note(root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<No
     const KEY: &str = "prices.cache_write";
 
     let lifetimes = points.iter().filter_map(|spec| spec.graph.script()?.cache_lifetime());
-    let has_long_cache = lifetimes.map(Time::as_secs).any(needs_hour_cache);
+    let has_long_cache = lifetimes.map(Time::as_secs).any(ModelPrices::needs_hour_cache);
     let sweeps_lifetime = axes.iter().any(|axis| CACHE_LIFETIME_PATHS.contains(&axis.path.as_str()));
     let sweeps_prices = axes.iter().any(|axis| axis.path.starts_with("prices"));
     let has_one_price = root.get("prices.input").is_some() && !sweeps_prices;

@@ -1,6 +1,8 @@
 //! The size of a handwritten workflow, computed from its tree without unrolling it.
 
-use crate::scenario::workflow::design::tree::{Body, Design, Entry, Per, Repeats, Step, routes_with_probabilities};
+use crate::scenario::workflow::design::tree::{
+    Body, Design, Entry, History, Per, Repeats, Step, routes_with_probabilities,
+};
 
 /// The values of `workload.items` and `workload.speakers`.
 #[derive(Clone, Copy)]
@@ -126,7 +128,22 @@ fn size_of_outer(entry: &Entry, steps: &[Step], counts: Counts) -> Size {
 }
 
 impl Design {
+    /// Returns an upper bound on the tokens that a call reads besides its own input.
+    pub(in crate::scenario::workflow) fn most_history(&self, counts: Counts) -> u64 {
+        if self.history == History::Nothing {
+            return 0;
+        }
+        let added = self.steps.iter().map(|step| step.output.max(step.returns.unwrap_or(0)));
+        let most_added = added.chain(self.entries.iter().map(most_returned)).max().unwrap_or(0);
+        (self.size(counts).most * f64::from(most_added)) as u64
+    }
+
     pub(in crate::scenario::workflow) fn size(&self, counts: Counts) -> Size {
         self.entries.iter().map(|entry| size_of_outer(entry, &self.steps, counts)).fold(Size::default(), Size::then)
     }
+}
+
+/// Returns the most tokens that an entry, or any group in it, returns from a context of its own.
+fn most_returned(entry: &Entry) -> u32 {
+    entry.children().iter().chain(&entry.fallback).map(most_returned).fold(entry.returns.unwrap_or(0), u32::max)
 }

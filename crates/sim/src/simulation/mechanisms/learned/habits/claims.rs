@@ -1,11 +1,14 @@
 //! Claims that an agent with habits makes early, forgets or remembers.
 
+use crate::engine::IdSet;
 use crate::record::TaskEventKind;
 use crate::simulation::api::{AttemptId, Context, PlannedTask};
 use crate::team::{ClaimOutcome, Status};
+use crate::workload::TaskId;
 
 /// Claims the ready tasks of a call that starts, if the protocol grants claims then. Returns true if it got any.
-pub(crate) fn claim_at_decision(cx: &mut Context<'_>, id: AttemptId) -> bool {
+/// Among the tasks that the call plans and its agent holds, `new_claims` then has those that this call has claimed.
+pub(crate) fn claim_at_decision(cx: &mut Context<'_>, id: AttemptId, new_claims: &mut IdSet<TaskId>) -> bool {
     if !cx.model.claims_at_decision() {
         return false;
     }
@@ -15,9 +18,13 @@ pub(crate) fn claim_at_decision(cx: &mut Context<'_>, id: AttemptId) -> bool {
     for index in 0..cx.world.attempts[id].tasks.len() {
         let PlannedTask { task, seen, intent, .. } = cx.world.attempts[id].tasks[index];
         let board = &mut cx.world.team.board;
+        if board.status(task) == Status::Claimed(agent) {
+            new_claims.remove(task);
+        }
         let is_wanted = intent.claims && board.status(task) == Status::Pending;
         if is_wanted && board.claim(task, agent, seen, true) == ClaimOutcome::Granted {
             cx.emit(task, agent, TaskEventKind::Claimed);
+            new_claims.insert(task);
             is_granted = true;
         }
     }

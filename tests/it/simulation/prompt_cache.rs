@@ -1,0 +1,129 @@
+//! The rule of the prompt cache and the prices of its writes, which are the same in every kind of job.
+
+use serde_json::Value;
+
+use crate::support::binary::brooks;
+use crate::support::json::{assert_near, note};
+
+/// The prices of `claude-sonnet-5` for the 50,000 tokens of the prompt in these tests.
+const READ: f64 = 0.01;
+const WRITE: f64 = 0.125;
+const HOUR_WRITE: f64 = 0.2;
+/// The few output tokens of a test cost less than this.
+const OUTPUT_COST: f64 = 2e-4;
+
+fn sweep(scenario: &str, model: &str, options: &str) -> Value {
+    let line = format!("sweep - -t 1 -r 1 --set diagnosis.runs=0 --set prices.model={model} --format json {options}");
+    brooks(&line).stdin(scenario.as_bytes()).run().json()
+}
+
+#[track_caller]
+fn assert_cost(scenario: &str, model: &str, expected: f64) {
+    let cost = sweep(scenario, model, "")["rows"][0]["cost.mean"].as_f64().expect("a cost");
+    assert!((cost - expected).abs() < OUTPUT_COST, "{cost}, not {expected}:\n{scenario}");
+}
+
+/// Returns tasks, a workflow and a tool loop that each send one prompt three times.
+fn kinds_of_job(prompt: u32, call: &str, pause: &str, lifetime: &str) -> [String; 3] {
+    [
+        format!(
+            "workload: {{ chain: {{ tasks: 3, size: 1 tokens }} }}
+team:
+  profile: {{ latency: {call}, tool: {pause}, tokens: {{ system: {prompt}, cache_lifetime: {lifetime} }} }}"
+        ),
+        format!(
+            "workload:
+  workflow: [{{ repeats: 3, steps: [{{ role: a, time: {call}, input: {prompt} }}, {{ role: b, time: {pause} }}] }}]
+  history: none
+  cache_lifetime: {lifetime}"
+        ),
+        format!(
+            "workload: {{ tasks: 1, calls: 3, uncertainty: {{ job: 0, task: 0 }} }}
+team:
+  profile:
+    tool_loop: {{ call_time: {call}, tool_time: {pause}, cache_lifetime: {lifetime}, context: {prompt},
+                 output: 1, growth: 0, pace_spread: 0, first_cached: 0 }}"
+        ),
+    ]
+}
+
+#[test]
+fn lifetime_counts_from_the_sending_of_a_call() {
+    for (call, expected) in [("50s", WRITE + 2.0 * READ), ("70s", 3.0 * WRITE)] {
+        for job in kinds_of_job(50_000, call, "4m", "5m") {
+            assert_cost(&job, "claude-sonnet-5", expected);
+        }
+    }
+}
+
+#[test]
+fn lifetime_over_five_minutes_has_the_models_price_for_an_hour() {
+    for job in kinds_of_job(50_000, "10s", "10m", "30m") {
+        assert_cost(&job, "claude-sonnet-5", HOUR_WRITE + 2.0 * READ);
+        // This model has the same prices, but no one-hour cache.
+        assert_cost(&job, "gpt-5.6-terra", WRITE + 2.0 * READ);
+        // Writes are free here: they cost as much as other input.
+        assert_cost(&job, "gpt-4.1", 0.1 + 2.0 * 0.025);
+    }
+}
+
+#[test]
+fn prompt_below_the_models_minimum_is_plain_input() {
+    for job in kinds_of_job(4000, "10s", "10s", "5m") {
+        assert_cost(&job, "claude-haiku-4-5", 3.0 * 0.004);
+    }
+}
+
+#[test]
+fn agents_share_the_system_prompt_once_a_call_is_answered() {
+    let team =
+        "team: { agents: 3, profile: { latency: 10s, tool: 1m, tokens: { system: 50000, cache_lifetime: 5m } } }";
+    let arriving = |gap| format!("workload: {{ stream: {{ tasks: 3, interarrival: {gap}, size: 1 tokens }} }}\n{team}");
+    assert_cost(&arriving("1s"), "claude-sonnet-5", 3.0 * WRITE);
+    // The first agent still runs its tools when the others start.
+    assert_cost(&arriving("15s"), "claude-sonnet-5", WRITE + 2.0 * READ);
+}
+
+#[test]
+fn requests_share_the_system_prompt_but_not_the_input_of_a_step() {
+    let load = |input: u32, system: u32| {
+        format!(
+            "workload:
+  workflow: [{{ role: a, time: 2s, input: {input}, output: 1 }}]
+  cache_lifetime: 5m
+  requests: {{ count: 3, interarrival: 10s }}
+team: {{ profile: {{ tokens: {{ system: {system} }} }} }}"
+        )
+    };
+    assert_cost(&load(0, 50_000), "claude-sonnet-5", WRITE + 2.0 * READ);
+    assert_cost(&load(50_000, 0), "claude-sonnet-5", 3.0 * WRITE);
+    note(&sweep(&load(50_000, 0), "claude-sonnet-5", ""), "team.profile.tokens.system");
+}
+
+#[test]
+fn each_member_pays_for_the_lifetime_of_its_own_cache() {
+    let member =
+        |lifetime| format!("{{ profile: {{ latency: 1s, tokens: {{ system: 50000, cache_lifetime: {lifetime} }} }} }}");
+    let team =
+        format!("workload: {{ tasks: 2, size: 1 tokens }}\nteam: {{ members: [{}, {}] }}", member("5m"), member("1h"));
+    assert_cost(&team, "claude-sonnet-5", WRITE + HOUR_WRITE);
+}
+
+#[test]
+fn long_prompt_of_a_step_has_its_tier_wherever_the_model_is_named() {
+    let step = "workload: { workflow: [{ role: a, time: 10s, input: 300000, output: 1000 }] }";
+    for key in ["prices.model", "roles.a.model", "roles.a.prices.model"] {
+        let line = format!("sweep - -t 1 --set {key}=claude-sonnet-4-5 --format json");
+        let answer = brooks(&line).stdin(step.as_bytes()).run().json();
+        assert_near(&answer["rows"][0]["request_cost.mean"], 1.8225, 1e-9);
+    }
+}
+
+#[test]
+fn tasks_that_reach_a_tier_get_a_note() {
+    let has_note = |system: u32| {
+        let tasks = format!("workload: {{ tasks: 1 }}\nteam: {{ profile: {{ tokens: {{ system: {system} }} }} }}");
+        sweep(&tasks, "claude-sonnet-4-5", "")["notes"].to_string().contains("tier above 200000")
+    };
+    assert_eq!([150_000, 300_000].map(has_note), [false, true]);
+}
