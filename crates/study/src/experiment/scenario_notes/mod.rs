@@ -7,6 +7,7 @@ mod model_limits;
 mod price_tiers;
 mod question;
 mod replaced_parameters;
+mod rounded_fraction;
 mod token_counts;
 
 pub use codes::NO_EFFECT;
