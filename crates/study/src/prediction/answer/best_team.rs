@@ -216,8 +216,7 @@ impl<'a> Comparison<'a> {
         focus.source = SweepSource::new(self.file);
         let summary = SweepSummary::new(&sweep, &focus, None);
         summary.study_verdicts();
-        let (cause, _) = summary.verdicts.curves.first()?.loss()?;
-        Some(cause.clone())
+        summary.verdicts.curves.first()?.loss().cloned()
     }
 }
 
