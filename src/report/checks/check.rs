@@ -267,6 +267,6 @@ fn percent_json(share: f64) -> Value {
 fn best_team_json(team: &BestTeam) -> Value {
     let [before, now] =
         [&team.before, &team.now].map(|point| json!({ "agents": point.agents, "architecture": point.architecture }));
-    let loss = team.loss.as_ref().map(|cause| cause.kind.key);
+    let loss = team.ranking.as_ref().and_then(|ranking| Some(ranking.causes.first()?.cause.kind.key));
     json!({ "condition": team.condition, "before": before, "now": now, "loss": loss })
 }

@@ -1,4 +1,4 @@
-//! Words the second line of a check's headline: what a change has done to the best team, or to the shape of a curve.
+//! Words the lines below a check's verdict: what a change has done to the best team, or to the shape of a curve.
 //!
 //! A *condition* is one combination of the sweep's other settings, under which teams compete.
 
@@ -7,7 +7,8 @@ use crate::prediction::answer::BestTeam;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
 use crate::report::wording::advice::law_name;
-use crate::report::wording::causes;
+use crate::report::wording::ranking;
+use crate::report::wording::terms::Terms;
 
 /// The best teams, in the baseline and now, under the conditions in which some point has changed.
 #[derive(Default)]
@@ -50,7 +51,7 @@ impl CurveChange {
         if sentences.is_empty() { None } else { Some(sentences.join("; ")) }
     }
 
-    /// Says how one best team has moved, and what now limits the speedup.
+    /// Says how one best team has moved.
     fn describe_move(&self, team: &BestTeam) -> String {
         // Name the condition, unless its name is too long for a headline.
         let scope = match team.condition.len() {
@@ -58,11 +59,16 @@ impl CurveChange {
             1..=LONGEST_CURVE_NAME => format!(" ({})", team.condition),
             _ => " of one condition".to_owned(),
         };
-        let cause = match &team.loss {
-            Some(cause) => format!(": {}", causes::name(cause)),
-            None => String::new(),
-        };
-        format!("{}{scope} went {}{cause}", self.subject(), self.format_old_and_new(team))
+        format!("{}{scope} went {}", self.subject(), self.format_old_and_new(team))
+    }
+
+    /// Quotes the first cause that now holds back the curve of the team in the headline, if that team has moved.
+    pub(super) fn bottleneck(&self) -> Option<String> {
+        let mut ranking = self.moved().next()?.ranking.clone()?;
+        // Two causes that hide each other are named together.
+        ranking.causes.truncate(if ranking.together.is_some() { 2 } else { 1 });
+        let clause = ranking::clause(&ranking, Terms { is_workflow: self.is_workflow, ..Terms::default() })?;
+        Some(format!("on its new curve, {clause}"))
     }
 
     /// Lists the conditions whose best team has moved, unless the headline already names the only one.

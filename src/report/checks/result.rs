@@ -360,6 +360,7 @@ impl CheckResult {
         if let Some(curve_change) = self.change.headline(self.rules()) {
             lines.push(curve_change);
         }
+        lines.extend(self.change.bottleneck());
         for correction in &self.corrections {
             // A correction reads `corrected in model N: ...`, which completes this sentence.
             lines.push(format!("possibly because of a result that was {correction}"));

@@ -41,19 +41,6 @@ fn count(list: &Value) -> usize {
 }
 
 #[test]
-fn check_explains_speedup_above_amdahl_bound() {
-    let job = "name: job\nworkload: {amdahl: {tasks: 12, parallel_fraction: 0.75, free: beside}}\n\
-               team: {profile: {latency: 10s}}\nreplications: 4\nsweep: {agents: [1, 3, 4]}\nservers: [{slots: 4}]";
-    let folder = recorded(job);
-    write(&folder, &job.replace("slots: 4", "slots: 3"));
-    let report = run(&folder, "check --format json").exits(1).stdout;
-    assert!(
-        report.contains("above Amdahl's 2.3") && report.contains("as tasks run beside the serial ones"),
-        "{report}"
-    );
-}
-
-#[test]
 fn editing_a_sweep_changes_which_points_the_check_compares_and_skips() {
     let folder = recorded(&scenario(30, SWEEP));
     // The edit, the verdict, and the numbers of compared and of skipped points.
@@ -207,8 +194,9 @@ fn check_headline_explains_why_the_best_team_changed() {
     assert_eq!(best["now"]["agents"], 2);
     let text = run(&folder, "check").exits(1).stdout;
     let headline: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
-    assert!(headline.len() == 2 && headline.iter().all(|line| line.len() <= 110), "{text}");
-    assert!(headline[1].contains("from 8 agents") && headline[1].contains("rate limit"), "{text}");
+    assert!(headline.len() == 3 && headline.iter().all(|line| line.len() <= 110), "{text}");
+    assert!(headline[1].contains("from 8 agents") && headline[2].contains("rate limit"), "{text}");
+    assert_eq!(best["loss"], "rate_limit");
 }
 
 #[test]

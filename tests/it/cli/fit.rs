@@ -180,7 +180,7 @@ fn fit_reads_time_units_and_repeated_measurements() {
         assert!((point["e"].as_f64().expect("e") - 0.1).abs() < 1e-6, "{point}");
     }
     let (_, text, _) = run("t.csv", &table, "");
-    assert!(text.starts_with("follows Amdahl's law: the parallel fraction is p = 0.900"), "{text}");
+    assert!(text.starts_with("follows Amdahl's law, with a fitted serial share of 10 %"), "{text}");
     for part in
         ["\nhigh confidence: Gunther's law fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"]
     {

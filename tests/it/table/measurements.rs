@@ -159,7 +159,10 @@ fn shows_a_parallel_fraction_near_one_with_enough_digits() {
         write!(table, " / {n},{}", n / (1.0 + 2.5e-5 * (n - 1.0))).expect("text");
     }
     let text = fit(&table, "--law amdahl").done();
-    assert!(text.contains("p = 0.999975") && text.contains("far beyond the data"), "{text}");
+    assert!(
+        text.contains("0.999975") && text.contains("share of 0.0025 %") && text.contains("far beyond the data"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -218,6 +218,13 @@ impl SweepSummary {
         self.study_verdicts_after(None);
     }
 
+    /// Ranks the causes of the first curve, and studies nothing else.
+    pub(crate) fn rank_first_curve(&self) -> Option<&verdict::CauseRanking> {
+        let curve = self.verdicts.curves.first()?;
+        curve.rank_causes(&self.store, self.runs, None);
+        curve.ranking()
+    }
+
     /// Like `study_verdicts`, but reuses a row's diagnosis.
     pub(crate) fn study_verdicts_after(&self, diagnosed: Option<(usize, &Diagnosis)>) {
         let shown = self.shown_verdicts();

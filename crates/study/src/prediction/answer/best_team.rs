@@ -9,11 +9,11 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::{Contest, Focus, SweepAdvice, group_rows, is_choice};
 use crate::experiment::baseline::check::pairs;
 use crate::experiment::baseline::{Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, PointOutcome, UTILISATION};
-use crate::experiment::causes::{Cause, SweepSource};
+use crate::experiment::causes::SweepSource;
 use crate::experiment::requests::{Load, RequestFigure};
 use crate::experiment::result::{curve_of, is_agents, is_scaled_at};
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::verdict::FEW_CURVES;
+use crate::experiment::summary::verdict::{CauseRanking, FEW_CURVES};
 use crate::experiment::sweep::{label, load_at};
 use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::prediction::what_if::advise_rows;
@@ -21,7 +21,7 @@ use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
 /// The advised team of one contest, before and now.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 #[doc(hidden)]
 pub struct BestTeam {
     /// The values that the competing points share; empty if all points compete.
@@ -30,8 +30,8 @@ pub struct BestTeam {
     pub now: PointOutcome,
     /// The settings other than the size in which the two teams differ, before and now.
     pub choices: [String; 2],
-    /// The first cause in the ranking of the curve on which the advised team now lies.
-    pub loss: Option<Cause>,
+    /// What now holds back the curve on which the advised team lies.
+    pub ranking: Option<CauseRanking>,
 }
 
 impl BestTeam {
@@ -58,7 +58,7 @@ impl BestTeam {
 
         // As in a sweep, only a few curves are studied.
         for (team, row) in teams.iter_mut().take(FEW_CURVES) {
-            team.loss = comparison.loss(*row);
+            team.ranking = comparison.ranking(*row);
         }
         teams.into_iter().map(|(team, _)| team).collect()
     }
@@ -173,7 +173,7 @@ impl<'a> Comparison<'a> {
             before: self.outcomes[before].clone(),
             now: self.outcomes[now].clone(),
             choices: [before, now].map(|row| self.name(row, &differing)),
-            loss: None,
+            ranking: None,
         };
         Some((team, now))
     }
@@ -192,7 +192,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Studies the present curve of a row as a sweep of that curve would.
-    fn loss(&self, row: usize) -> Option<Cause> {
+    fn ranking(&self, row: usize) -> Option<CauseRanking> {
         let now = &self.rows.now;
         let curve = group_rows(now, &self.axes_where(&|path| !is_agents(path)));
         let curve = curve.into_iter().find(|rows| rows.contains(&row))?;
@@ -214,9 +214,7 @@ impl<'a> Comparison<'a> {
 
         let mut focus = self.focus.clone();
         focus.source = SweepSource::new(self.file);
-        let summary = SweepSummary::new(&sweep, &focus, None);
-        summary.study_verdicts();
-        summary.verdicts.curves.first()?.loss().cloned()
+        SweepSummary::new(&sweep, &focus, None).rank_first_curve().cloned()
     }
 }
 
