@@ -41,12 +41,23 @@ fn all_to_all_messages_give_gunthers_parameters_with_their_causes() {
 }
 
 #[test]
-fn the_screen_states_the_verdict_as_a_table() {
+fn screen_states_the_share_of_the_law_and_the_peak() {
     let text = flat(&done("sweep gunther"));
 
-    for row in ["Amdahl's law too high 48 agents reach 4.2x, not its 16.7x", "Gunther's law holds", "peak 16 agents"] {
-        assert!(text.contains(row), "{row}: {text}");
+    for part in ["48 agents reach 4.2x of a possible 16.7x", "predicts 32 and 48 within 1 %", "16 agents were fastest"]
+    {
+        assert!(text.contains(part), "{part}: {text}");
     }
+}
+
+#[test]
+fn growing_job_of_equal_tasks_reaches_gustafsons_law_and_shows_no_gunther() {
+    let job = "workload: {amdahl: {tasks: 10, parallel_fraction: 0.8, free: after}}\nscaling: scaled
+team: {profile: {latency: 10s}}\nreplications: 2";
+
+    let text = screen(job, "-n 1,2,4,8");
+
+    assert!(text.contains("Gustafson's law Every team is within 1 %") && !text.contains("Gunther"), "{text}");
 }
 
 #[test]
@@ -57,8 +68,8 @@ fn a_limit_comes_from_the_bound_and_is_shown_once_a_team_reaches_half() {
     assert_eq!([&curve["limit_by"], &curve["sigma_cause"]], ["model_server", "model_server"]);
     assert!(curve["peak"].is_null(), "{curve}");
 
-    assert!(!screen(CONTENDED, "-n 1,2,4,8").contains("limit"));
-    assert!(screen(CONTENDED, "-n 1,2,4,8,16").contains("limit 10.0x at any size"));
+    assert!(!screen(CONTENDED, "-n 1,2,4,8").contains("no team more than"));
+    assert!(screen(CONTENDED, "-n 1,2,4,8,16").contains("no team more than 10.0x"));
 }
 
 #[test]
@@ -108,7 +119,7 @@ fn tasks_beside_the_serial_ones_lift_the_ceiling_above_amdahls_law() {
 
     assert_eq!((&curve["beats_law"], &curve["ceiling_by"]), (&true.into(), &"critical_path".into()));
     assert_near(&curve["limit"], 5.0, 1e-6);
-    assert!(screen(job, "-n 1,2,4,8").contains("free: after"));
+    assert!(screen(job, "-n 1,2,4,8").contains("free=after"));
 }
 
 #[test]
