@@ -1,5 +1,7 @@
-//! `brooks calibrate`: a profile learned from the logs of coding agents, or from recordings of small teams.
+//! `brooks calibrate`: a profile learned from the logs of coding agents, from recordings of small teams, or else from
+//! any log of calls.
 
+mod calls;
 pub(in crate::cli) mod sessions;
 
 use std::path::Path;
@@ -10,11 +12,11 @@ use clap::parser::ValueSource;
 use crate::cli::args::{CalibrateArgs, CalibrateMethod};
 use crate::cli::input::traces;
 use crate::cli::recordings::calibrate_summary;
-use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::threads::on_threads;
 use crate::engine::Time;
 use crate::prediction::calibration::tool_loop::LoggedSession;
-use crate::prediction::calibration::{Options, calibrate_demonstrations};
+use crate::prediction::calibration::{CallLog, Options, calibrate_demonstrations};
 use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
 use crate::problem::{plural, quantity};
@@ -23,6 +25,7 @@ use crate::report::calibrate::CalibrateReport;
 use crate::scenario::MAX_BYTES;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::table::timestamp;
+use crate::trace::read::{Intake, RunKind};
 
 /// The team sizes that are learned from without `--agents`.
 const DEFAULT_SIZES: std::ops::RangeInclusive<u32> = 1..=1;
@@ -34,12 +37,29 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let options = calibration_options(args)?;
     let name = args.output.file_stem().map_or("calibrated".into(), |name| name.to_string_lossy());
     let origin = describe_origin(args);
-    let Recordings { mut logs, cases } = read_recordings(console, args, is_method_given(matches))?;
+    let has_method = is_method_given(matches);
+    let recordings = read_recordings(console, args, has_method)?;
+    let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
+
+    if recordings.suit_only_a_call_profile() {
+        calls::print_intake(console, recordings.intake);
+        // With tools in the log, `--method` is what has chosen this kind of profile.
+        if has_team_options || (has_method && !recordings.method_hides_tools) {
+            console.note("--agents, --method and --no-correction do not apply to a log of calls");
+        }
+        return calls::write(console, args, &recordings.calls, &name, &origin);
+    }
+
+    let Recordings { mut logs, cases, intake, method_hides_tools, .. } = recordings;
+    traces::print_intake(console, &intake);
+    if method_hides_tools {
+        console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
+    }
 
     // A profile describes one kind of agent, so the more frequent kind of recording decides.
     let usable_cases = cases.iter().filter(|case| case.demonstration.is_ok()).count();
     if logs.count() > 0 && logs.count() >= usable_cases {
-        if options.agents != Some(DEFAULT_SIZES) || args.no_correction {
+        if has_team_options {
             console.note("--agents and --no-correction do not apply to the logs of coding agents");
         }
         logs.leave_out("not of a coding agent", cases.len());
@@ -103,49 +123,50 @@ fn is_method_given(matches: &ArgMatches) -> bool {
 }
 
 /// The recordings to learn from, divided by kind.
+#[derive(Default)]
 struct Recordings {
     /// The logs of coding agents.
     logs: sessions::Logs,
     /// All other recordings, one case per run. The `demonstration` of a case is the data that calibration learns from,
     /// or the reason why the run cannot be used.
     cases: Vec<Case>,
+    /// The calls of all recordings. They are not needed, and not all collected, if there are sessions.
+    calls: CallLog,
+    /// True if some of the `logs` are sessions, rather than an application's requests that use tools.
+    has_sessions: bool,
+    /// True if `--method` has put recordings with tools among the `cases`.
+    method_hides_tools: bool,
+    intake: Intake,
+}
+
+impl Recordings {
+    /// Returns true if there are calls, but nothing to learn a team or a tool loop from. A coding session is not a list
+    /// of independent calls, so it never falls back on that profile.
+    fn suit_only_a_call_profile(&self) -> bool {
+        let has_team_runs = self.cases.iter().any(|case| case.demonstration.is_ok());
+        self.calls.calls() > 0 && !has_team_runs && !self.has_sessions && !self.logs.give_a_profile()
+    }
 }
 
 /// Reads the recordings. With `--method`, the logs of coding agents are treated like any other recording.
 fn read_recordings(console: &Console, args: &CalibrateArgs, has_method: bool) -> Result<Recordings, Failure> {
-    let mut cases = Vec::new();
-    let mut logs = sessions::Logs::default();
-    let mut method_hides_tools = false;
-    let mut has_only_requests = true;
-    traces::each(console, &args.traces, |trace| {
-        has_only_requests &= trace.header.is_application() && trace.header.tasks.is_empty();
+    let mut recordings = Recordings::default();
+    let intake = traces::each_without_notes(console, &args.traces, &mut |trace| {
         let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
-            logs.add(&trace, args.model.as_deref());
+            recordings.logs.add(&trace, args.model.as_deref());
+            recordings.has_sessions |= RunKind::of(&trace) == RunKind::Session;
         } else {
-            method_hides_tools |= is_tool_loop;
-            cases.push(Case::from_trace(&trace));
+            recordings.method_hides_tools |= is_tool_loop;
+            recordings.cases.push(Case::from_trace(&trace));
+        }
+
+        if !recordings.has_sessions {
+            recordings.calls.add(&trace);
         }
         Ok(())
     })?;
-
-    if has_only_requests && logs.count() == 0 && !cases.is_empty() {
-        return Err(requests_have_no_profile(args));
-    }
-    if method_hides_tools {
-        console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
-    }
-    Ok(Recordings { logs, cases })
-}
-
-/// Returns the error for the log of an application, which is simulated as it is.
-fn requests_have_no_profile(args: &CalibrateArgs) -> Failure {
-    let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
-    Failure::Usage(format!(
-        "{name}: this is a log of an application's calls, and calibrate learns only from coding agents and from teams \
-         with a task list. No profile is needed to simulate these calls: brooks sweep {}",
-        shell_word(&name)
-    ))
+    Ok(Recordings { intake, ..recordings })
 }
 
 /// Returns the day of `SOURCE_DATE_EPOCH` (reproducible builds), or `None` if it is not set. The clock is not read, so

@@ -3,6 +3,7 @@
 //! Calibration learns a profile, which describes how agents behave, from recorded runs. The profile has one `ModelPart`
 //! per model. The *noise floor* is the error that even a perfect model would show against so few recorded runs.
 
+pub(crate) mod calls;
 pub(crate) mod tool_loop;
 
 use serde_json::{Value, json};

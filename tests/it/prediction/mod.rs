@@ -2,6 +2,7 @@
 
 mod applications;
 mod calibrate;
+mod calibrate_calls;
 mod calibrate_sessions;
 mod corrections;
 mod forecast_history;

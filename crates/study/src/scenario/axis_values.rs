@@ -64,6 +64,21 @@ pub fn has_several_values(text: &str) -> bool {
     is_range(text) || commas::split_values(text).len() > 1
 }
 
+/// Returns the values of an argument as text. It may be a single value, a list with commas, or a range.
+///
+/// # Errors
+///
+/// An invalid range, or too many values.
+#[doc(hidden)]
+pub fn argument_values(text: &str) -> Result<Vec<String>, String> {
+    if !is_range(text) {
+        return Ok(commas::split_values(text).into_iter().map(|value| value.trim().to_owned()).collect());
+    }
+    let step = missing_step(text).map(|step| format!(" by {step}")).unwrap_or_default();
+    let range = Node::from(format!("{text}{step}").as_str());
+    Ok(values(&range)?.iter().map(ToString::to_string).collect())
+}
+
 /// Returns a step for a range that has no step, if steps of 1 would miss its upper end: `0.1` for `0..0.3`.
 #[doc(hidden)]
 pub fn missing_step(text: &str) -> Option<String> {

@@ -39,7 +39,7 @@ pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
-pub use axis_values::{has_several_values, missing_step};
+pub use axis_values::{argument_values, has_several_values, missing_step};
 #[doc(hidden)]
 pub use built_ins::BuiltIns;
 #[doc(hidden)]
@@ -70,6 +70,8 @@ pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 pub use syntax::write::to_yaml;
 #[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
+#[doc(hidden)]
+pub use work::workload::DEFAULT_TASK_SIZE;
 #[doc(hidden)]
 pub use workflow::{
     ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,

@@ -32,6 +32,8 @@ struct Needs {
     /// True if the traces must list their source files with checksums.
     checksums: bool,
     rules: ReadingRules,
+    /// False if the caller prints the notes of the import itself.
+    prints_notes: bool,
 }
 
 /// Reads all traces of the files and folders, or the one that `FILE#..` selects, and passes them to `take` one by one.
@@ -55,7 +57,7 @@ pub(in crate::cli) fn each_by_rules(
     rules: ReadingRules,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    read_selected(console, args, Needs { checksums: args.output.is_some(), rules }, take)
+    read_selected(console, args, Needs { checksums: args.output.is_some(), rules, prints_notes: true }, take)
 }
 
 /// Like [`each`], but the caller decides whether the traces list their source files with checksums.
@@ -65,7 +67,21 @@ pub(in crate::cli) fn read_all(
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    read_selected(console, args, Needs { checksums: with_checksums, rules: ReadingRules::Current }, take)
+    read_selected(
+        console,
+        args,
+        Needs { checksums: with_checksums, rules: ReadingRules::Current, prints_notes: true },
+        take,
+    )
+}
+
+/// Like [`each`], but the caller passes the result to [`print_intake`] once it knows which notes matter.
+pub(in crate::cli) fn each_without_notes(
+    console: &Console,
+    args: &TraceArgs,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    read_selected(console, args, Needs { checksums: false, rules: ReadingRules::Current, prints_notes: false }, take)
 }
 
 fn read_selected(
@@ -134,7 +150,9 @@ fn read_files(
     progress.finish();
 
     let intake = collector.finish()?;
-    print_intake(console, &intake);
+    if needs.prints_notes {
+        print_intake(console, &intake);
+    }
     Ok(intake)
 }
 
@@ -155,7 +173,7 @@ fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs
 }
 
 /// Prints the skipped files and the notes of an import.
-fn print_intake(console: &Console, intake: &Intake) {
+pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake) {
     // The warning about skipped rows is replaced by a longer list of their problems.
     let (damage, notes): (Vec<Note>, Vec<Note>) =
         intake.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);

@@ -74,7 +74,7 @@ fn a_table_without_a_header_has_numbered_columns_although_it_has_dates() {
 
 #[test]
 fn calibrate_names_sweep_for_a_log_of_calls() {
-    run("calibrate -o profile.yaml", &csv(&calls())).fails(2, "brooks sweep calls.csv");
+    assert!(run("calibrate -o profile.yaml", &csv(&calls())).done().contains("brooks sweep --tasks"));
 }
 
 #[test]

@@ -87,7 +87,9 @@ impl Header {
 }
 
 impl TraceStep {
-    pub(in crate::trace) fn is_untimed(&self) -> bool {
+    /// Returns true for a call whose duration is not recorded, but estimated or taken as zero.
+    #[doc(hidden)]
+    pub fn is_untimed(&self) -> bool {
         self.more().extra.get(UNTIMED) == Some(&Value::Bool(true))
     }
 

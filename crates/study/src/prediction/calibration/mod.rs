@@ -5,6 +5,7 @@
 //! condition. Recorded runs of the predicted teams are not used.
 
 mod call_model;
+mod calls;
 mod common_files;
 mod demonstration;
 mod first_token;
@@ -21,6 +22,8 @@ pub mod tool_loop;
 
 use std::ops::RangeInclusive;
 
+#[doc(hidden)]
+pub use calls::{CallLog, CallPrices, CallProfile, UnusableCalls};
 pub use demonstration::{Demonstration, UnusableRun, graph_of};
 pub use harness_limits::HarnessLimits;
 pub use run_metadata::RunMetadata;

@@ -29,7 +29,8 @@ use crate::workload::{
 };
 
 /// The default output tokens of a task, unless some listed task states a time or a number of calls.
-const DEFAULT_SIZE: f64 = 100.0;
+#[doc(hidden)]
+pub const DEFAULT_TASK_SIZE: f64 = 100.0;
 
 /// The tasks of a scenario. They depend on the team size only with `scaling: scaled`.
 #[derive(Clone)]
@@ -386,7 +387,7 @@ impl Resolver<'_> {
             return self.dist(size, Unit::Tokens, "workload.size");
         }
         // Tasks that state a time or calls get their size from it, so the other tasks must be sized in the same way.
-        Dist::Constant(if efforts.listed.is_empty() { DEFAULT_SIZE } else { efforts.common.nominal_size() })
+        Dist::Constant(if efforts.listed.is_empty() { DEFAULT_TASK_SIZE } else { efforts.common.nominal_size() })
     }
 
     /// Reads the tasks that `value` describes. `kind` is its key in the workload, and `size` the default task size.
