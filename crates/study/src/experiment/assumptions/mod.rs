@@ -22,6 +22,8 @@ pub struct Assumption {
     text: String,
     other_value: String,
     effects: Vec<AssumptionEffect>,
+    /// True if it is named before assumptions with larger effects.
+    is_surprising: bool,
 }
 
 /// What another value of a default does to one figure of one team.
@@ -137,7 +139,8 @@ impl Assumption {
     }
 }
 
-/// Joins the assumptions that have the same key, and puts the largest effects first.
+/// Joins the assumptions that have the same key, and puts the largest effects first. A default that few users would
+/// expect comes before all others.
 fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
     let mut joined: Vec<Assumption> = Vec::new();
     for assumption in all {
@@ -150,6 +153,8 @@ fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
     for assumption in &mut joined {
         assumption.effects.order_by(AssumptionEffect::rank);
     }
-    joined.order_by(|one, other| one.effects[0].rank(&other.effects[0]));
+    joined.order_by(|one, other| {
+        other.is_surprising.cmp(&one.is_surprising).then(one.effects[0].rank(&other.effects[0]))
+    });
     joined
 }

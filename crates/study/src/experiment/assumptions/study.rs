@@ -25,7 +25,7 @@ const BASE_EVENT_BUDGET: u64 = 300_000;
 const ANSWER_RUNS_DIVISOR: u64 = 4;
 
 impl StudiedTeams {
-    /// Returns the defaults that move a figure of any of the teams, the largest effect first. Returns `None` if the
+    /// Returns the defaults that move a figure of any of the teams, in the order of `ranked`. Returns `None` if the
     /// scenario switches the diagnosis off, or if the job of any team is too large for further runs.
     pub fn assumptions(&self) -> Option<Vec<Assumption>> {
         if self.file.root().get("diagnosis.runs").and_then(Node::whole) == Some(0) {
@@ -179,7 +179,13 @@ impl<'a> TeamStudy<'a> {
             return None;
         }
         let key = default.paths[0].clone();
-        Some(Assumption { key, text: default.assumes.clone(), other_value: default.other.to_string(), effects })
+        Some(Assumption {
+            key,
+            text: default.assumes.clone(),
+            other_value: default.other.to_string(),
+            effects,
+            is_surprising: default.is_surprising,
+        })
     }
 
     /// Runs the unchanged and the `changed` scenario from checkpoint to checkpoint, until the result is clear or the

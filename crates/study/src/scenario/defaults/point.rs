@@ -3,6 +3,7 @@
 //! A point is one combination of values on the axes of a sweep. It relies on a default from the `DEFAULTS` table if
 //! the default can affect its team, and neither the scenario nor the point sets the key.
 
+use crate::engine::number;
 use crate::scenario::defaults::plan::TASK_TIME;
 use crate::scenario::defaults::table::{AssumedDefault, DEFAULTS, OtherValue, Point};
 use crate::scenario::file::ScenarioFile;
@@ -11,8 +12,12 @@ use crate::scenario::sections::organisation;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{base_of_point, canonical, put};
 use crate::spec::Spec;
+use crate::team::Latency;
 
 const TEAM_PROFILE: &str = "team.profile";
+/// A short call takes this many seconds, unless a task is itself too short to hold the following number of them.
+const SHORT_CALL_S: f64 = 2.0;
+const MIN_SHORT_CALLS_PER_TASK: f64 = 4.0;
 
 /// A default that a point leaves unset.
 pub(crate) struct UnsetDefault {
@@ -26,6 +31,8 @@ pub(crate) struct UnsetDefault {
     pub(crate) counts_without_prices: bool,
     /// True if the other value is of interest only where it lowers the cost.
     pub(crate) must_save: bool,
+    /// True if the default is named before those with larger effects.
+    pub(crate) is_surprising: bool,
 }
 
 impl ScenarioFile {
@@ -53,13 +60,14 @@ impl ScenarioFile {
                     continue;
                 }
 
-                let Some(other) = other_value(row, &given) else { continue };
+                let Some(other) = other_value(row, &given, spec) else { continue };
                 found.push(UnsetDefault {
                     paths,
                     assumes: row.assumes.to_owned(),
                     other,
                     counts_without_prices: row.counts_without_prices,
                     must_save: row.must_save,
+                    is_surprising: row.is_surprising,
                 });
             }
         }
@@ -96,17 +104,23 @@ fn guessed_task_time(seconds: f64) -> UnsetDefault {
         other: Node::new(NodeKind::Text(format!("{:.0}s", seconds / 2.0))),
         counts_without_prices: true,
         must_save: false,
+        is_surprising: false,
     }
 }
 
 /// Returns the value to try in place of the row's default.
-fn other_value(row: &AssumedDefault, root: &Node) -> Option<Node> {
+fn other_value(row: &AssumedDefault, root: &Node, spec: &Spec<'_>) -> Option<Node> {
     match row.other {
         OtherValue::Written(text) => ScenarioFile::setting(row.key, text).ok().map(|(_, value)| value),
         OtherValue::OfInputPrice(factor) => {
             // Rounded, so that a tenth of 3 reads 0.3.
             let price = (factor * root.get("prices.input")?.number()? * 1e6).round() / 1e6;
             Some(Node::new(NodeKind::Float(price)))
+        }
+        OtherValue::ShortCall => {
+            let Latency::PerTask { task, .. } = &spec.team[0].profile.latency else { return None };
+            let seconds = (task.mean() / MIN_SHORT_CALLS_PER_TASK).min(SHORT_CALL_S);
+            Some(Node::new(NodeKind::Text(format!("{}s", number::plain(seconds)))))
         }
     }
 }
@@ -143,6 +157,11 @@ impl Places<'_> {
     fn unset_paths(&self, row: &AssumedDefault) -> Vec<Vec<String>> {
         // The team's profile does not matter if every agent has a profile of its own.
         if row.key == TEAM_PROFILE && self.profiles.iter().all(|(path, _)| path != TEAM_PROFILE) {
+            return Vec::new();
+        }
+
+        // A verbosity is a way to state what a task writes, and `calibrate` uses it for that.
+        if row.key == "workload.size" && self.profiles.iter().all(|(_, chain)| chain.is_chosen("tokens.verbosity")) {
             return Vec::new();
         }
 

@@ -26,6 +26,8 @@ pub(super) struct AssumedDefault {
     pub(super) counts_without_prices: bool,
     /// True if the other value is of interest only where it lowers the cost.
     pub(super) must_save: bool,
+    /// True if the default is named before those with larger effects, because few users would expect it.
+    pub(super) is_surprising: bool,
 }
 
 /// The value that is tried in place of a default.
@@ -35,6 +37,8 @@ pub(super) enum OtherValue {
     Written(&'static str),
     /// This factor times `prices.input`.
     OfInputPrice(f64),
+    /// The time of a call that is much shorter than a task.
+    ShortCall,
 }
 
 /// Creates a row whose alternative value is the YAML text `other`.
@@ -51,6 +55,7 @@ const fn row(
         applies,
         counts_without_prices: true,
         must_save: false,
+        is_surprising: false,
     }
 }
 
@@ -85,8 +90,12 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.has_one_call_per_task()),
     row("team.profile.latency", "30s", "a task takes 10 s",
         |team| team.has_one_call_per_task() && !team.workload_has_key("time")),
-    row("team.profile.latency.idle", "2s", "a lead's assignment takes as long as a task",
-        |team| team.has_timed_tasks() && team.has_lead()),
+    AssumedDefault {
+        other: OtherValue::ShortCall,
+        is_surprising: true,
+        ..row("team.profile.latency.idle", "", "a lead's assignment takes as long as a task",
+            |team| team.has_timed_tasks() && team.has_lead())
+    },
     row("team.profile.latency.idle", "2s", "a call that only talks or waits takes as long as a task",
         |team| team.has_timed_tasks() && !team.has_lead() && team.has_idle_calls()),
     row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
