@@ -1,10 +1,13 @@
 //! `brooks explain`: looks up a name in the reference, such as a term, a metric, a scenario key or an error code.
 
+mod short_keys;
+
 use serde_json::json;
 
 use crate::architecture::{ARCHITECTURES, ORGANISATIONS, TEACHING_PROTOCOLS};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::corpus::anomalies::ANOMALIES;
+use crate::engine::OrderBy;
 use crate::problem::ERRORS;
 use crate::problem::suggest::suggestion;
 use crate::record::{INCIDENTS, METRICS};
@@ -36,12 +39,12 @@ struct Entry {
 }
 
 impl Entry {
-    /// Returns true if the entry has this name, in any spelling. A scenario key is also known by its last word, an
-    /// incident by its name in the singular, and `amdahl` as "Amdahl's law".
-    fn has_name(&self, wanted: &str) -> bool {
+    /// Returns true if the entry has this name, in any spelling. An incident is also known by its name in the singular,
+    /// and `amdahl` as "Amdahl's law". `key_paths` are the scenario keys that the name can be short for.
+    fn has_name(&self, wanted: &str, key_paths: &[String]) -> bool {
         let is_alias = match self.kind {
             INCIDENT => INCIDENTS.iter().any(|row| row.name == self.name && singular_name(row) == normalise(wanted)),
-            SCENARIO_KEY => is_alias_of_key(wanted, &self.name),
+            SCENARIO_KEY => key_paths.contains(&self.name),
             ARCHITECTURE | PARAMETER => wanted.strip_prefix("architecture.") == Some(self.name.as_str()),
             WORD => glossary_spelling(wanted) == self.name,
             _ => false,
@@ -54,14 +57,6 @@ impl Entry {
 fn glossary_spelling(term: &str) -> String {
     let spelling = normalise(term).replace('’', "'").replace("ised", "ized");
     spelling.trim_end_matches(" law").trim_end_matches("'s").to_owned()
-}
-
-/// Returns true if `wanted` is the last word of the key at `path`, or is that path apart from list indices. A key of
-/// one member's profile counts as the same key of the team's profile.
-fn is_alias_of_key(wanted: &str, path: &str) -> bool {
-    let is_last_word = path.rsplit('.').next().is_some_and(|last| normalise(last) == normalise(wanted));
-    let wanted_path = without_positions(wanted).replace("members.profile.", "profile.");
-    is_last_word || without_positions(path) == wanted_path
 }
 
 /// Normalises a name, so that case, hyphens and underscores do not matter. Also drops the ` [95 %]` that marks a
@@ -77,7 +72,15 @@ pub(in crate::cli) fn explain(console: &Console, wanted: &str) -> CommandResult 
     }
 
     let entries = all_entries();
-    let matches: Vec<&Entry> = entries.iter().filter(|entry| entry.has_name(wanted)).collect();
+    let key_paths = short_keys::matching(wanted);
+    let mut matches: Vec<&Entry> = entries.iter().filter(|entry| entry.has_name(wanted, &key_paths)).collect();
+    // Terms come first, and then the keys from the most likely one on.
+    matches.order_by_key(|entry| key_paths.iter().position(|path| entry.kind == SCENARIO_KEY && *path == entry.name));
+    if matches.is_empty()
+        && let Some(singular) = wanted.strip_suffix('s')
+    {
+        matches.extend(entries.iter().filter(|entry| entry.kind == WORD && entry.has_name(singular, &[])));
+    }
     if matches.is_empty() {
         let near_match =
             concept_hint(wanted).unwrap_or_else(|| suggestion(wanted, entries.iter().map(|entry| entry.name.as_str())));
@@ -123,12 +126,6 @@ fn print_as_text(console: &Console, entries: &[&Entry]) {
         }
     }
     console.show(&document);
-}
-
-/// Returns `team.members.count` for `team.members[0].count` and `team.members[].count`.
-fn without_positions(path: &str) -> String {
-    // Splitting at the brackets leaves the indices at the odd positions.
-    path.split(['[', ']']).step_by(2).collect()
 }
 
 /// Returns a line for each key of the elements of a list, or of a map whose names the user chooses.

@@ -1,6 +1,7 @@
 //! Glossary of `brooks explain`: one term per concept.
 
 use crate::report::reference::glossary_advice::ADVICE;
+use crate::report::reference::glossary_everyday::EVERYDAY;
 use crate::report::reference::glossary_faults::FAULTS;
 use crate::report::reference::glossary_output::OUTPUT;
 use crate::report::reference::glossary_patterns::PATTERNS;
@@ -23,7 +24,7 @@ const fn word(word: &'static str, means: &'static str, see: &'static [&'static s
 
 /// Returns the whole glossary in reading order: the general terms, then those of the other glossary modules.
 pub fn words() -> impl Iterator<Item = Word> {
-    let more = FAULTS.iter().chain(SCALING).chain(ADVICE).chain(PATTERNS).chain(OUTPUT);
+    let more = FAULTS.iter().chain(SCALING).chain(ADVICE).chain(PATTERNS).chain(EVERYDAY).chain(OUTPUT);
     WORDS.iter().copied().chain(more.map(|(term, means, see)| word(term, means, see)))
 }
 

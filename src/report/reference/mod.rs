@@ -3,6 +3,7 @@
 pub mod compatibility;
 pub mod glossary;
 pub(super) mod glossary_advice;
+mod glossary_everyday;
 mod glossary_faults;
 pub(super) mod glossary_output;
 mod glossary_patterns;
