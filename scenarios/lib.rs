@@ -152,8 +152,14 @@ pub struct Starter {
     pub text: &'static str,
 }
 
-/// Starters; the first is the default.
+/// Starters, in the order in which they are listed.
 pub static STARTERS: &[Starter] = &[
+    Starter {
+        name: "job",
+        question: "How many agents suit my job, given their latency, errors and conflicts?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/job.yaml"),
+    },
     Starter {
         name: "tasks",
         question: "How many coding agents should work on my list of tasks?",

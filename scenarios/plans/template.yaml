@@ -1,4 +1,5 @@
-# A job for coding agents. Edit the tasks, then run `brooks forecast` on this file.
+# This is a job for coding agents. For latency, errors and conflicts, use `brooks new FILE --from job`.
+# Edit the tasks, then run `brooks forecast` on this file.
 name: tasks
 
 workload:

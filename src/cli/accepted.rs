@@ -116,7 +116,8 @@ pub(super) fn explain(failure: Failure, matches: &ArgMatches) -> Failure {
     }
 
     let arguments = INPUT_ARGUMENTS.iter().filter_map(|id| given.try_get_raw(id).ok().flatten()).flatten();
-    for path in arguments.map(Path::new) {
+    // The scenario of a sweep from flags is empty.
+    for path in arguments.filter(|argument| !argument.is_empty()).map(Path::new) {
         // A built-in scenario may have the name of a folder, and `check` explains a damaged baseline itself.
         let may_be_baseline =
             kinds.contains(&Kind::Baseline) && path.extension().is_some_and(|ending| ending == "json");

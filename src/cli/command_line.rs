@@ -42,6 +42,7 @@ pub(super) fn definition() -> clap::Command {
         .mut_subcommand("list", |list| list.mut_arg("table", |table| table.required(false)))
         .mut_subcommand("new", |new| {
             new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
-        });
+        })
+        .mut_subcommand("sweep", sweep::with_optional_scenario);
     help::grouped(agent_flags::declare(accepted::describe(root)).mut_subcommand("sweep", help::with_sweep_headings))
 }

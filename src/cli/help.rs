@@ -1,41 +1,74 @@
-//! The short help of `brooks` and `brooks -h`, and `brooks --help` with all commands, grouped by task.
+//! The short help of `brooks` and of `brooks sweep`, and `brooks --help` with all commands, grouped by task.
 
 use std::fmt::Write as _;
 use std::io::IsTerminal;
 
 use clap::{Arg, Command};
 
-/// One command for each of the three main uses. Their scenarios are built in, so they work in any folder.
+/// One command for each of the three main uses. They work in any folder.
 const EXAMPLES: &str = "  \
-  brooks sweep teams         Compare teams with the scaling laws
-  brooks check gunther       Test a scaling curve for regressions, as in CI
-  brooks lesson stragglers   Learn distributed systems with teams of agents
+  brooks sweep --tasks 200 --serial 10% --latency 30s --error-rate 0.1
+  brooks check gunther
+  brooks lesson stragglers
 ";
 
-/// The commands that most people need.
-const COMMON: &str = "  \
-  new        Start a scenario from a common question
-  sweep      Compare team sizes and architectures over many runs
+/// The commands that most people need, by purpose.
+const COMMON: &str = "\
+Sweep teams against the scaling laws:
+  sweep      Simulate each team size and architecture, and advise one
+  new        Write a scenario file to edit
   fit        Fit Amdahl's, Gustafson's and Gunther's laws to measurements
-  check      Fail CI when a result gets worse
-  lesson     Take a short lesson on agent teams
+Catch regressions in CI:
+  baseline   Record the results of a scenario
+  check      Fail if the results have become worse
+Teach distributed systems:
+  lesson     Guess an outcome, then see it simulated
   run        Simulate one run, and show where the time went
-  replay     Show where the time and money of a recorded run went
-  optimal    Find the best team under a deadline or a budget
-  forecast   Forecast the time and cost of a plan for coding agents
-  explain    Explain a term, a metric or a scenario key
+Start from a recording:
+  replay     Show where the time and money of a real run went
+  calibrate  Learn the agents' numbers from a log of calls
 ";
 
 /// Returns the help that fits a terminal of 80 columns and 25 lines.
 pub(super) fn short() -> String {
     format!(
         "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\n\
-         Usage: brooks [OPTIONS] [COMMAND]\n\n\
-         Start here (the examples are built in):\n{EXAMPLES}\n\
-         Common commands:\n{COMMON}\n\
-         `brooks --help` lists all commands, and `brooks COMMAND -h` the options of one.\n"
+         Usage: brooks COMMAND [OPTIONS]\n\n\
+         {COMMON}\n\
+         Try these; they need no files:\n{EXAMPLES}\n\
+         `brooks COMMAND -h` lists its options, and `brooks explain TERM` defines a term.\n\
+         `brooks --help` lists all commands, such as `optimal` and `forecast`.\n"
     )
 }
+
+/// The help of `brooks sweep -h`, which fits the same terminal.
+pub(super) const SHORT_SWEEP: &str = "\
+Simulate each team size and architecture many times, and advise a team
+
+Usage: brooks sweep --tasks N [OPTIONS]
+       brooks sweep SCENARIO [OPTIONS]    a file, a built-in name or a recording
+
+The job, if there is no scenario:
+      --tasks N                 Number of equal tasks
+      --serial SHARE            Share of them that must run first, in turn: 10%
+The agents (a list such as 0,0.1 tries each value):
+      --latency TIME            Time of a task: 30s or 'exponential(mean=30s)'
+      --error-rate P            Chance that an attempt is wrong and is redone
+      --conflict-probability P  Chance of a clash with each task done meanwhile
+      --profile NAME|FILE       A built-in profile, or one from `calibrate`
+The teams:
+  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8
+  -a, --architecture NAMES      self_claim, preassigned, lead_dynamic and others
+Any other setting (see `brooks explain KEY`):
+      --set KEY=VALUE           Change it: requests_per_minute=50
+      --axis KEY=VALUES         Sweep it: scaling=fixed,scaled
+Results:
+  -r, --reps N                  Runs of each team
+  -o, --output DIR              Save tables, a chart and an HTML report
+      --format FORMAT           table, json, csv or markdown
+
+`brooks sweep --help` lists all options.
+";
 
 /// Headings with their commands. Commands that are not named here go under the last heading.
 const GROUPS: [(&str, &[&str]); 7] = [

@@ -104,7 +104,9 @@ fn execute() -> u8 {
 fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
     let mut definition = command_line::definition();
     if !arguments::all().any(|word| word == "--help") {
-        definition = definition.override_help(help::short());
+        definition = definition
+            .override_help(help::short())
+            .mut_subcommand("sweep", |sweep| sweep.override_help(help::SHORT_SWEEP));
     }
     let matches = agent_flags::parse(definition, arguments::all().collect())?;
 

@@ -23,10 +23,11 @@ LESSONS = (
 PUBLISHED = (
     "kim-hybrid token-coherence messages chen-votes debate coagent dpbench-three cooperbench faulty-members"
 ).split()
-STARTERS = ["tasks", "study", "unreliable", "debate", "token-limit", "review", "growing", "stream", "router"]
+STARTERS = ["job", "tasks", "study", "unreliable", "debate", "token-limit", "review", "growing", "stream", "router"]
 STARTERS += ["critic", "supervisor", "swarm", "pool"]
 SHIPPED_WORKFLOWS = "map-reduce pipeline group-chat token-limit router critic supervisor swarm pool".split()
 SMALLER = {
+    "job": ["workload.amdahl.tasks=30"],
     "pool": ["workload.requests.count=12"],
     "stream": ["workload.stream.tasks=30"],
     "load-balancing": ["workload.stream.tasks=30"],

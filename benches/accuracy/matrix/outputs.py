@@ -158,7 +158,7 @@ def help_is_true(t: Trial) -> None:
     """A command refuses a kind of input if and only if its help leaves that kind out."""
     noun = NOUNS[t.case.kind]
     for command in t.rng.sample(sorted(READERS), 3):
-        is_named = noun in " ".join(t.run(command, "-h").split("Options:")[0].split("Arguments:")[1].split())
+        is_named = noun in " ".join(t.run(command, "--help").split("Options:")[0].split("Arguments:")[1].split())
         t.run(command, t.input.path, *READERS[command], accept=EXIT_CODES)
         # The rows of a pilot with tokens are also a log of calls.
         is_log = t.case.kind == "pilot" and "input_tokens from" in t.errors

@@ -277,6 +277,41 @@ def shards(t: Trial) -> None:
     )
 
 
+@probe({"tasks"}, 0.5)
+def job_of_flags(t: Trial) -> None:
+    """A sweep without a file reaches Amdahl's law, and the scenario that it stores repeats it."""
+    serial, agents = t.rng.randint(0, 4), t.rng.randint(2, 5)
+    tasks = serial + agents * t.rng.randint(1, 4)
+    flags = ["--tasks", tasks, "--serial", serial / tasks, "--latency", "7s", "-n", f"1,{agents}", "-r", REPS, *QUICK]
+    t.same(
+        "agrees",
+        "faultless agents reach Amdahl's law",
+        {"speedup": t.json("sweep", *flags)["rows"][-1]["speedup.mean"]},
+        {"speedup": tasks / (serial + (tasks - serial) / agents)},
+        "sweep --tasks",
+    )
+
+    profile = t.rng.choice(["quick", t.write("mine.yaml", {"latency": "9s", "tokens": {"system": 500}})])
+    first = t.json("sweep", *flags, "--profile", profile, "--error-rate", 0.2, "-o", "out")["rows"][-1]
+    again = t.json("sweep", "out/scenario.yaml", under=READS)["rows"][-1]
+    t.same("round trip", "read again, the figures are the same", means(again), means(first), "a stored job")
+
+
+@probe({"recording"}, 1)
+def profile_of_calls(t: Trial) -> None:
+    """One attempt at each of a log's calls uses the tokens of the log."""
+    learned = t.json("calibrate", t.input.path, "--method", "parametric", "-o", "mine.yaml")
+    flags = ["--tasks", learned["calls"], "--profile", "mine.yaml", "--error-rate", 0, "-n", 1, "-r", 2, *QUICK]
+    t.same(
+        "round trip",
+        "read again, the figures are the same",
+        means(t.json("sweep", *flags, under=READS)["rows"][0]),
+        {k: t.input.truth[k] for k in ("input_tokens", "output_tokens")},
+        "calibrate on calls",
+        0.01,
+    )
+
+
 @probe({"built-in"}, 0.3)
 def copy_of_built_in(t: Trial) -> None:
     t.run("new", "copy.yaml", "--from", t.input.path)

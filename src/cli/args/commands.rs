@@ -44,7 +44,7 @@ macro_rules! with_released_commands {
             Anomalies(args::AnomaliesArgs),
             /// Compare simulated with recorded teams: prediction error, noise floor, scaling laws
             Validate(args::ValidateArgs),
-            /// Learn a profile from recorded runs, to predict other teams
+            /// Learn a profile from a log of calls or from recorded runs, to predict other teams
             Calibrate(args::CalibrateArgs),
             /// Fit Amdahl's, Gustafson's and Gunther's law (USL) to measurements, with intervals
             Fit(args::FitArgs),

@@ -170,7 +170,7 @@ pub struct ValidateArgs {
 pub struct CalibrateArgs {
     #[command(flatten)]
     pub traces: TraceArgs,
-    /// Profile file to write, for `team: { profile: PROFILE.yaml }` in a scenario
+    /// Profile file to write, for `sweep --profile`, or for `team: { profile: PROFILE.yaml }` in a scenario
     #[arg(short, long, value_name = "PROFILE.yaml")]
     pub output: PathBuf,
     /// How to sample simulated calls; if omitted, logs of coding agents produce a tool-loop profile
@@ -179,7 +179,7 @@ pub struct CalibrateArgs {
     /// Team sizes to learn from: 1 or 1..3
     #[arg(short = 'n', long, default_value = "1")]
     pub agents: String,
-    /// Use only runs of this model
+    /// Use only the runs or calls of this model
     #[arg(long)]
     pub model: Option<String>,
     /// Do not correct simulated speedups by the recorded teams of other groups

@@ -61,7 +61,8 @@ const FLAGS: [AgentFlag; 3] = [
     },
 ];
 
-const LATENCY_DOES_NOT_APPLY: &str = "--latency: this job takes its times from its steps, its plan or its recording. \
+const LATENCY_DOES_NOT_APPLY: &str = "--latency: this job takes its times from its steps, its plan or its recording, \
+    or from a profile of coding or learned agents. \
     To scale them, use --set roles.ROLE.time_factor=2 for a workflow, or --set workload.scale=2 for a plan";
 
 const SET: &str = "set";
@@ -177,6 +178,11 @@ pub(in crate::cli) fn as_typed(setting: &str) -> Option<String> {
     Some(format!("--{} {value}", flag.name))
 }
 
+/// Returns true if the user has set this key with one of the flags.
+pub(in crate::cli) fn is_typed(key: &str) -> bool {
+    typed().iter().any(|(flag, _)| flag.key == key)
+}
+
 /// Refuses times from `--latency` that the scenario's own mean would replace. A distribution still gives its shape.
 /// `swept` are the axes of the file that the command sweeps.
 pub(in crate::cli) fn check_not_overridden(file: &ScenarioFile, swept: &[Axis]) -> Result<(), Failure> {
@@ -219,14 +225,17 @@ pub(in crate::cli) fn blame(failure: Failure) -> Failure {
     Failure::Problems(problems)
 }
 
-/// Points to `--set` if an unknown flag resembles a scenario key.
-fn with_key_hint(mut error: clap::Error, command: &Command) -> clap::Error {
-    if error.kind() != ErrorKind::UnknownArgument || !has_option(command, SET) {
+/// Points to `--set` if an unknown flag resembles a scenario key, and from `--runs` to `--reps`.
+fn with_key_hint(error: clap::Error, command: &Command) -> clap::Error {
+    if error.kind() != ErrorKind::UnknownArgument {
         return error;
     }
     let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidArg) else { return error };
     let name = typed.trim_start_matches('-').split('=').next().unwrap_or_default();
-    if name.len() < SHORTEST_NAME {
+    if name == "runs" && has_option(command, "reps") {
+        return with_hint(error, "the number of runs is set with --reps N".to_owned());
+    }
+    if name.len() < SHORTEST_NAME || !has_option(command, SET) {
         return error;
     }
 
@@ -237,7 +246,11 @@ fn with_key_hint(mut error: clap::Error, command: &Command) -> clap::Error {
     }
     let Some(key) = key_resembling(&name.replace('-', "_")) else { return error };
 
-    let hint = format!("{key} is a scenario key; use --set {key}=VALUE");
+    with_hint(error, format!("{key} is a scenario key; use --set {key}=VALUE"))
+}
+
+/// Replaces clap's own suggestions by `hint`.
+fn with_hint(mut error: clap::Error, hint: String) -> clap::Error {
     error.remove(ContextKind::SuggestedArg);
     error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![hint.into()]));
     error

@@ -42,6 +42,8 @@ pub(super) use files::{files, stdin};
 pub(super) use flags::{InputFlags, InputOptions, RecordingFlags};
 pub(super) use plan_flags::{PlanFlags, describe_plan, print_warnings};
 
+const ONLY_FOR_RECORDINGS: &str = "--from, --columns, --decimal and --skip-bad apply only to recordings";
+
 /// An argument that has been read. Whatever its kind, it is a scenario from here on.
 pub(super) struct Input {
     /// The scenario, without the changes of the command line.
@@ -71,6 +73,23 @@ impl Input {
             None => read_recording(name, options, prices, &hashes)?,
         };
         Input::new(file, recording, hashes).refuse_unused_prices(prices)
+    }
+
+    /// Opens a scenario that was generated from flags. `name` stands for it in messages, and the files that settings
+    /// name are read from the working folder.
+    pub(in crate::cli) fn generated(
+        name: &str,
+        yaml: &str,
+        options: &InputOptions,
+        prices: &PriceArgs,
+    ) -> Result<Input, Failure> {
+        if options.is_for_recording() {
+            return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
+        }
+        let hashes = FileHashes::default();
+        let files = hashes.reader(PathBuf::new(), "");
+        let file = ScenarioFile::parse_as(name, yaml.as_bytes(), &files, Registry::default(), options.plan)?;
+        Input::new(file, None, hashes).refuse_unused_prices(prices)
     }
 
     fn refuse_unused_prices(self, prices: &PriceArgs) -> Result<Input, Failure> {
@@ -289,9 +308,7 @@ fn read_unless_recording(
     };
 
     if file.is_some() && options.is_for_recording() {
-        return Err(Failure::Usage(format!(
-            "{name} is no recording; --from, --columns, --decimal and --skip-bad apply only to recordings"
-        )));
+        return Err(Failure::Usage(format!("{name} is no recording; {ONLY_FOR_RECORDINGS}")));
     }
     Ok(file)
 }

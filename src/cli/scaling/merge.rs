@@ -9,6 +9,7 @@ use crate::cli::args::{Format, MergeArgs};
 use crate::cli::atomic_file;
 use crate::cli::scaling::sweep;
 use crate::cli::stored::assemble::{Assembled, assemble};
+use crate::cli::stored::editable_scenario;
 use crate::cli::stored::folder;
 use crate::cli::stored::folder_lock::FolderLock;
 use crate::cli::stored::plan::PlanFile;
@@ -40,6 +41,7 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
         console.status(&format!("{} duplicate points had identical results", assembled.duplicates));
     }
     save_plan(plan.clone(), &args.output)?;
+    editable_scenario::carry_over(console, &scenario_folders(args), &args.output, &plan)?;
 
     let Assembled { result, total, .. } = assembled;
     let command = repeat(plan.seed);
@@ -129,14 +131,19 @@ fn carry_over_scenario(
     if let Some(job) = stored_scenario::open(&args.output, plan, command)? {
         return Ok(Some(job));
     }
-    // The stored scenario is beside the shards' folders, so look in each argument and in its parent.
-    for folder in args.folders.iter().flat_map(|folder| [folder.clone(), folder.join("..")]) {
+    for folder in scenario_folders(args) {
         if let Some(job) = stored_scenario::open(&folder, plan, command)? {
             stored_scenario::write(console, job.scenario(), &args.output, plan)?;
             return Ok(Some(job));
         }
     }
     Ok(None)
+}
+
+/// Returns the folders that may hold a stored scenario. It is beside the shards' folders, so these are each argument
+/// and its parent.
+fn scenario_folders(args: &MergeArgs) -> Vec<PathBuf> {
+    args.folders.iter().flat_map(|folder| [folder.clone(), folder.join("..")]).collect()
 }
 
 /// Writes the plan of the whole sweep beside its result.

@@ -2,12 +2,15 @@
 
 use std::path::Path;
 
-use brooks_scenarios::STARTERS;
+use brooks_scenarios::{STARTERS, Starter};
 
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::{self, SCENARIOS};
+
+/// The default of `--from`.
+const DEFAULT_STARTER: &str = "tasks";
 
 /// Commented-out keys that a first scenario does not need. They are appended to a file that is made from a built-in
 /// scenario. A test uncomments the keys to check that they are valid.
@@ -42,7 +45,7 @@ pub(in crate::cli) fn starters(console: &Console) {
 }
 
 pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
-    let starter = STARTERS.iter().find(|starter| starter.name == from);
+    let starter = find_starter(from);
     let (text, appendix) = if let Some(built_in) = library::find_scenario(from) {
         (built_in.text, OPTIONAL_KEYS)
     } else if let Some(starter) = starter {
@@ -63,15 +66,22 @@ pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str) -> Command
 
     console.write(path, (with_name_of_file(text, path) + appendix).as_bytes())?;
 
-    // The first starter is the default. A scenario that is not a starter borrows its suggestion for the next command.
-    let default_starter = &STARTERS[0];
-    let next_command = starter.unwrap_or(default_starter).next;
-    console.status(&format!("next: {}", next_command.replace("FILE", &path.to_string_lossy())));
-    if from == default_starter.name {
-        console.status("for other questions, `brooks new` lists more starters, such as --from study");
+    if from == DEFAULT_STARTER {
+        console.status("This is a job for coding agents. For latency, errors and conflicts, use --from job.");
+    }
+    // A scenario that is not a starter borrows the default's suggestion for the next command.
+    if let Some(Starter { next, .. }) = starter.or_else(|| find_starter(DEFAULT_STARTER)) {
+        console.status(&format!("next: {}", next.replace("FILE", &path.to_string_lossy())));
+    }
+    if from == DEFAULT_STARTER {
+        console.status("for other questions, `brooks new` lists more starters");
     }
     console.status("help on a key: brooks explain KEY; schema for an editor: brooks schema > brooks.schema.json");
     Ok(())
+}
+
+fn find_starter(name: &str) -> Option<&'static Starter> {
+    STARTERS.iter().find(|starter| starter.name == name)
 }
 
 /// Quotes a name that YAML would not read as that text, such as `2027` or `a: b`.

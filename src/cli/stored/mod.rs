@@ -1,6 +1,7 @@
 //! The stored format of a sweep: its folder, plan, parts and result files.
 
 pub(super) mod assemble;
+pub(super) mod editable_scenario;
 pub(super) mod folder;
 pub(super) mod folder_lock;
 pub(super) mod gather;

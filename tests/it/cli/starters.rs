@@ -18,8 +18,9 @@ fn rows(starter: &str, options: &str) -> Value {
 fn starter_templates_are_short_and_need_no_hidden_defaults() {
     let listed = brooks("new --format json").run().json();
     let starters = listed["starters"].as_array().unwrap();
-    assert_eq!(starters.len(), 13);
-    for name in starters[2..].iter().map(|starter| starter["name"].as_str().unwrap()) {
+    assert_eq!(starters.len(), 14);
+    assert_eq!(starters[0]["name"], "job");
+    for name in starters[3..].iter().map(|starter| starter["name"].as_str().unwrap()) {
         assert!(done(&format!("new - --from {name}")).lines().count() <= 16, "{name}");
         let text = done(&format!("new - --from {name}"));
         let ran = brooks("run - --set replications=2").stdin(text.as_bytes()).run().exits(0);
@@ -38,6 +39,21 @@ fn list_command_without_argument_names_available_tables() {
     let listed = brooks("list --format json").run().json();
     assert_eq!(listed["tables"].as_array().unwrap().len(), 9);
     assert!(done(&format!("list {}", listed["tables"][0]["name"].as_str().unwrap())).contains("self_claim"));
+}
+
+#[test]
+fn job_starter_is_the_job_of_the_flags() {
+    let agents = "--latency 10s --error-rate 0.1 --conflict-probability 0.02 -a self_claim -n 8 -r 3";
+    let line = format!("sweep --tasks 200 --serial 10% {agents} --set diagnosis.runs=0 --format json");
+    assert_eq!(rows("job", agents)[0]["makespan_s.mean"], brooks(&line).run().json()["rows"][0]["makespan_s.mean"]);
+}
+
+#[test]
+fn default_starter_is_for_coding_agents_and_points_to_job() {
+    let folder = tempfile::TempDir::new().unwrap();
+    brooks("new mine.yaml").within(&folder).run().fails(0, "--from job");
+    let text = std::fs::read_to_string(folder.path().join("mine.yaml")).unwrap();
+    assert!(text.contains("profile: coding-agent") && text.contains("--from job"), "{text}");
 }
 
 #[test]

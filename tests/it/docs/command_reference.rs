@@ -5,7 +5,9 @@ use std::fmt::Write as _;
 use crate::support::binary::brooks;
 
 fn help(command: &str) -> String {
-    brooks(&format!("{command} -h")).env("COLUMNS", "100").run().done()
+    // `sweep -h` shows only the common options. Beside `--help`, it lists all of them in the same compact layout.
+    let all = if command == "sweep" { " --help" } else { "" };
+    brooks(&format!("{command} -h{all}")).env("COLUMNS", "100").run().done()
 }
 
 /// Returns the names in the lists of commands of a help text.
@@ -64,7 +66,7 @@ fn slow_the_examples_in_the_help_run_in_an_empty_folder() {
     assert_eq!(ways.len(), 3, "{top}");
     assert_eq!(bare, top);
     assert!(top.lines().count() <= 25 && top.lines().all(|line| line.len() <= 80), "{top}");
-    assert_eq!(subcommands(&top).len(), 10);
+    assert_eq!(subcommands(&top).len(), 9);
     for name in subcommands(&top) {
         assert!(help(name).contains(&format!("Usage: brooks {name}")));
     }

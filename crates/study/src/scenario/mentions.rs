@@ -18,6 +18,17 @@ impl ScenarioFile {
         }
         ProfileChain::new(name, self.files()).into_own_layers()
     }
+
+    /// Returns the name and the text of each profile file that the scenario uses and that can be read.
+    pub(crate) fn profile_texts(&self) -> Vec<(String, String)> {
+        let mut texts = Vec::new();
+        for name in Mentions::new(self).files {
+            if let Some(text) = self.files()(&name).ok().and_then(|bytes| String::from_utf8(bytes).ok()) {
+                texts.push((name, text));
+            }
+        }
+        texts
+    }
 }
 
 /// What a scenario names.

@@ -4,8 +4,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::cli::scaling::sweep::answer::answer;
+use crate::cli::scaling::sweep::job_flags;
 use crate::cli::scaling::sweep::stream::SweepJob;
 use crate::cli::stored::assemble::assemble;
+use crate::cli::stored::editable_scenario;
 use crate::cli::stored::folder::{self, Folder};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::{self, Shard};
@@ -15,6 +17,7 @@ use crate::cli::terminal::console::Failure;
 use crate::cli::threads::on_threads;
 use crate::problem::quantity::duration;
 use crate::report::render::number;
+use crate::scenario::{Node, NodeKind};
 
 /// Runs a sweep, or one shard of it, in `output`. Returns no totals for a shard, and for a sweep that was finished
 /// before.
@@ -45,6 +48,9 @@ pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals
     if question.needs_scenario() && sweep.points() <= SHOWN {
         stored_scenario::write(console, question.scenario(), output, folder.plan())?;
     }
+    if job_flags::replace_scenario(args) {
+        store_job(job, output, folder.plan())?;
+    }
     let points = run_missing(job, shard, &mut folder)?;
     if args.shard.is_some() {
         mark_complete(&mut folder)?;
@@ -61,6 +67,16 @@ pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals
     }
 
     assemble_and_answer(job, &mut folder, output).map(Some)
+}
+
+/// Stores the job that the flags describe, with all settings and axes, as a scenario that repeats the sweep.
+fn store_job(job: SweepJob<'_>, output: &Path, plan: &PlanFile) -> Result<(), Failure> {
+    let mut root = job.question.scenario().root().clone();
+    if let Some(runs) = job.args.reps {
+        root.set("replications", Node::new(NodeKind::Int(runs.into()))).expect("a scenario is a map");
+    }
+    let working_folder = Path::new("");
+    editable_scenario::write(job.console, &root, working_folder, output, plan)
 }
 
 /// Writes the result files from the saved parts, marks the sweep as complete, and prints the answer.

@@ -8,25 +8,29 @@ mod crossover;
 mod dry_run;
 mod in_folder;
 mod in_memory;
+mod job_flags;
 mod job_script;
 mod measured;
 mod pilot;
 mod prepare;
+mod profile_flag;
 mod sensitivity;
 mod show;
 mod stream;
 mod verify;
 
 use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
+use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::traces::pilot::asks_for_votes;
 use crate::cli::input::{Input, InputFlags, InputOptions};
+use crate::cli::scaling::sweep::job_flags::JobFlags;
 use crate::cli::scaling::sweep::stream::SweepJob;
 use crate::cli::stored::totals;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::Job;
 use crate::experiment::Sweep;
-use crate::experiment::scenario_notes::Question;
+use crate::experiment::scenario_notes::{NO_EFFECT, Question};
 use crate::problem::Note;
 
 pub(in crate::cli) use answer::{PAGE, stored_origin};
@@ -36,6 +40,12 @@ pub(in crate::cli) use show::{show, show_totals, write_findings};
 pub(in crate::cli) struct SweepCommand {
     #[command(flatten)]
     args: SweepArgs,
+    #[command(flatten)]
+    job_flags: JobFlags,
+    /// Profile of the agents: a name from `brooks list profiles`, or a file such as `brooks calibrate` writes. Other
+    /// settings apply on top of it; a list makes an axis
+    #[arg(long, value_name = "NAME|FILE", help_heading = "Agent model")]
+    profile: Option<String>,
     /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
     #[arg(long, group = "until", conflicts_with = "sensitivity")]
     adaptive: bool,
@@ -49,8 +59,8 @@ pub(in crate::cli) struct SweepCommand {
 }
 
 impl SweepCommand {
-    /// Returns the arguments with `--adaptive` expanded into the equivalent settings.
-    fn expanded_args(&self) -> SweepArgs {
+    /// Returns the arguments with `--adaptive` and `--profile` expanded into the equivalent settings.
+    fn expanded_args(&self) -> Result<SweepArgs, Failure> {
         let mut args = self.args.clone();
         if self.adaptive {
             args.scenario.set.push("adaptive=true".to_owned());
@@ -58,14 +68,27 @@ impl SweepCommand {
                 args.scenario.set.push(format!("replications={initial_reps}"));
             }
         }
-        args
+        if let Some(profile) = &self.profile {
+            profile_flag::expand(profile, &mut args)?;
+        }
+        Ok(args)
     }
 }
 
+/// Lets `--tasks` take the place of the scenario. The released arguments require one, so it defaults to an empty name.
+pub(in crate::cli) fn with_optional_scenario(sweep: clap::Command) -> clap::Command {
+    sweep
+        .mut_arg("scenario", |scenario| scenario.required(false).default_value("").hide_default_value(true))
+        .override_usage("brooks sweep [OPTIONS] --tasks <N>\n       brooks sweep [OPTIONS] <SCENARIO>")
+}
+
 pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
-    let args = &command.expanded_args();
+    let args = &command.expanded_args()?;
     let input = open_input(command, args)?;
     let file = input.scenario_under(console, &args.scenario, args.architecture.as_deref())?;
+    if command.profile.is_some() {
+        console.tell_later(profile_flag::size_note(&file));
+    }
     let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
     let has_table = input.recording.is_some() || command.measured.is_some() || file.measured_name().is_some();
     if decimal.is_some() && !has_table {
@@ -127,12 +150,20 @@ fn check_and_run(job: SweepJob<'_>) -> CommandResult {
     run_and_report(job)
 }
 
-/// Opens the scenario or recording. If the command line sets or varies the votes, the input is read as a pilot.
+/// Opens the scenario or recording, or else the job that the flags describe. If the command line sets or varies the
+/// votes, the input is read as a pilot.
 fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
+    let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
+    if job_flags::replace_scenario(args) {
+        let job = command.job_flags.job()?;
+        return Input::generated("--tasks", &job.to_yaml(), &options, &command.prices);
+    }
+
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
     let open = if is_about_votes { Input::open_as_pilot } else { Input::open_priced };
-    let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
-    open(&args.scenario.scenario, &options, &command.prices)
+    let input = open(&args.scenario.scenario, &options, &command.prices)?;
+    command.job_flags.refuse_beside(&input.file)?;
+    Ok(input)
 }
 
 /// Simulates the points and prints the answer. Then applies `--verify` and `--require-complete`.
@@ -175,5 +206,11 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
         Ok(Question::of_sweep(job.scenario(), &sweep))
     };
-    idle_settings::notes(&args.scenario, &build_question, None)
+    let mut notes = idle_settings::notes(&args.scenario, &build_question, None);
+
+    // Without a scenario, the flags describe the agents instead of changing them, so `--error-rate 0` is no mistake.
+    if job_flags::replace_scenario(args) {
+        notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(agent_flags::is_typed));
+    }
+    notes
 }

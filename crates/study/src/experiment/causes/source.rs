@@ -10,14 +10,14 @@ use crate::engine::MODEL_VERSION;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::corrections;
 use crate::experiment::variant::settings_of_row;
-use crate::scenario::library::no_files;
+use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, ScenarioFile, to_yaml};
 
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
 
 /// The scenario of a sweep, if it is available. It is not available for a stored sweep if the present model would give
-/// other results, or if the scenario names other files.
+/// other results, or if the scenario names other files than small profiles.
 ///
 /// `AssertUnwindSafe` keeps the types that contain a source usable with `catch_unwind`.
 #[derive(Clone, Default)]
@@ -28,12 +28,32 @@ pub struct SweepSource(Option<Arc<AssertUnwindSafe<ScenarioFile>>>);
 struct StoredSource {
     model_version: u32,
     scenario: String,
+    /// The name and the text of each profile file that the scenario uses.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    profiles: Vec<(String, String)>,
 }
 
 impl StoredSource {
+    /// Returns `None` if the scenario is too long. Profiles that would make it too long are left out.
+    fn new(file: &ScenarioFile) -> Option<StoredSource> {
+        let scenario = to_yaml(file.root());
+        let room = MOST_BYTES.checked_sub(scenario.len())?;
+
+        let mut profiles = file.profile_texts();
+        if profiles.iter().map(|(_, text)| text.len()).sum::<usize>() > room {
+            profiles.clear();
+        }
+        Some(StoredSource { model_version: MODEL_VERSION, scenario, profiles })
+    }
+
     /// Parses the scenario, provided that the present model gives the same results for it.
     fn open(&self) -> Option<ScenarioFile> {
-        let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &no_files()).ok()?;
+        let profiles = self.profiles.clone();
+        let files: Files = Arc::new(move |name| match profiles.iter().find(|(stored, _)| stored == name) {
+            Some((_, text)) => Ok(text.clone().into_bytes()),
+            None => Err("it is not stored with the sweep".to_owned()),
+        });
+        let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &files).ok()?;
         corrections::is_unchanged_since(self.model_version, &file).then_some(file)
     }
 }
@@ -97,8 +117,7 @@ impl SweepSource {
 
 impl Serialize for SweepSource {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let text = self.0.as_ref().map(|file| to_yaml(file.root())).filter(|text| text.len() <= MOST_BYTES);
-        text.map(|scenario| StoredSource { model_version: MODEL_VERSION, scenario }).serialize(serializer)
+        self.scenario().and_then(StoredSource::new).serialize(serializer)
     }
 }
 

@@ -1,0 +1,78 @@
+//! `--profile`, which sets `team.profile` before all other settings, so that those apply on top of it.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::cli::args::SweepArgs;
+use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::problem::{Note, one_line};
+use crate::report::render::number;
+use crate::scenario::library::{self, PROFILES};
+use crate::scenario::{DEFAULT_TASK_SIZE, ScenarioFile};
+
+const KEY: &str = "team.profile";
+
+/// Adds the setting that `--profile` stands for, or the axis if `value` lists several profiles.
+pub(super) fn expand(value: &str, args: &mut SweepArgs) -> CommandResult {
+    let names: Vec<&str> = if Path::new(value).is_file() { vec![value] } else { value.split(',').collect() };
+    let scenario_folder = Path::new(&args.scenario.scenario).parent().unwrap_or(Path::new(""));
+    let values: Result<Vec<String>, Failure> = names.iter().map(|name| resolve(name, scenario_folder)).collect();
+    let setting = format!("{KEY}={}", values?.join(","));
+
+    if names.len() == 1 {
+        args.scenario.set.insert(0, setting);
+    } else if args.questions.find.is_some() {
+        return Err(Failure::Usage("--profile takes one value with --find; --between compares two".to_owned()));
+    } else {
+        args.questions.axis.insert(0, setting);
+    }
+    Ok(())
+}
+
+/// Returns the YAML value by which a scenario in `scenario_folder` names this profile. The user types a path from the
+/// working folder, whereas a scenario reads it from its own.
+fn resolve(name: &str, scenario_folder: &Path) -> Result<String, Failure> {
+    if library::find(PROFILES, name).is_some() {
+        return Ok(name.to_owned());
+    }
+    if !Path::new(name).is_file() {
+        let built_in: Vec<&str> = PROFILES.iter().map(|profile| profile.name).collect();
+        return Err(Failure::Usage(format!(
+            "--profile {}: there is no such file or built-in profile; expected a file, or one of {}",
+            one_line(name),
+            built_in.join(", ")
+        )));
+    }
+
+    let mut path = name.to_owned();
+    if !scenario_folder.as_os_str().is_empty()
+        && let Ok(absolute) = std::path::absolute(name)
+    {
+        path = absolute.to_string_lossy().into_owned();
+    }
+    // A scenario takes a name without a dot or a slash for a built-in profile.
+    let prefix = if path.contains(['.', '/']) { "" } else { "./" };
+    Ok(Value::from(format!("{prefix}{path}")).to_string())
+}
+
+/// Returns a note if the profile's `tokens.verbosity` multiplies a task size that the scenario has set. A profile from
+/// `brooks calibrate` states its output for tasks of the default size.
+pub(super) fn size_note(file: &ScenarioFile) -> Option<Note> {
+    let scenario = file.scenario().ok()?;
+    let profile = &scenario.team.last()?.profile;
+    let verbosity = profile.tokens.verbosity;
+    let size = scenario.graph.reference_size();
+
+    let is_neutral = (verbosity - 1.0).abs() < f64::EPSILON || (size - DEFAULT_TASK_SIZE).abs() < 1.0;
+    if is_neutral || file.workflow().is_some() || profile.learned_policy.is_some() {
+        return None;
+    }
+    let text = format!(
+        "--profile: its tokens.verbosity multiplies the size of this scenario's tasks, so a task writes about {} \
+         tokens; with the default size of {DEFAULT_TASK_SIZE} tokens (workload.size), it would write {}",
+        number::tokens(verbosity * size),
+        number::tokens(verbosity * DEFAULT_TASK_SIZE)
+    );
+    Some(Note::new("meaning", text).with_key("--profile"))
+}
