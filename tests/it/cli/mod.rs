@@ -27,6 +27,7 @@ mod guided_runs;
 mod hostile_input;
 mod job_flags;
 mod manual;
+mod one_judgement;
 mod output_files;
 mod recorded;
 mod recorded_workloads;

@@ -296,6 +296,28 @@ impl PointResult {
         (self.agents > 1).then(|| ((1.0 - parallel_fraction) / ROUNDING_ERROR).round().max(0.0) * ROUNDING_ERROR)
     }
 
+    /// Returns the mean seconds of a run that all agents together spend on anything but waiting.
+    pub(crate) fn working_seconds(&self) -> f64 {
+        let makespan = self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let working_share = self.shares.parts.iter().sum::<f64>() - self.shares.part("waiting");
+        working_share * f64::from(self.agents) * makespan
+    }
+
+    /// Replaces the shares of a row that knows only its [working time](Self::working_seconds).
+    pub(crate) fn set_working_seconds(&mut self, seconds: f64) {
+        let team_seconds = f64::from(self.agents) * self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let work = if team_seconds > 0.0 { seconds / team_seconds } else { 0.0 };
+        self.shares = TimeShares { parts: [work, 0.0, 0.0, 0.0, 0.0, 0.0], ..TimeShares::default() };
+    }
+
+    /// Replaces the mean of a metric, if the row has that metric.
+    pub(crate) fn set_mean(&mut self, name: &str, mean: f64) {
+        let index = METRICS.iter().position(|metric| metric.name == name);
+        if let Some(Some(summary)) = index.and_then(|index| self.metrics.get_mut(index)) {
+            summary.mean = mean;
+        }
+    }
+
     /// Fraction of the Amdahl speedup that is reached.
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }
