@@ -136,7 +136,7 @@ fn the_stored_scenario_repeats_the_sweep() {
 
     let again = brooks("sweep out/scenario.yaml --format json").within(&folder).run().json();
     assert_eq!(again["rows"], first["rows"]);
-    brooks(&format!("sweep {job} {QUICK} -o out --resume")).within(&folder).run().fails(0, "already complete");
+    brooks(&format!("sweep {job} {QUICK} -o out --resume")).within(&folder).run().fails(0, "8 of 8 points are already finished");
 }
 
 #[test]

@@ -76,7 +76,7 @@ fn advise_on_tasks(file: &ScenarioFile, tasks: &str) -> String {
     let counts = argument_values(tasks).unwrap_or_default();
     match counted {
         Some((generator, _)) => use_key(&format!("workload.{}.tasks", generator.name), &counts),
-        None if file.workflow().is_some() => use_key("workload.items", &counts),
+        None if file.value_at("workload.workflow").is_some() => use_key("workload.items", &counts),
         None => match workload.first() {
             Some((key, value)) if !value.entries().is_empty() => {
                 format!("use --set with the keys that `brooks explain workload.{}` names", key.name)

@@ -65,7 +65,7 @@ pub(super) fn size_note(file: &ScenarioFile) -> Option<Note> {
     let size = scenario.graph.reference_size();
 
     let is_neutral = (verbosity - 1.0).abs() < f64::EPSILON || (size - DEFAULT_TASK_SIZE).abs() < 1.0;
-    if is_neutral || file.workflow().is_some() || profile.learned_policy.is_some() {
+    if is_neutral || profile.learned_policy.is_some() {
         return None;
     }
     let text = format!(
