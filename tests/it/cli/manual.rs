@@ -53,7 +53,7 @@ fn readme_transcripts_match_output_outside_repository() {
     let mut readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let shown = transcripts(&readme.replace("```text\n$ ", "```console\n$ "));
     let translate = include_str!("../../../docs/book/examples/translate.yaml");
-    assert_eq!(shown.len(), 6);
+    assert_eq!(shown.len(), 7);
     assert!(readme.contains(translate));
 
     let folder = readme_files(&readme);
