@@ -6,10 +6,8 @@ workload:
     - { role: plan, time: "lognormal(mean=4s, cv=0.4)", input: 1000, output: 150 }
     - { role: fetch, time: "lognormal(mean=2s, cv=0.5)", returns: 2000 }
     - { role: answer, time: "lognormal(mean=9s, cv=0.4)", input: 1000, output: 400 }
-  requests:
-    count: 500
+  requests:                   # without a count they keep coming, and the times are those of the steady state
     interarrival: exponential(mean=2s)      # 30 requests a minute, at random
     slots: 10                 # workers; each holds a request from its first step to its last
 prices: { input: 3, output: 15 }            # dollars per million tokens
-replications: 20
-sweep: { requests.slots: [6, 8, 9, 10, 11, 12, 16] }
+sweep: { requests.slots: [7, 9, 11, 12, 16] }

@@ -316,11 +316,11 @@ impl<'a> Answer<'a> {
         [self.advice.notes(audience), doubts].concat()
     }
 
-    /// Returns the warning that a stream is too short or overloads its team. Finding that out takes further runs, so it
+    /// Returns the warning that arriving work has not settled, or that a stream overloads its team. Finding that out takes further runs, so it
     /// is not among the [notes](Answer::notes).
     pub(crate) fn stream_warning(&self) -> Option<Note> {
         if let Some(findings) = &self.findings {
-            if findings.focus.time() != TimeMetric::Response {
+            if findings.focus.time() == TimeMetric::Makespan {
                 return None;
             }
             findings.study_bottleneck();

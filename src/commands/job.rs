@@ -26,6 +26,7 @@ use crate::experiment::advice::{Focus, RealRun, Subject};
 use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
+use crate::experiment::requests::open_ended_kind;
 use crate::experiment::scenario_notes::Question;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
@@ -307,6 +308,18 @@ impl Job {
     fn input_and_measurement_notes(&self) -> Vec<Note> {
         let measured = MeasuredPoints::read(&self.file).ok().flatten();
         [self.note_values(), measured.map(|table| table.note_values()).unwrap_or_default()].concat()
+    }
+
+    /// Returns the note for a user who sets the number of runs, if that does not affect the times of the requests.
+    pub(crate) fn short_runs_note(&self, flag: &str) -> Option<Note> {
+        let kind = open_ended_kind(&self.file)?;
+        let text = format!(
+            "{flag} sets only the short runs behind costs and totals; the times of {}s get as many long runs as they \
+             need, unless you state {}",
+            kind.noun(),
+            kind.count_key()
+        );
+        Some(Note::new("meaning", text).with_key("replications"))
     }
 
     /// Answers as `brooks sweep` does.

@@ -16,6 +16,7 @@ mod inspect_pilot;
 mod job;
 mod race;
 mod recording;
+mod response_search;
 mod run;
 mod selection;
 

@@ -55,6 +55,9 @@ pub(in crate::cli) fn compare(console: &Console, command: &CompareCommand) -> Co
         })?,
         None => args.reps.unwrap_or_else(|| file.replications()),
     };
+    if args.reps.is_some() {
+        console.tell_later(job.short_runs_note("--reps"));
+    }
     let points = (variants.len() * sizes.len()) as u64;
     // Each team is simulated along with the baseline team that its speedup is measured against.
     let total_runs = 2 * points * replications;

@@ -7,6 +7,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{ArgMatches, Command, ValueEnum};
 
 use crate::cli::args::{Goal, OptimalArgs};
+use crate::scenario::ArrivalKind;
 
 const ARGUMENT: &str = "objective";
 const LOAD: &str = "load";
@@ -59,6 +60,21 @@ pub(in crate::cli) fn unused_flag(args: &OptimalArgs) -> Option<&'static str> {
         (args.reps.is_some(), "--reps"),
         (args.svg.is_some(), "--svg"),
         (is_changed(args.on_time, 0.95), "--on-time"),
+        (is_changed(args.confidence, 0.95), "--confidence"),
+        (is_changed(args.indifference, 0.02), "--indifference"),
+    ];
+    flags.into_iter().find_map(|(is_given, flag)| is_given.then_some(flag))
+}
+
+/// Returns the first given flag that has no effect on the search for the fewest workers or agents that answer in time.
+pub(super) fn unused_by_response_search(args: &OptimalArgs, kind: ArrivalKind) -> Option<&'static str> {
+    let flags = [
+        (kind == ArrivalKind::Load && args.max_agents.is_some(), "--max-agents"),
+        (!matches!(args.objective, Goal::Time), "--objective"),
+        (args.mix.is_some(), "--mix"),
+        (args.budget.is_some(), "--budget"),
+        (args.reps.is_some(), "--reps"),
+        (args.svg.is_some(), "--svg"),
         (is_changed(args.confidence, 0.95), "--confidence"),
         (is_changed(args.indifference, 0.02), "--indifference"),
     ];

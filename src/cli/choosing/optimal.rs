@@ -14,10 +14,12 @@ use crate::experiment::optimal::{
     DeadlineOf, FIRST as MIN_SELECTION_RUNS, LEAST_PILOT as MIN_INITIAL_RUNS, MOST_TEAMS as MAX_TEAMS, Objective,
     OptimalProgress, OptimalQuestion, Pays, default_pilot, is_stream,
 };
+use crate::experiment::requests::{ResponseGoal, ResponseSearch, SearchedSizes};
 use crate::experiment::scenario_notes::Question;
 use crate::experiment::variant::Variant;
+use crate::problem::Note;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{ArrivalKind, Node, ScenarioFile, TEAM_SIZE};
 
 /// Default maximum team size.
 const DEFAULT_MAX_AGENTS: u32 = 8;
@@ -29,7 +31,7 @@ const MIN_CONFIDENCE: f64 = 0.5;
 pub(in crate::cli) struct OptimalCommand {
     #[command(flatten)]
     args: WithLoad,
-    /// For a stream: maximum time from the arrival of a task to its completion, for the share --on-time of the tasks
+    /// Maximum time from the arrival of a request, or of a stream's task, to its answer, for the share --on-time of them
     #[arg(long, value_name = "TIME", conflicts_with_all = ["deadline", "value_of_time"])]
     response_time: Option<String>,
     #[command(flatten)]
@@ -50,6 +52,10 @@ pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> Co
     let response_limit = response_time.as_deref().map(|text| parse_response_limit(job.scenario(), text)).transpose()?;
     if *is_load {
         search_capacity(console, &input, args)
+    } else if let Some(seconds) = response_limit
+        && let Some(kind) = ResponseSearch::kind_of(job.scenario())
+    {
+        search_response_time(console, &input, &job, args, kind, seconds)
     } else {
         search_team(console, &input, &job, args, response_limit)
     }
@@ -94,6 +100,63 @@ fn search_team(
     check_team_chosen(end, args)
 }
 
+/// Searches for the fewest workers of a load, or agents of an endless stream, that answer within `seconds`.
+fn search_response_time(
+    console: &Console,
+    input: &Input,
+    job: &Job,
+    args: &OptimalArgs,
+    kind: ArrivalKind,
+    seconds: f64,
+) -> CommandResult {
+    let file = job.scenario();
+    if let Some(flag) = load::unused_by_response_search(args, kind) {
+        let subject = if kind == ArrivalKind::Load { "a workflow" } else { "a stream without workload.stream.tasks" };
+        return Err(Failure::Usage(format!("{flag} does not apply to --response-time for {subject}")));
+    }
+
+    let names_variants = !args.architectures.is_empty() || args.between.is_some();
+    let sweeps_architectures = file.axes().iter().any(|axis| axis.path == "architecture");
+    let mut variants = if names_variants || sweeps_architectures {
+        candidate_variants(file, args, &[])?
+    } else {
+        input::variants(file, &[file.scenario()?.architecture_name], None)?
+    };
+
+    let names_sizes = args.scenario.agents.is_some() || args.max_agents.is_some();
+    let mut sizes = if names_sizes { SearchedSizes::Listed(team_sizes(file, args)?) } else { SearchedSizes::Any };
+    if kind == ArrivalKind::Load
+        && let SearchedSizes::Listed(concurrencies) = std::mem::replace(&mut sizes, SearchedSizes::Any)
+    {
+        let [concurrency] = concurrencies[..] else {
+            let message = "--agents: expected one concurrency; --response-time finds the number of workers itself";
+            return Err(Failure::Usage(message.to_owned()));
+        };
+        for variant in &mut variants {
+            variant.settings.push((TEAM_SIZE.to_owned(), concurrency.into()));
+        }
+    }
+    let searched_key = if kind == ArrivalKind::Load { "workload.requests.slots" } else { TEAM_SIZE };
+    let fixed_axes = input::fixed_axes(file, &variants, searched_key);
+
+    let goal = ResponseGoal { seconds, share: args.on_time };
+    let progress = Progress::open_ended(console);
+    let add_runs = |runs| progress.add(runs);
+    let (answer, end) =
+        threads::on_threads(args.threads, || job.search_response_time(kind, goal, variants, &sizes, &add_runs))??;
+    progress.finish();
+
+    console.tell_later(fixed_axes.map(|text| Note::new("fixed-axes", text)));
+    console.tell_later(file.unused_measurements("brooks optimal"));
+    let question_for = |scenario_args: &ScenarioArgs| {
+        let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
+        Ok(Question::of_file(&file))
+    };
+    console.tell_later(idle_settings::notes(&args.scenario, &question_for, None));
+    console.emit_answer(&answer, args.page.html.as_deref())?;
+    check_team_chosen(end, args)
+}
+
 /// Fails unless the search chose a team.
 fn check_team_chosen(end: SelectionEnd, args: &OptimalArgs) -> CommandResult {
     match end {
@@ -130,9 +193,9 @@ fn parse_deadline(args: &OptimalArgs) -> Result<Option<f64>, Failure> {
 }
 
 fn parse_response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
-    if !is_stream(file) {
-        let message = "--response-time needs tasks that arrive over time (workload.stream); --deadline limits the time of a \
-                       whole job, or of a workflow's requests";
+    if !is_stream(file) && ResponseSearch::kind_of(file).is_none() {
+        let message = "--response-time needs tasks that arrive over time (workload.stream) or a workflow under load \
+                       (workload.requests); --deadline limits the time of a whole job, or of a single request";
         return Err(Failure::Usage(message.to_owned()));
     }
     parse_limit("--response-time", text, &duration, "45s or 2m")

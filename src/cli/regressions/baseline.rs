@@ -126,9 +126,9 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
     Ok(())
 }
 
-/// Returns a warning if a handwritten workflow is overloaded at some of its points.
+/// Returns a warning if a stream or a load is overloaded at some of its points.
 pub(in crate::cli) fn overload_warning(file: &ScenarioFile, grid: &Grid) -> Option<String> {
-    let overloaded = if file.is_handwritten_workflow() { grid.overloaded_points() } else { 0 };
+    let overloaded = grid.overloaded_points(file);
     (overloaded > 0).then(|| {
         let points = plural(grid.points.len(), "point");
         format!("overloaded at {overloaded} of {points}, where the times depend on the number of requests")
@@ -547,12 +547,14 @@ fn review_edited_workflow(
 ) -> Option<baseline::Checked> {
     let file = &scenario.file;
     let grid = Grid::new(file).ok().filter(|grid| grid.identity() == new.identity)?;
-    let edit = baseline::WorkflowEdit::find(old, file, &grid)?;
+    let edits = baseline::Edits::find(old, file, &grid);
+    if edits.workflow.is_none() && edits.arrivals.is_none() {
+        return None;
+    }
 
     let counterparts = Alignment::is_needed(recorded, &grid).then(|| Alignment::new(file, &grid, old).counterparts().0);
     let points = counterparts.as_ref().unwrap_or(&grid);
-    let (checked, _) =
-        baseline::check_edit(file, recorded, points, &baseline::Settings::default(), Some(&edit), &|_| ());
+    let (checked, _) = baseline::check_edit(file, recorded, points, &baseline::Settings::default(), &edits, &|_| ());
     Some(checked)
 }
 

@@ -73,7 +73,10 @@ impl Advice for RunAdvice<'_> {
     }
 
     fn stream_warning(&self) -> Option<Note> {
-        self.diagnosed.stream_warning()
+        match &self.workflow.advice {
+            Some(workflow) => workflow.stream_warning(),
+            None => self.diagnosed.stream_warning(),
+        }
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {
@@ -82,12 +85,16 @@ impl Advice for RunAdvice<'_> {
 
         // For a workflow, people see means over several runs, but the timeline and JSON show one run. Say so.
         // The workflow was simulated at one concurrency, so it has a single row.
-        let runs = workflow.report.answer.result.rows[0].runs;
+        let row = &workflow.report.answer.result.rows[0];
+        let runs = row.runs;
         if runs > 1 && audience == Audience::People {
             let ending = self.report.ending_in_words();
             let time = self.report.run.makespan;
-            notes
-                .push(format!("these are means of {runs} runs; the run of --timeline and JSON: {ending} after {time}"));
+            let figures = match row.steadiness() {
+                Some(_) => "the times are those of the steady state".to_owned(),
+                None => format!("these are means of {runs} runs"),
+            };
+            notes.push(format!("{figures}; the run of --timeline and JSON: {ending} after {time}"));
         }
         notes
     }

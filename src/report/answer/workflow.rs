@@ -82,6 +82,7 @@ impl Report for WorkflowAdvice {
         let advice_text = |(rows, advised_row): &Contest| Some(self.report.advice(rows, *advised_row));
         let mut document = data::sweep(&self.answer(), &advice_text, &self.report.command);
         self.report.extend_json(&mut document);
+        document["answer"]["stream_warning"] = self.stream_warning().as_ref().map(Note::text).into();
         document
     }
 
@@ -101,6 +102,10 @@ impl Advice for WorkflowAdvice {
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
+    }
+
+    fn stream_warning(&self) -> Option<Note> {
+        self.report.steady_state_warning()
     }
 
     fn chart(&self) -> Option<String> {

@@ -265,8 +265,9 @@ fn percent_json(share: f64) -> Value {
 }
 
 fn best_team_json(team: &BestTeam) -> Value {
-    let [before, now] =
-        [&team.before, &team.now].map(|point| json!({ "agents": point.agents, "architecture": point.architecture }));
+    let [earlier_slots, slots] = team.slots.as_ref().map(|(_, counts)| *counts).unwrap_or_default();
+    let [before, now] = [(&team.before, earlier_slots), (&team.now, slots)]
+        .map(|(point, slots)| json!({ "agents": point.agents, "architecture": point.architecture, "slots": slots }));
     let loss = team.loss.as_ref().map(|cause| cause.kind.key);
     json!({ "condition": team.condition, "before": before, "now": now, "loss": loss })
 }

@@ -3,9 +3,11 @@
 //! A *condition* is one combination of the sweep's other settings, under which teams compete.
 
 use crate::experiment::baseline::RuleOutcome;
+use crate::experiment::requests::Bottleneck;
 use crate::prediction::answer::BestTeam;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
+use crate::report::recordings::workflow::name_slots;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
 
@@ -35,6 +37,10 @@ impl CurveChange {
         let mut sentences = Vec::new();
         match self.teams.as_slice() {
             [] => {}
+            [BestTeam { condition, slots: Some((owner, [_, count])), .. }] if condition.is_empty() => {
+                sentences.push(format!("the advice is still {}", name_limit(owner, *count)));
+            }
+            _ if self.advises_slots() => sentences.push("the advice is the same".to_owned()),
             [team] if team.condition.is_empty() && self.is_workflow => {
                 sentences.push(format!("the best concurrency is still {}", team.now.agents));
             }
@@ -77,18 +83,39 @@ impl CurveChange {
         Some(format!("{} went {}", self.subject(), crate::report::check::first_few(&moves)))
     }
 
-    fn subject(&self) -> &'static str {
-        if self.is_workflow { "the best concurrency" } else { "the best team" }
+    fn advises_slots(&self) -> bool {
+        self.teams.iter().any(|team| team.slots.is_some())
     }
 
-    /// Formats `from 12 agents to 8`.
-    fn format_old_and_new(&self, BestTeam { before, now, choices, .. }: &BestTeam) -> String {
-        let former = if self.is_workflow { before.agents.to_string() } else { plural(before.agents, "agent") };
-        match choices {
-            [old, new] if old != new => format!("from {former} ({old}) to {} ({new})", now.agents),
-            _ => format!("from {former} to {}", now.agents),
+    fn subject(&self) -> &'static str {
+        if self.advises_slots() {
+            "the advice"
+        } else if self.is_workflow {
+            "the best concurrency"
+        } else {
+            "the best team"
         }
     }
+
+    /// Formats `from 12 agents to 8`, or `from 5 workers to 8`.
+    fn format_old_and_new(&self, BestTeam { before, now, choices, slots, .. }: &BestTeam) -> String {
+        let [former, present] = match slots {
+            Some((owner, [old, new])) if before.agents != now.agents => [(*old, before), (*new, now)]
+                .map(|(count, point)| format!("{} at a concurrency of {}", name_limit(owner, count), point.agents)),
+            Some((owner, [Some(old), Some(new)])) => [name_slots(owner, *old), new.to_string()],
+            Some((owner, counts)) => counts.map(|count| name_limit(owner, count)),
+            None if self.is_workflow => [before.agents.to_string(), now.agents.to_string()],
+            None => [plural(before.agents, "agent"), now.agents.to_string()],
+        };
+        match choices {
+            [old, new] if old != new => format!("from {former} ({old}) to {present} ({new})"),
+            _ => format!("from {former} to {present}"),
+        }
+    }
+}
+
+fn name_limit(owner: &Bottleneck, slots: Option<u32>) -> String {
+    slots.map_or_else(|| "no limit".to_owned(), |count| name_slots(owner, count))
 }
 
 /// Describes how the shape of a curve has changed, if it has.

@@ -39,7 +39,7 @@ impl<'a> DiagnosedRun<'a> {
     }
 
     pub(crate) fn stream_warning(&self) -> Option<Note> {
-        self.diagnosis.as_ref()?.stream.clone()
+        self.report.unsettled_warning().or_else(|| self.diagnosis.as_ref()?.stream.clone())
     }
 
     /// Returns text for a terminal.
@@ -75,7 +75,8 @@ impl Report for DiagnosedRun<'_> {
                 lines.extend(causes::without_bottleneck(diagnosis, ""));
             }
         }
-        self.report.document_with(lines, self.time, self.waste.as_deref(), detail)
+        let is_overloaded = self.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.enough_agents.is_some());
+        self.report.document_with(lines, self.time, is_overloaded, self.waste.as_deref(), detail)
     }
 
     fn json(&self) -> Value {

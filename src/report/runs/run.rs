@@ -116,12 +116,20 @@ impl RunReport {
 
     /// Returns the lines of the answer: the verdict, the comparison with the baseline, the mean of all runs, the
     /// `causes` and the advice. `time_metric` selects whether the verdict is on the response time or on the makespan.
-    pub(in crate::report) fn answer(&self, causes: Vec<String>, time_metric: TimeMetric) -> Vec<String> {
-        let response_verdict = if time_metric == TimeMetric::Response { self.response() } else { None };
+    pub(in crate::report) fn answer(
+        &self,
+        causes: Vec<String>,
+        time_metric: TimeMetric,
+        is_overloaded: bool,
+    ) -> Vec<String> {
+        let response_verdict = if time_metric == TimeMetric::Response { self.response(is_overloaded) } else { None };
         let mut lines = Vec::new();
         if let Some(verdict) = response_verdict {
             lines.push(verdict);
-            lines.extend(self.all_runs(time_metric));
+            if !is_overloaded {
+                lines.extend(self.steady_state().or_else(|| self.all_runs(time_metric)));
+                lines.extend(self.unsettled_warning().map(|warning| warning.text().to_owned()));
+            }
         } else {
             lines.push(self.verdict());
             lines.extend(self.comparison());
@@ -135,7 +143,8 @@ impl RunReport {
     /// Returns the first line of the answer.
     pub(crate) fn headline(&self, time_metric: TimeMetric) -> String {
         // The answer always starts with a verdict, so it is never empty.
-        self.answer(Vec::new(), time_metric).swap_remove(0)
+        let is_overloaded = false;
+        self.answer(Vec::new(), time_metric, is_overloaded).swap_remove(0)
     }
 
     /// Builds the document. `causes` are further lines of the answer. `waste` is the line on wasted time, if any.
@@ -143,11 +152,12 @@ impl RunReport {
         &self,
         causes: Vec<String>,
         time_metric: TimeMetric,
+        is_overloaded: bool,
         waste: Option<&str>,
         detail: Detail,
     ) -> Document {
         let mut document = Document::titled(format!("{}: one run", self.scenario));
-        document.headline(self.answer(causes, time_metric)).gap();
+        document.headline(self.answer(causes, time_metric, is_overloaded)).gap();
         if detail.is_page() {
             document.table(self.figures_by_row(), TableFit::Whole);
         } else if !detail.is_terminal() {
@@ -416,7 +426,8 @@ impl RunReport {
 
 impl Report for RunReport {
     fn document(&self, detail: Detail) -> Document {
-        self.document_with(Vec::new(), TimeMetric::Makespan, None, detail)
+        let is_overloaded = false;
+        self.document_with(Vec::new(), TimeMetric::Makespan, is_overloaded, None, detail)
     }
 
     fn json(&self) -> Value {

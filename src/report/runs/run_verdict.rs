@@ -1,10 +1,13 @@
 //! Verdict of `brooks run`: the ending, the speedup with its bound, and the baseline.
 
 use crate::experiment::advice::{Focus, TeamOutcome, TimeMetric};
-use crate::problem::plural;
+use crate::experiment::requests::RequestFigure;
+use crate::problem::{Note, plural};
 use crate::record::Ending;
 use crate::report::render::number;
 use crate::report::runs::run::RunReport;
+use crate::report::sweeps::request_sentences;
+use crate::report::sweeps::request_table::RequestRow;
 use crate::report::wording::advice::{above_amdahl, against};
 use crate::report::wording::outcome;
 
@@ -62,10 +65,14 @@ impl RunReport {
     /// ```text
     /// done in 9m 12s with 1 agent: in this run, a mean response time of 38.0 s, and a p95 of 1m 52s
     /// ```
-    pub(in crate::report) fn response(&self) -> Option<String> {
+    pub(in crate::report) fn response(&self, is_overloaded: bool) -> Option<String> {
         let run = &self.run;
         if run.ending != Ending::Completed {
             return None;
+        }
+        // The response times of an overloaded team depend on the length of the run.
+        if is_overloaded {
+            return Some(format!("done in {} with {}: overloaded", run.makespan, self.team_description()));
         }
 
         let baseline_note = match &self.alone {
@@ -83,6 +90,18 @@ impl RunReport {
             "done in {} with {team}: in this run, a mean response time of {response}{baseline_note}{p95_note}",
             run.makespan
         ))
+    }
+
+    /// Returns the times of a stream whose tasks keep coming, if long runs have measured them.
+    pub(in crate::report) fn steady_state(&self) -> Option<String> {
+        let point = self.point.as_ref().filter(|point| point.steadiness().is_some())?;
+        let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
+        let times = RequestRow { tokens: None, is_overloaded, ..RequestRow::new(point, RequestFigure::Mean) };
+        Some(format!("if tasks keep coming: {}", request_sentences::figures(&times, "task")))
+    }
+
+    pub(in crate::report) fn unsettled_warning(&self) -> Option<Note> {
+        request_sentences::describe_unsettled(self.point.as_slice(), &|_| String::new())
     }
 
     /// Names the baseline and its time in this run. If the baseline is a single agent, the text goes on to Amdahl's

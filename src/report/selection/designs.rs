@@ -107,7 +107,11 @@ fn failed_requests_note(row: &DesignRow) -> Option<String> {
     })
 }
 
+/// Warns if a design is overloaded, or so close to that that its times have not settled.
 fn overload_warning(row: &DesignRow) -> Option<String> {
+    if row.is_unsettled {
+        return Some(format!("The times of {} have not settled, and may be much longer.", one_line(&row.label)));
+    }
     let overload = row.overload?;
     Some(format!(
         "{} is overloaded: it gets {} a minute and can serve about {}, so they pile up or fail.",

@@ -9,3 +9,4 @@ pub mod optimal;
 pub(crate) mod optimal_report;
 pub mod optimal_table;
 pub mod refused;
+pub(crate) mod response_search;

@@ -14,6 +14,7 @@ use crate::report::document::{Detail, Document, Report, TableReport};
 use crate::report::render::number;
 use crate::report::render::table::Table;
 use crate::report::selection::{concurrency, front_picture, optimal, optimal_table, refused};
+use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{advice, causes, findings};
 use crate::report::{footer, with_header};
@@ -153,6 +154,12 @@ impl OptimalReport {
         method.push(format!("{teams} tried; -v shows confidence intervals and the method."));
         method
     }
+
+    /// Warns if the times of the advised team have not settled.
+    fn unsettled_warning(&self) -> Option<Note> {
+        let row = self.team()?.runs.row()?;
+        request_sentences::describe_unsettled(std::slice::from_ref(row), &|_| " of this team".to_owned())
+    }
 }
 
 impl Report for OptimalReport {
@@ -161,7 +168,8 @@ impl Report for OptimalReport {
             return workflow.document(detail);
         }
 
-        let bottleneck_lines = self.diagnosis.as_ref().map(causes::lines).unwrap_or_default();
+        let mut bottleneck_lines = Vec::from_iter(self.unsettled_warning().map(|warning| warning.text().to_owned()));
+        bottleneck_lines.extend(self.diagnosis.as_ref().map(causes::lines).unwrap_or_default());
         let mut document = self.contents(detail).document_with(detail, &bottleneck_lines);
         document.end_section().footer(&footer(self.seed, &self.command));
         document
@@ -190,10 +198,13 @@ impl Advice for OptimalReport {
     }
 
     fn stream_warning(&self) -> Option<Note> {
-        if self.terms.time != TimeMetric::Response {
+        if let Some(workflow) = self.workflow.shown() {
+            return workflow.stream_warning();
+        }
+        if self.terms.time == TimeMetric::Makespan {
             return None;
         }
-        self.diagnosis.as_ref()?.stream.clone()
+        self.unsettled_warning().or_else(|| self.diagnosis.as_ref()?.stream.clone())
     }
 
     fn chart(&self) -> Option<String> {

@@ -3,7 +3,7 @@
 //! Programs rely on the positions of columns, so the list only grows at its end. Every format takes its order from here.
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::{LOAD_COLUMNS, Load};
+use crate::experiment::requests::{LOAD_COLUMNS, Load, STEADY_COLUMN};
 use crate::experiment::summary::verdict::RowVerdict;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::report::sweeps::series::Values;
@@ -34,6 +34,7 @@ pub(crate) static APPENDED_COLUMNS: &[AppendedColumn] = &[
     column("ceiling", 10, Source::Curves(|rows| Values::real(rows, |row| row.ceiling)), InPoints::Always),
     column("gunther_predicted", 10, Source::Curves(gunther_predictions), InPoints::Always),
     column("gunther_fitted", 10, Source::Curves(|rows| Values::real(rows, |row| row.gunther_fitted)), InPoints::Always),
+    column(STEADY_COLUMN, 11, Source::Rows(steady_flags), InPoints::WithRequests),
 ];
 
 /// An entry of [`APPENDED_COLUMNS`].
@@ -112,6 +113,12 @@ fn sustained_rates(loads: &[Option<Load>]) -> Values {
 
 fn overload_flags(loads: &[Option<Load>]) -> Values {
     Values::Whole(loads.iter().map(|load| load.is_some_and(|load| load.is_overloaded).into()).collect())
+}
+
+/// Returns `true` or `false` for the rows whose requests keep coming, and nothing for the others.
+fn steady_flags(rows: &[PointResult]) -> Values {
+    let flags = rows.iter().map(|row| row.steadiness().map_or(String::new(), |found| found.is_steady.to_string()));
+    Values::Text(flags.collect())
 }
 
 fn curve_ids(rows: &[RowVerdict]) -> Values {

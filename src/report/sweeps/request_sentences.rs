@@ -1,7 +1,9 @@
 //! The sentences around the table of requests: the figures of a point, the load, and an overload. Streams and workflows
 //! under load share them. `noun` is what the user calls a request: "request" or "task".
 
-use crate::problem::plural;
+use crate::experiment::PointResult;
+use crate::experiment::requests::RequestFigure;
+use crate::problem::{Note, plural};
 use crate::report::render::number;
 use crate::report::sweeps::request_table::{RequestRow, capacity_key, common, per_minute, rate_number};
 use crate::report::wording::conditions::capitalised;
@@ -108,4 +110,46 @@ pub(crate) fn describe_overload(
         count => format!(" {count} more rows are overloaded."),
     };
     Some(format!("Overload{}: {} can serve {diagnosis}.{effect}{others}", condition(index), row.resource))
+}
+
+/// Warns of the points whose requests keep coming, and whose times the runs could not pin down. `name` names a row by
+/// its index, as in " with 11 workers", and may return nothing if there is only one.
+pub(crate) fn describe_unsettled(points: &[PointResult], name: &dyn Fn(usize) -> String) -> Option<Note> {
+    let utilisation = |row: usize| points[row].load().and_then(|load| load.utilisation);
+    let unsettled: Vec<usize> = (0..points.len()).filter(|&row| points[row].is_unsettled()).collect();
+    // The least busy point is the one that a reader is most likely to trust.
+    let row = unsettled
+        .iter()
+        .copied()
+        .min_by(|&a, &b| utilisation(a).unwrap_or(0.0).total_cmp(&utilisation(b).unwrap_or(0.0)))?;
+
+    let used = utilisation(row).map_or(String::new(), |used| format!(" (utilisation {})", number::percent(used)));
+    let others = match unsettled.len() - 1 {
+        0 => String::new(),
+        1 => " The same holds for one more row.".to_owned(),
+        count => format!(" The same holds for {count} more rows."),
+    };
+    let text = format!("The times{} have not settled{used}, and may be much longer.{others}", name(row));
+    Some(Note::warning("unsettled", text))
+}
+
+/// Gives the interval of the roughest mean or p95 among these points, if it is wide. Points with long runs are left
+/// out, because they are precise or have a warning of their own.
+pub(crate) fn describe_noise<'a>(points: impl Iterator<Item = &'a PointResult>) -> Option<String> {
+    let mut estimates = Vec::new();
+    for point in points.filter(|point| point.steadiness().is_none()) {
+        for (figure, name) in [(RequestFigure::Mean, "a mean time"), (RequestFigure::P95, "a p95")] {
+            if let Some(time) = point.request_figure(figure).filter(|time| time.high.is_finite()) {
+                estimates.push((time, name, point.runs));
+            }
+        }
+    }
+
+    let (time, name, runs) =
+        estimates.into_iter().max_by(|(a, ..), (b, ..)| a.relative_error().total_cmp(&b.relative_error()))?;
+    let [value, low, high] = [time.value, time.low.max(0.0), time.high].map(number::seconds);
+    let runs = number::count(runs as u64);
+    time.is_rough().then(|| {
+        format!("With {runs} runs, {name} of {value} may be {low} to {high} (95 % interval); --reps sets more.")
+    })
 }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use crate::experiment::requests::LOAD_COLUMNS;
+use crate::experiment::requests::{LOAD_COLUMNS, STEADY_COLUMN};
 use crate::report::json_number;
 use crate::table::csv_cell;
 
@@ -72,6 +72,7 @@ impl Series {
     pub(super) fn json(&self, row: usize) -> Value {
         match &self.values {
             Values::Whole(flags) if self.name == OVERLOADED => (flags[row] > 0).into(),
+            Values::Text(flags) if self.name == STEADY_COLUMN => flags[row].parse::<bool>().ok().into(),
             Values::Text(values) => values[row].as_str().into(),
             Values::Whole(values) => values[row].into(),
             Values::Real(values) => values[row].map_or(Value::Null, json_number),

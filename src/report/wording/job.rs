@@ -26,7 +26,12 @@ pub(crate) fn job_line(summary: &SweepSummary) -> Option<String> {
     let count = between(fewest_tasks, most_tasks, |tasks| number::count(tasks.round() as u64));
     let about = if job.is_drawn { "about " } else { "" };
 
-    let mut parts = vec![format!("{about}{}", plural(count, "task"))];
+    let tasks = if job.is_open_ended {
+        "tasks that keep arriving".to_owned()
+    } else {
+        format!("{about}{}", plural(count, "task"))
+    };
+    let mut parts = vec![tasks];
     if job.is_scaled {
         parts.push("growing with the team".to_owned());
     } else if most_serial >= NOTABLE_SERIAL && most_tasks > 1.0 && summary.follows_laws() {

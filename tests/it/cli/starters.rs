@@ -121,7 +121,7 @@ fn swarm_starter_makes_one_call_per_turn() {
 
 #[test]
 fn pool_starter_is_overloaded_with_seven_slots_but_not_with_ten() {
-    let answer = ask("pool", "sweep --axis requests.slots=7,10 -r 1").json();
+    let answer = ask("pool", "sweep --axis requests.slots=7,10 --set requests.count=100 -r 1").json();
     let loads = &answer["slots"]["loads"];
     assert_eq!([&loads[0]["overloaded"], &loads[1]["overloaded"]], [true, false]);
     assert_near(&loads[1]["utilisation"], 0.75, 0.02);

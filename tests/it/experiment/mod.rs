@@ -23,6 +23,7 @@ mod retries;
 mod sensitivity_and_crossover;
 mod serial_share;
 mod stacks;
+mod steady_state;
 mod streams;
 mod sweeps;
 mod team_gap;

@@ -123,7 +123,7 @@ fn merged_shards_have_the_curve_columns_of_the_whole_sweep() {
     for name in ["sweep.csv", "points.csv"] {
         let read = |sweep: &str| std::fs::read_to_string(folder.path().join(sweep).join(name)).unwrap();
         let whole = read("whole");
-        assert!(whole.lines().next().unwrap().ends_with(",curve_id,ceiling,gunther_predicted,gunther_fitted"));
+        assert!(whole.lines().next().unwrap().contains(",curve_id,ceiling,gunther_predicted,gunther_fitted"));
         assert_eq!(read("merged"), whole);
     }
 }

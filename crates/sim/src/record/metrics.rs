@@ -410,25 +410,11 @@ pub fn is_appended(column: &str) -> bool {
     METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
 }
 
-/// Returns true if a column is a metric about a workflow's requests, such as `request_cost.mean`. Model versions
-/// before 5 did not record these metrics.
-#[doc(hidden)]
-pub fn is_of_requests(column: &str) -> bool {
-    is_appended(column) && (column.starts_with("request_") || column.starts_with("failed_requests"))
-}
-
 /// Returns true if a column belongs to `response_p95_s`, the tail latency of a stream of arriving tasks. Model versions
 /// before 8 did not record this metric.
 #[doc(hidden)]
 pub fn is_of_stream_tail(column: &str) -> bool {
     column.split('.').next() == Some("response_p95_s")
-}
-
-/// Returns true if a column belongs to one of the metrics of requests that model versions before 10 did not record.
-#[doc(hidden)]
-pub fn is_of_later_request_metric(column: &str) -> bool {
-    const NAMES: [&str; 5] = ["request_mean_s", "request_p99_s", "request_calls", "request_tokens", "request_success"];
-    column.split('.').next().is_some_and(|metric| NAMES.contains(&metric))
 }
 
 /// Packs two counts into one word of a digest.

@@ -12,6 +12,8 @@ pub(super) struct ResponseTimes {
     is_finished: bool,
     /// The tasks that were not there from the start.
     arrivals: Vec<(TaskId, Time)>,
+    /// The number of tasks that arrive first, and are left out of the times.
+    pub(super) warm_up: usize,
 }
 
 impl ResponseTimes {
@@ -42,6 +44,9 @@ impl ResponseTimes {
             }
         }
         self.is_finished = true;
+        if self.warm_up > 0 {
+            self.drop_warm_up();
+        }
 
         // The index that the percentile would have if the times were sorted.
         let index = (self.times.len() * 95).div_ceil(100).checked_sub(1)?;
@@ -54,6 +59,26 @@ impl ResponseTimes {
         }
         let (_, percentile, _) = self.times.select_nth_unstable(index);
         Some(*percentile)
+    }
+
+    /// Keeps only the response times of the tasks that arrived after the warm-up.
+    #[cold]
+    fn drop_warm_up(&mut self) {
+        let present_at_start = self.times.len().saturating_sub(self.arrivals.len());
+        let early_arrivals = self.warm_up.saturating_sub(present_at_start);
+        self.arrivals.sort_unstable_by_key(|&(task, arrival)| (arrival, task));
+
+        let later = self.arrivals.iter().skip(early_arrivals);
+        let times: Vec<Time> = later.filter_map(|(task, _)| self.times.get(task.index()).copied()).collect();
+        if !times.is_empty() {
+            self.times = times;
+        }
+    }
+
+    /// Returns the mean of the response times in seconds. `finish` must have found a task.
+    #[cold]
+    pub(super) fn mean_seconds(&self) -> f64 {
+        self.times.iter().map(|time| time.as_secs()).sum::<f64>() / self.times.len() as f64
     }
 
     /// Returns true if most tasks arrived after the start.

@@ -133,6 +133,12 @@ impl Stats {
         Stats { prices: prices.into(), ..Stats::default() }
     }
 
+    /// Leaves the first `tasks` that arrive out of the response times of the following runs.
+    #[inline]
+    pub(crate) fn leave_out_first(&mut self, tasks: usize) {
+        self.responses.warm_up = tasks;
+    }
+
     /// Returns the figures of the run that has ended.
     pub fn metrics(&self) -> Metrics {
         let mut metrics = self.metrics;
@@ -159,7 +165,11 @@ impl Stats {
         let unseen_updates = metrics.incidents.of(IncidentKind::UpdateUnseen);
         metrics.staleness_s = self.unseen_ms as f64 / 1e3 / f64::from(unseen_updates.max(1));
         if metrics.ending == Ending::Completed {
-            metrics.response_s = Time::from_us(self.open).as_secs() / f64::from(self.tasks.max(1));
+            metrics.response_s = if self.responses.warm_up > 0 {
+                self.responses.mean_seconds()
+            } else {
+                Time::from_us(self.open).as_secs() / f64::from(self.tasks.max(1))
+            };
         }
 
         metrics.quality = self.quality();

@@ -73,7 +73,7 @@ fn fire_other(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, event: Event) {
 /// Ends an attempt at the timeout of its step, unless its reply has arrived or its agent has crashed.
 fn time_out(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, id: AttemptId) {
     let attempt = &cx.world.attempts[id];
-    if attempt.is_live() && attempt.stage == Stage::Calling {
+    if attempt.is_live() && attempt.stage != Stage::Landing {
         mechanisms.on_timeout(cx, id);
         abort(cx, mechanisms, id, Outcome::Cancelled);
     }

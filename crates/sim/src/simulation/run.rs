@@ -105,6 +105,7 @@ impl<'s> Simulator<'s> {
     /// true, the run is cut off.
     #[doc(hidden)]
     pub fn measure(&mut self, replication: u64, stats: &mut Stats, stop: &dyn Fn() -> bool) -> Metrics {
+        stats.leave_out_first(self.model.rules().warm_up_of(self.model.graph().len()));
         self.run_to_end(self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
         stats.metrics()
     }

@@ -79,6 +79,8 @@ settings! {
         pub racers: Option<RequestPool>,
         /// By agent. The last item also applies to all further agents. Empty if all have the defaults.
         pub profile_extras: Vec<ProfileExtras>,
+        /// True if the figures of requests leave out the first tenth, which arrives while the queues are still filling.
+        pub has_warm_up: bool,
     }
 }
 
@@ -91,6 +93,12 @@ impl Rules {
     #[inline]
     pub fn extras_of(&self, agent: AgentId) -> ProfileExtras {
         self.profile_extras.get(agent.index()).or(self.profile_extras.last()).copied().unwrap_or_default()
+    }
+
+    /// Returns how many of the first of these `requests` are left out of the figures.
+    pub(crate) fn warm_up_of(&self, requests: usize) -> usize {
+        const WARM_UP_ONE_IN: usize = 10;
+        if self.has_warm_up { requests / WARM_UP_ONE_IN } else { 0 }
     }
 
     /// Returns the prices of each agent, and then those of the stronger profile if there is one.

@@ -17,6 +17,8 @@ settings! {
         pub errors: ApiErrors,
         pub retry: RetryPolicy,
         pub quotas: Vec<QuotaSpec>,
+        /// The profile, or the model of a workflow, whose calls `errors` hit. With `None`, they hit all calls.
+        pub failing_model: Option<String>,
     }
 }
 

@@ -41,9 +41,7 @@ impl RateLimit {
     /// Returns which models of a workflow match the limit's `model`, or `None` if no model matches.
     #[doc(hidden)]
     pub fn models_in(&self, script: &Script) -> Option<LimitedModels> {
-        let name = self.model.as_ref()?;
-        let is_named: Vec<bool> = script.models.iter().map(|model| model_name::is_same(name, model)).collect();
-        if is_named.contains(&true) { Some(LimitedModels(is_named)) } else { None }
+        LimitedModels::named(self.model.as_ref()?, script)
     }
 
     /// Returns true if the limit counts all calls of this profile.
@@ -53,13 +51,19 @@ impl RateLimit {
     }
 }
 
-/// For each model of a workflow, whether a rate limit counts its calls.
+/// For each model of a workflow, whether a rate limit or the provider's errors apply to its calls.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct LimitedModels(Vec<bool>);
 
 impl LimitedModels {
-    /// Returns true if the limit counts the call of this step.
+    /// Returns the models of a workflow that match `name`, or `None` if no model matches.
+    pub fn named(name: &str, script: &Script) -> Option<LimitedModels> {
+        let is_named: Vec<bool> = script.models.iter().map(|model| model_name::is_same(name, model)).collect();
+        if is_named.contains(&true) { Some(LimitedModels(is_named)) } else { None }
+    }
+
+    /// Returns true if this step calls one of the models.
     pub fn include(&self, step: &ScriptStep) -> bool {
         step.model.is_some_and(|model| self.0[model as usize])
     }

@@ -29,7 +29,11 @@ impl ScriptPolicy {
     /// Returns the text that identifies the settings in a baseline.
     pub(super) fn identity(&self) -> String {
         let timeouts: Vec<_> = self.timeouts.iter().map(StepTimeout::settings).collect();
-        format!("timeouts {timeouts:?}, cache {:?}", self.cache_lifetime)
+        let identity = format!("timeouts {timeouts:?}, cache {:?}", self.cache_lifetime);
+
+        // The default is left out, so that stored baselines keep their identity.
+        let count_wait: Vec<bool> = self.timeouts.iter().map(|timeout| timeout.counts_wait).collect();
+        if count_wait.contains(&true) { format!("{identity}, from sent {count_wait:?}") } else { identity }
     }
 }
 
@@ -38,6 +42,8 @@ impl ScriptPolicy {
 #[doc(hidden)]
 pub struct StepTimeout {
     pub limit: Time,
+    /// True if the clock starts when an attempt joins the queue of its server or tool, and not when it gets a slot.
+    pub counts_wait: bool,
     pub seconds: Sampler,
     /// The scenario's text for `seconds`.
     pub written_time: String,
@@ -53,7 +59,7 @@ impl StepTimeout {
 
 impl PartialEq for StepTimeout {
     fn eq(&self, other: &StepTimeout) -> bool {
-        self.settings() == other.settings()
+        self.settings() == other.settings() && self.counts_wait == other.counts_wait
     }
 }
 

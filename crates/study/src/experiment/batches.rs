@@ -39,6 +39,21 @@ pub struct BatchMeans {
 }
 
 impl BatchMeans {
+    /// The length of the form that [`BatchMeans::to_numbers`] returns.
+    pub(super) const NUMBERS: usize = 2 + FIGURES * BATCHES;
+
+    /// Takes the deviations of the time from other runs. `times` has the time of each, or `None` if it did not complete.
+    pub(crate) fn with_times(mut self, times: &[Option<f64>]) -> BatchMeans {
+        let batches = usize::from(self.batches).max(1);
+        let overall: Welford = times.iter().flatten().copied().collect();
+        for (batch, deviation) in self.deviations[WeighedFigure::Time as usize].iter_mut().enumerate().take(batches) {
+            let own: Welford = times.iter().skip(batch).step_by(batches).flatten().copied().collect();
+            *deviation =
+                if own.n() > 0 { ((own.mean() / overall.mean() - 1.0) * RESOLUTION).round() as i16 } else { 0 };
+        }
+        self
+    }
+
     /// Returns the half-width of the 95 % interval of the difference to another team, or if `is_strict` of the 99 %
     /// interval.
     pub(crate) fn margin(&self, other: &BatchMeans, figure: WeighedFigure, is_strict: bool) -> f64 {

@@ -11,9 +11,9 @@ use crate::experiment::named_architecture;
 use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::RequestFigure;
-use crate::experiment::result::PointResult;
-use crate::experiment::sweep::{baseline_settings, load_at, with};
+use crate::experiment::requests::{LongRunBudget, RequestFigure, RequestPoint};
+use crate::experiment::result::{Appended, PointResult};
+use crate::experiment::sweep::{baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
@@ -172,27 +172,40 @@ pub fn compare_by(
         runner::map_mut(&mut results, |(team, row, sample)| {
             let mut sums = BatchSums::default();
             RuleMetrics::new(focus, team.scenario.has_prices()).add(sample, &mut sums);
-            let point = variants[team.variant].at(&[("team.agents", &sizes[team.size])]);
-            let load = if sample.requests().has_requests() { load_at(file, &point, &team.scenario, row) } else { None };
-            row.set_appended(Some(sums.batch_means()), load);
+            row.set_appended(Appended { batches: Some(sums.batch_means()), ..Appended::default() });
+            if sample.requests().has_requests() {
+                let settings = &variants[team.variant].at(&[("team.agents", &sizes[team.size])]);
+                RequestPoint { file, settings, scenario: &team.scenario }.add_load(row);
+            }
         });
     }
 
-    let mut by_size: Vec<Vec<(PointResult, Replications)>> = sizes.iter().map(|_| Vec::new()).collect();
-    for (team, row, sample) in results {
-        by_size[team.size].push((row, sample));
+    let budget = LongRunBudget { done, ..LongRunBudget::for_one_of(admitted.len()) };
+    let mut by_size: Vec<Vec<ComparedTeam>> = sizes.iter().map(|_| Vec::new()).collect();
+    for (team, mut row, sample) in results {
+        let settings = &variants[team.variant].at(&[("team.agents", &sizes[team.size])]);
+        let long_runs = RequestPoint { file, settings, scenario: &team.scenario }.settle(&mut row, budget, None);
+        by_size[team.size].push(ComparedTeam { row, sample, long_runs });
     }
     Ok(rank_each_size(sizes, by_size, &refused, focus.map(Focus::time).unwrap_or_default()))
 }
 
-/// Ranks the teams of each size. `by_size` holds the figures and the runs of the teams, for each of the `sizes`.
+/// The figures and the runs of one team.
+struct ComparedTeam {
+    row: PointResult,
+    sample: Replications,
+    /// `None` unless its work keeps arriving, and it keeps up.
+    long_runs: Option<Replications>,
+}
+
+/// Ranks the teams of each size. `by_size` holds the teams of each of the `sizes`.
 fn rank_each_size(
     sizes: &[Node],
-    by_size: Vec<Vec<(PointResult, Replications)>>,
+    by_size: Vec<Vec<ComparedTeam>>,
     refused: &[RefusedTeam],
     time: TimeMetric,
 ) -> Vec<Comparison> {
-    let has_prices = by_size.iter().flatten().any(|(_, sample)| sample.all("cost").iter().any(|&cost| cost > 0.0));
+    let has_prices = by_size.iter().flatten().any(|team| team.sample.all("cost").iter().any(|&cost| cost > 0.0));
     let mut comparisons = Vec::new();
     for (size, points) in sizes.iter().zip(by_size) {
         let agents = size.whole().map_or(0, |agents| agents as u32);
@@ -210,18 +223,18 @@ fn baseline_scenario(file: &ScenarioFile, point: &[(&str, &Node)]) -> Option<Sce
 /// Ranks the results of one team size, and compares each with the fastest.
 fn rank_teams(
     agents: u32,
-    points: &[(PointResult, Replications)],
+    points: &[ComparedTeam],
     refused: Vec<RefusedTeam>,
     has_prices: bool,
     metric: TimeMetric,
 ) -> Comparison {
     let time = metric.name();
     let mean_time = |row: &PointResult| row.metric(time).map_or(f64::INFINITY, |time| time.mean);
-    let mut ranked: Vec<&(PointResult, Replications)> = points.iter().collect();
+    let mut ranked: Vec<&ComparedTeam> = points.iter().collect();
     // Teams that complete too rarely come last, because their means lack the longest runs.
     // So does an overloaded team, whose time depends on the length of the run.
     let is_sound = |row: &PointResult| is_reliable(row) && row.load().is_none_or(|load| !load.is_overloaded);
-    ranked.order_by(|(a, _), (b, _)| {
+    ranked.order_by(|ComparedTeam { row: a, .. }, ComparedTeam { row: b, .. }| {
         let reliable_first = is_sound(b).cmp(&is_sound(a));
         reliable_first.then(mean_time(a).total_cmp(&mean_time(b)))
     });
@@ -229,19 +242,24 @@ fn rank_teams(
     let cost_metric = if has_prices { "cost" } else { "output_tokens" };
     let mut entries = Vec::new();
     let mut variances = Vec::new();
-    if let Some(((fastest_row, fastest), others)) = ranked.split_first() {
-        entries.push(ArchitectureResult { row: fastest_row.clone(), slower_by: None, dearer_by: None });
-        for (row, sample) in others {
-            let mut slower_by = excess_over(sample, fastest, time);
-            // A p95 is that of all requests, so the p95s of single runs only tell how noisy the difference is.
-            if metric == TimeMetric::RequestP95
+    if let Some((fastest, others)) = ranked.split_first() {
+        entries.push(ArchitectureResult { row: fastest.row.clone(), slower_by: None, dearer_by: None });
+        for ComparedTeam { row, sample, long_runs } in others {
+            let (timed, fastest_timed) = match (long_runs, &fastest.long_runs) {
+                (Some(own), Some(fastest)) if metric != TimeMetric::Makespan => (own, fastest),
+                _ => (sample, &fastest.sample),
+            };
+            let mut slower_by = excess_over(timed, fastest_timed, time);
+            // A p95 is that of all requests, and two teams may differ in their numbers of long runs. The pairs of runs
+            // then only tell how noisy the difference is.
+            if (metric == TimeMetric::RequestP95 || row.steadiness().is_some())
                 && let Some(difference) = &mut slower_by
             {
-                difference.estimate = mean_time(row) - mean_time(fastest_row);
+                difference.estimate = mean_time(row) - mean_time(&fastest.row);
             }
-            let dearer_by = excess_over(sample, fastest, cost_metric);
+            let dearer_by = excess_over(sample, &fastest.sample, cost_metric);
             entries.push(ArchitectureResult { row: row.clone(), slower_by, dearer_by });
-            variances.push(Variances::from_pairs(sample.paired(fastest, time)));
+            variances.push(Variances::from_pairs(timed.paired(fastest_timed, time)));
         }
     }
     Comparison { agents, entries, refused, noise: variances.into_iter().sum() }

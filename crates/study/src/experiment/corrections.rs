@@ -4,7 +4,7 @@
 //! it concerns. Built-in profiles and prices are not listed, because stored results include a copy of them.
 
 use crate::engine::{MODEL_VERSION, Time};
-use crate::scenario::{Axis, Mentions, ScenarioFile, is_within};
+use crate::scenario::{ArrivalKind, Axis, Mentions, ScenarioFile, is_within};
 use crate::simulation::Scenario;
 
 /// The table lists every change since this model. Earlier ones changed nearly all results.
@@ -168,6 +168,15 @@ static CORRECTIONS: &[Correction] = &[
             let is_inside =
                 |inner: &Axis, outer: &Axis| inner.path != outer.path && is_within(&inner.path, &outer.path);
             file.axes().iter().any(|inner| file.axes().iter().any(|outer| is_inside(inner, outer)))
+        },
+    },
+    Correction {
+        model: 11,
+        text: "requests that arrive without a stated count are measured in the steady state",
+        concerns: |file, mentions| {
+            file.workflow().is_some()
+                && mentions.has_any(&["interarrival"])
+                && file.root().get(ArrivalKind::Load.count_key()).is_none()
         },
     },
 ];

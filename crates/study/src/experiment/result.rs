@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::{Digest, OrderBy, ROUNDING_ERROR, SortedMap, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
-use crate::experiment::requests::{Estimate, KnownWork, Load, RequestFigure};
+use crate::experiment::requests::{Estimate, KnownWork, Load, RequestFigure, Steadiness};
 use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
@@ -49,7 +49,7 @@ pub struct PointResult {
     pub unfinished: Spend,
     /// Summary by metric, in the order of [`METRICS`]; `None` if no run completed.
     pub metrics: Vec<Option<Summary>>,
-    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`]. A sweep that compares teams stores
+    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`]. A sweep may store
     /// further data after these numbers, so read only as many as that table has, or use [`PointResult::incident`].
     pub incidents: Vec<f64>,
     /// Mean fractions of the team's time.
@@ -244,29 +244,46 @@ impl PointResult {
         if self.completed > 0 && kind < INCIDENTS.len() { self.incidents.get(kind).copied() } else { None }
     }
 
-    /// Returns the batch means that a sweep keeps for paired comparisons. They are stored after the incidents, because
-    /// this struct cannot gain a field.
+    /// Returns the batch means that a sweep keeps for paired comparisons.
     #[doc(hidden)]
     pub fn batch_means(&self) -> Option<BatchMeans> {
-        let (batches, _) = split_appended(self.incidents.get(INCIDENTS.len()..)?);
-        batches
+        self.appended().batches
     }
 
-    /// Returns the load on the tightest resource, which a sweep with ties stores after the batch means.
+    /// Returns the load on the tightest resource, which a sweep with ties stores.
     #[doc(hidden)]
     pub fn load(&self) -> Option<Load> {
-        let (_, load) = split_appended(self.incidents.get(INCIDENTS.len()..)?);
-        load
+        self.appended().load
     }
 
-    /// Stores the batch means and the load after the incidents.
-    pub(crate) fn set_appended(&mut self, batches: Option<BatchMeans>, load: Option<Load>) {
-        if batches.is_none() && load.is_none() {
+    /// Returns what the long runs have found. `None` unless work arrives without a stated count.
+    #[doc(hidden)]
+    pub fn steadiness(&self) -> Option<Steadiness> {
+        self.appended().steadiness
+    }
+
+    /// Returns true if work keeps arriving and the team keeps up, but the runs could not pin down its times.
+    #[doc(hidden)]
+    pub fn is_unsettled(&self) -> bool {
+        let Appended { load, steadiness, .. } = self.appended();
+        let is_overloaded = load.is_some_and(|load| load.is_overloaded);
+        self.completed > 0 && !is_overloaded && steadiness.is_some_and(|found| !found.is_steady)
+    }
+
+    pub(crate) fn appended(&self) -> Appended {
+        Appended::from_numbers(self.incidents.get(INCIDENTS.len()..).unwrap_or_default())
+    }
+
+    pub(crate) fn set_appended(&mut self, appended: Appended) {
+        self.incidents.truncate(INCIDENTS.len());
+        let Appended { batches, load, steadiness } = appended;
+        if batches.is_none() && load.is_none() && steadiness.is_none() {
             return;
         }
         self.incidents.resize(INCIDENTS.len(), 0.0);
         self.incidents.extend(batches.into_iter().flat_map(BatchMeans::to_numbers));
         self.incidents.extend(load.into_iter().flat_map(Load::to_numbers));
+        self.incidents.extend(steadiness.into_iter().flat_map(Steadiness::to_numbers));
     }
 
     /// Returns true if requests fail only by the workflow's own timeouts, retries and fallbacks. Unlike refusals by a
@@ -278,6 +295,9 @@ impl PointResult {
 
     /// Returns the share of the requests in which a call ran out of retries, or whose run did not complete.
     pub(crate) fn failed_share(&self, requests_per_run: usize) -> f64 {
+        if let Some(share) = self.steadiness().and_then(|found| found.failed_share) {
+            return share;
+        }
         let completed_share = self.completed as f64 / self.runs.max(1) as f64;
         let failed = self.metric("failed_requests").map_or(0.0, |failed| failed.mean);
         1.0 - completed_share * (1.0 - failed / requests_per_run as f64)
@@ -324,14 +344,28 @@ impl PointResult {
     }
 }
 
-/// Reads the numbers that follow the incidents of a row. Either part may be missing, which their lengths reveal.
-pub(crate) fn split_appended(numbers: &[f64]) -> (Option<BatchMeans>, Option<Load>) {
-    if let Some(batches) = BatchMeans::from_numbers(numbers) {
-        return (Some(batches), None);
-    }
-    match numbers.split_last_chunk() {
-        Some((batches, load)) => (BatchMeans::from_numbers(batches), Some(Load::from_numbers(*load))),
-        None => (None, None),
+/// What a row stores after its incidents, because [`PointResult`] cannot gain a field.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Appended {
+    pub(crate) batches: Option<BatchMeans>,
+    pub(crate) load: Option<Load>,
+    pub(crate) steadiness: Option<Steadiness>,
+}
+
+impl Appended {
+    /// Any part may be missing. Each is longer than all later parts together, so the length reveals which are there.
+    pub(crate) fn from_numbers(mut numbers: &[f64]) -> Appended {
+        let mut appended = Appended::default();
+        if let Some((batches, rest)) = numbers.split_at_checked(BatchMeans::NUMBERS) {
+            appended.batches = BatchMeans::from_numbers(batches);
+            numbers = rest;
+        }
+        if let Some((load, rest)) = numbers.split_first_chunk() {
+            appended.load = Some(Load::from_numbers(*load));
+            numbers = rest;
+        }
+        appended.steadiness = numbers.first_chunk().copied().map(Steadiness::from_numbers);
+        appended
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::engine::Time;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::{LongRunBudget, RequestPoint, open_ended_kind};
 use crate::experiment::sweep::baseline_settings;
 use crate::experiment::{PointResult, Replications, WorkBounds};
 use crate::record::{Ending, Metrics};
@@ -27,9 +28,12 @@ pub fn point(file: &ScenarioFile, replications: u64) -> Option<PointResult> {
 }
 
 /// Runs the point of a run, as [`point`] does. Returns `None` unless a team completed the run, and also if the
-/// replications would need too many calls.
+/// replications would need too many calls. Work that keeps arriving always gets them, because one short run would mislead.
 pub fn point_of_run(file: &ScenarioFile, run: &Metrics) -> Option<PointResult> {
     let replications = file.replications();
+    if run.ending == Ending::Completed && open_ended_kind(file).is_some() {
+        return point(file, replications);
+    }
     let calls = u64::from(run.llm_calls) * replications;
     if run.ending != Ending::Completed || run.agents <= 1 || calls > MAX_CALLS {
         return None;
@@ -56,7 +60,8 @@ fn row(
 ) -> PointResult {
     let work = WorkBounds::new(scenario);
     let alone = Some((baseline_runs, WorkBounds::new(baseline)));
-    let row = PointResult::from_sample(Vec::new(), &scenario.architecture_name, team_runs, alone, &work);
+    let mut row = PointResult::from_sample(Vec::new(), &scenario.architecture_name, team_runs, alone, &work);
+    RequestPoint { file, settings: &[], scenario }.settle(&mut row, LongRunBudget::for_one_of(1), None);
     row.with_serial_share(scenario, file.is_scaled())
 }
 

@@ -1,11 +1,13 @@
 //! Compares several designs by time, cost and success, for `brooks compare A B`. A design is a scenario or a recording.
 
 use crate::engine::ROUNDING_ERROR;
-use crate::experiment::Replications;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::optimal::is_stream;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{Estimate, RequestFigure, undersampled_step};
+use crate::experiment::requests::{
+    Estimate, LongRunBudget, RequestFigure, RequestPoint, is_steady_metric, undersampled_step,
+};
+use crate::experiment::{PointResult, Replications};
 use crate::prediction::what_if::{Overload, RecordedSession};
 use crate::problem::Problems;
 use crate::record::{Ending, Metrics};
@@ -98,6 +100,10 @@ pub struct DesignRow {
     /// The share of the requests that failed, and that the time and the cost include up to their failure.
     pub included_failures: f64,
     pub overload: Option<Overload>,
+    /// True if the requests keep coming, and the runs could not pin down their times.
+    pub is_unsettled: bool,
+    /// The mean time of a request in each long run. Empty unless the requests keep coming.
+    steady_times: Vec<Option<f64>>,
     /// A step that matters, and that the runs drew too rarely.
     pub rare_step: Option<RareStep>,
     /// The figures of the simulated requests, in the order of [`RequestFigure::ALL`].
@@ -138,6 +144,25 @@ impl DesignRow {
         self
     }
 
+    /// Adds the load of a design whose work arrives over time, and the figures of the steady state if it keeps coming.
+    fn add_arrivals(
+        &mut self,
+        point: RequestPoint<'_>,
+        sample: &Replications,
+        budget: LongRunBudget<'_>,
+        shared: &mut SharedSteps,
+    ) {
+        let mut row = PointResult::from_sample(Vec::new(), "", sample, None, &sample.work_of(point.scenario));
+        point.add_load(&mut row);
+        if let Some(long_runs) = point.settle(&mut row, budget, Some(shared)) {
+            self.steady_times = long_runs.by_replication(RequestFigure::Mean.name());
+            self.requests = RequestFigure::ALL.map(|figure| row.request_figure(figure));
+            self.included_failures = row.steadiness().and_then(|found| found.failed_share).unwrap_or(0.0);
+        }
+        self.overload = Overload::of(row.load());
+        self.is_unsettled = row.is_unsettled();
+    }
+
     fn completed(&self) -> impl Iterator<Item = &RunFigures> {
         self.runs.iter().flatten()
     }
@@ -160,9 +185,14 @@ impl DesignRow {
     /// Returns the mean of a workflow's requests, which may be exact, or else the mean over the completed runs.
     fn mean_of_requests(&self, figure: RequestFigure, of_run: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
         match self.request_figure(figure) {
-            Some(estimate) if self.is_workflow => Some(estimate.interval()),
+            Some(estimate) if self.is_workflow || self.is_steady(figure) => Some(estimate.interval()),
             _ => self.mean_of(of_run),
         }
+    }
+
+    /// Returns true if a figure comes from long runs.
+    fn is_steady(&self, figure: RequestFigure) -> bool {
+        !self.steady_times.is_empty() && is_steady_metric(figure.name())
     }
 
     /// Returns a figure of the simulated requests of a workflow or a stream.
@@ -213,7 +243,13 @@ impl DesignRow {
         let base = other.mean(measure)?;
         let is_exact = |row: &DesignRow| row.request_figure(measure.request_figure()).is_some_and(Estimate::is_exact);
         let are_exact = self.is_workflow && other.is_workflow && is_exact(self) && is_exact(other);
-        if !are_exact && self.has_runs_paired_with(other) {
+        if self.is_steady(measure.request_figure()) || other.is_steady(measure.request_figure()) {
+            // Two designs may differ in their numbers of long runs, so the pairs only give the noise.
+            let pairs = self.steady_times.iter().zip(&other.steady_times).filter_map(|(a, b)| a.zip(*b));
+            if !are_exact && let Some(paired) = paired_difference(pairs) {
+                return Some(Interval { estimate: mean.estimate - base.estimate, ..paired });
+            }
+        } else if !are_exact && self.has_runs_paired_with(other) {
             let pairs = self.completed().zip(other.completed());
             return paired_difference(pairs.map(|(a, b)| (measure.value_in(a), measure.value_in(b))));
         }
@@ -263,10 +299,11 @@ impl DesignComparison {
         let replications = replications.unwrap_or(default_replications);
 
         let scenarios = DesignComparison::scenarios(contenders)?;
-        let rows = contenders
-            .iter()
-            .zip(&scenarios)
-            .map(|(contender, scenario)| design_row(contender, scenario, replications));
+        let budget = LongRunBudget::for_one_of(contenders.len());
+        let mut shared = SharedSteps::default();
+        let designs = contenders.iter().zip(&scenarios);
+        let rows =
+            designs.map(|(contender, scenario)| design_row(contender, scenario, replications, budget, &mut shared));
         Ok(DesignComparison { rows: rows.collect(), seed: scenarios.first().map_or(1, |first| first.seed) })
     }
 
@@ -386,7 +423,14 @@ fn simulate(scenario: &Scenario, replications: u64) -> Replications {
 }
 
 /// Returns the figures of one design: recorded if it is an unchanged recording, and simulated otherwise.
-fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64) -> DesignRow {
+/// `budget` and `shared` are for its long runs.
+fn design_row(
+    contender: &Contender<'_>,
+    scenario: &Scenario,
+    replications: u64,
+    budget: LongRunBudget<'_>,
+    shared: &mut SharedSteps,
+) -> DesignRow {
     let workflow = contender.file.workflow();
     let timed = if Spec::of(scenario).rules.requests.is_some() {
         Timed::RequestUnderLoad
@@ -404,7 +448,9 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         success: None,
         left_out: 0.0,
         included_failures: 0.0,
-        overload: Overload::of(scenario),
+        overload: None,
+        is_unsettled: false,
+        steady_times: Vec::new(),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
         rare_step: None,
         requests: [None; RequestFigure::ALL.len()],
@@ -433,7 +479,10 @@ fn design_row(contender: &Contender<'_>, scenario: &Scenario, replications: u64)
         let failed_requests: f64 = sample.completed("failed_requests").iter().sum();
         row.included_failures = failed_requests / sample.requests().count().max(1) as f64;
     }
-    if row.overload.is_none() {
+    if timed != Timed::Run {
+        row.add_arrivals(RequestPoint { file: contender.file, settings: &[], scenario }, &sample, budget, shared);
+    }
+    if row.overload.is_none() && row.steady_times.is_empty() {
         row.rare_step = undersampled_step(scenario, replications);
     }
     // The `sum` of no runs would be -0.0.

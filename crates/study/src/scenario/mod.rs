@@ -3,6 +3,7 @@
 //! A file is parsed into a tree with line numbers ([`Node`]), validated against the table of [`keys`], and resolved
 //! into parts that runs share. [`ScenarioFile::at`] assembles the parts of one point.
 
+mod arrivals;
 mod assumptions;
 mod axes;
 mod axis_values;
@@ -77,3 +78,7 @@ pub use workflow::{
     ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,
 };
 pub(crate) use workflow::{SampleSize, SharedSteps, role_key};
+
+#[doc(hidden)]
+pub use arrivals::ArrivalKind;
+pub(crate) use arrivals::{SHORT_RUN, StatedArrivals};

@@ -194,6 +194,7 @@ impl Resolver<'_> {
 
     fn rules(&mut self, prices: &ScenarioPrices) -> Rules {
         Rules {
+            has_warm_up: false,
             // A placeholder: the agent model depends on the team of each point.
             agent_model: AgentModel::default(),
             network: self.network(),

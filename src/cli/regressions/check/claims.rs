@@ -17,7 +17,7 @@ const SWEEP_AND_ASSERT_KEYS: [&str; 2] = ["sweep", "assert"];
 /// Assertions, grouped by the sweep that tests them. One assertion may be in several groups.
 #[derive(Default)]
 pub(super) struct Claims {
-    groups: Vec<(Grid, Vec<Assertion>)>,
+    groups: Vec<(ScenarioFile, Grid, Vec<Assertion>)>,
 }
 
 /// The scenario of a check, with the points of its baseline's command line.
@@ -62,18 +62,18 @@ impl ClaimScope<'_> {
             if !fits_file_sweep {
                 // Neither sweep fits, so try the points that the assertion itself names.
                 match self.named_points(&assertion) {
-                    Some(grid) => claims.groups.push((grid, vec![assertion])),
+                    Some((file, grid)) => claims.groups.push((file, grid, vec![assertion])),
                     None => problems.push(problem),
                 }
             }
         }
 
-        if let Some((_, grid)) = file_sweep {
-            claims.groups.push((grid, on_file_sweep));
+        if let Some((file, grid)) = file_sweep {
+            claims.groups.push((file, grid, on_file_sweep));
         }
         if !on_recorded_sweep.is_empty() {
             let grid = Grid { axes: self.grid.axes.clone(), points: self.grid.points.clone() };
-            claims.groups.push((grid, on_recorded_sweep));
+            claims.groups.push((self.file.clone(), grid, on_recorded_sweep));
         }
         (claims, problems)
     }
@@ -100,14 +100,15 @@ impl ClaimScope<'_> {
     }
 
     /// Returns the points that an assertion names, for a scenario whose sweep comes from the command line.
-    fn named_points(&self, assertion: &Assertion) -> Option<Grid> {
+    fn named_points(&self, assertion: &Assertion) -> Option<(ScenarioFile, Grid)> {
         if !self.source.has_overrides() {
             return None;
         }
         let claim = assertion.claim();
         let agents = claim.agents.map(|agents| agents.to_string());
         let file = input::with_axes(self.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
-        Grid::new(&file).ok().filter(|grid| self.fits(assertion, &file, grid))
+        let grid = Grid::new(&file).ok()?;
+        self.fits(assertion, &file, &grid).then_some((file, grid))
     }
 }
 
@@ -122,8 +123,8 @@ impl Claims {
     ) -> Vec<AssertOutcome> {
         let runs = [initial_runs, max_runs];
         let mut outcomes = Vec::new();
-        for (grid, assertions) in &self.groups {
-            outcomes.extend(contract::judge_assertions(assertions, grid, seed, runs, on_progress));
+        for (file, grid, assertions) in &self.groups {
+            outcomes.extend(contract::judge_assertions(assertions, Some(file), grid, seed, runs, on_progress));
         }
         // Sort the worst outcome of each assertion first, because `dedup_by_key` keeps the first.
         outcomes.order_by_key(|outcome| (outcome.claim.index, std::cmp::Reverse(outcome.status)));

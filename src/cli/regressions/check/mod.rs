@@ -33,9 +33,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads::on_threads;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{
-    self, AssertOutcome, EditDoubt, Held, Overall, Settings, WorkflowEdit, usual_replications,
-};
+use crate::experiment::baseline::{self, AssertOutcome, EditDoubt, Edits, Held, Overall, Settings, usual_replications};
 use crate::problem::suggest::suggestion;
 use crate::report::check::{self as report, CheckedScenario};
 use crate::report::checks::point_names::PointNames;
@@ -341,12 +339,12 @@ fn compare_curve(
     }
 
     let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
-    let edit = WorkflowEdit::find(stored, &job.now.file, &job.grid);
+    let edits = Edits::find(stored, &job.now.file, &job.grid);
     // If the arrivals have changed, only a part of the baseline can still be compared.
     let (comparable_part, arrivals_note) = baseline::traffic::for_other_arrivals(stored, &job.now.details).unzip();
     let recorded = comparable_part.as_ref().unwrap_or(&stored.recorded);
 
-    let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, edit.as_ref(), on_progress);
+    let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, &edits, on_progress);
     CurveComparison { outcome: Some(outcome), arrivals_note, doubts }
 }
 

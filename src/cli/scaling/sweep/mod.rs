@@ -73,6 +73,10 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
     }
     let base_job = input.job(file.with_measured_decimal(decimal.map(Into::into)));
 
+    if command.args.reps.is_some() || args.precision.is_some() {
+        console.tell_later(base_job.short_runs_note(if args.precision.is_some() { "--precision" } else { "--reps" }));
+    }
+
     if args.questions.find.is_some() {
         // `--find` always needs a simulation, so this call gives no answer. For a pilot, it prints a note that says so.
         pilot::answer(console, args, &base_job)?;

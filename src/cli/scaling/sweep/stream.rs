@@ -12,6 +12,7 @@ use crate::cli::terminal::progress::Progress;
 use crate::cli::threads::on_threads;
 use crate::commands::Job;
 use crate::experiment::Sweep;
+use crate::experiment::requests::open_ended_kind;
 use crate::experiment::sweep::{Control, Finished};
 use crate::problem::quantity::duration;
 
@@ -102,7 +103,9 @@ impl SweepJob<'_> {
 
     /// Creates the progress bar for `points` points. The bar has no total if the number of runs depends on the results.
     fn progress(&self, points: usize) -> Result<Progress, Failure> {
-        if self.args.precision.is_some() || self.sweep.is_adaptive() {
+        // The number of long runs is not known in advance either.
+        let has_long_runs = open_ended_kind(self.question.scenario()).is_some();
+        if self.args.precision.is_some() || self.sweep.is_adaptive() || has_long_runs {
             // Report invalid points before the bar appears.
             self.sweep.check()?;
             return Ok(Progress::open_ended(self.console));

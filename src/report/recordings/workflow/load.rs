@@ -7,7 +7,7 @@ use crate::experiment::PointResult;
 use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestFigure};
 use crate::experiment::result::is_agents;
 use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowAnswer, WorkflowRow};
-use crate::problem::{one_line, plural};
+use crate::problem::{Note, one_line, plural};
 use crate::record::IncidentKind;
 use crate::report::render::number;
 use crate::report::render::shell::shell_word;
@@ -82,7 +82,7 @@ fn name_resource(row: &WorkflowRow, demand: &Demand) -> String {
 }
 
 /// Returns `8 workers` or `2 slots for approve`.
-pub(super) fn name_slots(bottleneck: &Bottleneck, count: u32) -> String {
+pub(crate) fn name_slots(bottleneck: &Bottleneck, count: u32) -> String {
     match bottleneck {
         Bottleneck::Pool => plural(count, "worker"),
         Bottleneck::Tool(name) => format!("{} for {}", plural(count, "slot"), one_line(name)),
@@ -149,6 +149,26 @@ pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
 
 pub(super) fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {
     request_sentences::describe_overload(&request_rows(answer), NOUN, &|row| condition_clause(answer, row))
+}
+
+/// Returns the warning that some times have not settled, or else that a stated count hides a slower steady state.
+pub(super) fn steady_state_warning(answer: &WorkflowAnswer) -> Option<Note> {
+    let unsettled = request_sentences::describe_unsettled(&answer.result.rows, &|row| name_by_resource(answer, row));
+    unsettled.or_else(|| answer.diagnosis.as_ref()?.stream.clone())
+}
+
+/// Names a row as in ` with 11 workers` if only the slots vary, and otherwise by all that varies.
+fn name_by_resource(answer: &WorkflowAnswer, row: usize) -> String {
+    let point = &answer.result.rows[row];
+    let has_one_concurrency = answer.result.rows.iter().all(|other| other.agents == point.agents);
+    if let [(axis, bottleneck)] = &answer.slots.axes[..]
+        && let Ok(slots) = point.axes[*axis].parse()
+        && has_one_concurrency
+        && condition_clause(answer, row).is_empty()
+    {
+        return format!(" with {}", name_slots(bottleneck, slots));
+    }
+    name_point(answer, row)
 }
 
 /// Returns ` with KEY = VALUE` for the axes that vary, other than slots and the concurrency; or nothing.

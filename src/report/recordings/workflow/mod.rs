@@ -29,6 +29,7 @@ use serde_json::Value;
 pub(crate) use self::capacity::CapacityReport;
 pub(crate) use self::doubt::speed_doubt;
 use self::headline::WorkflowWording;
+pub(crate) use self::load::name_slots;
 use crate::engine::OrderBy;
 use crate::experiment::advice::group_rows;
 use crate::experiment::result::{axis_name, axis_number};
@@ -97,6 +98,11 @@ impl WorkflowReport {
     /// Returns the "if" clause that opens the advice when the steps are only guessed to be independent.
     pub(crate) fn condition(&self) -> Option<String> {
         reading::independence_clause(&self.answer)
+    }
+
+    /// Returns the warning that the times are not those of the steady state.
+    pub(crate) fn steady_state_warning(&self) -> Option<Note> {
+        load::steady_state_warning(&self.answer)
     }
 
     /// Returns the reasons to doubt the figures.

@@ -1,9 +1,9 @@
 //! Sentences on a handwritten workflow whose requests take different paths, through routes and loops.
 
-use crate::experiment::requests::RequestFigure;
 use crate::prediction::what_if::{WorkflowAnswer, is_same};
 use crate::report::recordings::workflow::load;
 use crate::report::render::number;
+use crate::report::sweeps::request_sentences;
 use crate::report::wording::streams::rare_step_warning;
 
 /// Warns that the runs drew a step too rarely, although it matters.
@@ -20,22 +20,7 @@ pub(super) fn describe_noise(answer: &WorkflowAnswer) -> Option<String> {
     }
 
     let stable_points = answer.result.rows.iter().zip(&answer.rows).filter(|(_, row)| !row.is_overloaded());
-    let mut estimates = Vec::new();
-    for (point, _) in stable_points {
-        for (figure, name) in [(RequestFigure::Mean, "a mean time"), (RequestFigure::P95, "a p95")] {
-            if let Some(time) = point.request_figure(figure).filter(|time| time.high.is_finite()) {
-                estimates.push((time, name, point.runs));
-            }
-        }
-    }
-
-    let (time, name, runs) =
-        estimates.into_iter().max_by(|(a, ..), (b, ..)| a.relative_error().total_cmp(&b.relative_error()))?;
-    let [value, low, high] = [time.value, time.low.max(0.0), time.high].map(number::seconds);
-    let runs = number::count(runs as u64);
-    time.is_rough().then(|| {
-        format!("With {runs} runs, {name} of {value} may be {low} to {high} (95 % interval); --reps sets more.")
-    })
+    request_sentences::describe_noise(stable_points.map(|(point, _)| point))
 }
 
 /// Describes the mean time and cost if only one concurrency was tried. A p95 alone would cover only the slowest path.

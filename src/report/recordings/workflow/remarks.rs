@@ -42,6 +42,7 @@ pub(super) fn caveats(answer: &WorkflowAnswer) -> Vec<String> {
     if !load::are_all_beyond_capacity(answer) {
         caveats.extend(load::describe_overload(answer));
     }
+    caveats.extend(load::steady_state_warning(answer).map(|warning| warning.text().to_owned()));
     if !answer.mostly_fails() {
         caveats.extend(load::describe_failures(answer));
     }

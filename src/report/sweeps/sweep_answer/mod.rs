@@ -196,12 +196,16 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the warnings below a table of the points.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        stream::overload_warning(&self.view).into_iter().chain(warnings::warnings(&self.view)).collect()
+        let mut lines = Vec::from_iter(stream::overload_warning(&self.view));
+        lines.extend(warnings::warnings(&self.view));
+        lines.extend(stream::unsettled_warning(&self.view).map(|warning| warning.text().to_owned()));
+        lines.extend(stream::describe_noise(&self.view));
+        lines
     }
 
     /// Returns the warning on a stream, for a format that has no room for it.
     pub(crate) fn stream_warning(&self) -> Option<Note> {
-        warnings::of_stream(&self.view)
+        stream::unsettled_warning(&self.view).or_else(|| warnings::of_stream(&self.view))
     }
 
     /// Returns the findings as JSON, for the key `answer.findings`.

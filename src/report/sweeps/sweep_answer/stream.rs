@@ -2,7 +2,7 @@
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::requests::{Load, RequestFigure};
-use crate::problem::plural;
+use crate::problem::{Note, plural};
 use crate::report::sweeps::request_sentences;
 use crate::report::sweeps::request_table::RequestRow;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -89,4 +89,23 @@ fn describe_overload(view: &SweepView<'_>, rows: &[RequestRow]) -> Option<String
     let condition =
         |row: usize| if axes.is_empty() { String::new() } else { format!(" with {}", view.label(row, &axes)) };
     request_sentences::describe_overload(rows, NOUN, &condition)
+}
+
+/// Warns of the points whose times have not settled.
+pub(super) fn unsettled_warning(view: &SweepView<'_>) -> Option<Note> {
+    let axes = view.axes_without_size();
+    let rows = &view.sweep.rows;
+    request_sentences::describe_unsettled(rows, &|row| {
+        let team = plural(rows[row].agents, "agent");
+        if axes.is_empty() { format!(" with {team}") } else { format!(" with {team} and {}", view.label(row, &axes)) }
+    })
+}
+
+/// Gives the interval of the advised team's mean or p95, if it is wide.
+pub(super) fn describe_noise(view: &SweepView<'_>) -> Option<String> {
+    let row = view.overall_choice()?.team;
+    if !is_stream(view) || view.is_overloaded(row) {
+        return None;
+    }
+    request_sentences::describe_noise(std::iter::once(&view.sweep.rows[row]))
 }

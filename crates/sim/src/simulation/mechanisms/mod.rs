@@ -392,7 +392,7 @@ impl Mechanisms {
         each!(self:
             crashes.on_wait(cx, id, until),
             hedging.on_wait(cx, id, until),
-            workflow => workflow::start_timeout(cx, id, until),
+            workflow.on_wait(cx, id, until),
         );
     }
 

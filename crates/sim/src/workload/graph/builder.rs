@@ -28,18 +28,18 @@ pub struct ScriptBuilder {
 impl ScriptBuilder {
     /// Starts a graph. `spare` only lends its memory.
     pub fn new(models: Arc<[String]>, spare: Option<TaskGraph>) -> ScriptBuilder {
-        let (tasks, names) = spare.map(|graph| (graph.tasks, graph.artifacts)).unwrap_or_default();
+        let (tasks, names, script) =
+            spare.map(|graph| (graph.tasks, graph.artifacts, graph.script)).unwrap_or_default();
         let tasks = Arc::into_inner(tasks).unwrap_or_default();
         let artifacts = Arc::into_inner(names).unwrap_or_default();
-        let script = Script { models, ..Script::default() };
-        ScriptBuilder {
-            tasks,
-            artifacts,
-            steps: Vec::new(),
-            script,
-            request_arrival: Time::ZERO,
-            request_first_task: 0,
-        }
+
+        let Script { steps, mut requests, mut controls, .. } = script.map(|script| *script).unwrap_or_default();
+        let mut steps = Arc::into_inner(steps).unwrap_or_default();
+        steps.clear();
+        requests.clear();
+        controls.clear();
+        let script = Script { models, requests, controls, ..Script::default() };
+        ScriptBuilder { tasks, artifacts, steps, script, request_arrival: Time::ZERO, request_first_task: 0 }
     }
 
     /// Makes room for `factor` times the steps so far.
@@ -100,39 +100,33 @@ impl ScriptBuilder {
             artifacts.push(String::new());
         }
 
-        // Reuse the buffers of the task that had this index in the earlier graph.
-        let Task { id: mut full_name, mut depends_on, mut dependents, mut writes, .. } =
-            std::mem::replace(&mut tasks[index], blank_task());
-
-        write_step_name(&mut full_name, name, index + 1);
+        // The task that had this index in the earlier graph is overwritten. It often has the right name already.
+        let (earlier_tasks, later_tasks) = tasks.split_at_mut(index);
+        let task = &mut later_tasks[0];
+        if !is_named(&task.id, name, index + 1) {
+            write_step_name(&mut task.id, name, index + 1);
+        }
         // Each step writes one artifact, which is named after the step.
-        artifacts[index].clone_from(&full_name);
-        writes.clear();
-        writes.push(ArtifactId::at(index));
+        artifacts[index].clone_from(&task.id);
+        task.writes.clear();
+        task.writes.push(ArtifactId::at(index));
 
-        dependents.clear();
-        depends_on.clear();
-        let earlier_tasks = &mut tasks[..index];
+        task.dependents.clear();
+        task.depends_on.clear();
         for &dependency in after {
             let its_dependents = &mut earlier_tasks[dependency.index()].dependents;
             // Skip a dependency that `after` lists twice.
             if its_dependents.last() != Some(&id) {
                 its_dependents.push(id);
-                depends_on.push(dependency);
+                task.depends_on.push(dependency);
             }
         }
 
-        tasks[index] = Task {
-            key: key_of(&full_name),
-            id: full_name,
-            size: f64::from(cost.output_tokens.max(1)),
-            depends_on,
-            dependents,
-            writes,
-            release: self.request_arrival,
-            recorded: Some(cost),
-            ..blank_task()
-        };
+        task.key = key_of(&task.id);
+        task.size = f64::from(cost.output_tokens.max(1));
+        task.release = self.request_arrival;
+        task.recorded = Some(cost);
+        clear_unused_fields(task);
         self.steps.push(ScriptStep { request: self.script.requests.len() as u32, ..step });
         id
     }
@@ -187,6 +181,25 @@ impl TaskGraph {
         }
         graph
     }
+}
+
+/// Returns true if `full_name` is the name that `write_step_name` would write.
+#[inline]
+fn is_named(full_name: &str, [prefix, suffix]: [&str; 2], number: usize) -> bool {
+    let digits = full_name.strip_prefix(prefix).and_then(|rest| rest.strip_prefix(suffix)?.strip_prefix(" #"));
+    digits.is_some_and(|digits| digits.parse() == Ok(number))
+}
+
+/// Resets the fields that no step uses. The spare graph may have been edited since it was built.
+#[inline]
+fn clear_unused_fields(task: &mut Task) {
+    task.discovered_by = None;
+    task.found_late.clear();
+    task.refused = 0;
+    task.reads.clear();
+    task.listed.clear();
+    task.skill = None;
+    task.priority = 0;
 }
 
 /// Overwrites `buffer` with the name of a step, such as `writer tool #12`.

@@ -7,14 +7,16 @@ use std::mem::discriminant;
 
 use crate::engine::{Digest, SortedMap};
 use crate::experiment::Replications;
+use crate::experiment::baseline::arrival_edit::{ArrivalEdit, ArrivalOutcome};
 use crate::experiment::baseline::curve::{self, RuleOutcome};
 use crate::experiment::baseline::difference::{Difference, DifferenceMethod, Scale, difference};
+use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::{CAN_BE_HELD, CheckVerdict, DEFAULT_TOLERANCE, figure_of};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
 use crate::experiment::baseline::versions::{Judged, Versions};
 use crate::experiment::baseline::workflow_edit::WorkflowEdit;
-use crate::experiment::requests::undersampled_step;
+use crate::experiment::requests::{LongRunBudget, undersampled_step};
 use crate::record::Ending;
 use crate::scaling::benjamini_hochberg;
 use crate::scaling::stats::mean;
@@ -72,7 +74,7 @@ pub fn check(
     settings: &Settings,
     done: &(dyn Fn(u64) + Sync),
 ) -> Checked {
-    let (checked, _) = check_edit(file, recorded, grid, settings, None, done);
+    let (checked, _) = check_edit(file, recorded, grid, settings, &Edits::default(), done);
     checked
 }
 
@@ -90,15 +92,30 @@ pub enum EditDoubt {
     OnlyRecordedRuns,
 }
 
-/// Like [`check`], for a scenario that may be an edited handwritten workflow. Also returns the first doubt of each kind
-/// that remains about the `edit`.
+/// The ways in which the recorded version of an edited scenario can be simulated again.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Edits<'a> {
+    pub workflow: Option<WorkflowEdit<'a>>,
+    pub arrivals: Option<ArrivalEdit<'a>>,
+}
+
+impl<'a> Edits<'a> {
+    /// `grid` has the points of `file`.
+    pub fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Edits<'a> {
+        Edits { workflow: WorkflowEdit::find(stored, file, grid), arrivals: ArrivalEdit::find(stored, file, grid) }
+    }
+}
+
+/// Like [`check`], for a scenario that may have been edited. Also returns the first doubt of each kind that remains
+/// about the edit of a handwritten workflow.
 #[doc(hidden)]
 pub fn check_edit(
     file: &ScenarioFile,
     recorded: &RecordedBaseline,
     grid: &Grid,
     settings: &Settings,
-    edit: Option<&WorkflowEdit<'_>>,
+    edits: &Edits<'_>,
     done: &(dyn Fn(u64) + Sync),
 ) -> (Checked, Vec<EditDoubt>) {
     let seed = settings.seed.unwrap_or(recorded.seed);
@@ -121,16 +138,29 @@ pub fn check_edit(
     }
 
     let requested_limit = settings.max_replications.or(file.max_replications());
-    let doubts = match edit {
+    let held_of_versions = held_figures_of_versions(file, recorded, settings);
+    if let Some(edit) = &edits.arrivals {
+        // Each point has two versions.
+        let budget = LongRunBudget { done, ..LongRunBudget::for_one_of(2 * pairs.len()) };
+        for (point, &(index, grid_index)) in points.iter_mut().zip(&pairs) {
+            if point.recorded.identity != grid.points[grid_index].identity.whole() {
+                point.arrivals = edit.compare(index, &held_of_versions, seed, budget);
+            }
+        }
+    }
+    let doubts = match &edits.workflow {
         Some(edit) => {
-            let held = held_figures_of_versions(file, recorded, settings);
-            let judge_versions =
-                |both| Versions::new(both).judge(&held, recorded.replications, requested_limit, pairs.len(), done);
+            let judge_versions = |both, arrivals: Option<&ArrivalOutcome>| {
+                let is_compared = |metric: &str| arrivals.is_none_or(|outcome| !outcome.replaces(metric));
+                let runs = recorded.replications;
+                Versions::new(both).judge(&held_of_versions, &is_compared, runs, requested_limit, pairs.len(), done)
+            };
             let restore = |indices: &[usize]| edit.versions(indices, seed, done);
             judge_edited_points(&mut points, &pairs, grid, &restore, &judge_versions)
         }
         None => Vec::new(),
     };
+    points.iter_mut().for_each(TestedPoint::apply_arrivals);
     judge(&mut points);
 
     // Double the replications of the inconclusive points until all are decided or the limit is reached.
@@ -147,7 +177,10 @@ pub fn check_edit(
         let rerun_points: Vec<&GridPoint> = inconclusive.iter().map(|&index| grid_point_of(index)).collect();
         let new_samples = grid::run(&rerun_points, replications, seed, done);
         for (index, sample) in inconclusive.into_iter().zip(new_samples) {
-            points[index] = compare_runs(points[index].recorded, grid_point_of(index), sample);
+            let arrivals = points[index].arrivals.take();
+            points[index] =
+                TestedPoint { arrivals, ..compare_runs(points[index].recorded, grid_point_of(index), sample) };
+            points[index].apply_arrivals();
         }
         judge(&mut points);
     }
@@ -156,7 +189,8 @@ pub fn check_edit(
     checked.rules = curve::compare_with_grid(file, recorded, grid, &pairs, &samples, &checked.points, seed);
     // More recorded runs do not help a point that was judged by simulating both versions.
     let by_recorded_runs = points.iter().filter(|point| point.paired_runs.is_none());
-    checked.enough = required_replications(by_recorded_runs.flat_map(|point| &point.metrics), recorded.replications);
+    checked.enough =
+        required_replications(by_recorded_runs.flat_map(TestedPoint::sampled_metrics), recorded.replications);
     checked.samples = samples;
     (checked, doubts)
 }
@@ -171,7 +205,7 @@ fn judge_edited_points(
     pairs: &[(usize, usize)],
     grid: &Grid,
     restore: &dyn Fn(&[usize]) -> VersionsByPoint,
-    judge_versions: &dyn Fn([Scenario; 2]) -> Judged,
+    judge_versions: &dyn Fn([Scenario; 2], Option<&ArrivalOutcome>) -> Judged,
 ) -> Vec<EditDoubt> {
     let mut edited = Vec::new();
     for (point, &(index, grid_index)) in points.iter_mut().zip(pairs) {
@@ -184,7 +218,10 @@ fn judge_edited_points(
     let mut doubts: Vec<EditDoubt> = Vec::new();
     for (index, point, grid_point) in edited {
         let doubt = match versions.remove(&index) {
-            Some(both) => point.adopt(judge_versions(both)),
+            Some(both) => {
+                let judged = judge_versions(both, point.arrivals.as_ref());
+                point.adopt(judged)
+            }
             None => Some(point.doubt_recorded_runs(grid_point)),
         };
         if let Some(doubt) = doubt
@@ -336,6 +373,8 @@ struct TestedPoint<'a> {
     metrics: Vec<MetricOutcome>,
     /// The number of runs of each version, if `metrics` come from simulating both versions of a workflow.
     paired_runs: Option<u64>,
+    /// The comparison of an overload or of the steady state. It does not depend on the runs in `now`.
+    arrivals: Option<ArrivalOutcome>,
 }
 
 impl<'a> TestedPoint<'a> {
@@ -349,7 +388,7 @@ impl<'a> TestedPoint<'a> {
     ) -> TestedPoint<'a> {
         let is_identical = shares_seed && now.digest() == before.digest();
         let metrics = held.iter().map(|&held| compare_metric(held, before, &now, shares_seed, is_identical)).collect();
-        TestedPoint { recorded, now, metrics, paired_runs: None }
+        TestedPoint { recorded, now, metrics, paired_runs: None, arrivals: None }
     }
 
     /// Replaces the comparison with the recorded runs by that of both versions.
@@ -375,8 +414,23 @@ impl<'a> TestedPoint<'a> {
         }
     }
 
+    /// Puts the outcomes of `arrivals` in the place of the figures that they replace.
+    fn apply_arrivals(&mut self) {
+        if let Some(outcome) = &self.arrivals {
+            self.metrics.retain(|metric| !outcome.replaces(metric.held.metric));
+            self.metrics.extend_from_slice(outcome.metrics());
+        }
+    }
+
+    /// Returns the outcomes that more runs of the recorded length would make more precise.
+    fn sampled_metrics(&self) -> &[MetricOutcome] {
+        let appended = self.arrivals.as_ref().map_or(0, |outcome| outcome.metrics().len());
+        &self.metrics[..self.metrics.len() - appended]
+    }
+
     fn needs_more_runs(&self) -> bool {
-        self.paired_runs.is_none() && self.metrics.iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
+        self.paired_runs.is_none()
+            && self.sampled_metrics().iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
     }
 
     fn outcome(&self) -> PointOutcome {

@@ -9,17 +9,22 @@
 use crate::engine::{OrderBy, ROUNDING_ERROR, number};
 use crate::experiment::Replications;
 use crate::experiment::advice::INDIFFERENCE;
+use crate::experiment::baseline::arrival_claims::{ArrivalRuns, status_of};
 use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding};
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::figure_of;
-use crate::experiment::requests::{Estimate, Load, RequestFigure, exact, needed_runs, undersampled_step};
+use crate::experiment::requests::{
+    Estimate, LongRunBudget, RequestFigure, RequestPoint, exact, needed_runs, undersampled_step,
+};
 use crate::experiment::result::{PointResult, curve_of};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
 use crate::record::Ending;
 use crate::scaling::proportion::Proportion;
 use crate::scaling::{Interval, Summary};
+use crate::scenario::ScenarioFile;
+use crate::simulation::Scenario;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline_contract::*;
@@ -42,13 +47,15 @@ pub fn judge(
         .iter()
         .map(|claim| Assertion { claim: claim.clone(), metric: None, law: None, key: String::new() })
         .collect();
-    judge_assertions(&assertions, grid, seed, [replications, max_replications], done)
+    judge_assertions(&assertions, None, grid, seed, [replications, max_replications], done)
 }
 
-/// Like [`judge`], but also tests load bounds. The array holds the initial and the greatest number of runs per point.
+/// Like [`judge`], but also tests load bounds, which need the `file` that `grid` was made from. The array holds the
+/// initial and the greatest number of runs per point.
 #[doc(hidden)]
 pub fn judge_assertions(
     assertions: &[Assertion],
+    file: Option<&ScenarioFile>,
     grid: &Grid,
     seed: u64,
     [replications, max_replications]: [u64; 2],
@@ -65,15 +72,22 @@ pub fn judge_assertions(
         Some(needed) if bounds_requests => needed.min(max_replications).max(replications),
         _ => replications,
     };
+    let arrivals: Vec<Option<ArrivalRuns>> =
+        grid.points.iter().map(|point| run_arrivals(assertions, file?, grid, point, seed, done)).collect();
+
     let mut outcomes: Vec<AssertOutcome> = Vec::new();
     loop {
         let open: Vec<&Assertion> =
             assertions.iter().filter(|assertion| is_open(&assertion.claim, &outcomes)).collect();
-        let points: Vec<&GridPoint> =
-            grid.points.iter().filter(|point| open.iter().any(|assertion| assertion.claim.is_about(point))).collect();
+        let (points, point_arrivals): (Vec<&GridPoint>, Vec<&Option<ArrivalRuns>>) =
+            (grid.points.iter().zip(&arrivals))
+                .filter(|(point, _)| open.iter().any(|assertion| assertion.claim.is_about(point)))
+                .unzip();
         let rows = grid::rows(&points, runs, seed, done);
-        let measured: Vec<MeasuredPoint<'_>> =
-            points.iter().zip(&rows).map(|(&point, (row, sample))| MeasuredPoint { point, row, sample }).collect();
+        let mut measured = Vec::new();
+        for ((point, arrivals), (row, sample)) in points.into_iter().zip(point_arrivals).zip(&rows) {
+            measured.push(MeasuredPoint { point, row, sample, arrivals: arrivals.as_ref() });
+        }
 
         for assertion in open {
             record_outcome(&mut outcomes, test_assertion(assertion, grid, &measured, runs));
@@ -84,6 +98,33 @@ pub fn judge_assertions(
         }
         runs = (2 * runs).min(max_replications);
     }
+}
+
+/// Finds the load of a point, and its steady state, if an assertion bounds a figure of its requests.
+fn run_arrivals(
+    assertions: &[Assertion],
+    file: &ScenarioFile,
+    grid: &Grid,
+    point: &GridPoint,
+    seed: u64,
+    done: &(dyn Fn(u64) + Sync),
+) -> Option<ArrivalRuns> {
+    let mut bounded = Vec::new();
+    for Assertion { claim, metric, .. } in assertions.iter().filter(|assertion| assertion.claim.is_about(point)) {
+        if let (Some(metric), ClaimKind::Within(_, at_least, at_most)) = (*metric, &claim.kind) {
+            bounded.push((metric, Bounds { at_least: *at_least, at_most: *at_most }));
+        }
+    }
+    if bounded.is_empty() {
+        return None;
+    }
+
+    let scenario = &Scenario { seed, ..point.scenario.clone() };
+    let budget = LongRunBudget { done, ..LongRunBudget::for_one_of(grid.points.len()) };
+    grid.inspect(file, point, |point| {
+        point.arrivals()?;
+        Some(ArrivalRuns::new(RequestPoint { scenario, ..point }, &bounded, budget))
+    })?
 }
 
 /// Adds `outcome` to `outcomes`, replacing an earlier outcome of the same claim.
@@ -104,6 +145,8 @@ struct MeasuredPoint<'a> {
     point: &'a GridPoint,
     row: &'a PointResult,
     sample: &'a Replications,
+    /// `None` unless work arrives over time, and an assertion bounds its requests.
+    arrivals: Option<&'a ArrivalRuns>,
 }
 
 impl MeasuredPoint<'_> {
@@ -221,9 +264,14 @@ fn test_bounds(
     load_metric: Option<&str>,
     bounds: Bounds,
 ) -> ClaimFinding {
-    let MeasuredPoint { point, row, sample } = measured;
+    let MeasuredPoint { point, row, sample, arrivals } = measured;
     let witness = point_name(&grid.axes, &point.axes, point.agents);
 
+    if let (Some(metric), Some(arrivals)) = (load_metric, arrivals)
+        && let Some(finding) = arrivals.test(metric, bounds, &witness)
+    {
+        return finding;
+    }
     if let Some(figure) = load_metric.and_then(RequestFigure::named)
         && let Some(estimate) = row.request_figure(figure)
     {
@@ -265,13 +313,6 @@ fn test_request_figure(
     // The text starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
     let metric = figure.name();
 
-    let is_time = figure == RequestFigure::Mean || figure.share().is_some();
-    if is_time && let Some(Load { utilisation: Some(utilisation), is_overloaded: true, .. }) = Load::of(scenario) {
-        let status = if bounds.at_most.is_some() { ClaimStatus::Violated } else { ClaimStatus::Satisfied };
-        let text = format!("{metric}: overloaded, at {} of the capacity", number::percent(utilisation));
-        return ClaimFinding { status, witness, found: None, text, margin: f64::NEG_INFINITY };
-    }
-
     let is_sampled = exact(scenario, figure).is_none();
     if is_sampled && let Some(step) = undersampled_step(scenario, measured.row.runs as u64) {
         let text =
@@ -279,9 +320,7 @@ fn test_request_figure(
         return ClaimFinding { status: ClaimStatus::Inconclusive, witness, found: None, text, margin: 0.0 };
     }
 
-    // An exact figure that equals its bound must not fail by a rounding error.
-    let slack = if estimate.is_exact() { ROUNDING_ERROR * estimate.value } else { 0.0 };
-    let status = bounds.widened_by(slack).status_between(estimate.low, estimate.high);
+    let status = status_of(estimate, bounds);
     let found = estimate.interval();
     ClaimFinding { status, witness, found: Some(found), text: metric.to_owned(), margin: bounds.margin(found) }
 }

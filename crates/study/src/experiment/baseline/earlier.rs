@@ -17,7 +17,7 @@ use crate::scenario::{Node, NodeKey, NodeKind, ScenarioFile};
 const MOST_PLACES: usize = 50;
 
 /// Returns the scenario of a baseline with its points, or `None` if it cannot be restored. `file` is the present version.
-pub(super) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
+pub(crate) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
     let open = |mut root: Node| {
         root.set("seed", Node::new(NodeKind::Int(stored.recorded.seed.into()))).ok()?;
         let earlier = file.with_root(root).ok()?;
@@ -29,7 +29,7 @@ pub(super) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(S
     }
 
     let tree = PathTree::of(&stored.details.values, file)?;
-    let roles = roles_in(file.root().get("workload.workflow")?);
+    let roles = file.root().get("workload.workflow").map(roles_in).unwrap_or_default();
     let places = if tree.has_label_outside(&roles) { roles.len().min(MOST_PLACES) } else { 0 };
     (0..=places).find_map(|place| open(tree.to_node(&roles, place)))
 }

@@ -5,9 +5,9 @@ use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::baseline::identity::{Identifier, Identity};
 use crate::experiment::replication::runner;
-use crate::experiment::requests::Load;
+use crate::experiment::requests::RequestPoint;
 use crate::experiment::result::{PointResult, is_agents};
-use crate::experiment::sweep::{baseline_settings, label, with};
+use crate::experiment::sweep::{baseline_settings, label, settings_of, with};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
 use crate::scenario::{Node, ScenarioFile};
@@ -100,10 +100,33 @@ impl Grid {
         problems.or(Grid { axes, points })
     }
 
-    /// Returns the number of points whose requests arrive faster than they can be served.
+    /// Returns the number of points whose requests arrive faster than they can be served. `file` is the scenario of the
+    /// grid.
     #[doc(hidden)]
-    pub fn overloaded_points(&self) -> usize {
-        self.points.iter().filter(|point| Load::of(&point.scenario).is_some_and(|load| load.is_overloaded)).count()
+    pub fn overloaded_points(&self, file: &ScenarioFile) -> usize {
+        if !self.has_arrivals(file) {
+            return 0;
+        }
+        let loads = runner::map(&self.points, |point| self.inspect(file, point, |point| point.sampled_row().load())?);
+        loads.into_iter().flatten().filter(|load| load.is_overloaded).count()
+    }
+
+    /// Returns true if the first point has a load or a generated stream. `file` is the scenario of the grid.
+    pub(crate) fn has_arrivals(&self, file: &ScenarioFile) -> bool {
+        let first = self.points.first();
+        first.and_then(|point| self.inspect(file, point, |point| point.arrivals())?).is_some()
+    }
+
+    /// Calls `inspect` with one of the points as a point of `file`. Returns `None` if the file does not have it.
+    pub(super) fn inspect<T>(
+        &self,
+        file: &ScenarioFile,
+        point: &GridPoint,
+        inspect: impl FnOnce(RequestPoint<'_>) -> T,
+    ) -> Option<T> {
+        let values = settings_of(file, &self.axes, &point.axes)?;
+        let settings: Vec<(&str, &Node)> = values.iter().map(|(path, value)| (path.as_str(), value)).collect();
+        Some(inspect(RequestPoint { file, settings: &settings, scenario: &point.scenario }))
     }
 
     /// Fingerprints of all points together.

@@ -13,6 +13,8 @@
 //! simulated (`versions`).
 
 mod alignment;
+mod arrival_claims;
+mod arrival_edit;
 mod assertion;
 pub mod check;
 mod claim_status;
@@ -49,12 +51,13 @@ mod workflow_edit;
 pub use alignment::{Alignment, SweepEdits};
 pub use check::{Checked, Settings, check, review};
 #[doc(hidden)]
-pub use check::{EditDoubt, check_edit};
+pub use check::{EditDoubt, Edits, check_edit};
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
 #[doc(hidden)]
 pub use details::BaselineDetails;
 pub use difference::{Difference, DifferenceMethod};
+pub(crate) use earlier::restore;
 pub use grid::Grid;
 pub use identity::Identity;
 #[doc(hidden)]
@@ -72,7 +75,7 @@ pub(crate) use rows::ComparedRows;
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
 #[doc(hidden)]
-pub use workflow_edit::WorkflowEdit;
+pub use {arrival_edit::ArrivalEdit, workflow_edit::WorkflowEdit};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline::*;

@@ -17,7 +17,7 @@ pub const COMPLETED: &str = "completed";
 /// Name of the fraction of a workflow's requests that fail.
 #[doc(hidden)]
 pub const FAILED_REQUESTS: &str = "failed_requests";
-/// Name of the utilisation of the tightest resource. It is compared only if a version of a workflow is overloaded.
+/// Name of the utilisation of the tightest resource. It is compared only if a version of a stream or a load is overloaded.
 #[doc(hidden)]
 pub const UTILISATION: &str = "utilisation";
 /// The times that replace the makespan in the advice. The first is the response time of tasks that arrive over time,
@@ -142,6 +142,13 @@ pub(super) fn figure_of(sample: &Replications, scenario: &Scenario, metric: &str
         _ => 1,
     };
     sample.by_replication(metric).into_iter().map(|value| value.map(|value| value / requests as f64)).collect()
+}
+
+/// Returns true for a time that depends on the length of the run if the queue keeps growing.
+pub(super) fn is_time(metric: &str) -> bool {
+    let is_request_time =
+        RequestFigure::named(metric).is_some_and(|figure| figure == RequestFigure::Mean || figure.share().is_some());
+    is_request_time || metric == "makespan_s" || metric == RESPONSE_TIME
 }
 
 /// Verdict on a figure or a point.

@@ -5,10 +5,9 @@ use crate::experiment::baseline::details::{BaselineDetails, Values};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::outcome::{Held, WAITING_TIMES};
 use crate::experiment::baseline::recorded::RecordedBaseline;
+use crate::scenario::SHORT_RUN;
 
 const COUNTS: [&str; 2] = ["workload.requests.count", "workload.stream.tasks"];
-/// The default of `workload.requests.count`. A stream has no default.
-const DEFAULT_REQUESTS: &str = "100";
 const INTERVALS: [&str; 2] = ["workload.requests.interarrival", "workload.stream.interarrival"];
 
 /// Returns the part of a baseline that can be compared under the arrivals of `now`, and a note that says so. Returns
@@ -55,6 +54,6 @@ fn arrivals(details: &BaselineDetails) -> Values {
 }
 
 fn arrival_count(details: &BaselineDetails) -> Option<u32> {
-    let given = COUNTS.iter().find_map(|path| details.values.get(*path));
-    given.map_or(DEFAULT_REQUESTS, String::as_str).parse::<u32>().ok().filter(|count| *count > 0)
+    let Some(given) = COUNTS.iter().find_map(|path| details.values.get(*path)) else { return Some(SHORT_RUN as u32) };
+    given.parse::<u32>().ok().filter(|count| *count > 0)
 }

@@ -7,10 +7,10 @@
 use crate::experiment::Replications;
 use crate::experiment::baseline::difference::{Difference, Scale, difference};
 use crate::experiment::baseline::outcome::{
-    COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, UTILISATION, figure_of,
+    COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, figure_of,
 };
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{BATCHES, Load, RequestFigure, exact, undersampled_step};
+use crate::experiment::requests::{BATCHES, FIRST_LONG_RUNS, LongRunBudget, RequestFigure, exact, undersampled_step};
 use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
@@ -47,30 +47,24 @@ impl Versions {
         Versions { scenarios, samples: Default::default() }
     }
 
-    /// Compares the `held` figures and those of a request. `fewest_runs` suffice if exact figures decide, and
-    /// `max_runs` is the user's limit. The default limit is shared by this number of `points`.
+    /// Compares the `held` figures and those of a request, as far as `is_compared` holds for them. `fewest_runs` suffice
+    /// if exact figures decide, and `max_runs` is the user's limit. The default limit is shared by this number of `points`.
     pub(super) fn judge(
         mut self,
         held: &[Held],
+        is_compared: &dyn Fn(&str) -> bool,
         fewest_runs: u64,
         max_runs: Option<u64>,
         points: usize,
         done: &(dyn Fn(u64) + Sync),
     ) -> Judged {
         let mut held = self.with_request_figures(held);
-        let overload = self.compare_overload();
-        if overload.is_some() {
-            // The times of an overloaded version depend on the length of its run.
-            held.retain(|held| !is_time(held.metric));
-        }
-        let compare = |versions: &Versions| {
-            let figures = held.iter().map(|&held| versions.compare_figure(held));
-            figures.chain(overload.clone()).collect::<Vec<_>>()
-        };
+        held.retain(|held| is_compared(held.metric));
+        let compare = |versions: &Versions| held.iter().map(|&held| versions.compare_figure(held)).collect::<Vec<_>>();
 
         self.run_to(fewest_runs, done);
         let mut metrics = compare(&self);
-        let is_exact = |metric: &str| metric == UTILISATION || self.exact_values(metric).is_some();
+        let is_exact = |metric: &str| self.exact_values(metric).is_some();
         if metrics.iter().any(|metric| is_exact(metric.held.metric) && is_clearly_worse(metric)) {
             return Judged { metrics, runs: fewest_runs, rare_step: None };
         }
@@ -110,29 +104,33 @@ impl Versions {
         Judged { metrics, runs, rare_step: rare_step_in(runs) }
     }
 
-    /// Compares the utilisation of the tightest resource, if either version is overloaded. A short run can hide an
-    /// overload, so the step into or out of it has no tolerance.
-    fn compare_overload(&self) -> Option<MetricOutcome> {
-        let loads = self.scenarios.each_ref().map(Load::of);
-        let [was_overloaded, is_overloaded] = loads.map(|load| load.is_some_and(|load| load.is_overloaded));
-        if !was_overloaded && !is_overloaded {
-            return None;
-        }
+    /// Compares those figures for which `is_compared` holds, if the scenarios have long runs. Their number doubles until
+    /// all figures are decided, up to `most_runs`.
+    pub(super) fn judge_long_runs(
+        mut self,
+        held: &[Held],
+        is_compared: &dyn Fn(&str) -> bool,
+        most_runs: u64,
+        budget: LongRunBudget<'_>,
+    ) -> Vec<MetricOutcome> {
+        let is_handwritten =
+            self.scenarios.iter().all(|scenario| scenario.graph.script().and_then(Script::expected).is_some());
+        let mut held = if is_handwritten { self.with_request_figures(held) } else { held.to_vec() };
+        held.retain(|held| is_compared(held.metric));
 
-        let [recorded, now] = loads.map(|load| load.and_then(|load| load.utilisation).unwrap_or(0.0));
-        let tolerance = if was_overloaded == is_overloaded { DEFAULT_TOLERANCE } else { 0.0 };
-        let difference = Difference::exact(recorded, now, Scale::Absolute);
-        Some(MetricOutcome {
-            held: Held { metric: UTILISATION, tolerance },
-            recorded: Some(recorded),
-            now: Some(now),
-            difference: Some(difference),
-            verdict: if difference.is_within(tolerance) {
-                CheckVerdict::Equivalent
-            } else {
-                CheckVerdict::Inconclusive
-            },
-        })
+        let mut made = 0;
+        loop {
+            let runs = (2 * made).clamp(FIRST_LONG_RUNS, most_runs);
+            for (sample, scenario) in self.samples.iter_mut().zip(&self.scenarios) {
+                sample.append(budget.run(scenario, made..runs));
+            }
+            made = runs;
+
+            let metrics: Vec<MetricOutcome> = held.iter().map(|&held| self.compare_figure(held)).collect();
+            if made >= most_runs || metrics.iter().all(is_decided) || metrics.iter().any(is_clearly_worse) {
+                return metrics;
+            }
+        }
     }
 
     fn run_to(&mut self, runs: u64, done: &(dyn Fn(u64) + Sync)) {
@@ -281,10 +279,6 @@ impl Versions {
 
 fn has_arrivals(scenario: &Scenario) -> bool {
     Spec::of(scenario).rules.requests.as_ref().is_some_and(|load| load.interarrival > 0.0)
-}
-
-fn is_time(metric: &str) -> bool {
-    ["makespan_s", RequestFigure::Mean.name(), RequestFigure::P95.name()].contains(&metric)
 }
 
 fn steps_of(script: &Script) -> &[ExpectedStep] {

@@ -42,7 +42,7 @@ pub struct Diagnosis {
     pub roles: Vec<(NamedStep, PairedEffect)>,
     /// The task that is worth dividing into two halves that run at the same time.
     pub split: Option<(String, PairedEffect)>,
-    /// Set if the team cannot keep up with its stream, or if the stream is too short to show the steady state.
+    /// Set if the team cannot keep up with its stream, or if a stated count hides a slower steady state.
     pub stream: Option<Note>,
     /// Set if the team cannot keep up: `Ok` with a team size that does, or else `Err` with the largest size tried.
     pub enough_agents: Option<Result<u32, u32>>,

@@ -5,11 +5,10 @@
 
 use std::sync::Arc;
 
-use crate::engine::{Samplers, Time, number};
+use crate::engine::{Samplers, number};
 use crate::experiment::causes::diagnosis::Diagnosis;
 use crate::experiment::causes::subject::Subject;
-use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, mean_time};
-use crate::experiment::causes::work;
+use crate::experiment::causes::trial::{Trial, mean_time};
 use crate::experiment::requests::{CLEAR_EXCESS, Load};
 use crate::experiment::time_shares::TimeShares;
 use crate::problem::{Note, plural};
@@ -35,12 +34,6 @@ const LENGTH_FACTOR: usize = 4;
 const GROWTH_FACTOR: f64 = 1.15;
 /// A run of a stream may make this many calls for each task.
 const MAX_CALLS_PER_TASK: u64 = 100;
-/// The upper limit on the runs that test whether a stream is too short.
-const MAX_BIAS_RUNS: u64 = 4 * RUNS;
-/// The runs of one variant in that test may take the spare runs divided by this number.
-const BIAS_BUDGET_DIVISOR: u64 = 4;
-/// The number of events that a task is assumed to cost.
-const EVENTS_PER_TASK: u64 = 2;
 /// Runs of each length.
 const RUNS: u64 = 3;
 /// Tasks hardly wait if their response time is below this multiple of their own time.
@@ -55,17 +48,10 @@ const DRAWS: u32 = 32;
 const ROUGH_DRAWS: u32 = 2;
 /// A first estimate below this load is too far from a full one to need refining.
 const LIGHT_LOAD: f64 = 0.75;
-/// A stream is compared with one that is this many times as long. If the budget does not allow that, a quarter of this
-/// factor is used.
-const STEADY_FACTOR: usize = 16;
 /// The search for a size that keeps up ends at this many agents, because the test of a larger team can take minutes.
 const LARGEST_SEARCHED_TEAM: u32 = 1000;
 /// Most smaller teams that are tried if no larger one keeps up.
 const SMALLER_SIZES: usize = 5;
-/// A stream is too short if it understates the steady response time by at least this share.
-const NOTABLE_BIAS: f64 = 0.04;
-/// A stream with this many tasks for each worker has settled if waiting adds at most `NOTABLE_BIAS` to a task's time.
-const SETTLED_TASKS: usize = 40;
 
 /// A team with a stream of some length, and its mean response time.
 struct MeasuredStream {
@@ -187,25 +173,19 @@ impl Subject<'_> {
         Some(MeasuredStream { response: mean_time(&trial.run(0..RUNS, samplers))?, trial })
     }
 
-    /// Adds a warning to the diagnosis if the team's response time is not what it seems.
+    /// Adds a warning to the diagnosis if the team cannot keep up with its stream.
     pub(super) fn check_stream(self, team: &Trial, diagnosis: &mut Diagnosis) {
         if let Some(load) = self.overload() {
             let agents = team.scenario.team.len() as u32;
             diagnosis.enough_agents = self.enough_agents(load);
             diagnosis.stream = diagnosis.enough_agents.map(|enough| overload_warning(agents, load, enough));
-        } else if team.has_arrivals && !team.is_workflow() {
-            diagnosis.stream = self.start_bias(team, diagnosis.seconds);
         }
     }
 
     /// Returns the team with a stream of `tasks` tasks, each as hard as before.
     fn with_stream_length(self, team: &Trial, tasks: usize) -> Option<Trial> {
         let mut trial = self.with(&[(STREAM_TASKS, &Node::from(tasks as u32))])?;
-        let share = team.scenario.graph.len() as f64 / trial.scenario.graph.len() as f64;
-        // A longer board would take longer to read, so the tokens per task are scaled to keep the board's size.
-        trial.edit_profiles(|profile| {
-            profile.tokens.board_per_task = (f64::from(profile.tokens.board_per_task) * share).round() as u32;
-        });
+        trial.keep_size_of_board(trial.scenario.graph.len() as f64 / team.scenario.graph.len() as f64);
         trial.scenario.limits = Limits { calls: MAX_CALLS_PER_TASK * tasks as u64, ..Limits::generous(tasks) };
         Some(trial)
     }
@@ -270,46 +250,6 @@ impl Subject<'_> {
         let others = self.point.iter().filter(|(path, _)| *path != changed_path).copied();
         let point: Vec<_> = others.chain([setting]).collect();
         Subject { file: self.file, point: &point, compared: self.compared, runs: self.runs }.overload()
-    }
-
-    /// Warns if the stream is so short that it understates the steady response time. For this, a long stream is
-    /// compared with the same tasks in pieces of the stated length, each of which starts with an idle team.
-    fn start_bias(self, team: &Trial, seconds: f64) -> Option<Note> {
-        let tasks = team.scenario.graph.len();
-        let samplers = Samplers::default();
-        let affordable_runs = |longer_tasks: usize| {
-            let spare_runs = self.spare_runs(EVENTS_PER_TASK * longer_tasks as u64);
-            (spare_runs / BIAS_BUDGET_DIVISOR).min(MAX_BIAS_RUNS)
-        };
-        let lengths =
-            [STEADY_FACTOR * tasks, STEADY_FACTOR / 4 * tasks].map(|longer_tasks| longer_tasks.max(MIN_TASKS));
-        let longer_tasks = lengths.into_iter().find(|&longer_tasks| affordable_runs(longer_tasks) >= RUNS)?;
-
-        // A stream with few tasks for each worker may end before a queue forms, so any wait at all is suspicious.
-        let has_many_tasks = tasks >= SETTLED_TASKS * team.workers().len();
-        let least_wait = if has_many_tasks { NOTABLE_BIAS } else { 0.0 };
-        let has_queue = seconds > (1.0 + least_wait) * task_time(team, team.workers().start);
-        if !has_queue {
-            return None;
-        }
-
-        let long = self.with_stream_length(team, longer_tasks)?;
-        let steady = long.run(0..affordable_runs(longer_tasks), &samplers);
-        let mut pieces = long;
-        // A pause of 20 mean response times lets the team become idle between two pieces.
-        work::pause_arrivals(&mut pieces, tasks, Time::from_secs(20.0 * mean_time(&steady)?));
-        let effect = PairedEffect::between(&steady, &pieces.run(0..affordable_runs(longer_tasks), &samplers));
-        // Convert "the pieces are 20 % faster" into "the steady stream is 25 % slower".
-        let bias = effect.time.estimate / (1.0 - effect.time.estimate);
-        effect.improves(RemedyGoal::Time, NOTABLE_BIAS).then(|| {
-            let text = format!(
-                "Runs of {} are too short to reach the steady response time, which is about {} longer; try --set \
-                 {STREAM_TASKS}={longer_tasks}.",
-                plural(number::count(tasks as u64), "task"),
-                number::percent(bias)
-            );
-            Note::warning("short-stream", text)
-        })
     }
 }
 

@@ -12,6 +12,7 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{MOST_RUNS, PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
 use crate::experiment::causes::{remedies, work};
+use crate::experiment::requests::RequestPoint;
 use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE};
 use crate::workload::Measure;
 
@@ -63,6 +64,8 @@ impl Subject<'_> {
 
         let team = self.with(&[])?;
         let mut diagnosis = Diagnosis::new(&team);
+        let point = RequestPoint { file: self.file, settings: self.point, scenario: &team.scenario };
+        diagnosis.stream = if team.has_arrivals { point.short_count_warning() } else { None };
         if let Some(study) = CauseStudy::new(self, team) {
             diagnosis.roles = halved_steps.map_or_else(|| study.halve_steps(), <[_]>::to_vec);
             diagnosis.roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));

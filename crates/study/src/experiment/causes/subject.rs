@@ -43,11 +43,14 @@ pub struct Subject<'a> {
 
 /// The facts about a job that a report states beside a diagnosis.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct JobOutline {
     /// The mean number of tasks.
     pub tasks: f64,
     /// True if the number of tasks differs between runs.
     pub is_drawn: bool,
+    /// True if tasks keep arriving, so that their number is only the length of a run.
+    pub is_open_ended: bool,
     /// The share of the work that is serial.
     pub serial: f64,
     /// The capacities that the agents compete for.
@@ -90,6 +93,8 @@ impl<'a> Subject<'a> {
         Some(JobOutline {
             tasks: task_counts.iter().sum::<usize>() as f64 / draws as f64,
             is_drawn: task_counts.iter().any(|count| *count != task_counts[0]),
+            is_open_ended: team.has_arrivals
+                && self.file.arrivals_at(self.point).is_some_and(|stated| !stated.has_count),
             serial: SerialShare::over(scenario, draws).value(),
             shared,
         })

@@ -34,7 +34,7 @@ const RUNS_PER_BLOCK: u64 = 16;
 #[derive(Clone)]
 pub(crate) struct Trial {
     pub(crate) scenario: Scenario,
-    pub(super) rules: Rules,
+    pub(crate) rules: Rules,
     /// True if requests, or most of the tasks, arrive during the run. Runs are then compared by their response time.
     pub(super) has_arrivals: bool,
     /// The index of the member that a speedup is measured against. Other members count as slow or fast relative to it.
@@ -189,6 +189,14 @@ impl Trial {
     /// Edits all profiles, including that of escalated tasks.
     pub(super) fn edit_profiles(&mut self, edit: impl Fn(&mut Profile)) {
         edit_shared(self.scenario.team.iter_mut().map(profile_of).chain(&mut self.rules.hard_tasks.stronger), edit);
+    }
+
+    /// Keeps the tokens of the board as they were before the job got `factor` times as many tasks. A longer board would
+    /// take longer to read.
+    pub(crate) fn keep_size_of_board(&mut self, factor: f64) {
+        self.edit_profiles(|profile| {
+            profile.tokens.board_per_task = (f64::from(profile.tokens.board_per_task) / factor).round() as u32;
+        });
     }
 
     pub(super) fn edit_profiles_of(&mut self, agents: Range<usize>, edit: impl Fn(&mut Profile)) {

@@ -11,7 +11,8 @@
 //!    drops out once it is clearly beaten.
 //!
 //! The advised team may differ from the best team, because the advice also weighs cost and size. The advice and all
-//! reported figures of a team come from the runs of stages 1 and 3, which are summarised as the row of a sweep.
+//! reported figures of a team come from the runs of stages 1 and 3, which are summarised as the row of a sweep. If work
+//! keeps arriving, that row gets the long runs of a sweep, and they take the place of stage 3.
 
 mod front;
 mod further_runs;
@@ -27,6 +28,7 @@ use crate::engine::Time;
 use crate::experiment::advice::{AdviceGoal, Focus, TeamRace, TimeMetric};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
+use crate::experiment::requests::{FIRST_LONG_RUNS, LongRunBudget, RequestPoint};
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::{PointResult, Replications, WorkBounds, work_bounds};
@@ -229,7 +231,7 @@ pub fn optimal_with_rows(
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
     let mut teams: Vec<CandidateTeam> =
         admitted.iter().map(|team| new_candidate(team, &question, time, is_workflow)).collect();
-    let scenarios: Vec<Scenario> = admitted.into_iter().map(|team| team.scenario).collect();
+    let scenarios: Vec<Scenario> = admitted.iter().map(|team| team.scenario.clone()).collect();
 
     let width = scenarios.first().and_then(work_bounds::width);
     let has_prices = scenarios.iter().any(Scenario::has_prices);
@@ -243,7 +245,8 @@ pub fn optimal_with_rows(
     let advice_runs = question.pilot - question.pilot % cycle;
     team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
     team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
-    let rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
+    let mut rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
+    let has_long_runs = settle_teams(file, &question, &admitted, &mut teams, &mut rows, progress);
     attach_corrections(file, &question, &mut teams);
     if deadline_of == DeadlineOf::Task {
         team_runner.count_tasks_on_time(&question, &mut teams);
@@ -274,12 +277,42 @@ pub fn optimal_with_rows(
 
     // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
     let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
-    if !varies_only_concurrency {
+    if !varies_only_concurrency && !has_long_runs {
         team_runner.race_close_teams(&mut result);
     }
     result.set_front();
     result.set_steps();
     Ok((result, rows))
+}
+
+/// Gives the row of each team the figures of the steady state, if its work keeps arriving. `rows` is empty, or has one
+/// row for each team, which is then the one that is settled. Returns true if any team's work keeps arriving.
+fn settle_teams(
+    file: &ScenarioFile,
+    question: &OptimalQuestion,
+    admitted: &[AdmittedTeam],
+    teams: &mut [CandidateTeam],
+    rows: &mut [PointResult],
+    progress: OptimalProgress<'_>,
+) -> bool {
+    let budget = LongRunBudget { done: progress.done, ..LongRunBudget::for_one_of(teams.len()) };
+    let mut has_long_runs = false;
+    for (index, (admitted, team)) in admitted.iter().zip(teams).enumerate() {
+        let size = Node::from(question.sizes[admitted.size]);
+        let settings = &question.variants[admitted.variant].at(&[("team.agents", &size)]);
+        let point = RequestPoint { file, settings, scenario: &admitted.scenario };
+        let Some(own_row) = team.runs.row.as_deref_mut().filter(|_| point.is_open_ended()) else { continue };
+
+        has_long_runs = true;
+        (progress.ahead)(FIRST_LONG_RUNS);
+        if let Some(row) = rows.get_mut(index) {
+            point.settle(row, budget, None);
+            own_row.clone_from(row);
+        } else {
+            point.settle(own_row, budget, None);
+        }
+    }
+    has_long_runs
 }
 
 /// Returns the time by which the teams are judged.

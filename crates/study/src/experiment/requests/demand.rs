@@ -16,11 +16,11 @@ use crate::record::{Observer, WorkflowTotals};
 use crate::scaling::stats::Welford;
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::{Rules, ServerSpec, Spec};
-use crate::team::provider::CountedTokens;
+use crate::team::provider::{CountedTokens, LimitedModels};
 use crate::team::{CountedUse, LimitScope, RateLimit, Renewal, WhenLimited};
 use crate::workload::{Script, ScriptOrigin, ScriptSlots, TaskGraph};
 
-const POOL_KEY: &str = "workload.requests.slots";
+pub(super) const POOL_KEY: &str = "workload.requests.slots";
 /// Under load, a demand is sampled over about this many steps.
 const SAMPLED_STEPS: usize = 40_000;
 /// At most this many replications are drawn to reach [`SAMPLED_STEPS`].
@@ -225,10 +225,16 @@ impl Meter<'_> {
         let tokens = |counted| self.amount(&|used| if applies(&used.step) { used.tokens(counted) } else { 0.0 });
 
         // Failed attempts count as requests too.
-        let attempts = 1.0 / ((1.0 - provider.errors.rate) * (1.0 - provider.errors.timeout_rate));
+        let attempts_if_exposed = 1.0 / ((1.0 - provider.errors.rate) * (1.0 - provider.errors.timeout_rate));
+        let failing_name = provider.failing_model.as_deref().filter(|name| *name != &**profile);
+        let failing_models = failing_name.map(|name| LimitedModels::named(name, self.script));
+        let attempts = |used: &StepUse| match &failing_models {
+            Some(models) if !models.as_ref().is_some_and(|models| models.include(&used.step)) => used.uses,
+            _ => attempts_if_exposed * used.uses,
+        };
         let (unit, amount) = match allowance.counts {
             CountedUse::Requests => {
-                ("request", self.amount(&|used| if applies(&used.step) { attempts * used.uses } else { 0.0 }))
+                ("request", self.amount(&|used| if applies(&used.step) { attempts(used) } else { 0.0 }))
             }
             CountedUse::Tokens => (token_unit(counted), tokens(counted)),
         };

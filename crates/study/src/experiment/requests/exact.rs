@@ -85,6 +85,7 @@ fn runs_each_step_once(spec: &Spec<'_>) -> bool {
     let harmless = Rules {
         requests: rules.requests.clone(),
         servers: rules.servers.clone(),
+        has_warm_up: rules.has_warm_up,
         provider: ProviderSpec { errors: ProviderSpec::default().errors, ..rules.provider.clone() },
         ..Rules::default()
     };

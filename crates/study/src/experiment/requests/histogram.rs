@@ -27,13 +27,14 @@ impl Bin {
 /// Times, counted by size and by batch. The result does not depend on the order in which they are added.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TimeHistogram {
-    bins: SortedMap<u64, Bin>,
+    /// A bin is boxed, because each new bin moves all later entries.
+    bins: SortedMap<u64, Box<Bin>>,
 }
 
 impl TimeHistogram {
     pub(super) fn add(&mut self, batch: usize, time: Time) {
         let key = (time.as_us() as f64).to_bits() >> DROPPED_BITS;
-        let bin = self.bins.entry(key).or_insert_with(|| Bin::empty_at(time));
+        let bin = self.bins.entry(key).or_insert_with(|| Box::new(Bin::empty_at(time)));
         bin.shortest = bin.shortest.min(time);
         bin.longest = bin.longest.max(time);
         bin.counts[batch] = bin.counts[batch].saturating_add(1);
@@ -41,7 +42,7 @@ impl TimeHistogram {
 
     pub(super) fn append(&mut self, other: &TimeHistogram) {
         for (&key, more) in &other.bins {
-            let bin = self.bins.entry(key).or_insert_with(|| Bin::empty_at(more.shortest));
+            let bin = self.bins.entry(key).or_insert_with(|| Box::new(Bin::empty_at(more.shortest)));
             bin.shortest = bin.shortest.min(more.shortest);
             bin.longest = bin.longest.max(more.longest);
             for (count, more) in bin.counts.iter_mut().zip(more.counts) {

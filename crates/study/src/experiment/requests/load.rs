@@ -1,10 +1,12 @@
-//! The use of the tightest resource at one point of a sweep.
+//! The use of the tightest resource at one point of a sweep, and whether the times of its requests have settled.
 
 use crate::experiment::requests::demand::{Demand, PoolTime};
 use crate::simulation::Scenario;
 
 /// The columns of a [`Load`], in the order of its fields. Model versions before 10 did not write them.
 pub const LOAD_COLUMNS: [&str; 3] = ["utilisation", "sustained_requests_per_minute", "overloaded"];
+/// The column of [`Steadiness::is_steady`]. Model versions before 11 did not write it.
+pub const STEADY_COLUMN: &str = "steady";
 /// If a larger share of the requests fails, the 95th percentile would be a failed request.
 pub const MAX_FAILED_SHARE: f64 = 0.05;
 /// The smallest excess of arrivals over the capacity that is clearly an overload.
@@ -25,7 +27,8 @@ impl Load {
     /// The length of the form that [`Load::to_numbers`] returns.
     pub(crate) const NUMBERS: usize = 3;
 
-    /// Returns the load of a workflow, or `None` if its requests share nothing that is limited.
+    /// Returns the demand of a workflow on its tightest resource, or `None` if its requests share nothing that is
+    /// limited. `RequestPoint::load` also covers streams, and requests that fail.
     pub fn of(scenario: &Scenario) -> Option<Load> {
         Load::on_tightest(&Demand::all(scenario, PoolTime::UnderLoad))
     }
@@ -51,5 +54,29 @@ impl Load {
 
     pub(crate) fn from_numbers([utilisation, sustained, is_overloaded]: [f64; Load::NUMBERS]) -> Load {
         Load { utilisation: (utilisation > 0.0).then_some(utilisation), sustained, is_overloaded: is_overloaded > 0.0 }
+    }
+}
+
+/// What the long runs of a point have found. Only work that arrives without a stated count has them.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Steadiness {
+    /// True if the runs were long enough, and their mean and p95 are precise.
+    pub is_steady: bool,
+    /// The share of the requests that failed in the long runs. `None` if there were none, or if it was not stored.
+    pub failed_share: Option<f64>,
+}
+
+impl Steadiness {
+    /// The length of the form that [`Steadiness::to_numbers`] returns.
+    pub(crate) const NUMBERS: usize = 2;
+    /// The steadiness of a point that got no long runs, for example because it is overloaded.
+    pub(crate) const UNMEASURED: Steadiness = Steadiness { is_steady: false, failed_share: None };
+
+    pub(crate) fn to_numbers(self) -> [f64; Steadiness::NUMBERS] {
+        [f64::from(self.is_steady), self.failed_share.unwrap_or(-1.0)]
+    }
+
+    pub(crate) fn from_numbers([is_steady, failed_share]: [f64; Steadiness::NUMBERS]) -> Steadiness {
+        Steadiness { is_steady: is_steady > 0.0, failed_share: (failed_share >= 0.0).then_some(failed_share) }
     }
 }

@@ -9,7 +9,11 @@
 //! | `known_work` | the correction of sampled times by the exact mean work |
 //! | `step_use` | what the steps of a workflow use, as written or as simulated |
 //! | `demand` | the requests a minute that each pool, tool, server and rate limit sustains |
-//! | `load` | the use of the tightest of them, as the row of a sweep stores it |
+//! | `load` | the use of the tightest of them, and whether the times have settled, as the row of a sweep stores them |
+//! | `point` | the load and the overload of a stream or a workflow at one point |
+//! | `long_runs` | how long the runs of work that keeps arriving must be, and how many are made |
+//! | `steady` | the figures of a row in the steady state, and the warning on a stated count |
+//! | `search` | the fewest workers or agents that meet a response time |
 
 mod demand;
 mod exact;
@@ -17,7 +21,11 @@ mod figure;
 mod histogram;
 mod known_work;
 mod load;
+mod long_runs;
+mod point;
 mod sample;
+mod search;
+mod steady;
 mod step_use;
 
 pub use demand::{Bottleneck, Demand, LimitUse, PoolTime};
@@ -27,5 +35,11 @@ pub use figure::{Estimate, RequestFigure};
 pub use histogram::BATCHES;
 pub(crate) use known_work::KnownWork;
 pub(crate) use load::CLEAR_EXCESS;
-pub use load::{LOAD_COLUMNS, Load, MAX_FAILED_SHARE};
+pub use load::{LOAD_COLUMNS, Load, MAX_FAILED_SHARE, STEADY_COLUMN, Steadiness};
+pub use long_runs::FIRST_LONG_RUNS;
+pub(crate) use long_runs::{LongRunBudget, RunLength, with_warm_up};
+pub(crate) use point::RequestPoint;
+pub use point::open_ended_kind;
 pub use sample::RequestSample;
+pub use search::{ResponseGoal, ResponseSearch, SearchedSizes, SizeOutcome, TriedSize};
+pub(crate) use steady::is_steady_metric;

@@ -138,6 +138,15 @@ impl RequestSample {
         self.count
     }
 
+    /// Returns the share of the requests in the completed runs in which a step ran out of retries.
+    pub(super) fn failed_share(&self) -> f64 {
+        self.failed as f64 / ((self.runs - self.unfinished_runs) * self.requests_per_run()).max(1) as f64
+    }
+
+    pub(crate) fn requests_per_run(&self) -> u64 {
+        self.prior.as_ref().map_or(0, |prior| prior.requests_per_run)
+    }
+
     /// Returns true if no request was cut off. The workflow does not say what a limit on the run cuts off.
     fn ran_as_written(&self) -> bool {
         self.unfinished_runs == 0 && self.failed == 0

@@ -5,6 +5,7 @@
 
 use crate::engine::{Digest, Samplers, number};
 use crate::experiment::Replications;
+use crate::experiment::requests::open_ended_kind;
 use crate::problem::Note;
 use crate::record::{Ending, Metrics};
 use crate::scenario::ScenarioFile;
@@ -49,6 +50,11 @@ impl TokenLimit {
 pub(super) fn note(file: &ScenarioFile, scenario: &Scenario) -> Option<Note> {
     let limits = token_limits(&Spec::of(scenario));
     if limits.is_empty() || scenario.graph.len() > MOST_TASKS || file.is_built_in_value("rate_limits") {
+        return None;
+    }
+
+    // The times of work that keeps arriving come from long runs, to which the start hardly matters.
+    if open_ended_kind(file).is_some() {
         return None;
     }
 

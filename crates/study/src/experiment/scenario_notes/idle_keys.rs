@@ -8,6 +8,7 @@ use std::ops::Range;
 use crate::engine::Samplers;
 use crate::experiment::causes::Trial;
 use crate::experiment::requests::Load;
+use crate::experiment::requests::open_ended_kind;
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{Question, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
@@ -243,8 +244,14 @@ impl<'a> TrialRuns<'a> {
         TrialRuns { question, points, replication, samplers: Samplers::default() }
     }
 
-    /// Returns true if `path` concerns the random errors from which a workflow recovers. A few runs may draw none.
+    /// Returns true if a few runs may miss the effect of `path`, for example because it concerns the random errors from
+    /// which a workflow recovers.
     fn may_miss_effect_of(&self, path: &str) -> bool {
+        // The few short runs of work that keeps arriving do not show what happens in the steady state.
+        if open_ended_kind(&self.question.file).is_some() {
+            return true;
+        }
+
         let sample = self.points.iter().take(self.question.sample().len());
         (overlap("api_errors", path) || overlap("retry", path))
             && sample.filter_map(|point| point.trial(self.question)).any(|Trial { scenario, .. }| {

@@ -17,6 +17,8 @@ pub struct SweepJob {
     pub tasks: (f64, f64),
     /// True if the number of tasks is drawn at random, so that it differs between the runs of a point.
     pub is_drawn: bool,
+    /// True if tasks keep arriving, so that their number is only the length of a run.
+    pub is_open_ended: bool,
     pub is_scaled: bool,
     /// The least and the greatest share of the work that is serial.
     pub serial: (f64, f64),
@@ -54,6 +56,7 @@ impl SweepJob {
         Some(SweepJob {
             tasks: range(&jobs, |job| job.tasks),
             is_drawn: jobs.iter().any(|job| job.is_drawn),
+            is_open_ended: jobs.iter().all(|job| job.is_open_ended),
             is_scaled,
             serial: range(&jobs, |job| job.serial),
             shared,

@@ -3,7 +3,8 @@
 //! [`Sweep::stream`] runs any subset of the points and returns each as it is finished, in order; memory holds one block
 //! of points in flight. [`Sweep::run`] keeps all of them. The result of a point depends on its identity alone: not on
 //! its neighbours, on threads, or on the set of points that are run together. With adaptive runs, its number of
-//! replications also depends on its rivals, which are run with it whether or not they were asked for.
+//! replications also depends on its rivals, which are run with it whether or not they were asked for. The long runs of
+//! work that keeps arriving share a budget, so they may also depend on the number of points in the whole sweep.
 
 pub mod accumulator;
 mod adaptive;
@@ -34,7 +35,6 @@ pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};
 #[doc(hidden)]
 pub use queue_names::QueueNames;
-pub(crate) use stream::load_at;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;

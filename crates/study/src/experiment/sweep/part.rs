@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::PointResult;
-use crate::experiment::result::split_appended;
+use crate::experiment::result::Appended;
 use crate::experiment::sweep::model1_part::{StoredRow, StoredRun};
 use crate::experiment::sweep::{Finished, model1};
 use crate::record::{INCIDENTS, METRICS, Metrics};
@@ -73,11 +73,11 @@ impl PartLayout<'_> {
         for (number, mut row, runs) in points {
             let stored_metric = |position: usize| row.metrics.get(position).copied().flatten();
             row.metrics = metric_positions.iter().map(|position| position.and_then(stored_metric)).collect();
-            // A row stores its batch means and its load after its incidents.
-            let (batches, load) = split_appended(row.incidents.get(self.incidents.len()..).unwrap_or_default());
+            // A row stores further data after its incidents.
+            let appended = Appended::from_numbers(row.incidents.get(self.incidents.len()..).unwrap_or_default());
             row.incidents =
                 incident_positions.iter().map_while(|&position| row.incidents.get(position).copied()).collect();
-            row.set_appended(batches, load);
+            row.set_appended(appended);
             arranged.push(Finished { number, row, runs });
         }
         arranged

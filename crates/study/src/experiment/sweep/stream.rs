@@ -14,10 +14,9 @@ use std::sync::Arc;
 use crate::engine::{Samplers, SortedMap};
 use crate::experiment::advice::{Focus, RuleMetrics};
 use crate::experiment::batches::BatchSums;
-use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{Load, MAX_FAILED_SHARE, RequestSample};
-use crate::experiment::result::{PointResult, SweepResult};
+use crate::experiment::requests::{LongRunBudget, RequestPoint, RequestSample};
+use crate::experiment::result::{Appended, PointResult, SweepResult};
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
 use crate::experiment::sweep::definition::{ReplicationCount, Sweep};
@@ -29,8 +28,7 @@ use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
 use crate::scaling::stats::{paired_ratio, t95};
-use crate::scenario::{Baseline as BaselineChoice, Node, ScenarioFile};
-use crate::simulation::Scenario;
+use crate::scenario::{Baseline as BaselineChoice, Node};
 use crate::spec::Spec;
 
 /// Greatest number of points of a block.
@@ -123,24 +121,6 @@ impl StreamState<'_> {
         let correction = self.focus.as_ref()?.correction(&job.scenario.architecture_name, speedup.estimate)?;
         Some(correction.factor)
     }
-}
-
-/// Returns the load on the tightest resource of a workflow or a stream. `scenario` and `row` are those of the `point`.
-pub(crate) fn load_at(
-    file: &ScenarioFile,
-    point: &[(&str, &Node)],
-    scenario: &Scenario,
-    row: &PointResult,
-) -> Option<Load> {
-    let Some(script) = scenario.graph.script() else {
-        return if row.completed > 0 { Subject::of(file, point).stream_load(&row.shares) } else { None };
-    };
-
-    // Requests that a limit turns away form no queue, but their times mislead as much.
-    let load = Load::of(scenario)?;
-    let fails_often = row.failed_share(script.requests.len()) > MAX_FAILED_SHARE;
-    let sheds_load = load.utilisation.is_some() && fails_often && !row.fails_by_design(script);
-    Some(Load { is_overloaded: load.is_overloaded || sheds_load, ..load })
 }
 
 impl Sweep<'_> {
@@ -249,10 +229,22 @@ impl Sweep<'_> {
         let Some(baselines) = self.run_baselines(&points, &jobs, &works, state) else { return Ok(None) };
 
         let mut indexed_jobs: Vec<_> = jobs.iter_mut().enumerate().collect();
-        let finished = runner::map_mut(&mut indexed_jobs, |(index, job)| {
+        let mut finished = runner::map_mut(&mut indexed_jobs, |(index, job)| {
             let row = self.take_row(&points[*index], job, &works[*index], &baselines[*index]);
             Finished { number: plan.numbers[*index], row, runs: std::mem::take(&mut job.runs) }
         });
+
+        // Long runs take much memory, so the points get them one after another, each on all threads.
+        let Control { done, stop, .. } = *state.control;
+        let budget = LongRunBudget { done, stop, ..LongRunBudget::for_one_of(self.points()) };
+        for ((settings, job), Finished { row, .. }) in points.iter().zip(&jobs).zip(&mut finished) {
+            if row.completed == 0 || row.has_requests() {
+                RequestPoint { file: self.file, settings, scenario: &job.scenario }.settle(row, budget, None);
+                if row.steadiness().is_some() && stop() {
+                    return Ok(None);
+                }
+            }
+        }
         Ok(Some(finished))
     }
 
@@ -323,9 +315,10 @@ impl Sweep<'_> {
         };
 
         let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
-        let has_requests = sums.incidents.requests.has_requests();
-        let load = if self.has_ties && has_requests { load_at(self.file, point, &job.scenario, &row) } else { None };
-        row.set_appended(batches, load);
+        row.set_appended(Appended { batches, ..Appended::default() });
+        if self.has_ties && sums.incidents.requests.has_requests() {
+            RequestPoint { file: self.file, settings: point, scenario: &job.scenario }.add_load(&mut row);
+        }
         row
     }
 

@@ -13,7 +13,8 @@ use csv::StringRecord;
 use crate::engine::Digest;
 use crate::engine::VERSION;
 use crate::experiment::batches::BatchMeans;
-use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure};
+use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure, STEADY_COLUMN, Steadiness};
+use crate::experiment::result::Appended;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -123,6 +124,7 @@ struct ColumnIndex {
     pairing: [usize; 2],
     /// The columns named in `LOAD_COLUMNS`.
     load: [usize; 3],
+    steady: usize,
     /// The header of the file.
     names: StringRecord,
 }
@@ -138,6 +140,7 @@ impl ColumnIndex {
             let is_optional = is_appended(name)
                 || PAIRING_COLUMNS.contains(&name)
                 || LOAD_COLUMNS.contains(&name)
+                || name == STEADY_COLUMN
                 || (is_model1 && model1::lacks(name));
             if !is_optional {
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
@@ -174,6 +177,7 @@ impl ColumnIndex {
             digest: index("digest"),
             pairing: PAIRING_COLUMNS.map(&mut index),
             load: LOAD_COLUMNS.map(&mut index),
+            steady: index(STEADY_COLUMN),
             names: names.clone(),
         };
         missing.or(columns)
@@ -209,7 +213,12 @@ impl ColumnIndex {
             laws,
             digest: cells.digest(self.digest)?,
         };
-        row.set_appended(self.read_batch_means(&cells)?, self.read_load(&cells)?);
+        let is_steady = cells.text(self.steady).parse().ok();
+        row.set_appended(Appended {
+            batches: self.read_batch_means(&cells)?,
+            load: self.read_load(&cells)?,
+            steadiness: is_steady.map(|is_steady| Steadiness { is_steady, failed_share: None }),
+        });
         if row.has_requests() {
             self.read_skewed_intervals(&cells, &mut row)?;
         }

@@ -8,13 +8,16 @@ use std::cmp::Reverse;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Contest, Focus, SweepAdvice, group_rows, is_choice};
 use crate::experiment::baseline::check::pairs;
-use crate::experiment::baseline::{Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, PointOutcome, UTILISATION};
+use crate::experiment::baseline::{
+    Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, PointOutcome, RecordedPoint, UTILISATION, restore,
+};
 use crate::experiment::causes::{Cause, SweepSource};
-use crate::experiment::requests::{Load, RequestFigure};
-use crate::experiment::result::{curve_of, is_agents, is_scaled_at};
+use crate::experiment::replication::runner;
+use crate::experiment::requests::{Bottleneck, Load, LongRunBudget, RequestFigure, RequestPoint};
+use crate::experiment::result::{Appended, curve_of, is_agents, is_scaled_at};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::verdict::FEW_CURVES;
-use crate::experiment::sweep::{label, load_at};
+use crate::experiment::sweep::label;
 use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::prediction::what_if::advise_rows;
 use crate::scenario::{Node, ScenarioFile};
@@ -28,8 +31,10 @@ pub struct BestTeam {
     pub condition: String,
     pub before: PointOutcome,
     pub now: PointOutcome,
-    /// The settings other than the size in which the two teams differ, before and now.
+    /// The settings other than the size and the `slots` in which the two teams differ, before and now.
     pub choices: [String; 2],
+    /// The pool or tool whose slots were chosen, with their number before and now. A number is `None` for no limit.
+    pub slots: Option<(Bottleneck, [Option<u32>; 2])>,
     /// The first cause in the ranking of the curve on which the advised team now lies.
     pub loss: Option<Cause>,
 }
@@ -57,7 +62,7 @@ impl BestTeam {
         teams.order_by_key(|(team, _)| Reverse((team.has_moved(), team.before.agents.abs_diff(team.now.agents))));
 
         // As in a sweep, only a few curves are studied.
-        for (team, row) in teams.iter_mut().take(FEW_CURVES) {
+        for (team, row) in teams.iter_mut().take(FEW_CURVES).filter(|(team, _)| team.slots.is_none()) {
             team.loss = comparison.loss(*row);
         }
         teams.into_iter().map(|(team, _)| team).collect()
@@ -73,8 +78,12 @@ struct Comparison<'a> {
     rows: ComparedRows,
     outcomes: &'a [PointOutcome],
     /// The paths and values that select each point in the present scenario.
-    settings: Vec<Vec<(&'a str, Node)>>,
+    settings: Vec<Settings>,
+    /// The recorded version of a workflow or a stream, with the settings of each point in it, if it can be restored.
+    earlier: Option<(ScenarioFile, Vec<Settings>)>,
 }
+
+type Settings = Vec<(String, Node)>;
 
 impl<'a> Comparison<'a> {
     fn new(alignment: &'a Alignment<'_>, grid: &Grid, checked: &'a Checked) -> Option<Comparison<'a>> {
@@ -83,30 +92,44 @@ impl<'a> Comparison<'a> {
         let pairs = pairs(recorded, grid);
         let mut rows = ComparedRows::of_check(recorded, grid, &checked.samples, &pairs);
 
-        let mut all_settings = Vec::new();
-        for (row, &(recorded_index, grid_index)) in pairs.iter().enumerate() {
-            let settings = alignment.settings(&recorded.points[recorded_index], 0)?;
-            let scenario = &grid.points[grid_index].scenario;
+        let points: Vec<&RecordedPoint> = pairs.iter().map(|&(index, _)| &recorded.points[index]).collect();
+        let settings = settings_of(alignment, &points)?;
+        let has_requests = file.workflow().is_some() || grid.has_arrivals(file);
+        let restored = if has_requests && points.len() > 1 { restore(alignment.stored, file) } else { None };
+        let earlier = restored.and_then(|(earlier, earlier_grid)| {
+            let settings = settings_of(&Alignment::new(&earlier, &earlier_grid, alignment.stored), &points)?;
+            Some((earlier, settings))
+        });
+
+        let budget = LongRunBudget::for_one_of(points.len());
+        for (row, &(_, grid_index)) in pairs.iter().enumerate() {
+            let scenario = &Scenario { seed: checked.seed, ..grid.points[grid_index].scenario.clone() };
+            let point = RequestPoint { file, settings: &borrowed(&settings[row]), scenario };
             let outcome = &checked.points[row];
             let before = &mut rows.before.rows[row];
             let now = &mut rows.now.rows[row];
+            if now.has_requests() {
+                point.add_load(now);
+            }
+
+            // If work arrives over time, both versions are measured as their sweeps would measure them.
+            let repeatable = earlier.as_ref().filter(|_| point.arrivals().is_some());
+            if repeatable.is_some_and(|(file, settings)| repeat(file, &settings[row], before, budget).is_some()) {
+                point.settle(now, budget, None);
+                continue;
+            }
 
             if file.workflow().is_some() {
                 adopt_request_figures(before, now, outcome, scenario);
             }
-            if now.has_requests() {
-                let point: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
-                let load = load_at(file, &point, scenario, now);
-                before.set_appended(None, if before.digest == now.digest { load } else { recorded_load(outcome) });
-                now.set_appended(None, load);
-            }
-            all_settings.push(settings);
+            let load = if before.digest == now.digest { now.load() } else { recorded_load(outcome) };
+            before.set_appended(Appended { load, ..Appended::default() });
         }
 
         let mut focus = Sweep::new(file, recorded.replications).focus();
         focus.source = SweepSource::default();
         let replications = recorded.replications;
-        Some(Comparison { file, replications, focus, rows, outcomes: &checked.points, settings: all_settings })
+        Some(Comparison { file, replications, focus, rows, outcomes: &checked.points, settings, earlier })
     }
 
     /// Returns the advice on teams of agents, each with the row that is advised now.
@@ -130,20 +153,15 @@ impl<'a> Comparison<'a> {
         if by_curve.iter().any(|(team, _)| team.has_moved()) { by_curve } else { by_condition }
     }
 
-    /// Like `advise_teams`, for the concurrency of a workflow.
+    /// Like `advise_teams`, for the concurrency or the slots of a workflow.
     fn advise_workflow(&self) -> Option<Vec<(BestTeam, usize)>> {
-        let mut points = Vec::new();
-        for settings in &self.settings {
-            let values = self.file.axes().iter().map(|axis| {
-                let (_, value) = settings.iter().find(|(path, _)| *path == axis.path)?;
-                Some(value.clone())
-            });
-            points.push(values.collect::<Option<Vec<Node>>>()?);
-        }
-        let sweep = Sweep::new(self.file, self.replications).of_points(points);
-
-        let before: Vec<Contest> = advise_rows(self.file, &sweep, &self.rows.before)?;
-        let now: Vec<Contest> = advise_rows(self.file, &sweep, &self.rows.now)?;
+        let advise = |file: &ScenarioFile, settings: &[Settings], rows: &SweepResult| -> Option<Vec<Contest>> {
+            let points = settings.iter().map(|settings| axis_values(file, settings)).collect::<Option<_>>()?;
+            advise_rows(file, &Sweep::new(file, self.replications).of_points(points), rows)
+        };
+        let by_earlier = self.earlier.as_ref().and_then(|(file, settings)| advise(file, settings, &self.rows.before));
+        let before = by_earlier.or_else(|| advise(self.file, &self.settings, &self.rows.before))?;
+        let now = advise(self.file, &self.settings, &self.rows.now)?;
         let contests = before.into_iter().zip(now);
         Some(contests.filter_map(|((_, before), (rows, now))| self.best_team(&rows, [before?, now?])).collect())
     }
@@ -161,13 +179,20 @@ impl<'a> Comparison<'a> {
         let axes = 0..sweep.axes.len();
         let is_shared = |&axis: &usize| rows.iter().all(|&row| value(row, axis) == value(now, axis));
         let shared: Vec<usize> = axes.clone().filter(is_shared).collect();
-        let differing: Vec<usize> = axes.filter(|&axis| value(before, axis) != value(now, axis)).collect();
+        let mut differing: Vec<usize> = axes.clone().filter(|&axis| value(before, axis) != value(now, axis)).collect();
+
+        // Of several pools, one whose advice has moved is named.
+        let mut chosen_axes = differing.iter().copied().chain(axes.filter(|axis| !shared.contains(axis)));
+        let pool = chosen_axes.find_map(|axis| Some((axis, Bottleneck::with_slots_at(&sweep.axes[axis])?)));
+        let pool = pool.filter(|_| self.file.workflow().is_some());
+        differing.retain(|axis| pool.as_ref().is_none_or(|(slot_axis, _)| slot_axis != axis));
 
         let team = BestTeam {
             condition: self.name(now, &shared),
             before: self.outcomes[before].clone(),
             now: self.outcomes[now].clone(),
             choices: [before, now].map(|row| self.name(row, &differing)),
+            slots: pool.map(|(axis, owner)| (owner, [before, now].map(|row| value(row, axis).parse().ok()))),
             loss: None,
         };
         Some((team, now))
@@ -213,6 +238,45 @@ impl<'a> Comparison<'a> {
         summary.study_verdicts();
         summary.verdicts.curves.first()?.loss().cloned()
     }
+}
+
+/// Returns the settings that select each of the recorded `points` in the aligned scenario.
+fn settings_of(alignment: &Alignment<'_>, points: &[&RecordedPoint]) -> Option<Vec<Settings>> {
+    let owned = |(path, value): (&str, Node)| (path.to_owned(), value);
+    points.iter().map(|point| Some(alignment.settings(point, 0)?.into_iter().map(owned).collect())).collect()
+}
+
+fn borrowed(settings: &[(String, Node)]) -> Vec<(&str, &Node)> {
+    settings.iter().map(|(path, value)| (path.as_str(), value)).collect()
+}
+
+fn axis_values(file: &ScenarioFile, settings: &[(String, Node)]) -> Option<Vec<Node>> {
+    let value_of = |axis: &str| settings.iter().find(|(path, _)| path == axis).map(|(_, value)| value.clone());
+    file.axes().iter().map(|axis| value_of(&axis.path)).collect()
+}
+
+/// Repeats the runs of a `recorded` row in the earlier version of its scenario, and gives the row all their figures,
+/// their load and their steady state. Returns `None`, and changes nothing, if the runs turn out differently.
+fn repeat(
+    earlier: &ScenarioFile,
+    settings: &[(String, Node)],
+    recorded: &mut PointResult,
+    budget: LongRunBudget<'_>,
+) -> Option<()> {
+    let settings = &borrowed(settings);
+    let scenario = &earlier.at(settings).ok()?;
+    let runs = runner::run(&[scenario], recorded.runs as u64, &|_| ()).pop()?;
+    if runs.digest != recorded.digest {
+        return None;
+    }
+
+    let mut row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(scenario));
+    let point = RequestPoint { file: earlier, settings, scenario };
+    point.add_load(&mut row);
+    point.settle(&mut row, budget, None);
+    recorded.metrics = row.metrics;
+    recorded.incidents = row.incidents;
+    Some(())
 }
 
 /// Gives both rows of a workflow the figures of requests that the check has compared. These may rest on further runs of

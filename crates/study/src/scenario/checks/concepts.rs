@@ -9,12 +9,12 @@ const CONCEPTS: [(&str, &str, &str); 10] = [
     ),
     (
         "arrivals arrival arrival_rate poisson queue",
-        "workload.stream: { tasks: 100, interarrival: exponential(mean=20s) }",
+        "workload.stream: { interarrival: exponential(mean=20s) }",
         "stream",
     ),
     (
         "deadline deadlines sla slo due",
-        "brooks optimal --deadline TIME for the whole job, or --response-time TIME for each task of a stream",
+        "brooks optimal --deadline TIME for the whole job, or --response-time TIME for each request or task that arrives",
         "stream",
     ),
     (

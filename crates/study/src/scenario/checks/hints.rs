@@ -35,6 +35,10 @@ const SYNONYMS: [(&[&str], &[&str]); 25] = [
     (&["tokens", "output_tokens", "tokens_per_task"], &["size"]),
 ];
 
+/// The hint for an error rate on a step. The profile's `error_rate` is something else: the chance of a wrong output.
+const FAILING_STEP: &str = "; did you mean api_errors: { rate: .. }, at the top level? It makes calls fail, and \
+                            api_errors.model limits it to one model";
+
 /// The sections whose keys are most often put somewhere else, in order of preference.
 const SECTIONS: [&str; 5] = ["", "team.", "workload.", "prices.", "team.profile."];
 
@@ -138,6 +142,9 @@ pub(in crate::scenario) fn for_unknown_key(name: &str, siblings: &[&'static str]
 
     if let Some(path) = role_or_tool_path(name, parent) {
         return did_you_mean(&path);
+    }
+    if parent.path.starts_with("workload.workflow") && (name == "error_rate" || synonyms.contains(&"error_rate")) {
+        return KeyHint::Suggestion(FAILING_STEP.to_owned());
     }
     if let Some(hint) = concept_hint(name) {
         return KeyHint::Suggestion(hint);

@@ -8,6 +8,7 @@ use crate::scenario::checks::unused_keys::{first_given, is_given};
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
 use crate::team::Profile;
+use crate::workload::Script;
 
 const CODE: &str = "meaning";
 
@@ -25,11 +26,19 @@ struct Difference {
 const DIFFERENCES: &[Difference] = &[
     Difference {
         keys: &["workload.requests"],
-        when: |spec| spec.rules.requests.is_some() && spec.team.len() > 1 && !has_tool_slots(spec),
+        when: |spec| has_concurrent_load(spec) && !is_sequential(spec) && !has_tool_slots(spec),
         unless: &["servers", "workload.requests.slots"],
         meaning: "the concurrency (team.agents) applies to each request and is not a shared pool, so requests never wait \
                   for each other's slots; workload.requests.slots is a pool of workers, and servers[].slots limits all \
                   calls together",
+    },
+    Difference {
+        keys: &["workload.requests"],
+        when: |spec| has_concurrent_load(spec) && is_sequential(spec),
+        unless: &[],
+        meaning: "the concurrency (-n, team.agents) is the number of steps that one request runs at once, and these \
+                  requests have no parallel steps; the number of workers is workload.requests.slots, as in \
+                  --axis requests.slots=4,8",
     },
     Difference {
         keys: &["limits.time", "limits.cost", "limits.tokens", "limits.calls"],
@@ -115,6 +124,19 @@ impl Difference {
         let given: Vec<String> = self.keys.iter().filter_map(|key| first_given(root, key)).collect();
         let key = given.first()?;
         Some(Note::new(CODE, format!("{}: {}", given.join(", "), self.meaning)).with_key(key))
+    }
+}
+
+/// Returns true for a load in which each request may run several steps at once.
+fn has_concurrent_load(spec: &Spec<'_>) -> bool {
+    spec.rules.requests.as_ref().is_some_and(|load| load.slots > 1)
+}
+
+/// Returns true if a request has no two steps that could run at once.
+fn is_sequential(spec: &Spec<'_>) -> bool {
+    match spec.graph.script().and_then(Script::expected) {
+        Some(expected) => expected.widest <= 1,
+        None => spec.graph.tasks().iter().all(|task| task.depends_on.len() <= 1 && task.dependents.len() <= 1),
     }
 }
 

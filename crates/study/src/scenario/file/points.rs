@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::{ResolvedSettings, ScenarioFile, complete_workload, with_pilot_values};
 use crate::engine::OrderBy;
 use crate::problem::{Problem, Problems};
+use crate::scenario::arrivals::StatedArrivals;
 use crate::scenario::checks::check;
 use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::keys::SCENARIO;
@@ -66,6 +67,19 @@ impl ScenarioFile {
         list_prices
     }
 
+    /// Returns what the scenario says about arriving work at a point, if it has a load or a generated stream there.
+    pub(crate) fn arrivals_at(&self, point: &[(&str, &Node)]) -> Option<StatedArrivals> {
+        let mut settings: Vec<(String, &Node)> = point.iter().map(|&(path, value)| (canonical(path), value)).collect();
+        settings.retain(|(path, _)| path.starts_with("workload"));
+        if settings.is_empty() {
+            return StatedArrivals::in_document(&self.root);
+        }
+
+        order_settings(&mut settings);
+        let with_workload = true;
+        StatedArrivals::in_document(&self.apply_settings(&settings, with_workload).ok()?)
+    }
+
     /// Like [`ScenarioFile::at`], but a handwritten workflow shares its random numbers with the others in `shared`.
     pub(crate) fn aligned_at(&self, point: &[(&str, &Node)], shared: &mut SharedSteps) -> Result<Scenario, Problems> {
         self.at_with(point, &mut |parts, scenario| {
@@ -103,13 +117,7 @@ impl ScenarioFile {
             other_settings.insert(0, (TEAM_SIZE.to_owned(), &checked_size));
         }
 
-        // Values of `none` are applied last, so that a section stays off even if the point sets keys inside it. A path
-        // such as `network.delay.mean` changes a distribution, so it is applied after the distribution has been set.
-        other_settings.order_by_key(|(path, value)| {
-            let changes_distribution = reshaped_key(path).is_some();
-            (is_none(value), changes_distribution)
-        });
-
+        order_settings(&mut other_settings);
         let resolved = self.resolve_memoised(&other_settings)?;
         let root = resolved.root.as_ref().unwrap_or(&self.root);
         build(&resolved.parts, root)
@@ -226,6 +234,16 @@ impl ScenarioFile {
         let changes_steps = may_change_failures && self.is_handwritten_workflow();
         is_workload_key || reprices_workflow || changes_steps || (may_change_prices && self.workflow().is_some())
     }
+}
+
+/// Puts settings in the order in which they are applied.
+fn order_settings(settings: &mut [(String, &Node)]) {
+    // Values of `none` are applied last, so that a section stays off even if the point sets keys inside it. A path
+    // such as `network.delay.mean` changes a distribution, so it is applied after the distribution has been set.
+    settings.order_by_key(|(path, value)| {
+        let changes_distribution = reshaped_key(path).is_some();
+        (is_none(value), changes_distribution)
+    });
 }
 
 /// Returns the memo key of these settings. Different settings have different keys.

@@ -10,7 +10,6 @@ use crate::workload::MAX_TASKS;
 
 const COUNT: Expects = Expects::Count(1, MAX_TASKS);
 const TOKENS: Expects = Expects::Count(0, 100_000_000);
-const ROUNDS: Expects = Expects::Count(1, 100);
 
 /// The keys that make an entry of a workflow a group.
 pub(in crate::scenario) const GROUPS: [&str; 4] = ["steps", "parallel", "one_of", "first_of"];
@@ -61,6 +60,11 @@ const READINGS: Expects = Expects::OneOf(&[
     ("independent", "also calls that may have queued; if none overlapped, all but conversations"),
 ]);
 
+const TIMEOUT_STARTS: Expects = Expects::OneOf(&[
+    ("slot", "when the attempt gets a slot of its server or tool"),
+    ("sent", "when it joins their queue, as a client's timeout does"),
+]);
+
 const HISTORIES: Expects = Expects::OneOf(&[
     ("previous", "the output of the call before it, or of each branch, and what tools have returned since"),
     ("all", "every earlier output and tool result"),
@@ -90,6 +94,7 @@ pub(in crate::scenario) static ENTRY: Section = Section {
                 "(none)",
                 "Longest attempt at a step. It is tried again as `retry` says, and then fails.",
             ),
+            key("timeout_from", TIMEOUT_STARTS, "slot", "When the clock of an attempt's timeout starts."),
             key("hedge", Expects::Duration, "(none)", "Delay after which a copy of a step races it."),
             key("steps", ENTRIES, "", "A group of entries that run in sequence."),
             key("parallel", ENTRIES, "", "A group of entries that run side by side."),
@@ -116,14 +121,14 @@ pub(in crate::scenario) fn unnested(section: &'static Section) -> &'static Secti
     if std::ptr::eq(section, &raw const NESTED_ENTRY) { &ENTRY } else { section }
 }
 
-const COUNT_OR_LOOP: Expects = Expects::Either(&[ROUNDS, Expects::Section(&LOOP)]);
+const COUNT_OR_LOOP: Expects = Expects::Either(&[COUNT, Expects::Section(&LOOP)]);
 
 /// A loop ends at random, or after `most` rounds. If that limit cuts it short, the result of the request is not right.
 static LOOP: Section = section(
     "A loop. A request whose last round asks for another does not count as right.",
     &[
         needed("probability", Expects::Probability, "Probability of another round after each one. 1 fixes the count."),
-        key("most", ROUNDS, "10", "Most rounds."),
+        key("most", COUNT, "10", "Most rounds."),
     ],
 );
 
@@ -138,7 +143,12 @@ const PER: Expects = Expects::OneOf(&[
 static LOAD: Section = section(
     "Requests that share the rate limits. The team size is the concurrency of each.",
     &[
-        key("count", COUNT, "100", "Number of requests."),
+        key(
+            "count",
+            COUNT,
+            "(the steady state; 100 if all arrive at once)",
+            "Number of requests in a run, which starts with an empty queue.",
+        ),
         key("interarrival", Expects::Dist(Unit::Seconds), "0s", "Time between two arrivals."),
         key("slots", COUNT, "(none)", "Most requests under way at once, as in a pool of workers. The others wait."),
     ],

@@ -150,7 +150,12 @@ static LATTICE: Section = section(
 static STREAM: Section = section(
     "Independent tasks that are released one by one.",
     &[
-        needed("tasks", TASKS, "Number of tasks."),
+        key(
+            "tasks",
+            TASKS,
+            "(the steady state; 100 if all arrive at once)",
+            "Number of tasks in a run, which starts with an empty queue.",
+        ),
         needed("interarrival", Expects::Dist(Unit::Seconds), "Time between two arrivals."),
         SIZE,
     ],

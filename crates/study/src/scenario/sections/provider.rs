@@ -85,6 +85,7 @@ pub(in crate::scenario) static API_ERRORS: Section = section(
         key("timeout_rate", Expects::Probability, "0", "Probability that a call is never answered."),
         key("timeout", Expects::Duration, "60s", "Time after which a call without an answer is abandoned."),
         key("outage", Expects::Section(&OUTAGE), "(none)", "Times at which every call of the team fails."),
+        key("model", Expects::Text, MODEL_DEFAULT, "Profile whose calls can fail, a model of a workflow, or any."),
     ],
 );
 
@@ -135,6 +136,7 @@ impl Resolver<'_> {
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
             retry: retry.map_or_else(RetryPolicy::default, Self::retry),
             quotas: self.quotas(),
+            failing_model: errors.and_then(named_model),
         }
     }
 
@@ -165,7 +167,7 @@ impl Resolver<'_> {
         let is_quota = node.key("every").is_some();
         let calls_wait = text_at("when_limited").map_or(is_quota, |reaction| reaction == "wait");
         RateLimit {
-            model: text_at("model").filter(|&model| model != ANY).map(ToOwned::to_owned),
+            model: named_model(node),
             allows: self.allowances(index, node),
             scope: if is_per_agent { LimitScope::Agent } else { LimitScope::Team },
             when_limited: if calls_wait { WhenLimited::Wait } else { WhenLimited::Error },
@@ -291,6 +293,11 @@ impl Resolver<'_> {
     }
 }
 
+/// Returns the value of the key `model`, unless that stands for all models.
+fn named_model(node: &Node) -> Option<String> {
+    node.key("model")?.text().filter(|&model| model != ANY).map(ToOwned::to_owned)
+}
+
 fn count_under(node: &Node, key: &str) -> Option<u64> {
     node.key(key)?.integer()
 }
@@ -347,7 +354,8 @@ fn token_count(node: &Node) -> Option<u64> {
     Some(size.round() as u64)
 }
 
-/// Checks that each limit of the provider applies to some agent, and lets the smallest call of those agents pass.
+/// Checks that the errors and each limit of the provider apply to some agent, and that a limit lets the smallest call
+/// of those agents pass.
 pub(in crate::scenario) fn check(
     provider: &ProviderSpec,
     team: &[Agent],
@@ -355,12 +363,21 @@ pub(in crate::scenario) fn check(
     recording: Option<&RecordedRuns>,
     source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
-    if provider.limits.is_empty() {
+    if provider.limits.is_empty() && provider.failing_model.is_none() {
         return Ok(());
     }
 
     let models = workflow_models(graph, recording);
+    let called_models = if graph.script().is_some() { Some(&models) } else { None };
     let mut problems = Problems::default();
+    if let Some(name) = &provider.failing_model
+        && !models.iter().any(|model| model_name::is_same(name, model))
+        && team.iter().all(|agent| *agent.profile.name != **name)
+    {
+        let (message, expected) = describe_unknown_model(name, called_models, team, source.root);
+        problems.push(source.problem("combination", "api_errors.model", message, &expected));
+    }
+
     for (index, limit) in provider.limits.iter().enumerate() {
         // A limit may name any model of a workflow. That includes a recorded model that is no longer called, because
         // the scenario gives its calls to another model.
@@ -372,7 +389,6 @@ pub(in crate::scenario) fn check(
         if let Some(model) = &limit.model
             && agents.is_empty()
         {
-            let called_models = if graph.script().is_some() { Some(&models) } else { None };
             let (message, expected) = describe_unknown_model(model, called_models, team, source.root);
             problems.push(source.problem("combination", &format!("rate_limits[{index}].model"), message, &expected));
         }
@@ -427,7 +443,7 @@ fn describe_unknown_model(
     } else {
         let mut message = format!("no agent has the profile \"{model}\"");
         if root.get("prices.model").and_then(Node::text) == Some(model) {
-            message += " (prices.model only sets prices); leave this key out to limit all agents";
+            message += " (prices.model only sets prices); leave this key out to cover all agents";
         }
         message
     };

@@ -13,6 +13,7 @@ use crate::engine::{Dist, Keys, Sampler, SortedMap, Time, key_of};
 use crate::plan::paper_file::{self, PaperFileError};
 use crate::problem::Problem;
 use crate::problem::quantity::{self, Unit};
+use crate::scenario::arrivals::SHORT_RUN;
 use crate::scenario::keys::WORKLOAD;
 use crate::scenario::memo::Memo;
 use crate::scenario::resolver::Resolver;
@@ -327,6 +328,10 @@ impl Resolver<'_> {
         let mut tasks = self.initial_tasks(kind, value, &default_size, efforts, seed)?;
         let generator = if let Tasks::Generated(generator) = &tasks { Some(generator.clone()) } else { None };
         self.check_growth(generator.as_ref(), kind);
+        if kind == "stream" && value.key("tasks").is_none() && growth_setting(self.root).is_some() {
+            let message = "a stream that grows with the team needs its number of tasks for each agent".to_owned();
+            self.report("missing-key", value.line, "workload.stream.tasks", message, "a number, or scaling: fixed");
+        }
 
         let discovered_task_size = generator.as_ref().map_or(&default_size, Generator::size);
         let discovery = self.discovery(workload, discovered_task_size, tasks.len());
@@ -458,7 +463,7 @@ impl Resolver<'_> {
             "lattice" => Generator::Lattice { tasks: count("tasks")?, width: count("width")?, size },
             "stream" => {
                 let interarrival = dist("interarrival", Unit::Seconds, &Dist::Constant(0.0));
-                Generator::Stream { tasks: count("tasks")?, interarrival, size }
+                Generator::Stream { tasks: count("tasks").unwrap_or(SHORT_RUN as u64), interarrival, size }
             }
             _ => return None,
         })

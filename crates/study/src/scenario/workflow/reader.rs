@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use crate::engine::{Dist, Sampler, SortedSet};
 use crate::problem::quantity::Unit;
+use crate::scenario::arrivals::SHORT_RUN;
 use crate::scenario::library::Files;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::sections::servers;
@@ -40,7 +41,6 @@ const WORKFLOW_KEYS: [&str; 10] = [
     "workload.prices",
     "workload.columns",
 ];
-const DEFAULT_REQUESTS: usize = 100;
 
 /// Returns the recording that a document names, prepared for the document's servers. `known` is a recording that was
 /// read earlier, and is reused if the document names it. Errors are ignored here, because the resolver reports them.
@@ -174,8 +174,13 @@ impl Resolver<'_> {
             Some(node) => self.dist(node, Unit::Seconds, "workload.requests.interarrival"),
             None => Dist::Constant(0.0),
         };
-        let count = count_at(requests, "count").unwrap_or(DEFAULT_REQUESTS);
-        Load { count, interarrival: Sampler::new(&seconds), mean: seconds.mean() }
+        let stated_count = count_at(requests, "count");
+        Load {
+            count: stated_count.unwrap_or(SHORT_RUN),
+            is_open_ended: stated_count.is_none() && seconds.mean() > 0.0,
+            interarrival: Sampler::new(&seconds),
+            mean: seconds.mean(),
+        }
     }
 
     /// Reads the step changes, slots, model prices, items and speakers of a workflow. Checks them against the still

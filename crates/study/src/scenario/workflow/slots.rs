@@ -55,6 +55,7 @@ pub(super) fn resources_named_like_tools(known: StepNames<'_>, root: &Node, axes
 pub(super) fn notes(source: &WorkflowSource, widest: usize) -> Vec<Note> {
     let mut notes = Vec::new();
     if let (Some(load), Some(slots)) = (&source.load, source.slots.requests)
+        && !load.is_open_ended
         && load.count <= slots as usize
     {
         let text = format!("{POOL}: there are only {} requests, so none waits", load.count);

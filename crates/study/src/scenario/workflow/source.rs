@@ -37,6 +37,8 @@ pub(super) enum Runs {
 #[derive(Clone)]
 pub(super) struct Load {
     pub(super) count: usize,
+    /// True if requests keep coming, so that `count` is only the length of the short runs.
+    pub(super) is_open_ended: bool,
     pub(super) interarrival: Sampler,
     /// The mean of `interarrival`, in seconds.
     pub(super) mean: f64,
@@ -157,13 +159,21 @@ impl WorkflowSource {
 
     /// Appends a run to the graph as one request. Each step of the run becomes a task of the graph, and a final task
     /// takes the time that the run spent after its last step.
-    fn add_request(&self, run: &Workflow, course: &Course, arrival: Time, graph: &mut ScriptBuilder) {
+    fn add_request<'s>(
+        &'s self,
+        run: &Workflow,
+        course: &Course,
+        arrival: Time,
+        buffers: &mut RequestBuffers<'s>,
+        graph: &mut ScriptBuilder,
+    ) {
+        let RequestBuffers { role_prices, ends, dependencies } = buffers;
         graph.begin_request(arrival);
         graph.add_controls(&course.controls, &course.scopes, &course.prefixes);
-        let role_prices: Vec<_> = run.roles.iter().map(|role| self.pricing.of_role(role)).collect();
+        role_prices.clear();
+        role_prices.extend(run.roles.iter().map(|role| self.pricing.of_role(role)));
         let mut unbilled_embeddings = self.embedding_cost(run);
-        let mut ends: Vec<TaskEnd> = Vec::with_capacity(run.tasks.len());
-        let mut dependencies: Vec<TaskId> = Vec::new();
+        ends.clear();
 
         for task in &run.tasks {
             dependencies.clear();
@@ -175,7 +185,7 @@ impl WorkflowSource {
             let mut previous_step = None;
             for step in &task.steps {
                 // The first step of a task waits for other tasks, and every later step for the step before it.
-                let waits_for = if previous_step.is_some() { previous_step.as_slice() } else { &dependencies };
+                let waits_for = if previous_step.is_some() { previous_step.as_slice() } else { &dependencies[..] };
                 let is_mark = !course.controls.is_empty() && !step.is_call && step.tools == 0;
                 if is_mark {
                     previous_step = Some(add_join(waits_for, graph));
@@ -197,16 +207,17 @@ impl WorkflowSource {
             let last_step = match previous_step {
                 Some(step) => step,
                 // A task without steps still joins the tasks that it waits for.
-                None => add_join(&dependencies, graph),
+                None => add_join(dependencies, graph),
             };
             ends.push(TaskEnd { last_step, is_awaited: false });
         }
 
-        let final_steps: Vec<TaskId> = ends.iter().filter(|end| !end.is_awaited).map(|end| end.last_step).collect();
+        dependencies.clear();
+        dependencies.extend(ends.iter().filter(|end| !end.is_awaited).map(|end| end.last_step));
         let tail = RecordedCost { time: run.tail, ..RecordedCost::default() };
         graph.push(
             ["end", ""],
-            &final_steps,
+            dependencies,
             tail,
             ScriptStep { is_cut_off: course.is_cut_off, ..ScriptStep::of_program() },
         );
@@ -353,6 +364,11 @@ impl WorkflowSource {
         // Requests that follow the same recorded run are equal and are built once, unless they have drawn times.
         let can_reuse_requests = self.recording().is_some() && self.items.is_none();
         let mut requests_by_run = SortedMap::new();
+        let repeated_design = self.design().filter(|_| self.request_count() > 1);
+        let mut fixed_path =
+            repeated_design.and_then(|design| design.fixed_path(Counts::new(self.items, self.speakers)));
+        let plain_course = Course::default();
+        let mut buffers = RequestBuffers::default();
         graph.set_slots(self.slots.clone());
 
         for request in 0..self.request_count() {
@@ -362,12 +378,16 @@ impl WorkflowSource {
             }
             let DrawnRequest { run: drawn_index, time_seed, gap } = self.draw_request(keys, request, run_count);
             let index = if self.load.is_some() { drawn_index } else { (replication % run_count as u64) as usize };
-            if !can_reuse_requests {
-                // Forget the previous request, so that this request is built with its own draws.
-                requests_by_run.clear();
+            if let Some(path) = &mut fixed_path {
+                let run = self.changes.retime(Cow::Borrowed(path.redraw(time_seed)));
+                self.add_request(&run, &plain_course, arrival, &mut buffers, graph);
+            } else if can_reuse_requests {
+                let (run, course) = requests_by_run.entry(index).or_insert_with(|| self.request(index, time_seed));
+                self.add_request(run, course, arrival, &mut buffers, graph);
+            } else {
+                let (run, course) = self.request(index, time_seed);
+                self.add_request(&run, &course, arrival, &mut buffers, graph);
             }
-            let (run, course) = requests_by_run.entry(index).or_insert_with(|| self.request(index, time_seed));
-            self.add_request(run, course, arrival, graph);
             arrival += gap;
         }
     }
@@ -381,6 +401,16 @@ struct DrawnRequest {
     time_seed: u64,
     /// The time until the next request arrives.
     gap: Time,
+}
+
+/// The lists that adding a request needs. They are kept from one request to the next.
+#[derive(Default)]
+struct RequestBuffers<'a> {
+    /// By role of the request's run.
+    role_prices: Vec<Option<&'a RolePrices>>,
+    /// By task of the request's run.
+    ends: Vec<TaskEnd>,
+    dependencies: Vec<TaskId>,
 }
 
 /// The end of a task of a run, in the graph that is being built.

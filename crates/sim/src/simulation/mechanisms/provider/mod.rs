@@ -27,6 +27,7 @@ use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{AddedIncident, Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
 
+use crate::team::provider::LimitedModels;
 use crate::team::{ApiErrors, BilledTokens, Jitter, WhenLimited};
 use crate::workload::Script;
 use limits::{LimitSet, Request};
@@ -242,6 +243,8 @@ pub(crate) struct ProviderState {
     /// Set if a request can fail or holds a slot.
     draws_outcomes: bool,
     outages: Option<Outages>,
+    /// The models of a workflow that `api_errors.model` names. `None` if it names a profile, or nothing.
+    failing_models: Option<LimitedModels>,
     budget: RetryBudget,
     /// The lifetime of each agent's prompt cache. Empty unless agents run tool loops.
     cache_lifetimes: Vec<Time>,
@@ -266,6 +269,8 @@ impl ProviderState {
             enforced: LimitSet::new(model, WhenLimited::Error),
             draws_outcomes: has_slots || rules.errors != ApiErrors::default(),
             outages: rules.errors.outage.as_ref().map(|outage| Outages::new(outage, samplers)),
+            failing_models: (rules.failing_model.as_deref().zip(model.graph().script()))
+                .and_then(|(name, script)| LimitedModels::named(name, script)),
             budget: RetryBudget::new(rules.retry.budget),
             cache_lifetimes: match loops {
                 Some(loops) => {
@@ -530,9 +535,10 @@ impl ProviderState {
     fn draw_outcome(&mut self, cx: &Context<'_>, id: AttemptId) -> (Option<Failure>, Time) {
         let errors = &cx.model.rules().provider.errors;
         let begin = cx.now();
-        let (failure, end) = if self.happens(cx, id, errors.rate, ERROR) {
+        let can_fail = self.is_exposed_to_errors(cx, id);
+        let (failure, end) = if can_fail && self.happens(cx, id, errors.rate, ERROR) {
             (Some(Failure::Error), begin)
-        } else if self.happens(cx, id, errors.timeout_rate, TIMEOUT) {
+        } else if can_fail && self.happens(cx, id, errors.timeout_rate, TIMEOUT) {
             (Some(Failure::TimedOut), begin + errors.timeout)
         } else {
             let call = &self.calls[id];
@@ -544,13 +550,25 @@ impl ProviderState {
         let end = step_timeout(cx, id).map_or(end, |limit| end.min(begin + limit));
 
         // An outage fails the request if it has already begun, or begins before the request would end.
-        if let Some(outages) = &mut self.outages {
+        if can_fail && let Some(outages) = &mut self.outages {
             let outage_start = outages.next(&cx.world.keys, begin).max(begin);
             if outage_start == begin || outage_start < end {
                 return (Some(Failure::Outage), outage_start);
             }
         }
         (failure, end)
+    }
+
+    /// Returns true unless `api_errors.model` restricts the errors to other calls than that of this attempt.
+    fn is_exposed_to_errors(&self, cx: &Context<'_>, id: AttemptId) -> bool {
+        let Some(name) = &cx.model.rules().provider.failing_model else { return true };
+        let attempt = &cx.world.attempts[id];
+        match (&self.failing_models, cx.graph().script()) {
+            (Some(models), Some(script)) => {
+                attempt.work().is_some_and(|task| models.include(&script.steps[task.index()]))
+            }
+            _ => *cx.model.source(attempt.agent).name == **name,
+        }
     }
 
     /// Draws whether a failure with this `rate` hits the latest request. `draw` is an index into the request's draws.

@@ -21,7 +21,7 @@ use self::timeouts::Timeouts;
 use self::tool_queues::ToolQueues;
 use crate::engine::{Samplers, Time};
 use crate::record::{AddedIncident, StepKind, TimeSplit, WorkflowTotals};
-use crate::simulation::api::{Attempt, AttemptId, Context, Gate, Hold, Model, Outcome, Size, WorkedBy};
+use crate::simulation::api::{Attempt, AttemptId, Context, Gate, Hold, Model, Outcome, Size, Stage, WorkedBy};
 use crate::team::{BilledTokens, Status};
 use crate::workload::{Script, ScriptRequest, ScriptStep, TaskId};
 
@@ -31,7 +31,9 @@ pub(crate) struct WorkflowSteps {
     /// separate from the slots that whole requests wait for.
     slots: Option<u32>,
     requests: Vec<Request>,
-    /// For each request that has been answered or has failed, the time from its arrival until then.
+    /// The number of requests at the start of the run that the figures leave out.
+    warm_up: usize,
+    /// For each later request that has been answered or has failed, the time from its arrival until then.
     latencies: Vec<Time>,
     cost: f64,
     tools: ToolQueues,
@@ -68,13 +70,6 @@ pub(crate) fn book_failed_call(cx: &Context<'_>, id: AttemptId, spent: TimeSplit
         TimeSplit { work: Time::ZERO, lost: spent.lost + spent.work, ..spent }
     } else {
         spent
-    }
-}
-
-/// Starts the timeout of an attempt's step, if it has one and has just got its slot.
-pub(crate) fn start_timeout(cx: &mut Context<'_>, id: AttemptId, until: Time) {
-    if let Some(script) = cx.graph().script().filter(|script| script.has_timeouts()) {
-        Timeouts::start_clock(cx, script, id, until);
     }
 }
 
@@ -145,6 +140,7 @@ impl WorkflowSteps {
         self.slot_times_us.clear();
 
         let Some(script) = cx.graph().script() else { return };
+        self.warm_up = cx.model.rules().warm_up_of(script.requests.len());
         self.tools.reset(&script.slots.tools);
         self.timeouts.reset(script);
         if let Some(scopes) = &mut self.scopes {
@@ -236,6 +232,20 @@ impl WorkflowSteps {
         }
     }
 
+    /// Starts the timeout of a call that is at its server, or of a running tool. It is busy or queued `until` then.
+    pub(crate) fn on_wait(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) {
+        let Some(script) = cx.graph().script().filter(|script| script.has_timeouts()) else { return };
+        if cx.world.attempts[id].stage != Stage::Calling {
+            return;
+        }
+
+        if until < Time::MAX {
+            self.timeouts.on_slot(cx, script, id);
+        } else {
+            self.timeouts.on_queue(cx, script, id);
+        }
+    }
+
     /// Notes that the attempt on a task is about to be cancelled by its timeout, and when the task is tried again.
     pub(crate) fn on_timeout(&mut self, task: TaskId, retry_at: Option<Time>) {
         self.timeouts.note(task, retry_at);
@@ -258,8 +268,11 @@ impl WorkflowSteps {
         }
 
         self.timeouts.pause(cx, id, task)?;
-        if let Some(tool) = step.limited_tool {
-            self.tools.enter(cx, id, tool as usize)?;
+        if let Some(tool) = step.limited_tool
+            && let Break(hold) = self.tools.enter(cx, id, tool as usize)
+        {
+            self.timeouts.on_queue(cx, script, id);
+            return Break(hold);
         }
         Continue(step.is_call)
     }
@@ -303,7 +316,7 @@ impl WorkflowSteps {
         let last_task = TaskId::new(request.tasks.end - 1);
         if task == last_task && is_done {
             if !self.requests[index].has_failed {
-                self.latencies.push(cx.now() - request.arrival);
+                self.note_latency(index, cx.now() - request.arrival);
             }
             return self.end_request(cx, index);
         }
@@ -325,11 +338,24 @@ impl WorkflowSteps {
         }
     }
 
+    fn note_latency(&mut self, request: usize, latency: Time) {
+        if request >= self.warm_up {
+            self.latencies.push(latency);
+        }
+    }
+
+    /// Scales a count among the requests after the warm-up to all requests, so that it gives their share.
+    fn scaled_to_all(&self, count: u32) -> u32 {
+        let all = self.requests.len() as u64;
+        let counted = (all - self.warm_up as u64).max(1);
+        ((u64::from(count) * all + counted / 2) / counted) as u32
+    }
+
     /// Marks the request at `index` as failed, because a step has run out of retries and nothing takes its place.
     fn fail_request(&mut self, cx: &mut Context<'_>, script: &Script, index: usize) {
         let request = &script.requests[index];
         self.requests[index].has_failed = true;
-        self.latencies.push(cx.now() - request.arrival);
+        self.note_latency(index, cx.now() - request.arrival);
         // A single request stops here, because no agent sees its remaining tasks any more.
         let is_single_request = self.slots.is_none();
         if is_single_request && !script.handles_failures() {
@@ -342,7 +368,7 @@ impl WorkflowSteps {
     fn count_answers(&self, cx: &Context<'_>, script: &Script) -> (u32, u32) {
         let mut cut_off = 0;
         let mut successful = 0;
-        for (index, (request, state)) in script.requests.iter().zip(&self.requests).enumerate() {
+        for (index, (request, state)) in script.requests.iter().zip(&self.requests).enumerate().skip(self.warm_up) {
             if state.has_failed || !state.has_ended {
                 continue;
             }
@@ -365,7 +391,7 @@ impl WorkflowSteps {
         let p50 = percentile(&self.latencies, 50);
         let p95 = percentile(&self.latencies, 95);
 
-        let failed = self.requests.iter().filter(|request| request.has_failed).count() as u32;
+        let failed = self.requests[self.warm_up..].iter().filter(|request| request.has_failed).count() as u32;
         let cost_bits = self.cost.to_bits();
         let requests = self.requests.len() as u32;
         let (cut_off, successful) = cx.graph().script().map_or((0, 0), |script| self.count_answers(cx, script));
@@ -376,10 +402,10 @@ impl WorkflowSteps {
         let totals = WorkflowTotals {
             cost_bits,
             requests,
-            failed,
+            failed: self.scaled_to_all(failed),
             unjudged: correct_program_steps,
-            cut_off,
-            successful,
+            cut_off: self.scaled_to_all(cut_off),
+            successful: self.scaled_to_all(successful),
             mean: mean_latency,
             under_way: mean_time_in_slot,
             p50,

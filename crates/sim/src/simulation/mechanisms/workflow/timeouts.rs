@@ -5,7 +5,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Purpose, Time};
 use crate::record::WaitCause;
-use crate::simulation::api::{AttemptId, Context, Gate, Hold, Stage, Timer};
+use crate::simulation::api::{AttemptId, Context, Gate, Hold, Timer};
 use crate::workload::{Script, TaskId};
 
 /// One tick of the clock.
@@ -17,6 +17,8 @@ struct Retries {
     timeouts: u32,
     /// The end of the pause before the next attempt.
     resumes_at: Time,
+    /// When the current attempt times out.
+    deadline: Time,
     has_given_up: bool,
 }
 
@@ -53,18 +55,38 @@ impl Timeouts {
         Break(Hold::Until(retries.resumes_at))
     }
 
-    /// Starts the clock of an attempt that has just got its slot, and is busy at least `until` then.
-    pub(super) fn start_clock(cx: &mut Context<'_>, script: &Script, id: AttemptId, until: Time) {
+    /// Starts the clock of an attempt that has just joined the queue of its server or tool, if its wait counts.
+    pub(super) fn on_queue(&mut self, cx: &mut Context<'_>, script: &Script, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
-        let has_slot = attempt.stage == Stage::Calling && until < Time::MAX;
-        if !has_slot || attempt.has_timer(Timer::Timeout) {
-            return;
+        let Some(task) = attempt.work() else { return };
+        if let Some(timeout) = script.timeout_of(task)
+            && timeout.counts_wait
+            && !attempt.has_timer(Timer::Timeout)
+        {
+            let deadline = cx.now() + timeout.limit;
+            self.tasks[task.index()].deadline = deadline;
+            cx.set_timer(id, Timer::Timeout, deadline);
         }
-        let Some(timeout) = attempt.work().and_then(|task| script.timeout_of(task)) else { return };
+    }
 
-        // A timer fires before a reply of the same instant, but a step that takes exactly its timeout is in time.
-        let grace = if attempt.bill.latency == timeout.limit { TICK } else { Time::ZERO };
-        cx.set_timer(id, Timer::Timeout, cx.now() + timeout.limit + grace);
+    /// Starts the clock of an attempt that has a slot, unless the clock is already running.
+    ///
+    /// A timer fires before a reply of the same instant, but a step that ends exactly at its timeout is in time.
+    pub(super) fn on_slot(&mut self, cx: &mut Context<'_>, script: &Script, id: AttemptId) {
+        let attempt = &cx.world.attempts[id];
+        let Some(task) = attempt.work() else { return };
+        let Some(timeout) = script.timeout_of(task) else { return };
+        let end = cx.now() + attempt.bill.latency;
+        let deadline = &mut self.tasks[task.index()].deadline;
+
+        if !attempt.has_timer(Timer::Timeout) {
+            *deadline = cx.now() + timeout.limit;
+            let grace = if end == *deadline { TICK } else { Time::ZERO };
+            cx.set_timer(id, Timer::Timeout, *deadline + grace);
+        } else if timeout.counts_wait && end == *deadline {
+            cx.cancel_timer(id, Timer::Timeout);
+            cx.set_timer(id, Timer::Timeout, end + TICK);
+        }
     }
 
     /// Notes a timeout. `retry_at` is `None` if the step has no retry left.

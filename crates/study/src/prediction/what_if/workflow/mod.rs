@@ -221,7 +221,7 @@ impl WorkflowAnswer {
         let row = self.current_row().filter(|&row| !self.rows[row].has_growing_queue())?;
         let has_doubts = self.rows.iter().any(|row| row.range().is_some());
         let higher_concurrency = if has_doubts { None } else { self.concurrency_above(row) };
-        Suggestions::new(question, (row, &self.rows[row]), higher_concurrency)
+        Suggestions::new(question, (row, &self.rows[row]), &self.result.rows[row], higher_concurrency)
     }
 
     /// Returns a concurrency higher than that of `row`: a best row's, or else the most steps that can run at once.
@@ -307,19 +307,27 @@ impl WorkflowAnswer {
     }
 }
 
-/// Applies only the rule that advises a concurrency, and returns the rows and the advised row of each curve.
+/// Applies only the rules that advise a concurrency and slots. Returns the rows that compete and the advised row, for
+/// each curve or, if slots are swept, for each combination of the other axes.
 ///
 /// The rows may come from an earlier version of the scenario. Each is therefore overloaded only if it says so itself.
 pub(crate) fn advise_rows(file: &ScenarioFile, sweep: &Sweep<'_>, result: &SweepResult) -> Option<Vec<Contest>> {
     let recording = file.workflow()?.recording();
-    let mut rows = interpret_rows(Question { file, sweep }, result, recording.map(Arc::as_ref)).ok()?;
+    let question = Question { file, sweep };
+    let mut rows = interpret_rows(question, result, recording.map(Arc::as_ref)).ok()?;
     for (row, point) in rows.iter_mut().zip(&result.rows) {
         let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
         for demand in &mut row.demands {
             demand.is_overloaded = is_overloaded;
         }
     }
-    Some(choose_rows(result, &rows, recording.map_or(1, |runs| runs.width())).curves)
+
+    let CurveChoices { curves, best } = choose_rows(result, &rows, recording.map_or(1, |runs| runs.width()));
+    let by_slots = SlotFindings::new(question, result, &rows, &best).advice;
+    if by_slots.is_empty() {
+        return Some(curves);
+    }
+    Some(by_slots.into_iter().map(|advice| (advice.rows, advice.advised)).collect())
 }
 
 /// Interprets each row of a result in terms of its requests.

@@ -1,10 +1,9 @@
-//! Whether a workflow can keep up with its load.
+//! Whether a workflow or a team can keep up with its load.
 
 use crate::experiment::requests::Load;
-use crate::simulation::Scenario;
 
-/// A load that is more than a bottleneck can serve. A bottleneck is a pool of workers, a limited tool, a model server
-/// or a rate limit.
+/// A load that is more than a bottleneck can serve. A bottleneck is a pool of workers, a limited tool, a model server,
+/// a rate limit, or the team of a stream.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
 pub struct Overload {
@@ -15,9 +14,9 @@ pub struct Overload {
 }
 
 impl Overload {
-    /// Returns `None` if the scenario keeps up, or if its requests do not arrive over time.
-    pub(crate) fn of(scenario: &Scenario) -> Option<Overload> {
-        let load = Load::of(scenario).filter(|load| load.is_overloaded)?;
+    /// Returns `None` if the load is not too high, or if its requests do not arrive over time.
+    pub(crate) fn of(load: Option<Load>) -> Option<Overload> {
+        let load = load.filter(|load| load.is_overloaded)?;
         Some(Overload { rate: load.rate()?, sustained: load.sustained })
     }
 }

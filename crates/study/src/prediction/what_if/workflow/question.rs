@@ -5,8 +5,7 @@
 //! Without load, a run is one request, and successive runs take the recorded requests in turn.
 
 use crate::engine::Samplers;
-use crate::experiment::causes::Trial;
-use crate::experiment::requests::{MAX_FAILED_SHARE, RequestFigure};
+use crate::experiment::requests::{LongRunBudget, MAX_FAILED_SHARE, RequestFigure, RequestPoint, with_warm_up};
 use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
 use crate::record::METRICS;
 use crate::scenario::{Node, ResolvedWorkflow, ScenarioFile};
@@ -32,15 +31,28 @@ pub(super) struct Question<'a> {
 impl<'a> Question<'a> {
     /// Returns the scenario of a point with some of its values replaced; `None` if that scenario is invalid.
     pub(super) fn scenario(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<Scenario> {
-        let settings: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
-        Some(Trial::at(self.file, point, &settings)?.scenario)
+        self.file.at(&changed_point(point, settings)).ok()
     }
 
     /// Simulates a point with some of its values replaced.
     pub(super) fn simulate(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<RequestFigures> {
         let scenario = self.scenario(point, settings)?;
-        let row = self.row(&scenario, self.sweep.replications().min(MAX_REPLICATIONS));
+        let mut row = self.row(&scenario, self.sweep.replications().min(MAX_REPLICATIONS));
+        let changed = RequestPoint { file: self.file, settings: &changed_point(point, settings), scenario: &scenario };
+        changed.settle(&mut row, LongRunBudget::for_one_of(self.sweep.points()), None);
         Some(RequestFigures::of(&row, requests_in(&scenario)))
+    }
+
+    /// Returns the scenario of a point with some of its values replaced, and with long runs of this many `requests`.
+    pub(super) fn long_scenario(
+        self,
+        point: &AxisValues<'_>,
+        settings: &[(&str, Node)],
+        requests: usize,
+    ) -> Option<Scenario> {
+        let scenario = &self.scenario(point, settings)?;
+        let changed = RequestPoint { file: self.file, settings: &changed_point(point, settings), scenario };
+        changed.with_count(requests, None).map(with_warm_up)
     }
 
     /// Returns the number of recorded requests that the replications take in turn. It is 1 under load.
@@ -124,6 +136,12 @@ impl<'a> Question<'a> {
         });
         is_set || is_swept
     }
+}
+
+/// Returns the values of a point with `settings` added. A setting replaces the value of the same path.
+fn changed_point<'v>(point: &AxisValues<'v>, settings: &'v [(&'v str, Node)]) -> Vec<(&'v str, &'v Node)> {
+    let kept = point.iter().copied().filter(|(path, _)| settings.iter().all(|(replaced, _)| replaced != path));
+    kept.chain(settings.iter().map(|(path, value)| (*path, value))).collect()
 }
 
 fn simulate_row(scenario: &Scenario, replications: u64) -> PointResult {

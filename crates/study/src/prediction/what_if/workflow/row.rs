@@ -86,6 +86,8 @@ impl WorkflowRow {
         };
 
         let script = scenario.graph.script();
+        let has_long_runs = row.steadiness().is_some_and(|found| found.failed_share.is_some());
+        let is_shed_in_long_runs = has_long_runs && row.load().is_some_and(|load| load.is_overloaded);
         let failovers = row.incident(IncidentKind::Failover as usize).unwrap_or(0.0);
         let mut workflow_row = WorkflowRow {
             figures,
@@ -98,13 +100,14 @@ impl WorkflowRow {
             stamp_ranges: TimeRanges::default(),
             rate,
             demands: Demand::all(&scenario, PoolTime::UnderLoad),
-            rare_step: undersampled_step(&scenario, row.runs as u64),
+            rare_step: undersampled_step(&scenario, row.runs as u64).filter(|_| row.steadiness().is_none()),
             attempts: Spec::of(&scenario).rules.provider.retry.attempts,
             widest: Question::widest(&point),
             cut_off_share,
             handles_failures: script.is_some_and(Script::handles_failures),
             fallbacks: if script.is_some_and(Script::has_scopes) { failovers / requests as f64 } else { 0.0 },
-            fails_by_design: script.is_some_and(|script| row.fails_by_design(script)),
+            // The long runs may have seen refusals that the short runs lack.
+            fails_by_design: script.is_some_and(|script| row.fails_by_design(script)) && !is_shed_in_long_runs,
         };
         if doubt.is_some() {
             workflow_row.widen(ranges);

@@ -6,6 +6,7 @@ use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::experiment::PointResult;
 use crate::experiment::causes::PairedEffect;
 use crate::experiment::replication::runner;
+use crate::experiment::requests::{FIRST_LONG_RUNS, RequestPoint, RunLength};
 use crate::prediction::what_if::workflow::question::{AxisValues, Question, RequestFigures, requests_in};
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scaling::Interval;
@@ -24,6 +25,8 @@ const NOTABLE_GAIN: f64 = 0.05;
 const MAX_STEPS_PER_CHANGE: usize = 12_000;
 /// The most steps that are simulated for all changes together.
 const MAX_STEPS: usize = 1_500_000;
+/// The most steps of the long runs for all changes together.
+const MAX_LONG_STEPS: f64 = 5e5;
 /// The most limits that are tried for one loop, and the most models for one role.
 const MAX_VARIANTS: usize = 6;
 
@@ -89,11 +92,12 @@ pub struct Suggestions {
 }
 
 impl Suggestions {
-    /// Tries the changes on the row with this number. `higher` is a concurrency to try. Returns `None` if the scenario
-    /// switches the diagnosis off, or is too large.
+    /// Tries the changes on the row with this number, which interprets `result`. `higher` is a concurrency to try.
+    /// Returns `None` if the scenario switches the diagnosis off, or is too large.
     pub(super) fn new(
         question: Question<'_>,
         (number, row): (usize, &WorkflowRow),
+        result: &PointResult,
         higher: Option<u32>,
     ) -> Option<Suggestions> {
         let workflow = question.file.workflow()?;
@@ -112,7 +116,11 @@ impl Suggestions {
 
         let scenario = question.scenario(&point, &[])?;
         let steps_per_request = scenario.graph.len().div_ceil(requests_in(&scenario));
-        let SampleSize { requests, runs } = SampleSize::within_budget(question, row, steps_per_request, changes.len())?;
+        let at_point = RequestPoint { file: question.file, settings: &point, scenario: &scenario };
+        let long_size = SampleSize::of_long_runs(at_point, result, changes.len());
+        let is_long = long_size.is_some();
+        let SampleSize { requests, runs } =
+            long_size.or_else(|| SampleSize::within_budget(question, row, steps_per_request, changes.len()))?;
 
         let simulate = |change: Option<&WorkflowChange>| {
             let setting = change.map(WorkflowChange::setting);
@@ -123,7 +131,11 @@ impl Suggestions {
             if requests < row.requests {
                 settings.push(("workload.requests.count", Node::from(requests as u32)));
             }
-            let scenario = question.scenario(&point, &settings)?;
+            let scenario = if is_long {
+                question.long_scenario(&point, &settings, requests)?
+            } else {
+                question.scenario(&point, &settings)?
+            };
             let result = question.row(&scenario, runs);
             let figures = RequestFigures::of(&result, requests_in(&scenario));
             Some(Sample { result, figures })
@@ -147,7 +159,7 @@ impl Suggestions {
 
         let before = if row.is_overloaded() { &sample.figures } else { &row.figures };
         let list = rank_suggestions(suggestions, row, before);
-        let is_sampled = requests < row.requests || runs < question.sweep.replications();
+        let is_sampled = is_long || requests < row.requests || runs < question.sweep.replications();
         Some(Suggestions { row: number, list, is_sampled, halved_steps })
     }
 }
@@ -200,6 +212,18 @@ struct SampleSize {
 }
 
 impl SampleSize {
+    /// Returns the size of the paired runs for a row in the steady state. They are as long as the budget allows.
+    /// Returns `None` for any other row, and if there is no room for even the shortest of them.
+    fn of_long_runs(point: RequestPoint<'_>, row: &PointResult, change_count: usize) -> Option<SampleSize> {
+        row.steadiness()?;
+        let length = RunLength::of(point, row)?;
+        // The unchanged workflow is simulated too.
+        let steps = MAX_LONG_STEPS / (change_count + 1) as f64;
+        let requests = length.within(steps);
+        let affordable_runs = (steps / (length.steps_per_request * requests as f64)) as u64;
+        (affordable_runs > 1).then(|| SampleSize { requests, runs: affordable_runs.min(FIRST_LONG_RUNS) })
+    }
+
     /// Shrinks the row's own sample to fit the budget of steps: first to fewer runs, then to fewer requests per run.
     /// Returns `None` if even one request for each change is too much.
     fn within_budget(

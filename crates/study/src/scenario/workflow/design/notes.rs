@@ -8,7 +8,7 @@ use crate::scenario::sections::prices::CACHE_LIFETIME_PATHS;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::changes::role_key;
 use crate::scenario::workflow::design::tree::{Design, History, Step};
-use crate::spec::Spec;
+use crate::spec::{ServerSpec, Spec};
 use crate::team::ApiErrors;
 use crate::team::prices::ModelPrices;
 
@@ -27,6 +27,8 @@ pub(in crate::scenario::workflow) fn notes(
     notes.extend(hour_price_note(root, axes, points));
     notes.extend(billed_lifetime_note(root, axes, points));
     notes.extend(unshared_input_note(design, points));
+    notes.extend(uncounted_wait_note(design, axes, points));
+    notes.extend(shared_outage_note(design, root, axes, points));
 
     // An axis can make any of the other settings matter.
     if axes.iter().any(|axis| axis.path.starts_with("workload.workflow") || axis.path == "workload.history") {
@@ -35,6 +37,7 @@ pub(in crate::scenario::workflow) fn notes(
 
     notes.extend(ineffective_cap_notes(design, root, axes));
     notes.extend(idle_recovery_notes(design, root, points));
+    notes.extend(idle_timeout_start_note(design, axes, points));
     let changes_context =
         design.has_own_contexts() || design.steps.iter().any(|step| step.returns.is_some() || step.compacts);
     if design.history == History::Nothing && changes_context {
@@ -42,6 +45,84 @@ pub(in crate::scenario::workflow) fn notes(
         notes.push(Note::new("no-effect", text).with_key("workload.history"));
     }
     notes
+}
+
+/// Returns true if a step may have to wait for a slot of a server or of its tool at some point of the sweep.
+fn shares_slots(step: &Step, points: &[Spec<'_>]) -> bool {
+    points.iter().any(|spec| {
+        let Some(script) = spec.graph.script() else { return false };
+        let mut written = script.expected().into_iter().flat_map(|expected| &expected.steps);
+        let Some(used) = written.find(|written| written.role == step.role && written.step.is_call == step.is_call())
+        else {
+            return false;
+        };
+
+        let slots = if step.is_call() {
+            let model = used.step.model.map(|model| &*script.models[model as usize]);
+            ServerSpec::serving(&spec.rules.servers, model).and_then(|index| spec.rules.servers[index].server.slots)
+        } else {
+            used.step.limited_tool.map(|tool| script.slots.tools[tool as usize].1)
+        };
+        // Requests that keep coming can fill any number of slots.
+        slots.is_some_and(|slots| spec.rules.requests.is_some() || (slots as usize) < spec.team.len())
+    })
+}
+
+/// Names `timeout_from` if a step with a timeout can wait for a slot, and the scenario leaves open whether that counts.
+fn uncounted_wait_note(design: &Design, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    if axes.iter().any(|axis| axis.path.ends_with(".timeout_from")) {
+        return None;
+    }
+    let mut unstated = design.steps.iter().filter(|step| step.timeout.is_some_and(|limit| limit.counts_wait.is_none()));
+    let step = unstated.find(|step| shares_slots(step, points))?;
+
+    let role = role_key(&step.role);
+    let text = format!(
+        "the timeout of {role} ignores the wait for a slot; to count that wait, as a client's timeout does, use \
+         --set {role}.timeout_from=sent"
+    );
+    Some(Note::new("meaning", text).with_key("workload.workflow"))
+}
+
+/// Names `timeout_from: sent` on a step that never waits for a slot.
+fn idle_timeout_start_note(design: &Design, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    let may_add_slots = axes.iter().any(|axis| axis.path.starts_with("servers") || axis.path.starts_with("tools"));
+    if may_add_slots || points.is_empty() {
+        return None;
+    }
+    let step = design.steps.iter().find(|step| {
+        let counts_wait = step.timeout.is_some_and(|timeout| timeout.counts_wait == Some(true));
+        step.has_idle_timeout_from || (counts_wait && !shares_slots(step, points))
+    })?;
+
+    let reason = if step.has_idle_timeout_from { "has no timeout" } else { "never waits for a server or a tool" };
+    let text = format!("timeout_from has no effect, because {} {reason}", role_key(&step.role));
+    Some(Note::new("no-effect", text).with_key("workload.workflow"))
+}
+
+/// Names `api_errors.model` if an outage hits the calls of all models, although a fallback or a racer uses another one.
+fn shared_outage_note(design: &Design, root: &Node, axes: &[Axis], points: &[Spec<'_>]) -> Option<Note> {
+    const KEY: &str = "api_errors.model";
+
+    if root.get(KEY).is_some() || axes.iter().any(|axis| axis.path == KEY) || !design.has_scopes() {
+        return None;
+    }
+    let script = points.iter().find(|spec| spec.rules.provider.errors.outage.is_some())?.graph.script()?;
+    // The steps of the design and of the mean request are in the same order.
+    let written = &script.expected()?.steps;
+    let model_of = |step: usize| written.get(step).filter(|written| written.step.is_call).map(|call| call.step.model);
+
+    let (first, other) = design.alternatives().into_iter().find(
+        |&(first, other)| matches!((model_of(first), model_of(other)), (Some(first), Some(other)) if first != other),
+    )?;
+    let example = model_of(first)?
+        .map_or(String::new(), |model| format!(", as in --set {KEY}={}", one_line(&script.models[model as usize])));
+    let text = format!(
+        "an outage hits every model, so {} fails together with {}; {KEY} limits it to one model{example}",
+        role_key(&design.steps[other].role),
+        role_key(&design.steps[first].role),
+    );
+    Some(Note::new("meaning", text).with_key(KEY))
 }
 
 /// Warns if calls outlast `api_errors.timeout`, which a reader would expect to cut them off.

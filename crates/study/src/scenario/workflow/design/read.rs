@@ -17,7 +17,7 @@ use crate::team::RetryPolicy;
 
 const PATH: &str = "workload.workflow";
 /// Keys that a group cannot have.
-const STEP_KEYS: [&str; 6] = ["time", "input", "output", "compacts", "timeout", "hedge"];
+const STEP_KEYS: [&str; 7] = ["time", "input", "output", "compacts", "timeout", "timeout_from", "hedge"];
 /// The default of `repeats.most`.
 const DEFAULT_ROUNDS: usize = 10;
 /// How far the probabilities of a `one_of` may be from a sum of 1, so that three times 0.333333 is accepted.
@@ -198,6 +198,8 @@ impl Reader<'_, '_> {
         };
         let seconds = self.resolver.dist(time, Unit::Seconds, &time_path);
         let tokens = |key: &str| node.key(key).and_then(Node::whole).map(|tokens| tokens as u32);
+        let counts_wait = node.key("timeout_from").and_then(Node::text).map(|start| start == "sent");
+        let limit = node.key("timeout").and_then(duration);
         let step = Step {
             role: node.key("role")?.text()?.to_owned(),
             key: self.steps.len() as u64,
@@ -208,7 +210,8 @@ impl Reader<'_, '_> {
             output: tokens("output").unwrap_or(0),
             returns: tokens("returns"),
             compacts: node.is_on("compacts"),
-            timeout: node.key("timeout").and_then(duration).map(|limit| Timeout { limit, index: self.timeouts }),
+            timeout: limit.map(|limit| Timeout { limit, counts_wait, index: self.timeouts }),
+            has_idle_timeout_from: counts_wait.is_some() && limit.is_none(),
             hedge: node.key("hedge").and_then(duration),
         };
         self.timeouts += u32::from(step.timeout.is_some());

@@ -47,6 +47,8 @@ pub(super) struct Step {
     /// True if the output is a summary that replaces the history.
     pub(super) compacts: bool,
     pub(super) timeout: Option<Timeout>,
+    /// True if the step has the key `timeout_from`, but no timeout.
+    pub(super) has_idle_timeout_from: bool,
     /// The delay after which a copy of the step races it.
     pub(super) hedge: Option<Time>,
 }
@@ -54,6 +56,8 @@ pub(super) struct Step {
 #[derive(Clone, Copy)]
 pub(super) struct Timeout {
     pub(super) limit: Time,
+    /// True for `timeout_from: sent`, false for `slot`, and `None` if the key is absent.
+    pub(super) counts_wait: Option<bool>,
     /// The number of earlier steps with a timeout.
     pub(super) index: u32,
 }
@@ -284,6 +288,13 @@ impl Design {
         self.has_races() || self.has_fallbacks()
     }
 
+    /// Returns the pairs of steps, by index, of which the second is in a fallback or in a later racer of the first.
+    pub(super) fn alternatives(&self) -> Vec<(usize, usize)> {
+        let mut pairs = Vec::new();
+        collect_alternatives(&self.entries, &mut pairs);
+        pairs
+    }
+
     /// Returns true if the simulator decides anything about the steps while they run.
     pub(super) fn has_policy(&self) -> bool {
         self.cache_lifetime.is_some() || self.has_timeouts() || self.has_scopes()
@@ -297,6 +308,7 @@ impl Design {
         let timeouts = self.steps.iter().filter_map(|step| {
             Some(StepTimeout {
                 limit: step.timeout?.limit,
+                counts_wait: step.timeout?.counts_wait.unwrap_or(false),
                 seconds: step.seconds.clone(),
                 written_time: step.written_time.clone(),
                 time_factor: changes.time_factor(&step.role, step.is_call()),
@@ -358,4 +370,28 @@ impl Design {
             pending.extend(entry.fallback.iter().map(|child| (child, outer_rounds)));
         }
     }
+}
+
+/// Adds the [alternatives](Design::alternatives) within `entries` to `pairs`, and returns the steps of those entries.
+fn collect_alternatives(entries: &[Entry], pairs: &mut Vec<(usize, usize)>) -> Vec<usize> {
+    let mut all_steps = Vec::new();
+    for entry in entries {
+        let mut steps = Vec::new();
+        let mut racers: &[Entry] = &[];
+        match &entry.body {
+            Body::Step(index) => steps.push(*index),
+            Body::Sequence(inner) | Body::Parallel(inner) | Body::OneOf { routes: inner, .. } => {
+                steps = collect_alternatives(inner, pairs);
+            }
+            Body::FirstOf(inner) => racers = inner,
+        }
+
+        for alternative in racers.iter().map(std::slice::from_ref).chain([&entry.fallback[..]]) {
+            let others = collect_alternatives(alternative, pairs);
+            pairs.extend(steps.iter().flat_map(|&step| others.iter().map(move |&other| (step, other))));
+            steps.extend(others);
+        }
+        all_steps.extend(steps);
+    }
+    all_steps
 }

@@ -86,8 +86,44 @@ struct Unroller<'a> {
     scope: u32,
     /// What happens at the cap of a loop. `None` outside races and fallbacks, where it is known before the run.
     at_cap: Option<StepAction>,
-    /// If asked for, each step's task and the random bits of its time, in the order in which the steps were added.
-    marks: Option<Vec<(usize, u64)>>,
+    /// If asked for, where the time of each step is drawn from, in the order in which the steps were added.
+    draws: Option<Vec<TimeDraw>>,
+}
+
+/// One execution of a step in a request, and the random numbers of its time.
+struct TimeDraw {
+    task: usize,
+    /// The index among the steps of that task.
+    position: usize,
+    /// The index among the steps of the design.
+    step: usize,
+    dice: Dice,
+    instance: Instance,
+}
+
+/// A request of a design whose requests differ only in the times of their steps. It is unrolled once for all of them.
+pub(in crate::scenario::workflow) struct FixedPath<'a> {
+    design: &'a Design,
+    run: Workflow,
+    draws: Vec<TimeDraw>,
+}
+
+impl FixedPath<'_> {
+    /// Returns the steps that [`Design::unrolled`] gives for this `seed`.
+    pub(in crate::scenario::workflow) fn redraw(&mut self, seed: u64) -> &Workflow {
+        let keys = Keys::new(seed, 0);
+        for draw in &self.draws {
+            let seconds = self.design.steps[draw.step].seconds.at(roll(&keys, draw.dice, draw.instance));
+            self.run.tasks[draw.task].steps[draw.position].time = Time::from_secs(seconds);
+        }
+        &self.run
+    }
+}
+
+/// Returns the random bits of a decision or a step time. They depend only on the seed, the dice and the instance.
+fn roll(keys: &Keys, dice: Dice, instance: Instance) -> u64 {
+    let key = const { key_of("step") } ^ dice.key;
+    keys.stream_nth(Purpose::Workload, key, instance.number).nth(dice.place)
 }
 
 impl Design {
@@ -101,11 +137,22 @@ impl Design {
     /// Returns a mark for each step of the request that [`Design::unrolled`] gives, task by task. Matching executions
     /// of a step in two aligned designs have the same mark.
     pub(in crate::scenario::workflow) fn step_marks(&self, counts: Counts, seed: u64) -> Vec<u64> {
-        let mut unroller = Unroller { marks: Some(Vec::new()), ..Unroller::new(self, seed) };
+        let mut unroller = Unroller { draws: Some(Vec::new()), ..Unroller::new(self, seed) };
         unroller.request(counts);
-        let mut marks = unroller.marks.unwrap_or_default();
-        marks.order_by_key(|&(task, _)| task);
-        marks.into_iter().map(|(_, mark)| mark).collect()
+        let mut draws = unroller.draws.unwrap_or_default();
+        draws.order_by_key(|draw| draw.task);
+        draws.iter().map(|draw| roll(&unroller.keys, draw.dice, draw.instance)).collect()
+    }
+
+    /// Returns the path that all requests take, or `None` if requests can differ in more than their times.
+    pub(in crate::scenario::workflow) fn fixed_path(&self, counts: Counts) -> Option<FixedPath<'_>> {
+        if self.has_drawn_paths() || self.has_policy() {
+            return None;
+        }
+        let mut unroller = Unroller { draws: Some(Vec::new()), ..Unroller::new(self, 0) };
+        unroller.request(counts);
+        let draws = unroller.draws.take()?;
+        Some(FixedPath { design: self, run: unroller.finish().run, draws })
     }
 
     /// Returns a run with every step once. Names and prices come from here, because a drawn request can miss a branch.
@@ -132,7 +179,7 @@ impl<'a> Unroller<'a> {
             has_policy: design.has_policy(),
             scope: 0,
             at_cap: None,
-            marks: None,
+            draws: None,
         }
     }
 
@@ -169,14 +216,8 @@ impl<'a> Unroller<'a> {
         Unrolled { run: self.run, course: Course { prefixes: self.histories.prefixes, ..self.course } }
     }
 
-    /// Returns the random bits of a decision or a step time. They depend only on the seed, the dice and the instance.
-    fn roll(&self, dice: Dice, instance: Instance) -> u64 {
-        let key = const { key_of("step") } ^ dice.key;
-        self.keys.stream_nth(Purpose::Workload, key, instance.number).nth(dice.place)
-    }
-
     fn happens(&self, chance: Chance, instance: Instance) -> bool {
-        unit(self.roll(chance.dice, instance)) < chance.probability
+        unit(roll(&self.keys, chance.dice, instance)) < chance.probability
     }
 
     /// Adds a stage of `per: item`.
@@ -292,7 +333,7 @@ impl<'a> Unroller<'a> {
                 });
             }
             Body::OneOf { routes, bounds, dice } => {
-                let drawn = unit(self.roll(*dice, instance));
+                let drawn = unit(roll(&self.keys, *dice, instance));
                 // The last bound is 1, which no draw reaches.
                 let route = bounds.partition_point(|&bound| bound <= drawn);
                 self.entry(&routes[route], instance, branch);
@@ -467,7 +508,8 @@ impl<'a> Unroller<'a> {
         }
 
         let key = if hedge_delay.is_some() { step.key ^ COPY_KEY } else { step.key };
-        let draw = self.roll(Dice { key, place: 0 }, instance);
+        let dice = Dice { key, place: 0 };
+        let draw = roll(&self.keys, dice, instance);
         let control = StepControl {
             hedge_delay,
             timeout: step.timeout.map(|timeout| timeout.index),
@@ -486,8 +528,9 @@ impl<'a> Unroller<'a> {
         };
 
         let task = self.append(unrolled, control, branch);
-        if let Some(marks) = &mut self.marks {
-            marks.push((task, draw));
+        if let Some(draws) = &mut self.draws {
+            let position = self.run.tasks[task].steps.len() - 1;
+            draws.push(TimeDraw { task, position, step: index, dice, instance });
         }
     }
 }

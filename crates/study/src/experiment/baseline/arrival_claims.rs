@@ -1,0 +1,82 @@
+//! Tests the bounds on the requests of a point that is overloaded, or whose requests keep coming.
+
+use crate::engine::{ROUNDING_ERROR, number};
+use crate::experiment::Replications;
+use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding, ClaimStatus};
+use crate::experiment::baseline::outcome::{FAILED_REQUESTS, is_time};
+use crate::experiment::requests::{
+    Estimate, Load, LongRunBudget, RequestFigure, RequestPoint, RunLength, is_steady_metric,
+};
+use crate::scaling::Summary;
+
+/// The load of a point, and its long runs if its requests keep coming.
+pub(super) struct ArrivalRuns {
+    load: Option<Load>,
+    long_runs: Option<Replications>,
+    /// False if the long runs are too short for the steady state, whose times may be much longer.
+    is_long_enough: bool,
+}
+
+impl ArrivalRuns {
+    /// Makes long runs until they decide all `bounded` metrics, as far as the budget allows.
+    pub(super) fn new(point: RequestPoint<'_>, bounded: &[(&str, Bounds)], budget: LongRunBudget<'_>) -> ArrivalRuns {
+        let mut row = point.sampled_row();
+        let is_long_enough =
+            RunLength::of(point, &row).is_some_and(|length| length.is_reached_by(length.within(budget.steps)));
+
+        let is_decided = |runs: &Replications, _| {
+            let mut estimates =
+                bounded.iter().filter_map(|&(metric, bounds)| Some((steady_estimate(runs, metric)?, bounds)));
+            estimates.all(|(estimate, bounds)| status_of(estimate, bounds) != ClaimStatus::Inconclusive)
+        };
+        let needs_long_runs = bounded.iter().any(|&(metric, _)| is_steady_metric(metric) || metric == FAILED_REQUESTS);
+        let long_runs = if needs_long_runs { point.settle_until(&mut row, budget, None, &is_decided) } else { None };
+        ArrivalRuns { load: row.load(), long_runs, is_long_enough }
+    }
+
+    /// Tests the bounds on a metric. Returns `None` if the usual runs of the point decide it.
+    ///
+    /// The text of a finding starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
+    pub(super) fn test(&self, metric: &str, bounds: Bounds, witness: &str) -> Option<ClaimFinding> {
+        let finding =
+            |status, text, margin| ClaimFinding { status, witness: witness.to_owned(), found: None, text, margin };
+        if is_time(metric)
+            && let Some(Load { utilisation: Some(utilisation), is_overloaded: true, .. }) = self.load
+        {
+            let status = if bounds.at_most.is_some() { ClaimStatus::Violated } else { ClaimStatus::Satisfied };
+            let text = format!("{metric}: overloaded, at {} of the capacity", number::percent(utilisation));
+            return Some(finding(status, text, f64::NEG_INFINITY));
+        }
+
+        let estimate = steady_estimate(self.long_runs.as_ref()?, metric)?;
+        let status = status_of(estimate, bounds);
+        let is_already_too_slow = is_time(metric) && bounds.at_most.is_some_and(|bound| estimate.low > bound);
+        if !self.is_long_enough && !is_already_too_slow {
+            return Some(finding(ClaimStatus::Inconclusive, format!("{metric}: the runs have not settled"), 0.0));
+        }
+        let found = estimate.interval();
+        Some(ClaimFinding { found: Some(found), ..finding(status, metric.to_owned(), bounds.margin(found)) })
+    }
+}
+
+/// Returns the figure of a metric in long runs, or `None` if it is not taken from them.
+fn steady_estimate(runs: &Replications, metric: &str) -> Option<Estimate> {
+    if metric != FAILED_REQUESTS && !is_steady_metric(metric) {
+        return None;
+    }
+    if let Some(figure) = RequestFigure::named(metric) {
+        return runs.request_figure(figure);
+    }
+
+    // Failed requests are counted, but bounded as a share.
+    let divisor = if metric == FAILED_REQUESTS { runs.requests().requests_per_run() as f64 } else { 1.0 };
+    let mut values: Vec<f64> = runs.completed(metric).into_iter().map(|value| value / divisor).collect();
+    Some(Summary::from_sample(&mut values)?.interval().into())
+}
+
+/// Returns whether the interval of a figure of requests is within the bounds.
+pub(super) fn status_of(estimate: Estimate, bounds: Bounds) -> ClaimStatus {
+    // An exact figure that equals its bound must not fail by a rounding error.
+    let slack = if estimate.is_exact() { ROUNDING_ERROR * estimate.value } else { 0.0 };
+    bounds.widened_by(slack).status_between(estimate.low, estimate.high)
+}

@@ -1,0 +1,168 @@
+//! Gives a row the figures of the steady state, and warns if a stated count hides them.
+//!
+//! A point whose requests keep coming first gets the usual short runs, which give the totals of a run and the load.
+//! Long runs then replace the times and the success of its requests.
+
+use crate::engine::number;
+use crate::experiment::Replications;
+use crate::experiment::advice::TimeMetric;
+use crate::experiment::requests::figure::RequestFigure;
+use crate::experiment::requests::load::Steadiness;
+use crate::experiment::requests::long_runs::{FIRST_LONG_RUNS, LongRunBudget, RunLength, longest_cycle, with_warm_up};
+use crate::experiment::requests::point::RequestPoint;
+use crate::experiment::result::{Appended, PointResult};
+use crate::problem::{Note, plural};
+use crate::record::METRICS;
+use crate::scenario::{ArrivalKind, SharedSteps};
+use crate::spec::Spec;
+
+/// The metrics that long runs supply.
+const STEADY_METRICS: [&str; 7] = [
+    RequestFigure::Mean.name(),
+    RequestFigure::P50.name(),
+    RequestFigure::P95.name(),
+    RequestFigure::P99.name(),
+    RequestFigure::Success.name(),
+    "response_s",
+    "response_p95_s",
+];
+/// A stated count is too low if the steady mean or p95 is higher by more than this share.
+const NOTABLE_BIAS: f64 = 0.04;
+/// The steps of the long runs that test a stated count.
+const STEPS_FOR_WARNING: f64 = 4e5;
+/// They are compared with runs of the stated count, of about this many requests in all.
+const STATED_REQUESTS: usize = 5_000;
+/// The most runs of the stated count.
+const MAX_STATED_RUNS: u64 = 200;
+
+/// Returns true if the figure of this metric comes from long runs, where a point has them.
+pub(crate) fn is_steady_metric(metric: &str) -> bool {
+    STEADY_METRICS.contains(&metric)
+}
+
+impl RequestPoint<'_> {
+    /// Gives `row` the figures of the steady state if the point's requests keep coming, and returns the long runs.
+    /// `row` summarises the short runs, and may already have its load. See [`RequestPoint::with_count`] for `shared`.
+    pub(crate) fn settle(
+        self,
+        row: &mut PointResult,
+        budget: LongRunBudget<'_>,
+        shared: Option<&mut SharedSteps>,
+    ) -> Option<Replications> {
+        self.settle_until(row, budget, shared, &|_, is_precise| is_precise)
+    }
+
+    /// Like [`RequestPoint::settle`], but `is_enough` decides when to stop. It gets the runs so far, and whether their
+    /// mean and p95 are precise.
+    pub(crate) fn settle_until(
+        self,
+        row: &mut PointResult,
+        budget: LongRunBudget<'_>,
+        shared: Option<&mut SharedSteps>,
+        is_enough: &dyn Fn(&Replications, bool) -> bool,
+    ) -> Option<Replications> {
+        if !self.is_open_ended() {
+            return None;
+        }
+        if row.load().is_none() {
+            self.add_load(row);
+        }
+        row.set_appended(Appended { steadiness: Some(Steadiness::UNMEASURED), ..row.appended() });
+
+        let length = RunLength::of(self, row)?;
+        let requests = length.within(budget.steps);
+        let scenario = with_warm_up(self.with_count(requests, shared)?);
+        // More runs do not make up for runs that are too short.
+        let is_long_enough = length.is_reached_by(requests);
+        let can_stop = |runs: &Replications| !is_long_enough || is_enough(runs, length.is_precise(runs));
+        let runs = budget.run_until(&scenario, length.steps_per_request * requests as f64, &can_stop);
+
+        let long_row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(&scenario));
+        if (budget.stop)() || long_row.completed == 0 {
+            return None;
+        }
+        self.adopt(row, &long_row, requests, is_long_enough && length.is_precise(&runs));
+        self.adopt_batches(row, &runs);
+        Some(runs)
+    }
+
+    /// Copies the figures of long runs with this number of `requests` into `row`.
+    fn adopt(self, row: &mut PointResult, long_row: &PointResult, requests: usize, has_settled: bool) {
+        for ((metric, summary), steady) in METRICS.iter().zip(&mut row.metrics).zip(&long_row.metrics) {
+            if is_steady_metric(metric.name) {
+                *summary = *steady;
+            }
+        }
+
+        // A rate limit starts with a full bucket, so only the long runs may show that it turns requests away.
+        let failed_share = Some(long_row.failed_share(requests));
+        let load = row.load().map(|load| self.with_failures(load, long_row, requests));
+
+        let is_steady = has_settled && load.is_none_or(|load| !load.is_overloaded);
+        row.set_appended(Appended { load, steadiness: Some(Steadiness { is_steady, failed_share }), ..row.appended() });
+    }
+
+    /// Takes the noise of the time by which teams are compared from the long runs. An adaptive sweep may have dropped
+    /// the team for its short runs, but the long runs overrule that.
+    fn adopt_batches(self, row: &mut PointResult, runs: &Replications) {
+        let Some(batches) = row.batch_means() else { return };
+        let batches = if self.scenario.graph.script().is_some() {
+            batches.with_times(&runs.by_replication(TimeMetric::RequestP95.name()))
+        } else if self.is_judged_by_makespan() {
+            batches
+        } else {
+            batches.with_times(&runs.by_replication(TimeMetric::Response.name())).dropped(false)
+        };
+        row.set_appended(Appended { batches: Some(batches), ..row.appended() });
+    }
+
+    fn is_judged_by_makespan(self) -> bool {
+        matches!(self.file.root().key("metric").and_then(|metric| metric.text()), Some("makespan_s" | "speedup"))
+    }
+
+    /// Warns if the point has so few requests that their times are notably shorter than in the steady state.
+    pub(crate) fn short_count_warning(self) -> Option<Note> {
+        let arrivals = self.arrivals().filter(|arrivals| arrivals.stated.has_count && arrivals.gap > 0.0)?;
+        let row = self.sampled_row();
+        let length = RunLength::of(self, &row)?;
+        let requests = length.within(STEPS_FOR_WARNING);
+        if length.is_reached_by(arrivals.count) || requests <= arrivals.count || !self.can_queue(&row) {
+            return None;
+        }
+
+        let budget = LongRunBudget::of_steps(STEPS_FOR_WARNING);
+        let stated_runs = ((STATED_REQUESTS / arrivals.count) as u64).clamp(FIRST_LONG_RUNS, MAX_STATED_RUNS);
+        let stated = budget.run(self.scenario, 0..stated_runs);
+        let steady = budget.run(&with_warm_up(self.with_count(requests, None)?), 0..FIRST_LONG_RUNS);
+
+        // The figure that the advice goes by is named if it is among those that rise.
+        let mut figures = [(RequestFigure::P95, "p95"), (RequestFigure::Mean, "mean response time")];
+        if arrivals.stated.kind == ArrivalKind::Stream {
+            figures.reverse();
+        }
+        let (name, seconds) = figures.into_iter().find_map(|(figure, name)| {
+            let short = stated.request_figure(figure)?;
+            let long = steady.request_figure(figure)?;
+            (long.value > (1.0 + NOTABLE_BIAS) * short.value && long.low > short.high).then_some((name, long.value))
+        })?;
+
+        let kind = arrivals.stated.kind;
+        let bound = if length.is_reached_by(requests) { "about" } else { "at least" };
+        let text = format!(
+            "These times are for {} that find an empty queue. If {}s keep coming, the {name} is {bound} {}; remove {} to \
+             see that.",
+            plural(number::count(arrivals.count as u64), kind.noun()),
+            kind.noun(),
+            number::seconds(seconds),
+            kind.count_key(),
+        );
+        Some(Note::warning("short-stream", text))
+    }
+
+    /// Returns false if the requests share nothing, so that none is slower for those before it.
+    fn can_queue(self, row: &PointResult) -> bool {
+        let is_stream = self.scenario.graph.script().is_none();
+        let has_cycles = longest_cycle(&Spec::of(self.scenario).rules) > 0.0;
+        is_stream || row.load().is_some() || has_cycles || !self.scenario.resources.is_empty()
+    }
+}
