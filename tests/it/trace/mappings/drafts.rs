@@ -124,9 +124,20 @@ fn slow_pasting_the_draft_changes_no_result() {
             "end": at(60 * request + seconds), "input_tokens": 1000, "output_tokens": 100 * seconds })
     };
     let votes = lines(&[vote(0, 2), vote(0, 3), vote(0, 4), vote(1, 2), vote(1, 3), vote(1, 5)]);
-    let folder = project(&[("votes.jsonl", &votes)]);
+    let event = |request: u32| {
+        let id = format!("r{request}");
+        let call = |end: u32, seconds: u32| {
+            json!({ "request_id": id, "event": "llm_call", "timestamp": at(60 * request + end), "model": "gpt-4.1",
+                "latency_ms": 1000 * seconds, "input_tokens": 1000 + end, "output_tokens": 100 })
+        };
+        let other =
+            json!({ "request_id": id, "event": "config_loaded", "timestamp": at(60 * request + 9), "error": "x" });
+        [call(9, 9), other, call(11, 2), call(16, 5), call(17, 1)]
+    };
+    let events = lines(&[event(0), event(1), event(2)].concat());
+    let folder = project(&[("votes.jsonl", &votes), ("events.jsonl", &events)]);
     let mut logs = files_in(&["tests/fixtures/model-9-logs", "tests/fixtures/spans", "tests/workflows", "traces"]);
-    logs.push(folder.path().join("votes.jsonl"));
+    logs.extend(["votes.jsonl", "events.jsonl"].map(|name| folder.path().join(name)));
 
     let mut drafts = 0;
     for log in &logs {

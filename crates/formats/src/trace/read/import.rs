@@ -11,7 +11,7 @@ use crate::table::commas::DecimalMark;
 use crate::table::encoding::{ByteOrder, UTF8_MARK, Utf16Source, unmarked_file};
 use crate::table::{ColumnMap, ImportContext, SourceFile, TableFormat, json};
 use crate::trace::import::{
-    Draft, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
+    Draft, ImportUnit, Importer, Mapping, READ_AS_SPANS, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
 };
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
@@ -229,7 +229,8 @@ fn read_files(
     }
     completeness::warn(&main.path, format, &traces, context);
 
-    let user_wants_draft = options.is_verbose && format == TABLE_FORMAT;
+    let is_read_as_spans = context.problems.attached_notes().iter().any(|note| note.code() == READ_AS_SPANS);
+    let user_wants_draft = options.is_verbose && format == TABLE_FORMAT && !is_read_as_spans;
     if !user_wants_draft && !could_use_mapping(format, &traces, context) {
         return (traces, None);
     }

@@ -77,7 +77,7 @@ pub static PROFILE: Section = section(
             "conflict_probability",
             Expects::Probability,
             "0",
-            "Probability that an attempt conflicts with each task that was accepted while it ran, unless both name their files and share none.",
+            "Probability that an attempt conflicts with each task of another agent that was accepted while it ran, unless both name their files and share none.",
         ),
         key(
             "conflict_cost",
@@ -215,7 +215,7 @@ static TOKEN_COUNTS: Section = section(
             "cache_lifetime",
             Expects::Duration,
             "(no prompt cache)",
-            "Time for which a prompt cache keeps the input of an agent's last call; not with cached_share above 0.",
+            "Time for which a prompt cache keeps a prompt after it was last sent; not with cached_share above 0.",
         ),
     ],
 );

@@ -29,7 +29,7 @@ pub(in crate::scenario) const CACHE_LIFETIME: Key = key(
     "cache_lifetime",
     Expects::Duration,
     "(no prompt cache)",
-    "Time for which a handwritten workflow caches a role's prompt and history after its answer.",
+    "Time for which a handwritten workflow caches a role's prompt and history after they were last sent.",
 );
 pub(in crate::scenario) const REQUESTS: Key =
     key("requests", Expects::Section(&LOAD), "(one)", "Requests that run a workflow side by side.");

@@ -53,7 +53,7 @@ pub(in crate::scenario) static TOOL_LOOP: Section = section(
             "cache_lifetime",
             Expects::Duration,
             "(`prices.cache_lifetime`, else 1h)",
-            "Idle or tool time after which the context is written again.",
+            "Time from the sending of a call until its prompt expires from the cache.",
         ),
         key("compact_at", TOKENS, "167000", "Context size above which it is compacted."),
         key("compact_to", TOKENS, "52000", "Context size after a compaction."),

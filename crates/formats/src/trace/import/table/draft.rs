@@ -112,6 +112,12 @@ impl Draft {
                 used_keys.push(&column.name);
             }
         }
+        // A column that is mapped to one field is no longer guessed to hold the names of events as well.
+        if let Some(kinds) = guessed_column(StepField::Kind, &layout, &mapping, &survey.keys)
+            && used_keys.contains(&kinds.name.as_str())
+        {
+            parts.push(field_part(StepField::Kind, kinds));
+        }
         parts.extend(mapping.fields.iter().map(FieldPart::written));
 
         let numeric_keys = survey.keys.iter().filter(|key| key.has_numbers()).count();

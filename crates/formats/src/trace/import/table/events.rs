@@ -225,12 +225,18 @@ impl<'a> EventLog<'a> {
 
     /// Returns true if a row has an end or a duration, even one of zero.
     fn states_duration(&self, row: usize) -> bool {
-        [StepField::End, StepField::Duration].iter().any(|field| !self.source.cell(row, *field).is_nothing())
+        self.duration_fields().iter().any(|field| !self.source.cell(row, *field).is_nothing())
     }
 
     /// Returns true if a row has an end or a duration other than zero.
     fn has_nonzero_duration(&self, row: usize) -> bool {
-        self.has_value(row, StepField::End) || self.has_value(row, StepField::Duration)
+        self.duration_fields().iter().any(|field| self.has_value(row, *field))
+    }
+
+    /// Returns the fields that give a row a duration. Without a start, the end is only the stamp that every row has.
+    fn duration_fields(&self) -> &'static [StepField] {
+        let is_stamped_at_end = self.source.rules.is_current() && !self.source.has(StepField::Start);
+        if is_stamped_at_end { &[StepField::Duration] } else { &[StepField::End, StepField::Duration] }
     }
 
     /// Returns true if the event name of a row states a model call, and the row has tokens or times, or marks an end.

@@ -96,6 +96,9 @@ pub(super) static ROW: Importer = Importer {
     read: |files, context| read(files, ReadingRules::Current, context),
 };
 
+/// The code of the note on a table whose rows are spans. Any mapping turns that reading off.
+pub(crate) const READ_AS_SPANS: &str = "rows-read-as-spans";
+
 /// Minimum columns of a table, for error messages.
 const NEEDED_COLUMNS: &str = "a start and an end or a duration: --columns start=ts,end=te or start=ts,duration=seconds (or start \
                       alone, for costs or arrivals); unit as in start:ms=ts";
@@ -174,10 +177,7 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
         && let Some((spans, kind)) = span_rows::to_span_lines(&file, &names, context)
     {
         report_pending(pending, context);
-        context.remark(
-            "rows-read-as-spans",
-            format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path),
-        );
+        context.remark(READ_AS_SPANS, format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path));
         reading.removed.add_all(&other_lines);
         return Some(observations::read(&[spans], reading.rules, context));
     }
