@@ -334,7 +334,17 @@ impl<'a> Answer<'a> {
         self.advice.chart()
     }
 
-    /// Finds the causes that text and pages show.
+    /// Finds the causes that a document shows. Only a page has figures, which need the speedup stacks.
+    fn study_for_document(&self, detail: Detail) {
+        match &self.findings {
+            Some(findings) if self.causes_shown == CauseVisibility::Everywhere && !detail.is_page() => {
+                findings.study_text();
+            }
+            _ => self.study_for_text(),
+        }
+    }
+
+    /// Finds the causes that text, figures and pages show.
     fn study_for_text(&self) {
         let Some(findings) = &self.findings else { return };
         match self.causes_shown {
@@ -375,7 +385,7 @@ impl<'a> Answer<'a> {
 #[cfg(feature = "cli")]
 impl crate::report::laws::fit_of_sweep::SweepJudgement for Answer<'_> {
     fn verdict(&self, detail: Detail) -> Option<Document> {
-        self.study_for_text();
+        self.study_for_document(detail);
         let is_verbose = false;
         let (laws, _) = self.advice.sweep()?.laws_and_findings(is_verbose);
 
@@ -394,7 +404,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Answer<'_> {
 
 impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
-        self.study_for_text();
+        self.study_for_document(detail);
         let mut document = self.advice.document(detail);
         self.add_measurements(&mut document, detail);
         // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.

@@ -1,4 +1,5 @@
-//! Counts the curves on which the laws of Amdahl, Gustafson and Gunther hold, or says how to test a law.
+//! The key `summary.conclusion` of JSON, which counts the curves on which the laws of Amdahl, Gustafson and Gunther hold,
+//! or says how to test a law.
 //!
 //! Each curve has already been judged. Where a law holds, and why it misses, is left to the findings.
 
@@ -13,24 +14,29 @@ const ON_STREAMS: &str =
     "The laws of Amdahl, Gustafson and Gunther predict the time of a whole job, not response times.";
 const ON_SAMPLES: &str = "Sampled points form no curves, so the laws of Amdahl, Gustafson and Gunther were not tested; \
                           --design grid tests them.";
+const ON_TEAM_BASELINES: &str =
+    "The laws of Amdahl and Gustafson need speedups over one agent; add --set baseline=self to compare with them.";
 const FEW_FINISHED_RUNS: &str = "too few runs finish";
 
-/// Returns a line for each law; empty without curves.
-pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
-    if summary.law_rows().next().is_none() {
-        Vec::new()
-    } else if summary.is_stream {
-        vec![ON_STREAMS.to_owned()]
-    } else if summary.is_sampled {
-        vec![ON_SAMPLES.to_owned()]
-    } else {
-        vec![serial_law_line(summary, false), serial_law_line(summary, true), gunther_line(summary)]
-    }
+/// Explains why a sweep with several team sizes is not compared with Amdahl's or Gustafson's law.
+pub(in crate::report) fn why_laws_are_untested(summary: &SweepSummary) -> Option<&'static str> {
+    summary.law_rows().next()?;
+    let mut curves = summary.verdicts.judged().peekable();
+    let is_over_a_team = curves.peek().is_some() && curves.all(|curve| curve.serial.is_none());
+    if is_over_a_team { Some(ON_TEAM_BASELINES) } else { why_there_are_no_verdicts(summary) }
 }
 
-/// Returns the [`law_lines`] as one text.
+fn why_there_are_no_verdicts(summary: &SweepSummary) -> Option<&'static str> {
+    if summary.is_stream { Some(ON_STREAMS) } else { summary.is_sampled.then_some(ON_SAMPLES) }
+}
+
+/// Returns a sentence for each law; `None` without curves.
 pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
-    law_lines(summary).into_iter().reduce(|text, next| text + " " + &next)
+    summary.law_rows().next()?;
+    if let Some(reason) = why_there_are_no_verdicts(summary) {
+        return Some(reason.to_owned());
+    }
+    Some([serial_law_line(summary, false), serial_law_line(summary, true), gunther_line(summary)].join(" "))
 }
 
 /// Returns the line on Amdahl's law, or on Gustafson's law for scaled work.

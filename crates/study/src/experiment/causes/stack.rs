@@ -52,8 +52,6 @@ const NO_EFFECT: f64 = 0.002;
 const NOTABLE_SHARE_OF_LOSSES: f64 = 0.07;
 /// A named part must also be at least this share of the law's speedup.
 const NOTABLE_SHARE_OF_LAW: f64 = 0.015;
-/// A team that reaches this share of Amdahl's speedup is limited by the serial work.
-const NEAR_THE_LAW: f64 = 0.85;
 /// The part `other` includes noise, so it must reach this larger share of all losses to be named.
 const NOTABLE_SHARE_FOR_OTHER: f64 = 0.25;
 /// The largest number of losses that are named.
@@ -68,8 +66,6 @@ const MOST_JOB_DRAWS: u64 = SCREENING_RUNS;
 const NOTABLE_ASSIGNMENT_LOSS: f64 = NOTABLE_SHARE_OF_LOSSES;
 /// A smaller part of the gap is a rounding error.
 const NEGLIGIBLE_PART: f64 = 1e-6;
-/// A part can be won back if it is at most this multiple of the gain from removing its cause alone.
-const MAX_PART_PER_GAIN: f64 = 3.0;
 /// Causes that can by themselves lift a team above a law. These are preferred as the explanation of a high speedup.
 const DIRECT_GAINS: [&str; 4] = ["hedging", "fast_member", "beside_serial", "context_growth"];
 /// The causes whose switches give team members the speed of the baseline's agent.
@@ -99,8 +95,6 @@ pub struct SpeedupStack {
     pub sizes: Vec<StackSize>,
     /// The runs of each subset of the causes.
     pub runs: u64,
-    /// True if the job is so large that causes or team sizes were left out.
-    pub is_reduced: bool,
 }
 
 /// The stack of one team size.
@@ -136,11 +130,6 @@ impl StackSize {
         StackSize { agents, law: point.law, speedup: point.speedup, lost, effects: Vec::new() }
     }
 
-    /// Returns true if the serial work limits the team, rather than any of its losses.
-    pub fn is_limited_by_law(&self) -> bool {
-        self.speedup >= NEAR_THE_LAW * self.law
-    }
-
     /// Returns the largest losses that are worth naming.
     pub fn main_losses(&self) -> Vec<&(Cause, f64)> {
         let total = self.all_losses();
@@ -152,7 +141,7 @@ impl StackSize {
     }
 
     /// Returns the sum of the positive parts.
-    pub fn all_losses(&self) -> f64 {
+    fn all_losses(&self) -> f64 {
         self.lost.iter().map(|(_, part)| part.max(0.0)).sum()
     }
 
@@ -163,16 +152,6 @@ impl StackSize {
         let min_gain = (NOTABLE_SHARE_OF_LARGEST_GAIN * largest_gain).max(NOTABLE_GAIN_OF_LAW * self.law);
         let mut gains = self.lost.iter().rev().filter(|(cause, part)| -part >= min_gain && !cause.is_other());
         gains.clone().find(|(cause, _)| DIRECT_GAINS.contains(&cause.kind.key)).or_else(|| gains.next())
-    }
-
-    /// Returns true if removing the cause alone wins back at least a third of its `part`. A negligible part, or a cause
-    /// whose removal was not simulated, also gives true.
-    pub fn can_be_won_back(&self, cause: &Cause, part: f64) -> bool {
-        if part < NOTABLE_SHARE_OF_LAW * self.law {
-            return true;
-        }
-        let effect = self.effects.iter().find(|effect| effect.cause == *cause);
-        effect.is_none_or(|effect| MAX_PART_PER_GAIN * effect.gain.estimate * self.speedup >= part)
     }
 }
 
@@ -195,8 +174,7 @@ pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
     let mut sizes = measure_smaller_teams(&mut study, smaller_points, size_count, &chosen, runs);
     sizes.push(largest_size);
 
-    let is_reduced = sizes.len() < curve.len() || chosen.len() < wanted_cause_count;
-    Some(SpeedupStack { sizes, runs, is_reduced })
+    Some(SpeedupStack { sizes, runs })
 }
 
 /// Measures evenly spaced teams among `points`, which are all points of a curve except the largest. `size_count` is the
