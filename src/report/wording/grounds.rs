@@ -18,7 +18,8 @@ use crate::report::wording::{causes, conditions};
 use crate::scenario::Node;
 
 /// Names of assumptions by the end of their paths. An assumption that is not listed is named by its path.
-const ASSUMPTIONS: [(&str, &str); 20] = [
+const ASSUMPTIONS: [(&str, &str); 21] = [
+    ("edge_probability", "the edge probability"),
     ("conflict_probability", "the conflict probability"),
     ("error_rate", "the error rate"),
     ("crash_rate", "the crash rate"),

@@ -85,6 +85,8 @@ fn agent_figures(agents: &AgentOutline) -> Vec<String> {
     }
     if let Some(seconds) = agents.task_seconds.filter(|seconds| *seconds > 0.0) {
         figures.push(format!("{} a task", task_time(seconds)));
+    } else if let Some(speed) = agents.tokens_per_second {
+        figures.push(format!("{} tokens a second", number::plain(speed)));
     }
     for (rate, events) in [(agents.error_rate, "errors"), (agents.conflict_probability, "conflicts")] {
         if let Some(rate) = rate.filter(|rate| *rate > 0.0) {

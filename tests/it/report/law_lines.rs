@@ -51,7 +51,7 @@ fn hard_limit_is_named_and_gets_no_error_of_gunthers_law() {
     assert_says(
         &screen(FOUR_SLOTS, ""),
         &[
-            "16 agents reach 4.0x of a possible 16x (25 %). The shared model server allows no team more than 4.0x.",
+            "16 agents reach 4.0x of the law's 16x (25 %). The shared model server allows no team more than 4.0x.",
             "Gunther's law It does not fit a curve that ends at a hard limit.",
             "16 agents would take 75 % less time if every call had the model server to itself.",
         ],

@@ -138,8 +138,17 @@ impl Comparison<'_> {
 
         let shown_fit = |curve: &LawVerdict| words.gunther_claim(curve).and(curve.shown_fit().copied());
         self.add_row("contention σ", |curve| Some(laws::parameter(shown_fit(curve)?.sigma)));
-        if fixed.filter_map(shown_fit).any(|fit| fit.kappa.is_positive) {
+        let fits = fixed.clone().filter_map(shown_fit);
+        if fits.clone().any(|fit| !fit.kappa.is_negligible) {
             self.add_row("coherency κ", |curve| Some(laws::parameter(shown_fit(curve)?.kappa)));
+        }
+        if fits.clone().any(|fit| laws::has_notable_height(&fit)) {
+            self.add_row("fitted speedup of one worker", |curve| {
+                Some(number::speedup(shown_fit(curve)?.law.lambda, 2))
+            });
+        }
+        if (1..fixed.count()).contains(&fits.count()) {
+            self.verdicts.table.notes.push("σ is given only where the law fits all sizes within 10 %.".to_owned());
         }
     }
 

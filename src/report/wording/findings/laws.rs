@@ -6,7 +6,9 @@
 use crate::experiment::causes::{Cause, DeclineCauses};
 use crate::experiment::summary::findings::{Finding, SerialLaw};
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
-use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherParameter, GuntherPrediction, LawVerdict};
+use crate::experiment::summary::verdict::{
+    BoundKind, Follows, GuntherFit, GuntherParameter, GuntherPrediction, LawVerdict,
+};
 use crate::report::render::number::{self, whole_percent};
 use crate::report::wording::findings::names::FindingWords;
 use crate::report::wording::{causes, conditions, grounds, job};
@@ -24,6 +26,8 @@ const GAINS: [(&str, &str); 4] = [
 const SMALL_LAW_SPEEDUP: f64 = 2.0;
 /// A speedup below this gets a second decimal, because it rounds to less than 0.10.
 const TINY_SPEEDUP: f64 = 0.095;
+/// The height of Gunther's fit is mentioned if it is further than this from 1.
+const NOTABLE_SCALE: f64 = 0.05;
 
 pub(crate) fn law_name(law: SerialLaw) -> &'static str {
     match law {
@@ -93,6 +97,12 @@ pub(crate) fn parameter(parameter: GuntherParameter) -> String {
     number::fixed(rounded, first_digit.unwrap_or(0).max(1))
 }
 
+/// Returns true if the fit starts clearly above or below 1x, as with a lead, so that sigma and kappa alone would not
+/// give its speedups.
+pub(crate) fn has_notable_height(fit: &GuntherFit) -> bool {
+    (fit.law.lambda - 1.0).abs() > NOTABLE_SCALE
+}
+
 /// Says that the teams of some curves reach their law. `error` is the largest relative distance from it.
 pub(crate) fn within_law(words: &FindingWords<'_>, curves: &[&LawVerdict], error: f64) -> String {
     let subject = if words.terms.is_workflow { "concurrency" } else { "team" };
@@ -145,10 +155,11 @@ impl FindingWords<'_> {
         // Without serial work, the law is just the number of workers.
         let bound = if curve.serial_share == Some(0.0) { format!("{law:.0}x") } else { self.speedup(law) };
         let is_bound = curve.above_law.is_none() && !curve.has_tasks_beside_serial;
+        let is_possible = is_bound && curve.ceiling_below_law().is_none();
         let comparison = if share > 1.0 && reached != self.speedup(law) {
             format!(", about the law's {bound}")
         } else {
-            let whose = if is_bound { "a possible" } else { "the law's" };
+            let whose = if is_possible { "a possible" } else { "the law's" };
             format!(" of {whose} {bound} ({})", number::percent(share))
         };
         let first = conditions::capitalised(&format!("{} {reached}{comparison}.", self.team_reaches(team.agents)));
@@ -211,12 +222,15 @@ impl FindingWords<'_> {
 
         let sigma = parameter(fit.sigma);
         let kappa = parameter(fit.kappa);
+        let lambda = number::speedup(fit.law.lambda, 2);
+        let height = if has_notable_height(fit) { format!(", from {lambda} for one worker") } else { String::new() };
+
         // The parameters come from all sizes. They also describe the prediction only if that holds.
         let is_mispredicted = curve.quoted_prediction().is_some_and(|found| found.test.outcome != LawOutcome::Holds);
         Some(if is_mispredicted {
-            format!("{claim}. Fitted to all sizes, it has contention σ {sigma} and coherency κ {kappa}.")
+            format!("{claim}. Fitted to all sizes, it has contention σ {sigma} and coherency κ {kappa}{height}.")
         } else {
-            format!("{claim} (contention σ {sigma}, coherency κ {kappa}).")
+            format!("{claim} (contention σ {sigma}, coherency κ {kappa}{height}).")
         })
     }
 

@@ -15,6 +15,8 @@ pub struct AgentOutline {
     pub profile: Option<String>,
     /// The mean time of one attempt at a task; `None` also for coding agents and learned policies.
     pub task_seconds: Option<f64>,
+    /// The output tokens a second, if the time of a call follows from its tokens.
+    pub tokens_per_second: Option<f64>,
     pub error_rate: Option<f64>,
     pub conflict_probability: Option<f64>,
     /// True if the agent of the baseline, which is the team's first, has another profile than some worker.
@@ -31,6 +33,7 @@ impl AgentOutline {
         AgentOutline {
             profile: if self.profile == other.profile { self.profile } else { None },
             task_seconds: if_equal(self.task_seconds, other.task_seconds),
+            tokens_per_second: if_equal(self.tokens_per_second, other.tokens_per_second),
             error_rate: if_equal(self.error_rate, other.error_rate),
             conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
             differs_from_baseline: self.differs_from_baseline && other.differs_from_baseline,
@@ -59,6 +62,7 @@ impl Subject<'_> {
             AgentOutline {
                 profile: (profile.name != UNNAMED_PROFILE).then(|| profile.name.clone()),
                 task_seconds: mean_task_seconds(&team, worker),
+                tokens_per_second: output_speed(&team, worker),
                 error_rate: Some(profile.fallibility.error_rate),
                 conflict_probability: Some(profile.fallibility.conflict_probability),
                 differs_from_baseline,
@@ -69,18 +73,29 @@ impl Subject<'_> {
     }
 }
 
-fn mean_task_seconds(team: &Trial, worker: usize) -> Option<f64> {
+/// Returns the latency of a worker's calls, unless a tool loop or a learned policy decides the time of a task instead.
+fn deciding_latency(team: &Trial, worker: usize) -> Option<&Latency> {
     let profile = &team.scenario.team[worker].profile;
-    if profile.learned_policy.is_some() || team.rules.agent_model.tool_loops().is_some() {
-        return None;
+    let is_plain = profile.learned_policy.is_none() && team.rules.agent_model.tool_loops().is_none();
+    is_plain.then_some(&profile.latency)
+}
+
+fn output_speed(team: &Trial, worker: usize) -> Option<f64> {
+    match deciding_latency(team, worker)? {
+        Latency::Tokens { tokens_per_second, .. } => Some(*tokens_per_second),
+        _ => None,
     }
+}
+
+fn mean_task_seconds(team: &Trial, worker: usize) -> Option<f64> {
+    let latency = deciding_latency(team, worker)?;
     if team.scenario.graphs.is_none() {
         return mean(team.task_seconds(worker));
     }
 
     // Each run draws other tasks, so only a stated time of a task holds for all runs.
-    match &profile.latency {
-        Latency::PerTask { task, .. } if profile.tool.is_none() => Some(task.mean()),
+    match latency {
+        Latency::PerTask { task, .. } if team.scenario.team[worker].profile.tool.is_none() => Some(task.mean()),
         _ => None,
     }
 }

@@ -118,7 +118,7 @@ static KINDS: &[CauseKind] = &[
     kind("slow_member", "slow team members", "at the speed of the faster ones", speed_up_slow_members),
     kind("fast_member", "faster team members", "at the speed of the baseline", slow_down_fast_members),
     kind("skills", "specialised agents", "if every agent had every skill", remove_specialisation),
-    kind("variance", "unpredictable task times", "if every task took its mean time", remove_variance),
+    kind("variance", "variable task times", "if every task took its mean time", remove_variance),
     kind("uneven_tasks", "uneven task sizes", "with tasks of equal size", work::even_out),
     kind("dependencies", "dependencies between tasks", "without them", work::remove_dependencies),
     kind("arrivals", "tasks that arrive late", "if all were there at the start", work::remove_arrivals),

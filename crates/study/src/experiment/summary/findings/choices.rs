@@ -59,7 +59,10 @@ pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
         let is_slower_at_best = at_best_sizes.as_ref().is_some_and(|finding| is_slower(&finding.claim));
         findings.extend(at_best_sizes);
         if !is_slower_at_best {
+            // Either kind may be the slower one at other sizes.
+            let reversed: Vec<[usize; 2]> = pairs.iter().map(|&[team, fastest_team]| [fastest_team, team]).collect();
             at_other_sizes.extend(compare_sizes(points, &pairs));
+            at_other_sizes.extend(compare_sizes(points, &reversed));
         }
     }
     findings.extend(at_other_sizes);
@@ -70,15 +73,15 @@ fn is_slower(claim: &Claim) -> bool {
     matches!(claim, Claim::Choice(comparison) if comparison.gap == Gap::Higher && !comparison.is_about_cost)
 }
 
-/// Returns the finding that a kind of team is much slower than the fastest kind at some sizes. Each of the `best_pairs`
-/// holds a point of both kinds under one condition.
+/// Returns the finding that a kind of team is much slower than another kind at some sizes. Each of the `best_pairs`
+/// holds a point of both kinds under one condition, in that order.
 fn compare_sizes(points: &Points<'_>, best_pairs: &[[usize; 2]]) -> Option<Finding> {
     let verdicts = &points.summary.verdicts;
     let mut pairs_by_size: SortedMap<u32, Vec<[usize; 2]>> = SortedMap::new();
     for &[point, other] in best_pairs {
-        let fastest = verdicts.of_row(other)?;
+        let other_curve = verdicts.of_row(other)?;
         for team in verdicts.of_row(point)?.teams.iter().filter(|team| team.agents > 1) {
-            if let Some(rival) = fastest.team(team.agents) {
+            if let Some(rival) = other_curve.team(team.agents) {
                 pairs_by_size.entry(team.agents).or_default().push([team.point, rival.point]);
             }
         }
