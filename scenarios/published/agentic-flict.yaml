@@ -4,7 +4,7 @@
 # Kind:      calibrated, 1 free parameter (conflict) for 1 figure: no evidence.
 # Tolerance: .02
 # Published: 27.67 % of the merges conflict.
-# Reached:   27.9 %
+# Reached:   26.3 %
 # Test:      agentic_flict_conflict_rate_matches_published_figure in tests/it/scenario/published_consistency.rs.
 name: agentic-flict
 question: how many merges of parallel branches conflict?

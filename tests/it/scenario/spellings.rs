@@ -43,13 +43,29 @@ fn default_profile_is_an_assumption_unless_the_user_names_it() {
 }
 
 #[test]
+fn constant_latency_is_not_called_random() {
+    let assumed = sweep("workload: { tasks: 12 }", "-n 4 -r 5 --latency 2s")["assumed"].to_string();
+    assert!(assumed.contains("profile plain") && !assumed.contains("random"), "{assumed}");
+}
+
+#[test]
+fn prices_in_the_profile_of_a_workflow_are_refused_with_their_proper_place() {
+    let scenario = "workload: { workflow: [{ role: a, time: 2s, output: 9 }] }\n\
+                    team: { profile: { prices: { input: 3, output: 15 } } }";
+    let ran = brooks("run -").stdin(scenario.as_bytes()).run().exits(2);
+    assert!(flat(&ran.stderr).contains("prices at the top of the scenario"), "{ran:?}");
+}
+
+#[test]
 fn partial_profile_gets_a_note() {
     let notes = |rest: &str| sweep(&format!("workload: {{ tasks: 4 }}\n{rest}"), "-r 2 --set diagnosis.runs=0");
     note(&notes("team: { profile: { error_rate: 0.1 } }"), "team.profile");
 
     let failing = "team: { profile: { base: plain, error_rate: 0.5 } }";
     assert!(keys_in(&notes(failing)["notes"]).is_empty());
-    note(&notes(&format!("{failing}\nescalation: {{ after: 1, profile: {{ error_rate: 0 }} }}")), "escalation.profile");
+    let escalating = notes(&format!("{failing}\nescalation: {{ after: 1, profile: {{ error_rate: 0 }} }}"));
+    let remark = "escalation.profile: it replaces the team's profile and inherits nothing; add base: plain";
+    assert!(escalating["notes"].to_string().contains(remark), "{}", escalating["notes"]);
 }
 
 #[test]

@@ -82,7 +82,10 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // Agents that make one call for each task.
     row("team.profile", "{ latency: 30s }",
         "agents are the example profile plain, with its random task times and long prompts",
-        |team| team.has_one_call_per_task()),
+        |team| team.has_one_call_per_task() && !team.is_set("team.profile.latency")),
+    row("team.profile", "{ latency: 30s }",
+        "agents are the example profile plain, with its long prompts and the time to read them",
+        |team| team.has_one_call_per_task() && team.is_set("team.profile.latency")),
     row("team.profile.latency", "30s", "a task takes 10 s",
         |team| team.has_one_call_per_task() && !team.workload_has_key("time")),
     row("team.profile.latency.idle", "2s", "a lead's assignment takes as long as a task",

@@ -56,7 +56,7 @@ pub static PROFILE: Section = section(
             "tokens",
             Expects::Section(&TOKEN_COUNTS),
             "(as below, and a call does not read the outputs that its tasks depend on)",
-            "Input and output tokens of a call, which also reads the outputs of the tasks that its tasks depend on.",
+            "Input and output tokens of a call, which also reads the outputs of dependencies that are new to its agent.",
         ),
         key(
             "tool_loop",

@@ -149,7 +149,7 @@ static LOAD: Section = section(
             "(the steady state; 100 if all arrive at once)",
             "Number of requests in a run, which starts with an empty queue.",
         ),
-        key("interarrival", Expects::Dist(Unit::Seconds), "0s", "Time between two arrivals."),
+        key("interarrival", Expects::Dist(Unit::Seconds), "0s", "Time between two arrivals. The first is at 0s."),
         key("slots", COUNT, "(none)", "Most requests under way at once, as in a pool of workers. The others wait."),
     ],
 );

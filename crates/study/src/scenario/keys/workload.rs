@@ -156,7 +156,7 @@ static STREAM: Section = section(
             "(the steady state; 100 if all arrive at once)",
             "Number of tasks in a run, which starts with an empty queue.",
         ),
-        needed("interarrival", Expects::Dist(Unit::Seconds), "Time between two arrivals."),
+        needed("interarrival", Expects::Dist(Unit::Seconds), "Time between two arrivals, and before the first."),
         SIZE,
     ],
 );

@@ -357,8 +357,12 @@ impl ResolvedWorkflow {
             Err(Problems::one(document.problem("combination", path, message, expected)))
         };
         if scenario.team.iter().any(|agent| overrides_steps(&agent.profile)) {
-            let expected = "latency: recorded, without batching or prices; roles.NAME changes the calls of a role";
-            return refuse("team.profile", "the steps of a workflow have their own times and prices", expected);
+            let expected = "latency: recorded, without batching; roles.NAME changes the calls of a role";
+            return refuse("team.profile", "the steps of a workflow have their own times", expected);
+        }
+        if scenario.team.iter().any(|agent| agent.profile.prices.is_some()) {
+            let expected = "prices at the top of the scenario, or roles.NAME.prices for the calls of one role";
+            return refuse("team.profile.prices", "a workflow is not priced by its team's profile", expected);
         }
 
         if let Some(key) = ["agreement", "verification"].into_iter().find(|key| document.root.key(key).is_some()) {
@@ -427,10 +431,7 @@ fn is_deterministic_axis(path: &str) -> bool {
 
 /// Returns true if a profile would replace the times or prices that the steps of a workflow have.
 fn overrides_steps(profile: &Profile) -> bool {
-    profile.latency != Latency::Recorded
-        || profile.batching != Batching::default()
-        || profile.learned_policy.is_some()
-        || profile.prices.is_some()
+    profile.latency != Latency::Recorded || profile.batching != Batching::default() || profile.learned_policy.is_some()
 }
 
 /// Returns the paths and values of the single settings in a value, which may be a map.
