@@ -123,7 +123,7 @@ pub(crate) fn describe_unsettled(points: &[PointResult], name: &dyn Fn(usize) ->
         .copied()
         .min_by(|&a, &b| utilisation(a).unwrap_or(0.0).total_cmp(&utilisation(b).unwrap_or(0.0)))?;
 
-    let used = utilisation(row).map_or(String::new(), |used| format!(" (utilisation {})", number::percent(used)));
+    let used = utilisation(row).map_or(String::new(), |used| format!(" (utilisation {})", number::whole_percent(used)));
     let others = match unsettled.len() - 1 {
         0 => String::new(),
         1 => " The same holds for one more row.".to_owned(),

@@ -106,10 +106,11 @@ fn overloaded_points_get_no_long_runs_and_no_warning_of_unsettled_times() {
 
 #[test]
 fn slow_times_close_to_a_full_load_are_marked_as_unsettled() {
-    // A large sweep leaves each point few steps, so only one point of it is run.
-    let scenario = format!("{LOAD}sweep: {{ seed: 1..2000 }}");
-    let csv = ask(&scenario, "sweep - --set interarrival.mean=1.02s --shard 1/2000 --format csv").done();
-    assert!(csv.lines().count() > 1 && csv.lines().skip(1).all(|row| row.ends_with(",false")), "{csv}");
+    // The overloaded points get no long runs, but they leave the first point only a small share of the budget.
+    let overloaded: Vec<String> = (700..900).map(|millis| format!("{millis}ms")).collect();
+    let answer = sweep(LOAD, &format!("-r 2 --axis interarrival.mean=1.02s,{}", overloaded.join(",")));
+    assert_eq!(answer["rows"][0]["steady"], false);
+    assert!(answer["answer"]["stream_warning"].to_string().contains("not settled"), "{}", answer["answer"]);
 }
 
 #[test]
@@ -141,7 +142,9 @@ fn the_search_says_if_no_number_of_workers_is_enough() {
 fn an_overloaded_stream_violates_a_bound_on_its_time() {
     for bound in ["request_p95", "response"] {
         let scenario = format!("{}assert: [{{ {bound}: {{ at_most: 10h }} }}]", STREAM.replace("mean=2s", "mean=0.8s"));
-        let ran = ask(&scenario, "check -");
+        let folder = TempDir::new().unwrap();
+        std::fs::write(folder.path().join("job.yaml"), scenario).unwrap();
+        let ran = brooks("check job.yaml").within(folder.path()).run();
         assert!(ran.code == 1 && ran.stdout.contains("overloaded"), "{}", ran.stdout);
     }
 }
@@ -196,7 +199,7 @@ fn a_timeout_counts_the_wait_for_a_slot_only_from_sent() {
     // The second call ends exactly at its timeout. The others time out in the queue, and are not billed.
     let answer = sweep(QUEUED_CALLS, "--set agent.timeout_from=sent");
     let row = &answer["rows"][0];
-    assert_eq!((&row["request_success.mean"], &row["input_tokens.mean"]), (&0.25.into(), &2000.0.into()));
+    assert_eq!((&row["request_success.mean"], &row["input_tokens.mean"]), (&0.25.into(), &2000.into()));
     assert!(!answer["notes"].to_string().contains("timeout_from"), "{}", answer["notes"]);
 }
 
