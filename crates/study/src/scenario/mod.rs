@@ -3,6 +3,7 @@
 //! A file is parsed into a tree with line numbers ([`Node`]), validated against the table of [`keys`], and resolved
 //! into parts that runs share. [`ScenarioFile::at`] assembles the parts of one point.
 
+mod arrivals;
 mod assumptions;
 mod axes;
 mod axis_values;
@@ -40,7 +41,7 @@ pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
-pub use axis_values::{has_several_values, missing_step};
+pub use axis_values::{argument_values, has_several_values, missing_step};
 #[doc(hidden)]
 pub use built_ins::BuiltIns;
 #[doc(hidden)]
@@ -73,7 +74,13 @@ pub use syntax::write::to_yaml;
 #[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
 #[doc(hidden)]
+pub use work::workload::DEFAULT_TASK_SIZE;
+#[doc(hidden)]
 pub use workflow::{
     ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,
 };
 pub(crate) use workflow::{SampleSize, SharedSteps, role_key};
+
+#[doc(hidden)]
+pub use arrivals::ArrivalKind;
+pub(crate) use arrivals::{SHORT_RUN, StatedArrivals};
