@@ -19,6 +19,7 @@ pub(super) mod prices;
 pub(super) mod recorded_sizes;
 pub(super) mod recording;
 pub(super) mod regular_file;
+pub(super) mod table_file;
 pub(super) mod traces;
 
 use std::path::{Path, PathBuf};

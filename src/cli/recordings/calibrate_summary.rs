@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::cli::args::CalibrateArgs;
-use crate::cli::scaling::fit;
+use crate::cli::input::table_file;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::plural;
 use crate::report::document::TableReport;
@@ -15,7 +15,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs) -> Comm
     let [path] = &args.traces.traces[..] else {
         return Err(Failure::Usage("--summary: expected one table".to_owned()));
     };
-    let figures = SummaryFigures::read(&fit::table(path)?)?;
+    let figures = SummaryFigures::read(&table_file::read(path)?)?;
     if figures.totals > 0 {
         console.note(&format!("{} of totals left out", plural(figures.totals, "row")));
     }

@@ -1,11 +1,10 @@
 //! `brooks fit`: fits scaling laws to a table of measurements or to recordings, or a model of a server to a load test.
 
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use crate::architecture::{self, ArchitectureLabel};
 use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, PriceArgs};
-use crate::cli::input::{recorded_sizes, regular_file};
+use crate::cli::input::{recorded_sizes, table_file};
 use crate::cli::stored::gather::gather;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::stored_scenario;
@@ -13,7 +12,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command, re
 use crate::commands::Answer;
 use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
-use crate::experiment::measured_curves::{self, FittedTable, MAX_BYTES, MeasuredCurves};
+use crate::experiment::measured_curves::{self, FittedTable, MeasuredCurves};
 use crate::experiment::{SweepResult, load_test, swept_curves};
 use crate::problem::{Note, Problem, plural};
 use crate::report;
@@ -60,10 +59,10 @@ pub(in crate::cli) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
 
     let is_recording = args.x.is_none() && recorded_sizes::has_format_of_recording(&args.table);
     // A file in the format of a recording is still read as a table if it has a column of team sizes.
-    if is_recording && !table(&args.table).is_ok_and(|file| has_team_sizes(&file)) {
+    if is_recording && !table_file::read(&args.table).is_ok_and(|file| has_team_sizes(&file)) {
         return fit_recordings(console, args, laws);
     }
-    let file = table(&args.table)?;
+    let file = table_file::read(&args.table)?;
     if args.x.is_none() && args.y.is_none() && is_load_test(&file) {
         return fit_load_test(console, args, &[file]);
     }
@@ -82,7 +81,7 @@ fn fit_sweep(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) -> Comm
             return fit_swept_curves(console, args, laws, &gathered.plan, gathered.result);
         }
     }
-    fit_table(console, args, laws, &table(&args.table.join(SWEEP_TABLE))?, &chosen_columns(args))
+    fit_table(console, args, laws, &table_file::read(&args.table.join(SWEEP_TABLE))?, &chosen_columns(args))
 }
 
 fn fit_swept_curves(
@@ -347,7 +346,7 @@ fn load_tests_in(console: &Console, folder: &Path) -> Result<Vec<SourceFile>, Fa
     let paths = json_files_in(folder)?;
     let mut files = Vec::new();
     for path in &paths {
-        let file = table(path)?;
+        let file = table_file::read(path)?;
         if is_load_test(&file) {
             files.push(file);
         }
@@ -410,23 +409,4 @@ fn chosen_columns(args: &FitArgs) -> Columns {
 /// Returns the laws of these names.
 fn find_laws(names: &[String]) -> Result<Vec<&'static Law>, Failure> {
     measured_curves::laws(names).map_err(|why| Failure::Usage(format!("--law {why}")))
-}
-
-/// Reads the bytes of a table, and unpacks them if they are compressed. The paths `-` and `stdin` read stdin.
-pub(in crate::cli) fn table(path: &Path) -> Result<SourceFile, Failure> {
-    let name = if path.as_os_str() == "-" { "stdin".to_owned() } else { path.display().to_string() };
-    let fail = |error| Failure::Io { path: PathBuf::from(&name), error };
-    // One byte beyond the limit shows that the input is too large.
-    let limit = MAX_BYTES as u64 + 1;
-    let mut bytes = Vec::new();
-    if name == "stdin" {
-        std::io::stdin().lock().take(limit).read_to_end(&mut bytes).map_err(fail)?;
-    } else {
-        let file = regular_file::open(path).map_err(fail)?;
-        if file.metadata().map_err(fail)?.is_dir() {
-            return Err(Failure::Usage(format!("{name} is a folder; expected a table: CSV, JSON or Parquet")));
-        }
-        file.take(limit).read_to_end(&mut bytes).map_err(fail)?;
-    }
-    Ok(measured_curves::unpacked(name, bytes)?)
 }

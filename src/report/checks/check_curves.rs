@@ -11,7 +11,6 @@ use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
 use crate::report::checks::scenario::shown;
 use crate::report::render::table::{Cell, Column, Table, markdown};
-use crate::report::wording::advice::law_name;
 
 /// The maximum number of curves that are shown per scenario.
 const MOST_CURVES: usize = 6;
@@ -145,15 +144,7 @@ fn law_rule<'a>(checked: &'a Checked, curve: &str) -> Option<&'a RuleOutcome> {
 }
 
 fn law_paragraph(rule: &RuleOutcome) -> String {
-    let before = markdown(law_name(&rule.recorded));
-    let now = markdown(law_name(&rule.now));
-    if rule.verdict.is_change() {
-        format!("**The law changed:** the curve followed {before}, and now follows {now}.\n\n")
-    } else if rule.recorded == rule.now {
-        format!("The curve still follows {now}.\n\n")
-    } else {
-        format!("The best fit is now {now} instead of {before}, but the shape is within the tolerance.\n\n")
-    }
+    if rule.verdict.is_change() { format!("**The shape changed:** {}.\n\n", rule.reason) } else { String::new() }
 }
 
 /// Returns the figure to draw: the time, unless another figure has a graver verdict.

@@ -8,7 +8,6 @@ use crate::prediction::answer::BestTeam;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
 use crate::report::recordings::workflow::name_slots;
-use crate::report::wording::advice::law_name;
 use crate::report::wording::ranking;
 use crate::report::wording::terms::Terms;
 
@@ -129,7 +128,7 @@ fn describe_shape_change(rules: &[RuleOutcome]) -> Option<String> {
     let changed: Vec<&RuleOutcome> = rules.iter().filter(|rule| rule.verdict.is_change()).collect();
     let curve = if changed.first()?.curve.is_empty() { "the curve" } else { "a curve" };
     Some(match changed.iter().find(|rule| rule.rule == "law") {
-        Some(law) => format!("{curve} changed from {} to {}", law_name(&law.recorded), law_name(&law.now)),
+        Some(law) => format!("{curve} changed: {}", law.reason),
         None => format!("{curve} changed its shape"),
     })
 }

@@ -118,14 +118,30 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
             let verdict = if rule.verdict.is_change() { "changed" } else { rule.verdict.name() };
             let verdict =
                 if rule.reason.is_empty() { verdict.to_owned() } else { format!("{verdict}: {}", rule.reason) };
-            let cells = [&entry.scenario, &rule.curve, &rule.rule, &rule.recorded, &rule.now, &verdict];
-            table.push(cells.map(|text| Cell::text(text.as_str())).to_vec());
+            let [name, recorded, now] = match rule.rule.as_str() {
+                "law" => ["shape", shape_name(&rule.recorded), shape_name(&rule.now)],
+                name => [name, rule.recorded.as_str(), rule.now.as_str()],
+            };
+            let cells = [entry.scenario.as_str(), rule.curve.as_str(), name, recorded, now, verdict.as_str()];
+            table.push(cells.map(Cell::text).to_vec());
         }
     }
 
     drop_scenario_column_if_single(&mut table, entries);
     table.retain(|column, cells| column.key != "curve" || cells.iter().any(|cell| !cell.raw.is_empty()));
     table
+}
+
+/// Names the shape for which a sweep has this `fitted_law`. Gunther's law may predict a curve of any shape, but it is
+/// the fitted law only of one that peaks.
+fn shape_name(fitted_law: &str) -> &'static str {
+    match fitted_law {
+        "amdahl" => "Amdahl's",
+        "gustafson" | "linear" => "straight",
+        "saturation" => "plateau",
+        "usl" => "Gunther's peak",
+        _ => "other",
+    }
 }
 
 /// Builds the table of the claims that the scenarios assert, with what the check found for each.

@@ -11,7 +11,6 @@ use serde_json::{Map, Value, json};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::wording::advice::law_name;
 use crate::report::wording::terms::Terms;
 use crate::scaling::shapes::judgement::CurveShape;
 use crate::scaling::shapes::trend::{DECLINE, Trend};
@@ -155,7 +154,7 @@ fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit) -> String {
             "gustafson" => "Gustafson's shape",
             "usl" => "Gunther's shape",
             "saturation" => "Amdahl's shape up to a plateau",
-            other => law_name(other),
+            other => other,
         };
         format!("has {roughly}{name} (fitted {})", parameters(fit, false))
     };

@@ -188,18 +188,6 @@ pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> 
     }
 }
 
-/// Names a scaling law, or a verdict without one, in a sentence.
-pub(in crate::report) fn law_name(key: &str) -> &str {
-    match key {
-        "amdahl" => "Amdahl's law",
-        "gustafson" => "Gustafson's law",
-        "usl" => "Gunther's law",
-        "linear" => "a straight line",
-        "saturation" => "Amdahl's law up to a plateau",
-        other => other,
-    }
-}
-
 /// Explains a speedup above Amdahl's law; `None` if it is not above.
 pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'static str> {
     if !bounds::is_within(speedup, laws.work_span) {

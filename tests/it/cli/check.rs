@@ -279,7 +279,7 @@ fn check_fails_on_more_input_tokens_when_the_baseline_has_no_prices() {
 }
 
 #[test]
-fn job_summary_shows_change_of_scaling_law_with_both_curves() {
+fn job_summary_shows_change_of_shape_with_both_curves() {
     let place = Place::new();
     let scenario = "name: mine\nworkload: { amdahl: { tasks: 48, parallel_fraction: 0.875, free: after } }\n\
         team: { profile: { latency: 10s } }\nsweep: { agents: [1, 2, 3, 6, 7, 14] }\nreplications: 10\n";
@@ -289,7 +289,7 @@ fn job_summary_shows_change_of_scaling_law_with_both_curves() {
     place.gives("check --despite-changes --markdown summary.md", 1);
     let summary = place.read("summary.md");
     for part in
-        ["followed Amdahl's law, and now follows no law", "line [480.00, 270.00, 200.00,", "line [480.00, 480.00,"]
+        ["its speedup kept rising, and now does not rise", "line [480.00, 270.00, 200.00,", "line [480.00, 480.00,"]
     {
         assert!(summary.contains(part), "{part}\n{summary}");
     }

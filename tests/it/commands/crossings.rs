@@ -324,7 +324,7 @@ fn the_tables_of_a_sweep_under_load_are_not_fitted_as_one_job() {
     assert!(run("fit out/runs.csv --resamples 20").stderr.contains("under load"));
     // Of the 23 s of a request, 20 s are parallel.
     let fit = run("fit out --resamples 20 --y request_mean_s.mean").done();
-    assert!(fit.contains("p = 0.870"), "{fit}");
+    assert!(fit.contains("fitted serial share of 13 %"), "{fit}");
 }
 
 #[test]
@@ -389,9 +389,9 @@ fn fit_finds_gustafsons_law_in_a_sweep_whose_work_grows() {
     let run = |line: &str| brooks(line).within(&folder).run();
     run("sweep job.yaml --set scaling=scaled -o out").done();
 
-    for table in ["out", "out/points.csv"] {
+    for table in ["out -v", "out/points.csv"] {
         let screen = run(&format!("fit {table} --resamples 20")).done();
-        assert!(screen.starts_with("follows Gustafson's law: the serial fraction is s = 0.200"), "{screen}");
+        assert!(screen.contains("follows Gustafson's law, with a fitted serial share of 20 %"), "{screen}");
     }
 }
 
@@ -411,7 +411,7 @@ fn slow_the_outputs_of_a_sweep_are_read_as_what_they_are() {
     run("fit stacks.csv").fails(2, "the sweep's folder");
 
     fs::write(folder.path().join("out.md"), run("sweep job.yaml --format markdown").done()).unwrap();
-    assert!(run("fit out.md --resamples 20").done().contains("p = 0.800"));
+    assert!(run("fit out.md --resamples 20").done().contains("fitted serial share of 20 %"));
 }
 
 #[test]

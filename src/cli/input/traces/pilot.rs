@@ -6,8 +6,8 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::cli::input::table_file;
 use crate::cli::input::traces::disk::Disk;
-use crate::cli::scaling::fit;
 use crate::cli::terminal::console::Failure;
 use crate::commands::InspectAnswers;
 use crate::scenario::ScenarioFile;
@@ -33,7 +33,7 @@ pub(in crate::cli) fn of_inspect_logs(name: &str, files: &Files) -> Result<Optio
 
     let mut answers = InspectAnswers::default();
     for log in &logs {
-        answers.add(&fit::table(log)?);
+        answers.add(&table_file::read(log)?);
     }
     Ok(answers.into_pilot(name.trim_end_matches('/'), files)?)
 }

@@ -18,6 +18,7 @@ use crate::experiment::sweep::law_fits::{CurveVerdict, is_led};
 use crate::experiment::{Replications, SweepResult};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
+use crate::scaling::shapes::trend::Trend;
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{MeasurementKind, Ranged, Sample, Study, law};
 use crate::scenario::ScenarioFile;
@@ -70,6 +71,8 @@ pub(super) fn of_rows(
 
 struct JudgedCurve {
     figures: RecordedCurve,
+    /// `None` if no team gains, and for a job that grows, whose trend a baseline does not store.
+    trend: Option<Trend>,
     /// True if the parameters come from a fit of Gunther's law that is not close.
     is_misfit: bool,
 }
@@ -90,16 +93,15 @@ fn judge_curves(
 
     let judged = sweep.curves().into_iter().filter_map(|curve| {
         if is_scaled_at(&sweep.axes, &curve.rows[0].axes).unwrap_or(scaled) {
-            return Some(JudgedCurve { figures: growing_job(&curve.label)?, is_misfit: false });
+            return Some(JudgedCurve { figures: growing_job(&curve.label)?, trend: None, is_misfit: false });
         }
-        let fit = fits.get(&curve.label);
-        Some(JudgedCurve { figures: fixed_job(&curve, fit)?, is_misfit: fit.is_some_and(|fit| !fit.is_close()) })
+        fixed_job(&curve, fits.get(&curve.label))
     });
     judged.collect()
 }
 
 /// Returns the figures of the sweep's verdict on a curve, or `None` if too few of its teams finish.
-fn fixed_job(curve: &Curve<'_>, fit: Option<&GuntherFit>) -> Option<RecordedCurve> {
+fn fixed_job(curve: &Curve<'_>, fit: Option<&GuntherFit>) -> Option<JudgedCurve> {
     if curve.rows.iter().filter(|row| row.completed > 0).count() < FEWEST_SIZES {
         return None;
     }
@@ -111,8 +113,9 @@ fn fixed_job(curve: &Curve<'_>, fit: Option<&GuntherFit>) -> Option<RecordedCurv
         parameters.extend(fit.peak.map(|peak| parameter("peak_agents", peak)));
     }
     let is_scaled = false;
-    let law = CurveVerdict::new(curve, is_scaled).judgement.law();
-    Some(RecordedCurve { curve: curve.label.clone(), law: law.map(str::to_owned), parameters })
+    let judgement = CurveVerdict::new(curve, is_scaled).judgement;
+    let figures = RecordedCurve { curve: curve.label.clone(), law: judgement.law().map(str::to_owned), parameters };
+    Some(JudgedCurve { figures, trend: judgement.trend, is_misfit: fit.is_some_and(|fit| !fit.is_close()) })
 }
 
 fn parameter(name: &str, Ranged { estimate, low, high }: Ranged) -> CurveParameter {
@@ -245,7 +248,7 @@ fn is_reshaped<'a>(points: impl Iterator<Item = &'a PointOutcome>) -> bool {
 }
 
 fn compare_curves(before: &JudgedCurve, now: &JudgedCurve, is_reshaped: bool) -> Vec<RuleOutcome> {
-    let mut rules = vec![law_rule(&before.figures, &now.figures, is_reshaped)];
+    let mut rules = vec![law_rule(before, now, is_reshaped)];
     for parameter in &before.figures.parameters {
         let Some(other) = now.figures.parameters.iter().find(|other| other.name == parameter.name) else { continue };
         let mut rule = parameter_rule(&before.figures.curve, parameter, other, is_reshaped);
@@ -277,23 +280,49 @@ fn law_name(curve: &RecordedCurve) -> String {
     curve.law.clone().unwrap_or_else(|| "no law".to_owned())
 }
 
-/// Compares the laws of two curves. Two laws may fit so nearly alike that chance picks one, so a change of law counts
-/// only if the points show a new shape.
-fn law_rule(before: &RecordedCurve, now: &RecordedCurve, is_reshaped: bool) -> RuleOutcome {
-    let (verdict, reason) = if before.law == now.law {
-        (CheckVerdict::Equivalent, "")
-    } else if is_reshaped {
-        (CheckVerdict::Worse, "the curve follows another law, and points on it changed")
+/// Compares the shapes of two curves: their trends, and the laws that have those shapes. Two laws may fit so nearly
+/// alike that chance picks one, so a change counts only if the points show a new shape.
+fn law_rule(before: &JudgedCurve, now: &JudgedCurve, is_reshaped: bool) -> RuleOutcome {
+    let has_new_law = before.figures.law != now.figures.law;
+
+    let (verdict, reason) = if is_reshaped && !is_same_trend(before.trend, now.trend) {
+        let [former_trend, _] = describe_trend(before.trend);
+        let [_, present_trend] = describe_trend(now.trend);
+        (CheckVerdict::Worse, format!("its speedup {former_trend}, and now {present_trend}"))
+    } else if is_reshaped && has_new_law {
+        (CheckVerdict::Worse, "its speedup bends differently".to_owned())
+    } else if has_new_law {
+        (CheckVerdict::Equivalent, "another formula fits better, but the shape is within the tolerance".to_owned())
     } else {
-        (CheckVerdict::Equivalent, "another law fits better, but the shape is within the tolerance")
+        (CheckVerdict::Equivalent, String::new())
     };
     RuleOutcome {
-        curve: before.curve.clone(),
+        curve: before.figures.curve.clone(),
         rule: "law".to_owned(),
-        recorded: law_name(before),
-        now: law_name(now),
+        recorded: law_name(&before.figures),
+        now: law_name(&now.figures),
         verdict,
-        reason: reason.to_owned(),
+        reason,
+    }
+}
+
+/// Returns true if both curves keep rising, or both level off or fall from the same size.
+fn is_same_trend(before: Option<Trend>, now: Option<Trend>) -> bool {
+    match (before, now) {
+        (None, None) | (Some(Trend::Rising { .. }), Some(Trend::Rising { .. })) => true,
+        (Some(Trend::Plateau { from: one, .. }), Some(Trend::Plateau { from: other, .. }))
+        | (Some(Trend::Peak { at: one, .. }), Some(Trend::Peak { at: other, .. })) => one.total_cmp(&other).is_eq(),
+        _ => false,
+    }
+}
+
+/// Says what the speedup of a curve does, in the past and in the present tense.
+fn describe_trend(trend: Option<Trend>) -> [String; 2] {
+    match trend {
+        Some(Trend::Rising { .. }) => ["kept rising", "keeps rising"].map(str::to_owned),
+        Some(Trend::Plateau { from, .. }) => ["levelled", "levels"].map(|verb| format!("{verb} off at size {from}")),
+        Some(Trend::Peak { at, .. }) => ["fell", "falls"].map(|verb| format!("{verb} beyond size {at}")),
+        None => ["did not rise", "does not rise"].map(str::to_owned),
     }
 }
 
