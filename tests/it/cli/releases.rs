@@ -132,47 +132,56 @@ fn assert_interface_remains(release: &str, keeps_column_order: bool) {
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_3cb26da() {
     // The two releases order their columns differently, and the later order is the one that is kept.
     assert_interface_remains("3cb26da", false);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_bcbf2db() {
     assert_interface_remains("bcbf2db", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_39cf432() {
     assert_interface_remains("39cf432", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_bcd8bce() {
     assert_interface_remains("bcd8bce", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_46eaba39() {
     assert_interface_remains("46eaba39", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_361973a5() {
     assert_interface_remains("361973a5", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_ad496efb() {
     assert_interface_remains("ad496efb", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_63aad375() {
     assert_interface_remains("63aad375", true);
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_58d864ca() {
     assert_interface_remains("58d864ca", true);
 }
@@ -217,6 +226,7 @@ fn merge_preserves_the_tables_of_sweeps_from_model_version_10() {
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_9_passes_on_unchanged_inputs() {
     let folder = fixtures("58d864ca");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
@@ -293,6 +303,7 @@ fn fit_keeps_the_pooled_keys_for_the_points_and_the_runs_of_a_sweep() {
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_8_passes_on_unchanged_inputs() {
     let folder = fixtures("63aad375");
     let names =
@@ -325,6 +336,7 @@ fn merge_and_report_preserve_the_tables_of_a_sweep_from_model_version_8() {
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_7_passes_on_unchanged_inputs() {
     let folder = fixtures("ad496efb");
     for name in ["baselines", "streams", "applications", "tables", "workflows", "logs", "teams", "paper", "learned"] {

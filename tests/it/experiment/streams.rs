@@ -125,6 +125,7 @@ fn scaling_laws_are_not_tested_for_a_stream_of_tasks() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_a_sweep_of_over_10000_points_still_detects_overloaded_teams() {
     // Of 10,002 points only the last two finish in time, so only they take further runs. They need 2.5 agents.
     let latencies: Vec<String> = (1_000..6_000).chain([25]).map(|seconds| format!("{seconds}s")).collect();

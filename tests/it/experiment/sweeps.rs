@@ -245,6 +245,7 @@ fn until(child: &mut Child, is: impl Fn() -> bool) -> bool {
 type Moment = (&'static str, fn(&Path) -> bool);
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_a_sweep_resumes_after_being_killed_in_any_phase() {
     let moments: [Moment; 6] = [
         ("before the first part", |folder| folder.join("plan.json").exists()),
@@ -294,6 +295,7 @@ fn interrupted_sweep_keeps_finished_points() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     // 10,752 points of one run.
     let folder = TempDir::new().expect("a folder");

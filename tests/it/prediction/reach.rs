@@ -110,6 +110,7 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_the_calibrate_command_refuses_to_write_an_oversized_profile() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();

@@ -419,6 +419,7 @@ fn reports_incomplete_inspect_logs() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_rejects_zip_bomb_in_inspect_log() {
     let zip = {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
