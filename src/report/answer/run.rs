@@ -90,11 +90,12 @@ impl Advice for RunAdvice<'_> {
         if runs > 1 && audience == Audience::People {
             let ending = self.report.ending_in_words();
             let time = self.report.run.makespan;
-            let figures = match row.steadiness() {
-                Some(_) => "the times are those of the steady state".to_owned(),
-                None => format!("these are means of {runs} runs"),
-            };
-            notes.push(format!("{figures}; the run of --timeline and JSON: {ending} after {time}"));
+            notes.push(match row.steadiness() {
+                Some(_) => format!("--timeline and JSON show a single short run: {ending} after {time}"),
+                None => {
+                    format!("these are means of {runs} runs; the run of --timeline and JSON: {ending} after {time}")
+                }
+            });
         }
         notes
     }

@@ -3,6 +3,7 @@
 use super::job::CheckJob;
 use crate::cli::regressions::baseline::overload_warning;
 use crate::experiment::baseline::{EditDoubt, Overall};
+use crate::experiment::requests::open_ended_kind;
 use crate::problem::one_line;
 use crate::report::checks::result::CheckResult;
 use crate::report::render::number;
@@ -13,6 +14,15 @@ pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut Chec
     let name = result.scenario.clone();
     if let Some(warning) = overload_warning(&job.now.file, &job.grid) {
         result.annotate(format!("{name}: {warning}"));
+    }
+
+    let has_changed =
+        result.checked.as_ref().is_some_and(|checked| checked.points.iter().any(|point| point.verdict.is_change()));
+    if has_changed && open_ended_kind(&job.now.file).is_some() {
+        result.notes.push(format!(
+            "{name}: the times are for work that keeps arriving; long runs stop once a verdict is clear, so brooks \
+             sweep gives more precise times"
+        ));
     }
 
     let mut lacks_recorded_version = false;

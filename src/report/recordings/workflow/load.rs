@@ -109,6 +109,11 @@ pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
     if !answer.slots.advice.is_empty() && names_no_cost {
         sentences.extend(request_sentences::describe_common_figures(&rows, NOUN));
     }
+
+    // Rows that are overloaded or have not settled get warnings of their own.
+    if answer.result.rows.iter().any(|row| row.steadiness().is_some_and(|found| found.is_steady)) {
+        sentences.push("The times are those of the steady state.".to_owned());
+    }
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
