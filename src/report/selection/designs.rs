@@ -356,6 +356,9 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
         lines.push("Under load, the figures are those of one request, with its waits.".to_owned());
     }
 
+    if rows.iter().any(DesignRow::has_long_runs) {
+        lines.push("Without a stated count, the times come from further long runs, in the steady state.".to_owned());
+    }
     if rows.iter().any(|row| row.timed == Timed::TaskOfStream) {
         lines.push("In a stream, the times are those of one task; cost, calls and tokens are of all tasks.".to_owned());
     }

@@ -132,6 +132,8 @@ impl ResponseSearchReport {
             Column::text("outcome", "outcome"),
         ]);
 
+        // The only variant of a workflow is named after an architecture, which means nothing there.
+        let names_variants = self.search.kind == ArrivalKind::Stream || self.search.variants.len() > 1;
         for tried in &self.search.tried {
             let is_stable = tried.outcome != SizeOutcome::Overloaded;
             let time = tried.time.filter(|_| is_stable);
@@ -141,7 +143,7 @@ impl ResponseSearchReport {
             let interval = time.filter(|time| !tried.is_lower_bound && time.high.is_finite());
             let no_limit = Cell { shown: "no limit".to_owned(), ..Cell::none() };
             table.push(vec![
-                Cell::text(&self.search.variants[tried.variant].label),
+                if names_variants { Cell::text(&self.search.variants[tried.variant].label) } else { Cell::none() },
                 tried.size.map_or(no_limit, |size| Cell::count(size.into())),
                 Cell::shown(tried.row.load().and_then(|load| load.utilisation), number::whole_percent),
                 Cell::shown(mean.map(|mean| mean.value), seconds),

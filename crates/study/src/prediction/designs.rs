@@ -114,6 +114,12 @@ pub struct DesignRow {
 }
 
 impl DesignRow {
+    /// Returns true if the requests keep coming, and their times are those of long runs.
+    #[doc(hidden)]
+    pub fn has_long_runs(&self) -> bool {
+        !self.steady_times.is_empty()
+    }
+
     /// Fills the row from the recorded requests of a workflow. Each replication repeats one request to price its calls,
     /// but keeps the recorded time.
     fn with_recorded_requests(mut self, scenario: &Scenario, recording: &RecordedRuns) -> DesignRow {
