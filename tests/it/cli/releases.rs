@@ -358,8 +358,15 @@ fn merging_old_shards_reproduces_every_cell() {
         for file in ["sweep.csv", "runs.csv"] {
             let [before, after] = ["finished", "merged"].map(|name| table(&folder.path().join(name).join(file)));
             assert_eq!(before.len(), after.len());
-            for (before, mut after) in before.into_iter().zip(after) {
+            for (mut before, mut after) in before.into_iter().zip(after) {
                 assert_eq!(after["model_version"], model.to_string());
+                // A merge judges the curves again, and model 11 has corrected Gunther's fits.
+                if model == 10 {
+                    for column in ["gunther_fitted", "gunther_predicted"] {
+                        let [old, new] = [&mut before, &mut after].map(|row| row.remove(column));
+                        assert_eq!(old.map(|cell| cell.is_empty()), new.map(|cell| cell.is_empty()), "{column}");
+                    }
+                }
                 if model < 3 {
                     after.remove("model_version");
                 }
