@@ -9,7 +9,7 @@ use std::path::Path;
 use clap::ArgMatches;
 use clap::parser::ValueSource;
 
-use crate::cli::args::{CalibrateArgs, CalibrateMethod};
+use crate::cli::args::{CalibrateArgs, CalibrateMethod, TraceArgs};
 use crate::cli::input::traces;
 use crate::cli::recordings::calibrate_summary;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
@@ -38,7 +38,13 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let name = args.output.file_stem().map_or("calibrated".into(), |name| name.to_string_lossy());
     let origin = describe_origin(args);
     let has_method = is_method_given(matches);
-    let recordings = read_recordings(console, args, has_method)?;
+    let mut recordings = read_recordings(console, args, &args.traces, has_method)?;
+    if let Some(files) = calls::with_lone_duration(&args.traces, &recordings.intake)
+        && recordings.suit_only_a_call_profile()
+        && let Ok(with_durations) = read_recordings(console, args, &files, has_method)
+    {
+        recordings = with_durations;
+    }
     let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
 
     if recordings.suit_only_a_call_profile() {
@@ -149,9 +155,14 @@ impl Recordings {
 }
 
 /// Reads the recordings. With `--method`, the logs of coding agents are treated like any other recording.
-fn read_recordings(console: &Console, args: &CalibrateArgs, has_method: bool) -> Result<Recordings, Failure> {
+fn read_recordings(
+    console: &Console,
+    args: &CalibrateArgs,
+    files: &TraceArgs,
+    has_method: bool,
+) -> Result<Recordings, Failure> {
     let mut recordings = Recordings::default();
-    let intake = traces::each_without_notes(console, &args.traces, &mut |trace| {
+    let intake = traces::each_without_notes(console, files, &mut |trace| {
         let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
             recordings.logs.add(&trace, args.model.as_deref());

@@ -155,6 +155,13 @@ fn what_the_log_lacks_is_left_out_of_the_profile() {
 }
 
 #[test]
+fn durations_need_no_time_stamps() {
+    let rows = "model,elapsed_sec,tokens_in,tokens_out\ngpt-4.1,2.5,100,20\ngpt-4.1,4.5,120,30\n";
+    let learned = calibrate(&project(&[("calls.csv", rows)]), "--format json").json();
+    assert_near(&learned["latency"]["mean_s"], 3.5, 1e-9);
+}
+
+#[test]
 fn logs_without_durations_or_answers_give_no_profile() {
     let failed = log(&[(5.0, FAILED); 3]);
     calibrate(&failed, "").fails(2, "every call failed");

@@ -1,6 +1,6 @@
 //! Calibration on a log of calls, for the recordings from which no other kind of profile can be learned.
 
-use crate::cli::args::CalibrateArgs;
+use crate::cli::args::{CalibrateArgs, TraceArgs};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::prediction::calibration::{CallLog, UnusableCalls};
@@ -25,6 +25,18 @@ const NOTES_ON_STRUCTURE: [&str; 11] = [
 ];
 /// The code of the importers' note on calls without a duration. The profile has a note of its own on them.
 const UNTIMED_CALLS: &str = "untimed-calls";
+/// The code of the note on an unused column of durations, whose key is that column.
+const LONE_DURATION: &str = "lone-duration";
+
+/// Returns arguments that also read a column of durations, if the importer left it out for want of time stamps. It
+/// cannot tell when such calls were made, but this profile does not depend on that. The user's own mapping is kept.
+pub(super) fn with_lone_duration(files: &TraceArgs, intake: &Intake) -> Option<TraceArgs> {
+    if files.columns.is_some() {
+        return None;
+    }
+    let column = intake.notes.iter().find(|note| note.code() == LONE_DURATION)?.key()?;
+    Some(TraceArgs { columns: Some(format!("duration={column}")), ..files.clone() })
+}
 
 /// Prints the notes of the import that bear on the times and tokens of single calls.
 pub(super) fn print_intake(console: &Console, mut intake: Intake) {

@@ -427,8 +427,14 @@ fn drop_unusable_times(
         (None, Some(duration)) if !duration.is_explicit && !subject::can_chain(map) => {
             map.remove(&StepField::Duration);
             let name = duration.name;
-            let message = format!("{file}: {name} is not used without the time of each call; use --columns start=NAME");
+            let message = format!(
+                "{file}: {name} is not used without the time of each call; if a column has it, use --columns start=NAME"
+            );
             context.tell(Note::new("unused-column", message).with_key("--columns"));
+            if !map.contains_key(&StepField::Parent) {
+                let message = format!("{file}: if the calls ran one after another, use --columns duration={name}");
+                context.tell(Note::new("lone-duration", message).with_key(name));
+            }
         }
         _ => {}
     }
