@@ -2,8 +2,9 @@
 //!
 //! A curve is a set of points that differ only in the team size.
 
+use crate::experiment::Curve;
 use crate::experiment::result::{curve_of, evenly};
-use crate::experiment::{Curve, SweepResult};
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
@@ -11,6 +12,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{narrow_table, speedup_title, wide_table};
 use crate::report::sweeps::{sweep_page, sweep_summary};
+use crate::report::wording::advice::above_amdahl;
 use crate::report::wording::conditions;
 use crate::report::{footer, runs::token_parts};
 
@@ -123,12 +125,13 @@ fn add_curve(document: &mut Document, answer: &SweepAnswer<'_>, curve: &Curve<'_
         omission = Some(format!("{max_sizes} of {sizes} team sizes; --wide prints all"));
     }
 
-    document.headline(curve_headline(sweep, curve, is_scaled)).gap();
+    document.headline(curve_headline(answer, curve, is_scaled)).gap();
     document.table(table, TableFit::Drop(IMPORTANT.to_vec())).lines(omission).gap();
 }
 
-/// Returns the name of a curve, followed by a remark on the tokens of its largest team.
-fn curve_headline(sweep: &SweepResult, curve: &Curve<'_>, is_scaled: bool) -> Vec<String> {
+/// Returns the name of a curve, followed by remarks on the tokens of its largest team and on the law.
+fn curve_headline(answer: &SweepAnswer<'_>, curve: &Curve<'_>, is_scaled: bool) -> Vec<String> {
+    let sweep = answer.sweep();
     let row = sweep.rows.iter().position(|row| std::ptr::eq(row, curve.rows[0])).unwrap_or(0);
     let values: Vec<String> = (0..sweep.axes.len()).map(|axis| conditions::value_name(sweep, row, axis)).collect();
     let named = Curve { label: curve_of(&sweep.axes, &values), rows: curve.rows.clone() };
@@ -136,6 +139,13 @@ fn curve_headline(sweep: &SweepResult, curve: &Curve<'_>, is_scaled: bool) -> Ve
 
     if !is_scaled && let Some(largest) = curve.rows.iter().max_by_key(|row| row.agents) {
         lines.extend(token_parts::of_point(largest).map(|tokens| format!("(n = {}) {tokens}", largest.agents)));
+    }
+
+    // Without a verdict, nothing else explains a speedup above the table's column for Amdahl's law.
+    let has_verdict = answer.summary().verdicts.of_row(row).is_some_and(LawVerdict::is_telling);
+    if !is_scaled && !has_verdict {
+        let mut comparable_rows = curve.rows.iter().filter(|row| row.over_one_agent);
+        lines.extend(comparable_rows.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws)).map(str::to_owned));
     }
     lines
 }

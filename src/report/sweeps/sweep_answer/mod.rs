@@ -71,8 +71,6 @@ impl<'a> SweepAnswer<'a> {
     /// Words the answer for `brooks compare`, which has no adaptive runs.
     pub(crate) fn for_comparison(mut self) -> SweepAnswer<'a> {
         self.view.is_comparison = true;
-        // The table of a comparison has the tokens in any case.
-        self.view.hides_tokens = false;
         self
     }
 

@@ -71,6 +71,8 @@ enum Importance {
     SeriousLoss,
     /// A comparison between kinds of team.
     Choice,
+    /// A comparison with a law, for a job that gets no lines on the laws because all of it is serial.
+    Law,
     /// An assumption that the advice depends on.
     Sensitivity,
     CostLoss,
@@ -226,9 +228,8 @@ fn law_of_finding(finding: &Finding) -> Option<SerialLaw> {
 fn importance(finding: &Finding, findings: &[Finding], telling: Telling) -> Importance {
     match &finding.claim {
         Claim::Measured(_) | Claim::Failure { .. } | Claim::NoBaseline { .. } => Importance::Validity,
-        Claim::NoEffect { .. } | Claim::LawHolds { .. } | Claim::LawBeaten { .. } | Claim::Ceiling(_) => {
-            Importance::Verdict
-        }
+        Claim::NoEffect { .. } | Claim::LawBeaten { .. } => Importance::Verdict,
+        Claim::LawHolds { .. } | Claim::Ceiling(_) => Importance::Law,
         Claim::Slower { .. } | Claim::Gunther { .. } => Importance::Slowdown,
         Claim::Choice(_) => Importance::Choice,
         Claim::Sensitive(_) => Importance::Sensitivity,

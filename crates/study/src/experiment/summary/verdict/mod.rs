@@ -9,6 +9,7 @@ mod causes;
 mod coherency;
 mod groups;
 mod gunther;
+mod ranking;
 mod team;
 
 use std::sync::OnceLock;
@@ -28,11 +29,13 @@ use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 #[doc(hidden)]
 pub use bounds::{Bound, BoundKind, Limit};
 #[doc(hidden)]
-pub use causes::{CauseRanking, SigmaCause};
+pub use causes::SigmaCause;
 #[doc(hidden)]
 pub use groups::LawGroup;
 #[doc(hidden)]
 pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
+#[doc(hidden)]
+pub use ranking::CauseRanking;
 #[doc(hidden)]
 pub use team::JudgedTeam;
 
