@@ -172,6 +172,10 @@ fn render_blocks(markdown: &str, seed: Option<u64>) -> Vec<String> {
 
 /// Renders the text between two fences. Its first line is the name of the language, and is left out.
 fn render_code_block(text: &str) -> String {
+    if let Some((command, lines)) = text.strip_prefix("console law\n").and_then(|rest| rest.split_once("\n  ...\n")) {
+        return format!("{}...\n{}", wrap_command(command), wrap_labelled(lines));
+    }
+
     // The output follows the line of the language and the line of the command. If all of it is indented, as a table is,
     // drop that margin to gain two characters of width.
     let mut output_lines = text.lines().skip(2);
@@ -211,6 +215,13 @@ fn render_paragraph(text: &str, seed: Option<u64>) -> String {
 
 fn wrap_line(line: &str, indent: &str) -> String {
     fill_lines(line.split(' '), COLUMNS, "\n", indent)
+}
+
+/// Wraps lines that have a label and a text anew, and keeps the texts in their column.
+fn wrap_labelled(lines: &str) -> String {
+    let column = lines.split_once("  ").map_or(0, |(_, rest)| lines.len() - rest.trim_start().len());
+    let indent = " ".repeat(column);
+    lines.replace(&format!("\n{indent}"), " ").lines().map(|line| wrap_line(line, &indent)).collect()
 }
 
 /// Breaks a command outside its quotes, so that it can still be pasted into a shell.

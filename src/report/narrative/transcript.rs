@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `console`, with `\| head -N` after the command | the first lines |
 //! | `console table` | the first table |
-//! | `console law` | the table of verdicts on the laws |
+//! | `console law` | the lines on the laws and the bottleneck |
 //! | `console measured` | the key `measured` of a sweep's JSON, as a table |
 //! | `console WORD` | the lines with that word, as `grep` would |
 
@@ -64,7 +64,7 @@ impl<'a> Transcript<'a> {
                 format!("console\n$ {command} | head -{count}\n{head}")
             }
             Excerpt::Table => format!("console table\n$ {command}\n  ...\n{}", first_table(output)),
-            Excerpt::Laws => format!("console law\n$ {command}\n  ...\n{}", law_table(output)),
+            Excerpt::Laws => format!("console law\n$ {command}\n  ...\n{}", law_lines(output)),
             Excerpt::Measured => {
                 format!("console measured\n$ {command}\n  ... its key \"measured\", as a table:\n{}", measured(output))
             }
@@ -99,9 +99,10 @@ fn first_table(output: &str) -> String {
     from_table.take_while(|line| is_indented(line)).collect()
 }
 
-/// Returns the table of verdicts on one curve.
-fn law_table(output: &str) -> String {
-    output.find("\n  law  ").map(|start| first_table(&output[start..])).unwrap_or_default()
+/// Returns the paragraph that starts with the label of a law.
+fn law_lines(output: &str) -> String {
+    let has_label = |paragraph: &&str| paragraph.lines().next().is_some_and(|line| line.contains("'s law  "));
+    output.split("\n\n").find(has_label).map(|lines| format!("{}\n", lines.trim_end())).unwrap_or_default()
 }
 
 /// Returns the lines that contain `word`. An indented line after a line of prose continues that line.

@@ -207,7 +207,7 @@ fn report_works_for_a_single_point_and_for_runs_that_never_complete() {
         "sweep paper --set team.profile=sonnet-like -n 3 -a self_claim --set workload.amdahl.parallel_fraction=0.5 --reps 1 --no-progress -q -o one",
     );
     let said = done(at, "report one");
-    assert!(said.starts_with("3 agents that claim tasks"), "{said}");
+    assert!(said.starts_with("3 agents: ") && said.contains("claim tasks"), "{said}");
     done(
         at,
         "sweep paper --set team.profile=sonnet-like -n 1..3 --set limits.rounds=1 --reps 3 --no-progress -q -o never -a self_claim",

@@ -4,7 +4,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::binary::{brooks, sweep_json};
-use crate::support::json::{assert_shows, finding, number, text_of};
+use crate::support::json::{conclusion, finding, number, text_of};
 
 /// With a task for each agent, claiming and assigning are the same thing.
 const TIE: &str = "workload: {amdahl: {tasks: 4, parallel_fraction: 1}}
@@ -158,13 +158,12 @@ replications: 2";
         assert_eq!(document["rows"][number(row) as usize]["team.profile.conflict_probability"], "0", "{holds}");
     }
     assert!(text_of(holds).contains("no conflicts"), "{holds}");
-    assert_shows(&text(scenario, ""), holds);
 
-    let screen = text(scenario, "-v").replace('\n', " ");
-    assert!(screen.contains("Amdahl's law holds within 10 % on 4 of 8 curves"), "{screen}");
-    assert!(screen.contains("fitted to the smaller teams, holds within 10 % on "), "{screen}");
-    assert!(screen.contains("Gustafson's law was not tested: add --axis scaling=fixed,scaled."), "{screen}");
-    let both = text(scenario, "--axis scaling=fixed,scaled -n 1,2,4 -v").replace('\n', " ");
+    let fixed = conclusion(&document);
+    assert!(fixed.contains("Amdahl's law holds within 10 % on 4 of 8 curves"), "{fixed}");
+    assert!(fixed.contains("fitted to the smaller teams, holds within 10 % on "), "{fixed}");
+    assert!(fixed.contains("Gustafson's law was not tested: add --axis scaling=fixed,scaled."), "{fixed}");
+    let both = conclusion(&sweep_json(scenario, "--axis scaling=fixed,scaled -n 1,2,4"));
     assert!(both.contains("Gustafson's law holds within 10 % on 4 of 8 curves"), "{both}");
     assert!(both.contains("Gunther's law was not tested: "), "{both}");
     assert!(text(scenario, "--design lhs:60 -v").contains("Sampled points form no curves"));

@@ -74,7 +74,7 @@ fn speedup_stack_losses_sum_to_the_speedup_gap() {
     }
     let read = |name: &str| std::fs::read_to_string(folder.path().join("out").join(name)).expect("a file");
     assert_eq!(read("stacks.csv").lines().count(), 7);
-    assert_eq!(read("curve.svg").matches(" conflicts</tspan>").count(), 2);
+    assert_eq!(read("curve.svg").matches(">conflicts</tspan>").count(), 2);
     assert_eq!(sweep["laws"][0]["cause"], "conflicts");
 }
 
@@ -101,7 +101,7 @@ fn advice_is_also_tested_for_robustness_away_from_the_middle_axis_value() {
 
 #[test]
 fn sweep_does_not_call_the_amdahl_bound_a_cap_when_teams_reach_or_exceed_it() {
-    for (free, verdict) in [("after", "law holds"), ("beside", "above it")] {
+    for (free, verdict) in [("after", "Every team is within"), ("beside", "does not apply")] {
         let job = TWELVE.replace("fraction: 1", &format!("fraction: 0.5, free: {free}"));
         let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
         assert!(flat(&screen).contains(verdict) && !screen.contains(" caps "), "{screen}");
@@ -117,9 +117,11 @@ fn sweep_does_not_call_the_amdahl_bound_a_cap_when_parallel_work_overlaps_serial
 }
 
 #[test]
-fn sweep_prints_loss_shares_only_with_their_explanation() {
+fn sweep_prints_no_loss_shares_beside_the_ranking_of_causes() {
     let job = "workload: {tasks: 16, size: 100 tokens}\nteam: {profile: {latency: exponential(mean=30s)}}";
     let screen =
         |more: &str| brooks(&format!("sweep - -n 1,4,8 -a preassigned -r 6 {more}")).stdin(job.as_bytes()).run().done();
-    assert!(!screen("").contains("losing") && screen("-v").contains("shares add up, but are not gains"));
+    for text in [screen(""), screen("-v")] {
+        assert!(text.contains("Bottleneck") && !text.contains("losing") && !text.contains("shares add up"), "{text}");
+    }
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::binary::{brooks, screen, sweep_json};
-use crate::support::json::{assert_near, assert_shows, finding};
+use crate::support::json::{assert_near, finding};
 use crate::support::text::flat;
 
 /// Returns the screen as one line, and the JSON document.
@@ -32,12 +32,14 @@ fn table_shows_time_of_every_point() {
 #[test]
 fn sweep_predicts_the_speedup_that_removing_the_bottleneck_would_give() {
     let (text, document) = sweep("lessons/stack");
-    let ceiling = finding(&document, "ceiling");
-    let freed = format!("{:.1}x", ceiling["without_cause"].as_f64().unwrap());
-    assert!(ceiling["cause"] == "conflicts" && text.contains(&format!("largest loss conflicts {freed}")), "{text}");
+    let conflicts = &document["laws"][0]["causes"][1];
+    let saved = conflicts["time_saved"].as_f64().unwrap();
+    assert_eq!(conflicts["cause"], "conflicts");
+    assert!(text.contains(&format!("{:.0} % less without", 100.0 * saved)), "{text}");
 
     let without = brooks("sweep lessons/stack -n 1,16 --set conflict_probability=0 --format json").run().json();
-    let ratio = ceiling["without_cause"].as_f64().unwrap() / without["rows"][1]["speedup.mean"].as_f64().unwrap();
+    let freed = document["rows"][4]["speedup.mean"].as_f64().unwrap() / (1.0 - saved);
+    let ratio = freed / without["rows"][1]["speedup.mean"].as_f64().unwrap();
     assert!((0.9..1.1).contains(&ratio), "{ratio}");
 }
 
@@ -108,9 +110,9 @@ fn sweep_over_several_rate_limits_says_which_one_its_bottleneck_refers_to() {
 
     // Two limits give two speedups, so the text must say which one it means.
     let text = screen(RATE_LIMITED, options);
-    assert!(text.contains("minute 6 12 none") && text.contains("speedup at 6 agents 1.00x 1.97x 6.0x"), "{text}");
-    assert_shows(&screen(RATE_LIMITED, &format!("{options} -v")), ceiling);
-    assert!(ceiling["text"].as_str().unwrap().starts_with("With requests per minute "), "{ceiling}");
+    assert!(text.contains("share of Amdahl's speedup 17 % 33 % 100 %"), "{text}");
+    assert!(text.contains("tighter bound rate limit 1.0x rate limit 2.0x"), "{text}");
+    assert!(ceiling["text"].as_str().unwrap().starts_with("Amdahl's law with requests per minute "), "{ceiling}");
 }
 
 #[test]
@@ -175,10 +177,10 @@ team: {profile: {latency: {task: 10s, idle: 0s}}}";
 fn law_verdict_is_limited_to_simulated_sizes() {
     // Twelve tasks do not divide among 5 or 11 agents.
     let text = screen(TWELVE_TASKS, "-r 2 -n 1,2,4,12");
-    assert!(text.contains("holds within 1 % at the sizes tried"), "{text}");
+    assert!(text.contains("Every team is within 1 %") && !text.contains("at any size"), "{text}");
 
-    let text = screen(TWELVE_TASKS, "-r 2 -n 1..4 -v");
-    assert!(text.contains("holds within 1 % up to 4 agents."), "{text}");
+    let text = screen(TWELVE_TASKS, "-r 2 -n 1..12");
+    assert!(!text.contains("Every team is within"), "{text}");
 }
 
 #[test]
@@ -186,7 +188,7 @@ fn law_verdict_excludes_sizes_whose_runs_fail() {
     let limited = "workload: {workflow: [{role: sub, items: 12, time: 10s, output: 9}]}
 rate_limits: [{requests_per_minute: 30, burst: 6, when_limited: error}]";
     let text = screen(limited, "-r 2 -n 1,2,4,12");
-    assert!(text.contains("Only sizes whose runs finish are compared."), "{text}");
+    assert!(text.contains("Every concurrency that finishes is within"), "{text}");
 }
 
 #[test]
@@ -249,7 +251,7 @@ fn html_report_omits_caption_of_missing_table() {
     let text = brooks(line).within(&folder).run().done();
 
     let page = std::fs::read_to_string(folder.path().join("out/report.html")).unwrap();
-    assert!(text.contains("From 288 points"), "{text}");
+    assert!(text.contains("Swept: 288 combinations"), "{text}");
     assert!(!page.contains("The table:") && !page.contains("From 288 points"));
     assert!(page.contains("largest team tried"));
 }
@@ -282,7 +284,7 @@ fn optimal_command_counts_every_team_that_meets_the_deadline_even_if_tied() {
 fn sweep_states_one_cost_only_for_finished_runs_when_some_are_cut_off() {
     let text = screen(INVOICES, "-r 2 -n 1,3,6 --set limits.time=100s");
 
-    assert!(text.contains("A finished run costs $0.36.") && !text.contains("Each point costs"), "{text}");
+    assert!(text.contains("A finished run costs $0.36.") && !text.contains("In every case"), "{text}");
 }
 
 #[test]
@@ -298,7 +300,7 @@ diagnosis: {runs: 0}";
 #[test]
 fn diagnosis_blames_resource_only_when_agents_queue_for_it() {
     let queued = screen(INVOICES, "-r 2 -n 1,4,8 --set resources.tests.service=10s");
-    assert!(queued.contains("limit 2.0x at any size, because of tests"), "{queued}");
+    assert!(queued.contains("Tests allow no team more than 2.00x"), "{queued}");
 
     // The merges of a chain never overlap.
     let chain = "workload: {chain: {tasks: 6}}

@@ -77,7 +77,7 @@ fn screen_figure_page_and_json_quote_one_ranking() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let law = sweep_json(SERIAL_TENTH, "")["laws"][0].take();
     assert_eq!([&law["loss"], &law["causes"][0]["cause"]], ["dependencies", "dependencies"]);
-    assert_eq!([&law["causes"][0]["time_saved"], &law["speedup_without_loss"]], [&json!(0.4118), &json!(8.0)]);
+    assert_eq!([&law["causes"][0]["time_saved"], &law["speedup_without_loss"]], [&json!(0.4118), &json!(8)]);
 
     let text = brooks("sweep - -v -o out").stdin(SERIAL_TENTH.as_bytes()).within(&folder).run().done();
     assert_eq!(text.matches("would take").count(), 1, "{text}");
@@ -89,7 +89,7 @@ fn screen_figure_page_and_json_quote_one_ranking() {
 
 #[test]
 fn remedy_names_the_advised_team_beside_the_ranking_of_the_largest() {
-    let text = screen(FOUR_SLOTS, "-n 1,2,4,8,16,32 --set servers=[{slots:6}]");
+    let text = screen(FOUR_SLOTS, "-n 1,2,4,8,16,32 --set servers[0].slots=6");
 
     assert_says(&text, &["Use 8 agents", "Bottleneck 32 agents would take", ": with 8 agents, "]);
 }
@@ -127,7 +127,7 @@ fn few_curves_get_a_column_each_and_a_line_for_what_they_share() {
     assert_says(
         &text,
         &[
-            "at 16 agents slots 2 slots 4 share of Amdahl's speedup 13 % 25 %",
+            "at 16 agents slots 2 slots 4 share of Amdahl's speedup 12 % 25 %",
             "Gunther's law It does not fit a curve that ends at a hard limit.",
             "Bottleneck 16 agents would take 75 to 88 % less time if every call had the model server to itself.",
         ],

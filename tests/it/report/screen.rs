@@ -3,6 +3,7 @@
 use brooks::scenario::library::{PUBLISHED, SCENARIOS};
 
 use crate::support::binary::brooks;
+use crate::support::text::flat;
 
 const WORKFLOWS: [&str; 3] = ["map-reduce", "pipeline", "group-chat"];
 const ABSENCES: [&str; 4] = ["not tested", "no clear", "only the work itself", "No single cause"];
@@ -49,7 +50,10 @@ fn sweep_explains_a_speedup_that_exceeds_the_prediction() {
     let text = assert_fits(
         "sweep amdahl -n 1..4 -r 10 --axis workload.amdahl.parallel_fraction=0.5 --set workload.amdahl.free=beside",
     );
-    assert!(text.contains(" % above it, as tasks run beside the serial ones"), "{text}");
+    assert!(
+        flat(&text).contains("It does not apply, because the parallel tasks start before the serial ones have ended"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -22,6 +22,12 @@ pub(crate) fn finding<'a>(document: &'a Value, kind: &str) -> &'a Value {
     findings.iter().find(|finding| finding["kind"] == kind).unwrap_or_else(|| panic!("no {kind} in {findings:?}"))
 }
 
+/// Returns the sentences on the laws from the summary of a sweep.
+#[track_caller]
+pub(crate) fn conclusion(document: &Value) -> String {
+    document["summary"]["conclusion"].as_str().expect("a conclusion").to_owned()
+}
+
 /// Returns the first doubt of a kind.
 #[track_caller]
 pub(crate) fn doubt<'a>(document: &'a Value, kind: &str) -> &'a Value {

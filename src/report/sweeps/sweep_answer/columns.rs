@@ -258,8 +258,8 @@ fn largest_finite(margins: impl Iterator<Item = f64>) -> f64 {
     margins.filter(|margin| margin.is_finite()).fold(0.0, f64::max)
 }
 
-/// States the figures that are the same at all points, and therefore have no column: "Each point costs $2.00 and has
-/// a quality of 90 %."
+/// States the figures that are the same at all points, and therefore have no column: "In every case, a run costs $2.00
+/// and has a quality of 90 %."
 pub(super) fn describe_constant_figures(points: &PointFigures<'_>) -> Option<String> {
     let mut clauses = Vec::new();
     let mut completion_sentence = None;
@@ -278,7 +278,7 @@ pub(super) fn describe_constant_figures(points: &PointFigures<'_>) -> Option<Str
     let mut sentences = Vec::from_iter(completion_sentence);
     if !clauses.is_empty() {
         // The figures cover only finished runs, so the sentence must not claim them for failed runs.
-        let subject = if has_failed_runs(points.sweep) { "A finished run" } else { "Each point" };
+        let subject = if has_failed_runs(points.sweep) { "A finished run" } else { "In every case, a run" };
         sentences.push(format!("{subject} {}.", listed(&clauses)));
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))

@@ -53,25 +53,34 @@ fn advice_breaks_tie_for_smaller_team_without_claiming_cheapest() {
     assert!(brooks::report::advice::reason(&AdviceGoal::default(), &choice).contains("it is the smallest team"));
 }
 
-/// Asserts that all commands and their pages start alike, and returns the first line.
+/// Returns the team size and the figures of a headline. Only some screens add the architecture and the speedup.
+fn team_and_figures(headline: &str) -> (Vec<&str>, &str) {
+    let (team, figures) = headline.rsplit_once(": ").expect("a team and its figures");
+    let figures = figures.split(", ").next().unwrap_or_default();
+    (team.split(' ').take(2).collect(), figures.trim_end_matches('.'))
+}
+
+/// Asserts that all commands and their pages start with the same advice, and returns the first line of the sweep.
 fn common_headline(folder: &TempDir, arguments: &str) -> String {
     let run = |line: String| brooks(&line).within(folder.path()).run().done();
     let sweep = run(format!("sweep {arguments} -o out"));
-    let start: Vec<&str> = sweep.lines().take(1).collect();
+    let start = sweep.lines().next().expect("a headline");
     for command in
         [format!("optimal {arguments} --html"), format!("compare {arguments} --html"), "report out -o".into()]
     {
-        assert_eq!(run(format!("{command} page.html")).lines().take(1).collect::<Vec<_>>(), start, "{command}");
+        let text = run(format!("{command} page.html"));
+        let headline = text.lines().next().expect("a headline");
+        assert_eq!(team_and_figures(headline), team_and_figures(start), "{command}");
         let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
-        assert!(page.contains(start[0]), "{command}");
+        assert!(page.contains(headline), "{command}");
     }
-    start[0].to_owned()
+    start.to_owned()
 }
 
 #[test]
 fn commands_print_the_same_advice_headline() {
     let headline = common_headline(&TempDir::new().expect("a folder"), "hello -n 1,4,6,8 -a self_claim,lead_dynamic");
-    assert!(headline.starts_with("Use 6 agents that claim tasks") && headline.contains('$'), "{headline}");
+    assert!(headline.starts_with("Use 6 agents") && headline.contains('$'), "{headline}");
 }
 
 #[test]
@@ -116,7 +125,7 @@ fn reported_range_covers_80_percent_of_runs() {
     let answer = &brooks(line).within(folder.path()).run().json()["answer"];
     let [low, high] = ["p10", "p90"].map(|end| answer["advised"][0]["time_s"][end].as_f64().expect("seconds"));
     let shown = [low, high].map(brooks::report::render::number::seconds).join(" to ");
-    let screen = brooks("sweep hello -n 1,4 -a self_claim").run().done();
+    let screen = brooks("sweep hello -n 1,4 -a self_claim -v").run().done();
     assert!(screen.contains(&shown), "{screen}");
     let runs = std::fs::read_to_string(folder.path().join("out/runs.jsonl")).expect("runs");
     let runs = runs.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).expect("a run"));

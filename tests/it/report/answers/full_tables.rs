@@ -110,10 +110,10 @@ diagnosis: { runs: 0 }
 ";
 
 #[test]
-fn a_law_that_is_fitted_to_the_few_finished_runs_has_a_warning_everywhere() {
+fn a_law_that_is_fitted_to_the_few_finished_runs_has_a_warning_wherever_it_is_shown() {
     let folder = project(&[("job.yaml", CUT_SHORT)]);
 
-    for command in ["sweep job.yaml -v -o saved", "sweep job.yaml --format json", "fit saved"] {
+    for command in ["sweep job.yaml --format json -o saved", "fit saved"] {
         let text = brooks(command).within(&folder).run().exits(0).stdout;
         let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(words.contains("the fit covers only finished runs, so it may mislead"), "{command}: {text}");

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::number;
 use crate::support::binary::{brooks, screen, sweep_json};
-use crate::support::json::{assert_shows, finding};
+use crate::support::json::{assert_shows, conclusion, finding};
 use crate::support::random_worlds::Draws;
 
 const CONFLICTS: &str = "team.profile.conflict_probability";
@@ -248,8 +248,9 @@ fn sweep_blames_server_or_rate_limit_when_both_restrict_the_speedup() {
 #[test]
 fn sweep_does_not_describe_a_dip_or_faster_members_as_stepwise_speedup() {
     let text = screen(&MIXED.replace("30s", "3s"), "-v");
-    assert!(text.contains("faster than the baseline agent") && !text.contains("in steps"), "{text}");
-    assert!(screen(MIXED, "-v -a preassigned").contains("dips at 3 agents"));
+    assert!(text.contains("other agents are faster") && !text.contains("in steps"), "{text}");
+    let reason = sweep_json(MIXED, "-a preassigned")["fits"][0]["verdict"]["reason"].to_string();
+    assert!(reason.contains("dips at 3 agents"), "{reason}");
 }
 
 #[test]
@@ -258,7 +259,7 @@ fn sweep_suggests_setting_baseline_to_self_when_the_baseline_is_a_team() {
                     team: {profile: {latency: 30s}}\nbaseline: {agents: 4}\nsweep: {agents: [4, 8, 16, 32]}";
     let text = screen(scenario, "-r 2 -v");
     assert!(text.contains("add --set baseline=self") && !text.contains("height"), "{text}");
-    assert!(screen(scenario, "-r 2 --set baseline=self").contains("Amdahl's law holds"));
+    assert!(screen(scenario, "-r 2 --set baseline=self").contains("Every team is within"));
 }
 
 #[test]
@@ -295,22 +296,20 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
     let scenario =
         "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\nteam: {profile: {latency: {task: 20s, idle: 0s}}}";
     // Eleven agents need two rounds, and twelve follow the law.
-    let document = sweep_json(scenario, "-n 1,11,12 -r 2");
-    let ceiling = finding(&document, "ceiling");
-    assert_eq!(ceiling["value"], 6.0);
-    assert_eq!(ceiling["cause"], "whole_tasks");
+    assert_eq!(sweep_json(scenario, "-n 1,11,12 -r 2")["laws"][0]["cause"], "whole_tasks");
+    let text = screen(scenario, "-n 1,11,12 -r 2");
+    assert!(text.contains("But 11 agents reach only 55 % of what the law allows at that size"), "{text}");
 
     // Five agents are a lead, two group leads and two workers.
     let options = "-n 1,5,16 -r 2 -a hierarchical";
     let document = sweep_json(scenario, options);
-    let ceiling = finding(&document, "ceiling");
-    assert_eq!(ceiling["cause"], "group_leads");
-    assert_shows(&screen(scenario, &format!("{options} -v")), ceiling);
+    assert_eq!(document["laws"][0]["cause"], "group_leads");
+    assert_shows(&screen(scenario, options), finding(&document, "ceiling"));
 }
 
 #[test]
 fn law_summary_counts_curves_too_short_for_usl_fit() {
     let scenario = "workload: {amdahl: {tasks: 16, parallel_fraction: 1}}\nteam: {profile: {latency: 20s}}";
-    let text = screen(scenario, "-n 1,2,4,8 -r 2 -a self_claim,lead_dynamic -v");
+    let text = conclusion(&sweep_json(scenario, "-n 1,2,4,8 -r 2 -a self_claim,lead_dynamic"));
     assert!(text.contains("within 10 %; it needs more sizes on 1 other curve."), "{text}");
 }

@@ -188,7 +188,9 @@ fn printed(text: &str) -> Vec<String> {
     let mut has_causes = false;
     for (index, line) in lines.iter().enumerate().filter(|(_, line)| line.starts_with("  ")) {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
-        let is_first = index > 0 && lines[index - 1].is_empty();
+        // In a grid, the titles of the columns stand below a line that names the curves.
+        let is_first =
+            index > 0 && (lines[index - 1].is_empty() || lines[index - 1].contains('─')) && !line.contains('─');
         let has_figures = cells.iter().all(|cell| cell.contains(|c: char| c.is_ascii_digit()));
         has_causes &= !line.ends_with('.');
         if line.contains('│') {
@@ -196,8 +198,13 @@ fn printed(text: &str) -> Vec<String> {
         }
         if is_first && !has_figures && cells.len() > 2 {
             has_causes = cells.last() == Some(&"most time besides work");
-            // A title with a comma lists the settings of a curve.
-            words.extend(cells.iter().filter(|cell| !cell.contains(", ")).map(|cell| (*cell).to_owned()));
+            // A title with a comma lists the settings of a curve, and "at 8 agents" is the corner of a table.
+            words.extend(
+                cells
+                    .iter()
+                    .filter(|cell| !cell.contains(", ") && !cell.starts_with("at "))
+                    .map(|cell| (*cell).to_owned()),
+            );
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));
         } else if has_figures && !line.starts_with("   ") && line.starts_with("  agent-time") {

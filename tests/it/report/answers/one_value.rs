@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::support::binary::{brooks, sweep_json};
 use crate::support::files::project;
-use crate::support::json::{assert_near, column, number};
+use crate::support::json::{assert_near, column, conclusion, number};
 
 const SEARCHES: &str = "
 workload:
@@ -183,7 +183,7 @@ sweep: { agents: [1, 2, 4, 8], architecture: [self_claim] }
 replications: 200
 ";
     let folder = project(&[("job.yaml", scenario)]);
-    let text = brooks("sweep job.yaml -v -o out").within(&folder).run().done();
+    let text = conclusion(&brooks("sweep job.yaml --format json -o out").within(&folder).run().json());
     assert!(text.contains("Amdahl's law was not tested: too few runs finish."), "{text}");
     assert!(text.contains("Gunther's law was not tested: too few runs finish."), "{text}");
 

@@ -79,7 +79,7 @@ fn summary_of_a_large_sweep_is_saved_unchanged() {
     let axes = "-n 1,2,4 -a self_claim,preassigned --set workload.amdahl.tasks=20 --axis team.profile.error_rate=0,0.01 \
         --axis team.profile.conflict_probability=0,0.1,0.5 --axis team.profile.latency.task=10s,20s,30s";
     let text = brooks(&format!("sweep - {axes} -o out")).stdin(EXACT.as_bytes()).within(&folder).run().done();
-    for part in ["conflict probability", "with 20s tasks", "108 points"] {
+    for part in ["conflict probability", "with 20s tasks", "108 combinations"] {
         assert!(text.replace('\n', " ").contains(part), "{part}: {text}");
     }
     assert!(text.starts_with("Use "), "{text}");

@@ -152,8 +152,8 @@ fn sweep_distinguishes_plateau_from_peak() {
         ("amdahl -n 1..6 -a self_claim --set workload.amdahl.free=beside", "saturates at 2.00x from"),
         ("published/messages", "peak at 16 agents; 32 take 17 % longer; the curve has Gunther's shape"),
     ] {
-        let text = brooks(&format!("sweep {line} -v")).run().done();
-        assert!(text.contains(expected), "{text}");
+        let verdict = brooks(&format!("sweep {line} --format json")).run().json()["fits"][0]["verdict"].to_string();
+        assert!(verdict.contains(expected), "{verdict}");
     }
 }
 
