@@ -2,7 +2,7 @@
 
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::habits::HABITS;
-use crate::scenario::keys::key::{Expects, Key, Section, key, section};
+use crate::scenario::keys::key::{Expects, Key, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::keys::learned_profile::BEHAVIOUR;
 use crate::scenario::keys::prices::PRICES;
 use crate::scenario::sections::tool_loop::TOOL_LOOP;
@@ -15,6 +15,20 @@ const SIGMA: Expects = Expects::Number(0.0, 5.0);
 
 pub(in crate::scenario) const PROFILE_OR_NAME: Expects =
     Expects::Either(&[Expects::ProfileName, Expects::Section(&PROFILE)]);
+
+/// Largest value of `escalation.after`. Even two levels of escalation then stay below the failures that count as a
+/// livelock.
+const MAX_FAILURES: u64 = 100;
+
+pub(in crate::scenario) static ESCALATION: Section = section(
+    "Who takes over a task that keeps failing: a stronger profile, a person, or first one and then the other.",
+    &[
+        needed("after", Expects::Count(1, MAX_FAILURES), "Failed attempts after which a task moves up one level."),
+        key("profile", PROFILE_OR_NAME, "(none)", "Profile whose speed, tokens, errors and prices then apply."),
+        key("person", SECONDS, "(none)", "Time in which a person does the task correctly."),
+        key("people", Expects::Count(1, MAX_AGENTS), "1", "People who take such tasks, one at a time each."),
+    ],
+);
 
 const CONFLICT_COST: Expects =
     Expects::Either(&[Expects::OneOf(&[("redo", "the whole task is done again")]), Expects::Duration]);
@@ -56,7 +70,7 @@ pub static PROFILE: Section = section(
             "tokens",
             Expects::Section(&TOKEN_COUNTS),
             "(as below, and a call does not read the outputs that its tasks depend on)",
-            "Input and output tokens of a call, which also reads the outputs of dependencies that are new to its agent.",
+            "Input and output tokens of a call, which also reads the outputs of dependencies new to its agent.",
         ),
         key(
             "tool_loop",

@@ -7,27 +7,12 @@
 use crate::engine::SortedSet;
 use crate::problem::quantity::Unit;
 use crate::problem::{Note, Problems};
-use crate::scenario::keys::profile::PROFILE_OR_NAME;
-use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
+use crate::scenario::keys::profile::ESCALATION;
 use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
 use crate::scenario::sections::profile::ScenarioPrices;
 use crate::scenario::syntax::node::Node;
 use crate::spec::{HardTaskSpec, Rules, Spec};
 use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
-
-/// Largest value of `escalation.after`. Even two levels of escalation then stay below the failures that count as a
-/// livelock.
-const MAX_FAILURES: u64 = 100;
-
-pub(in crate::scenario) static ESCALATION: Section = section(
-    "Who takes over a task that keeps failing: a stronger profile, a person, or first one and then the other.",
-    &[
-        needed("after", Expects::Count(1, MAX_FAILURES), "Failed attempts after which a task moves up one level."),
-        key("profile", PROFILE_OR_NAME, "(none)", "Profile whose speed, tokens, errors and prices then apply."),
-        key("person", Expects::Dist(Unit::Seconds), "(none)", "Time in which a person does the task correctly."),
-        key("people", Expects::Count(1, MAX_AGENTS), "1", "People who take such tasks, one at a time each."),
-    ],
-);
 
 impl Resolver<'_> {
     /// Resolves `error_correlation` and `escalation`.
