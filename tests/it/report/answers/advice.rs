@@ -153,7 +153,7 @@ fn sweep_labels_its_figures() {
 fn help_starts_with_a_command_to_run() {
     let help = brooks("--help").run().done();
     assert!(
-        help.lines().find(|line| line.starts_with("  ")).is_some_and(|line| line.starts_with("  brooks sweep teams")),
+        help.lines().find(|line| line.starts_with("  ")).is_some_and(|line| line.starts_with("  brooks sweep --tasks")),
         "{help}"
     );
 }
