@@ -304,7 +304,7 @@ sweep: { agents: [4] }
 ";
     let folder = recorded(stream);
     let output = check(&folder, &stream.replace("[4]", "[3]"), 1);
-    assert!(headline(&output).contains("response_s") && output.contains("team.agents 4 -> 3"), "{output}");
+    assert!(headline(&output).contains("now overloaded") && output.contains("team.agents 4 -> 3"), "{output}");
     assert_eq!(run(&folder, "baseline review --format json").json()["points"][0]["verdict"], "worse");
 
     check(&folder, &stream.replace("sweep: { agents: [4] }", "").replace("team: {", "team: { agents: 3,"), 1);
