@@ -68,7 +68,7 @@ fn check_summary_with_long_names_fits_a_github_comment() {
 }
 
 #[test]
-fn the_losses_and_gains_that_check_lists_add_up_to_the_total_change() {
+fn check_quotes_the_first_cause_in_the_ranking_of_the_sweep() {
     let before = JOB.replace("tasks: 16", "tasks: 21").replace("30s", "\"lognormal(mean=30s, cv=0.6)\"");
     let folder = recorded(&before);
     for limit in
@@ -76,14 +76,11 @@ fn the_losses_and_gains_that_check_lists_add_up_to_the_total_change() {
     {
         write(&folder, &format!("{before}{limit}"));
         let output = run(&folder, "check -t 1").exits(1).stdout;
-        let line = output.lines().find(|line| line.contains(", losing")).unwrap_or_else(|| panic!("{output}"));
-        let (losing, gaining) = line.split_once("gaining").unwrap_or((line, ""));
-        let [lost, gained] = [losing, gaining].map(|text| {
-            let numbers = text.split([' ', ',']).filter(|word| word.contains('.'));
-            numbers.map(|number| number.trim_end_matches('x').parse::<f64>().unwrap()).collect::<Vec<_>>()
-        });
-        let explained = lost[2..].iter().sum::<f64>() - gained.iter().sum::<f64>();
-        assert!((lost[1] - lost[0] - explained).abs() < 0.01, "{line}");
+        let sweep = run(&folder, "sweep job.yaml -t 1 -r 10 --format json").json();
+
+        let saved = sweep["laws"][0]["causes"][0]["time_saved"].as_f64().unwrap();
+        let sentence = format!("8 agents would take {:.0} % less time", 100.0 * saved);
+        assert!(output.contains(&sentence), "{sentence}: {output}");
     }
 }
 

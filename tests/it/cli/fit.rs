@@ -371,7 +371,7 @@ fn infer_p_command_derives_the_serial_fraction_from_two_durations() {
 fn fit_command_applies_a_column_of_units_or_warns_about_it() {
     let fit = |table: &str| crate::support::binary::brooks("fit -").stdin(table.as_bytes()).run().exits(0);
     let times = fit("threads,time,unit\n1,4.0,s\n2,2.2,s\n4,1.3,s\n8,850,ms\n16,625,ms\n32,512.5,ms\n");
-    assert!(times.stdout.contains("p = 0.900") && times.stderr.contains("column unit"), "{times:?}");
+    assert!(times.stdout.contains("fitted serial share of 10 %") && times.stderr.contains("column unit"), "{times:?}");
     let rates = fit("threads,throughput,unit\n1,400,ops/s\n2,700,ops/s\n4,1.2,kops/s\n8,1.9,kops/s\n");
     assert!(rates.stderr.contains("the column unit has several values"), "{rates:?}");
 }
