@@ -234,7 +234,8 @@ fn sweep_blames_slow_members_even_when_they_are_the_majority() {
     let ceiling = finding(&document, "ceiling");
     assert_eq!(ceiling["cause"], "slow_member");
     assert_eq!(ceiling["without_cause"], 12.0);
-    assert_shows(&screen(MIXED, "-v"), ceiling);
+    let text = screen(MIXED, "");
+    assert!(text.contains("58 % less time if the slow members were as fast as the others"), "{text}");
 }
 
 #[test]
@@ -304,7 +305,7 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
     let options = "-n 1,5,16 -r 2 -a hierarchical";
     let document = sweep_json(scenario, options);
     assert_eq!(document["laws"][0]["cause"], "group_leads");
-    assert_shows(&screen(scenario, options), finding(&document, "ceiling"));
+    assert!(screen(scenario, options).contains("The law does not count the lead."));
 }
 
 #[test]

@@ -188,9 +188,9 @@ fn printed(text: &str) -> Vec<String> {
     let mut has_causes = false;
     for (index, line) in lines.iter().enumerate().filter(|(_, line)| line.starts_with("  ")) {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
-        // In a grid, the titles of the columns stand below a line that names the curves.
-        let is_first =
-            index > 0 && (lines[index - 1].is_empty() || lines[index - 1].contains('─')) && !line.contains('─');
+        // The line above the titles of a grid names its curves.
+        let names_curves = lines.get(index + 1).is_some_and(|next| next.starts_with("  agents "));
+        let is_first = index > 0 && lines[index - 1].is_empty() && !names_curves;
         let has_figures = cells.iter().all(|cell| cell.contains(|c: char| c.is_ascii_digit()));
         has_causes &= !line.ends_with('.');
         if line.contains('│') {
