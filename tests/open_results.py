@@ -34,7 +34,9 @@ for name in ("sweep", "runs"):
     for key in ("brooks.version", "brooks.seed", "brooks.plan", "brooks.axes", "brooks.scenario"):
         assert about.get(key), f"{name}: no {key} in the metadata"
 
-text, columns = pd.read_csv(f"{folder}/sweep.csv"), pd.read_parquet(f"{folder}/sweep.parquet")
+# `steady` is text, which pandas would read from CSV as Booleans and missing values.
+text = pd.read_csv(f"{folder}/sweep.csv", converters={"steady": str})
+columns = pd.read_parquet(f"{folder}/sweep.parquet")
 assert list(text.columns) == list(columns.columns)
 for column in columns.columns:
     same(text[column], columns[column], f"sweep.csv: {column}")
