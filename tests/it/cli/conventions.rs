@@ -68,7 +68,7 @@ fn slow_every_command_supports_every_format() {
             assert!(out.ends_with('\n') && !out.contains('\x1b'), "brooks {line}");
         }
     }
-    assert!(said("").contains("brooks sweep teams"), "the tour");
+    assert!(said("").contains("brooks sweep --tasks"), "the tour");
     let commands = "run,sweep,merge,report,compare,optimal,check,baseline,baseline record,plan,list,explain,schema,new,completions,man";
     for command in std::iter::once("").chain(commands.split(',')) {
         assert!(said(&format!("{command} --help")).contains("Usage:"), "{command}");

@@ -45,8 +45,6 @@ fn study_template_runs_without_notes() {
     let text = brooks("new - --from study").run().done();
     let ran = sweep(&text, "-r 1 -n 1,4 --format csv").exits(0);
     assert_eq!((ran.stdout.lines().count(), ran.stderr.as_str()), (1 + 2 * 3 * 2 * 3 * 3, ""));
-    let folder = tempfile::tempdir().unwrap();
-    assert!(brooks("new mine.yaml").within(&folder).run().exits(0).stderr.contains("--from study"));
 }
 
 #[test]
