@@ -109,7 +109,7 @@ fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
 fn slow_formats_for_programs_have_the_warning_of_a_short_stream() {
     for command in ["sweep", "compare", "optimal", "run"] {
         let stderr = ask(SHORT_STREAM, &format!("{command} - -a self_claim --format csv")).exits(0).stderr;
-        assert_eq!(stderr.matches("warning: Runs of 30 tasks are too short").count(), 1, "{command}: {stderr}");
+        assert_eq!(stderr.matches("warning: These times are for 30 tasks").count(), 1, "{command}: {stderr}");
     }
     assert!(ask(SHORT_STREAM, "optimal - --format json").json()["stream_warning"].is_string());
 }

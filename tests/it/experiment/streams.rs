@@ -81,7 +81,7 @@ fn slow_a_sweep_says_when_more_agents_would_not_keep_up() {
 
 #[test]
 fn slow_a_sweep_warns_about_a_stream_only_if_it_is_short_and_busy() {
-    let warning = "too short to reach the steady response time";
+    let warning = "find an empty queue";
     assert!(text("sweep", "-n 6").contains(warning));
     for options in ["-n 12", "-n 6 --set workload.stream.tasks=2400"] {
         let screen = text("sweep", options);

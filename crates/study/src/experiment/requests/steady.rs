@@ -30,8 +30,8 @@ const STEADY_METRICS: [&str; 7] = [
 const NOTABLE_BIAS: f64 = 0.04;
 /// The steps of the long runs that test a stated count.
 const STEPS_FOR_WARNING: f64 = 4e5;
-/// They are compared with runs of the stated count, of about this many requests in all.
-const STATED_REQUESTS: usize = 5_000;
+/// They are compared with runs of the stated count that have as many requests in all, but at most this many.
+const MAX_STATED_REQUESTS: usize = 30_000;
 /// The most runs of the stated count.
 const MAX_STATED_RUNS: u64 = 200;
 
@@ -131,7 +131,8 @@ impl RequestPoint<'_> {
         }
 
         let budget = LongRunBudget::of_steps(STEPS_FOR_WARNING);
-        let stated_runs = ((STATED_REQUESTS / arrivals.count) as u64).clamp(FIRST_LONG_RUNS, MAX_STATED_RUNS);
+        let stated_requests = MAX_STATED_REQUESTS.min(FIRST_LONG_RUNS as usize * requests);
+        let stated_runs = ((stated_requests / arrivals.count) as u64).clamp(FIRST_LONG_RUNS, MAX_STATED_RUNS);
         let stated = budget.run(self.scenario, 0..stated_runs);
         let steady = budget.run(&with_warm_up(self.with_count(requests, None)?), 0..FIRST_LONG_RUNS);
 
@@ -143,7 +144,10 @@ impl RequestPoint<'_> {
         let (name, seconds) = figures.into_iter().find_map(|(figure, name)| {
             let short = stated.request_figure(figure)?;
             let long = steady.request_figure(figure)?;
-            (long.value > (1.0 + NOTABLE_BIAS) * short.value && long.low > short.high).then_some((name, long.value))
+            let [long_error, short_error] = [long.value - long.low, short.high - short.value];
+            let noise = (long_error * long_error + short_error * short_error).sqrt();
+            let excess = long.value - short.value;
+            (excess > NOTABLE_BIAS * short.value && excess > noise).then_some((name, long.value))
         })?;
 
         let kind = arrivals.stated.kind;
