@@ -162,3 +162,11 @@ fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
         assert_eq!(sweep_json(&scenario(profiles), "-r 2")["laws"].as_array().map(Vec::len), Some(2));
     }
 }
+
+#[test]
+fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
+    let [plain, verbose] = ["", "-v"].map(|more| brooks(&format!("sweep discovery -r 3 {more}")).run().done());
+
+    assert!(plain.contains("median of the curves") && !plain.contains("share of Amdahl's speedup"), "{plain}");
+    assert_eq!(verbose.matches("share of Amdahl's speedup").count(), 6, "{verbose}");
+}

@@ -20,6 +20,8 @@ pub(crate) use content::{VerdictTable, WIDTH};
 
 /// The spaces before a note below a table.
 const NOTE_INDENT: usize = 2;
+/// A plain screen has room for a table of curves in at most this many parts.
+const MOST_PARTS: usize = 3;
 
 impl VerdictTable {
     /// Returns `None` if no curve has a verdict worth showing.
@@ -32,7 +34,7 @@ impl VerdictTable {
             [] => return None,
             _ if !summary.verdicts.are_few() => by_group::table(&words),
             [only] if summary.verdicts.curves.len() == 1 => one_curve::table(&words, only),
-            _ => by_curve::table(&words, &shown),
+            _ => by_curve::table(&words, &shown).or_medians(&words),
         };
         table.caption = match basis {
             VerdictBasis::Simulated => "",
@@ -41,6 +43,18 @@ impl VerdictTable {
             VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
         };
         Some(table)
+    }
+
+    /// Gives the medians on a plain screen if the table of the curves is too long for it.
+    fn or_medians(mut self, words: &FindingWords<'_>) -> VerdictTable {
+        if self.table.parts.len() > MOST_PARTS {
+            let medians = by_group::table(words);
+            self.detailed_table = Some(std::mem::replace(&mut self.table, medians.table));
+            if self.lines.iter().all(|(label, _)| *label != content::BOTTLENECK) {
+                self.loss = medians.loss;
+            }
+        }
+        self
     }
 
     /// Returns the findings that add to these verdicts.

@@ -105,7 +105,10 @@ fn slow_a_sweep_of_over_10000_points_still_gets_a_summary_and_an_html_page() {
     let line =
         "sweep - -n 1..4 --set workload.amdahl.tasks=4 --axis team.profile.tokens.system=1..2501 --html page.html";
     let text = brooks(line).stdin(EXACT.as_bytes()).within(&folder).run().done();
-    assert!(text.starts_with("Use ") && text.contains("10,004 combinations") && text.contains("8 of 2,501 values"), "{text}");
+    assert!(
+        text.starts_with("Use ") && text.contains("10,004 combinations") && text.contains("8 of 2,501 values"),
+        "{text}"
+    );
     assert!(std::fs::read_to_string(folder.path().join("page.html")).expect("a page").contains("Which team?"));
 }
 
