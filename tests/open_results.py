@@ -34,9 +34,9 @@ for name in ("sweep", "runs"):
     for key in ("brooks.version", "brooks.seed", "brooks.plan", "brooks.axes", "brooks.scenario"):
         assert about.get(key), f"{name}: no {key} in the metadata"
 
-# `steady` is text, which pandas would read from CSV as Booleans and missing values.
-text = pd.read_csv(f"{folder}/sweep.csv", converters={"steady": str})
-columns = pd.read_parquet(f"{folder}/sweep.parquet")
+text, columns = pd.read_csv(f"{folder}/sweep.csv"), pd.read_parquet(f"{folder}/sweep.parquet")
+# `steady` is text in Parquet, but pandas reads it from CSV as Booleans and missing values.
+text["steady"] = ["" if pd.isna(flag) else str(flag).lower() for flag in text["steady"]]
 assert list(text.columns) == list(columns.columns)
 for column in columns.columns:
     same(text[column], columns[column], f"sweep.csv: {column}")

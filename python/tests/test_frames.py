@@ -51,6 +51,12 @@ def test_short_table_of_a_stream_equals_the_file(command: Callable[..., object],
     pandas.testing.assert_frame_equal(points, pandas.read_csv(tmp_path / "out" / "points.csv"), check_dtype=False)
 
 
+def test_steady_is_boolean_in_a_frame(tmp_path: Path) -> None:
+    path = tmp_path / "stream.yaml"
+    path.write_text("workload: { stream: { interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n")
+    assert brooks.sweep(path, reps=2, agents=[2, 4]).to_points()["steady"].tolist() == [False, True]
+
+
 def test_range_that_stops_short_warns() -> None:
     with pytest.warns(UserWarning, match="0..0.3 by 0.1"):
         brooks.prepare("hello", axes={"error_rate": "0..0.3"})
