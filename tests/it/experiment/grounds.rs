@@ -103,7 +103,15 @@ fn slow_a_sweep_explains_why_more_agents_are_slower() {
         let answer = answer(settings);
         let slower = finding(&answer, "slower");
         assert_eq!(slower["causes"], causes);
-        assert_shows(&text(&[], settings), slower);
+
+        // The lines on Gunther's law and the bottleneck tell a peak that has only one cause.
+        let screen = text(&[], settings);
+        if causes == json!(["messages"]) {
+            assert!(screen.contains("8 agents were fastest, and 16 take 28 % longer."), "{screen}");
+            assert!(screen.contains("less time if messages took no time"), "{screen}");
+        } else {
+            assert_shows(&screen, slower);
+        }
     }
 }
 
@@ -117,8 +125,13 @@ fn larger_teams_are_not_called_slower_unless_conflicts_and_a_slot_limit_combine(
 
 #[test]
 fn slow_a_sweep_counts_the_curves_on_which_large_teams_get_slower() {
-    let screen = text(&["-v", "--axis", "team.profile.conflict_probability=0,0.2,0.25,0.3,0.4"], &[TWO_SLOTS]);
-    assert!(screen.contains("Large teams get slower on 4 of 5 curves because attempts lost to conflicts"), "{screen}");
+    let axis = "team.profile.conflict_probability=0,0.2,0.25,0.3,0.4";
+    let screen = text(&["--axis", axis], &[TWO_SLOTS]);
+    let document = sweep(&["--format", "json", "--axis", axis], &[TWO_SLOTS]).run().json();
+
+    assert!(screen.contains("More agents are sometimes slower because attempts lost to conflicts"), "{screen}");
+    let group = &document["summary"]["law_groups"][0];
+    assert_eq!([&group["falling"], &group["curves"]], [4, 5]);
 }
 
 #[test]

@@ -309,8 +309,8 @@ fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     assert_eq!(code, 0, "{error}");
     let (code, text, error) = run(&format!("-o {at}"));
     assert_eq!(code, 0, "{error}");
-    assert!(text.starts_with("Use ") && text.contains("10,752 points"), "{text}");
-    assert_eq!(text.split("10,752 points").next(), in_memory.split("10,752 points").next());
+    assert!(text.starts_with("Use ") && text.contains("10,752 combinations"), "{text}");
+    assert_eq!(Vec::from_iter(text.split("\n\n").take(3)), Vec::from_iter(in_memory.split("\n\n").take(3)));
     let (_, csv, _) = run("--format csv");
     // Streamed rows lack the four columns of their curve.
     let stored = std::fs::read_to_string(path.join("sweep.csv")).expect("rows");
