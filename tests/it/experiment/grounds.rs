@@ -130,8 +130,8 @@ fn slow_a_sweep_counts_the_curves_on_which_large_teams_get_slower() {
     let document = sweep(&["--format", "json", "--axis", axis], &[TWO_SLOTS]).run().json();
 
     assert!(screen.contains("More agents are sometimes slower because attempts lost to conflicts"), "{screen}");
-    let group = &document["summary"]["law_groups"][0];
-    assert_eq!([&group["falling"], &group["curves"]], [4, 5]);
+    let curves = document["laws"].as_array().expect("curves");
+    assert_eq!(curves.iter().filter(|curve| curve["shape"] == "peak").count(), 4);
 }
 
 #[test]

@@ -312,10 +312,13 @@ fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     assert!(text.starts_with("Use ") && text.contains("10,752 combinations"), "{text}");
     assert_eq!(Vec::from_iter(text.split("\n\n").take(3)), Vec::from_iter(in_memory.split("\n\n").take(3)));
     let (_, csv, _) = run("--format csv");
-    // Streamed rows lack the four columns of their curve.
+    // Streamed rows lack the four columns of their curve, which come before the last column.
     let stored = std::fs::read_to_string(path.join("sweep.csv")).expect("rows");
-    assert!(csv.lines().eq(stored.lines().map(|line| line.rsplitn(5, ',').last().expect("cells"))));
-    assert!(csv.lines().count() == 1 + 24 * 448);
+    for (streamed, line) in csv.lines().zip(stored.lines()) {
+        let cells: Vec<&str> = line.rsplitn(6, ',').collect();
+        assert_eq!(streamed, format!("{},{}", cells[5], cells[0]));
+    }
+    assert_eq!([csv.lines().count(), stored.lines().count()], [1 + 24 * 448; 2]);
 }
 
 #[test]

@@ -153,7 +153,7 @@ fn detailed_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
         Column::number("curves", "curves"),
         Column::number("speedup", "speedup"),
         Column::number("share_of_law", "share of the law"),
-        Column::number("falling", "with a peak"),
+        Column::number("falling", "fitted peaks"),
         Column::number("gunther_error", "Gunther's error"),
     ]);
     for group in groups {
