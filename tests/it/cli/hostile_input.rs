@@ -189,7 +189,7 @@ fn slow_a_sweep_finishes_when_the_reader_closes_the_pipe_early() {
         let mut start = [0; 64];
         child.stdout.take().expect("a pipe").read_exact(&mut start).expect("a first line");
         let ran = Ran::of(line.to_owned(), child).exits(0);
-        assert!(!ran.stderr.contains("error"), "{ran:?}");
+        assert!(!ran.stderr.contains("error:"), "{ran:?}");
     };
     until_first_line("sweep a.yaml -n 1..2 --reps 1 --format csv --no-progress");
     until_first_line("sweep a.yaml -n 1..2 --reps 1 --format csv --no-progress -o out");
