@@ -86,6 +86,7 @@ impl Measure {
 
 /// The figures of one design. Those that are unknown are `None`.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the design")]
 pub struct DesignRow {
     pub label: String,
     /// The team size, or the concurrency of a workflow.

@@ -114,7 +114,7 @@ impl Grid {
     /// Returns true if the first point has a load or a generated stream. `file` is the scenario of the grid.
     pub(crate) fn has_arrivals(&self, file: &ScenarioFile) -> bool {
         let first = self.points.first();
-        first.and_then(|point| self.inspect(file, point, |point| point.arrivals())?).is_some()
+        first.and_then(|point| self.inspect(file, point, |point| point.arrivals().is_some())) == Some(true)
     }
 
     /// Calls `inspect` with one of the points as a point of `file`. Returns `None` if the file does not have it.

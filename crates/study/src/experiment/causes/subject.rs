@@ -43,7 +43,6 @@ pub struct Subject<'a> {
 
 /// The facts about a job that a report states beside a diagnosis.
 #[doc(hidden)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct JobOutline {
     /// The mean number of tasks.
     pub tasks: f64,

@@ -12,6 +12,7 @@ const MOST_JOBS: usize = 12;
 /// The facts about the work of a sweep that a report states. If a sweep has both fixed and scaled work, they describe
 /// the fixed work.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct SweepJob {
     /// The least and the greatest mean number of tasks.
     pub tasks: (f64, f64),
