@@ -106,17 +106,41 @@ fn check(text: &str, curves: &BTreeMap<[String; 3], Expected>) -> Vec<&'static s
     named
 }
 
-/// Fits Gunther's law to the smaller teams of a row's curve, and predicts the row if it is one of the larger.
-fn by_gunther(rows: &[Value], row: &Value) -> Option<f64> {
-    let own = rows.iter().filter(|other| curve_of(other) == curve_of(row));
-    let mut points: Vec<Point> = own.map(|it| Point::new(number(&it["agents"]), number(&it["speedup.mean"]))).collect();
+/// Fits Gunther's law to the smaller teams of a row's curve, and predicts the row if it is one of the larger. A fixed
+/// job is predicted to fall only if the smaller teams show evidence of a kappa.
+fn by_gunther(rows: &[Value], row: &Value, is_scaled: bool) -> Option<f64> {
+    let mut own: Vec<&Value> = rows.iter().filter(|other| curve_of(other) == curve_of(row)).collect();
+    let largest = number(&own.last()?["agents"]);
+    own.retain(|team| 2.0 * number(&team["agents"]) <= largest);
     let agents = number(&row["agents"]);
-    let half = points.last()?.n / 2.0;
-    points.retain(|point| point.n <= half);
-    if points.len() < 3 || agents <= half {
+    if own.len() < 3 || 2.0 * agents <= largest {
         return None;
     }
-    Some(fit::fit(law("usl")?, &points).ok()?.throughput(agents))
+
+    let points: Vec<Point> =
+        own.iter().map(|team| Point::new(number(&team["agents"]), number(&team["speedup.mean"]))).collect();
+    let free = fit::fit(law("usl")?, &points).ok()?;
+    let highest = free.throughput(free.peak().map_or(largest, |peak| peak.n.clamp(1.0, largest)));
+    if is_scaled || free.throughput(largest) >= 0.97 * highest || shows_kappa(&own) {
+        return Some(free.throughput(agents));
+    }
+    Some(fit::fit(law("amdahl")?, &points).ok()?.throughput(agents))
+}
+
+/// Returns true if the teams of 1, 2, 3, 4 and 6 agents get slower, or if their working time outgrows a straight line.
+fn shows_kappa(teams: &[&Value]) -> bool {
+    let speedup = |team: &Value| number(&team["speedup.mean"]);
+    let margin = |team: &Value| number(&team["speedup.ci95_high"]) - speedup(team);
+    let last = teams[teams.len() - 1];
+    let fastest =
+        teams.iter().copied().fold(teams[0], |best, team| if speedup(team) > speedup(best) { team } else { best });
+    let falls = speedup(fastest) - speedup(last) > margin(fastest).hypot(margin(last)).max(0.03 * speedup(fastest));
+
+    let [one, three, six] = [teams[0], teams[2], last].map(|team| {
+        number(&team["agents"]) * number(&team["makespan_s.mean"]) * (1.0 - number(&team["share.waiting"]))
+    });
+    let on_line = three + 3.0 * ((three - one) / 2.0).max(0.0);
+    falls || six - on_line > 0.05 * six
 }
 
 /// Checks what the records of the curves say about one law.
@@ -142,7 +166,7 @@ fn slow_the_figures_in_the_scaling_law_summary_match_the_sweep_rows() {
         let sweep = sweep_json(&random_scenario(seed), &format!("--set scaling={scaling}"));
         let [rows, records] = ["rows", "laws"].map(|key| sweep[key].as_array().expect("a list"));
         let serial = expected(rows, |row| Some(number(&row[column])));
-        let fitted = expected(rows, |row| by_gunther(rows, row));
+        let fitted = expected(rows, |row| by_gunther(rows, row, scaling == "scaled"));
         assert_eq!(records.len(), serial.len());
         check_records(records, law, &serial);
         check_records(records, "gunther", &fitted);
