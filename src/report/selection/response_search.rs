@@ -59,8 +59,8 @@ impl ResponseSearchReport {
         }
 
         let (_, noun) = self.size_words();
-        let candidates = self.search.tried.iter().filter(|tried| tried.size.is_none());
-        let closest = candidates.last().or_else(|| self.fastest()).or(self.search.tried.last());
+        let unlimited = self.search.tried.iter().rfind(|tried| tried.size.is_none());
+        let closest = unlimited.or_else(|| self.fastest()).or(self.search.tried.last());
         let Some(closest) = closest else { return format!("No {noun}s were tried.") };
         let opening = match closest.size {
             None => format!("No number of {noun}s"),
