@@ -32,7 +32,9 @@ const NOTABLE_BIAS: f64 = 0.04;
 const STEPS_FOR_WARNING: f64 = 4e5;
 /// They are compared with runs of the stated count that have as many requests in all, but at most this many.
 const MAX_STATED_REQUESTS: usize = 30_000;
-/// The most runs of the stated count.
+/// The most long runs that test a stated count.
+const MAX_RUNS_FOR_WARNING: u64 = 4 * FIRST_LONG_RUNS;
+/// The most runs of the stated count beside the first long runs.
 const MAX_STATED_RUNS: u64 = 200;
 
 /// Returns true if the figure of this metric comes from long runs, where a point has them.
@@ -133,22 +135,31 @@ impl RequestPoint<'_> {
         let budget = LongRunBudget::of_steps(STEPS_FOR_WARNING);
         let stated_requests = MAX_STATED_REQUESTS.min(FIRST_LONG_RUNS as usize * requests);
         let stated_runs = ((stated_requests / arrivals.count) as u64).clamp(FIRST_LONG_RUNS, MAX_STATED_RUNS);
-        let stated = budget.run(self.scenario, 0..stated_runs);
-        let steady = budget.run(&with_warm_up(self.with_count(requests, None)?), 0..FIRST_LONG_RUNS);
+        let long_scenario = with_warm_up(self.with_count(requests, None)?);
+        let mut stated = budget.run(self.scenario, 0..stated_runs);
+        let mut steady = budget.run(&long_scenario, 0..FIRST_LONG_RUNS);
 
         // The figure that the advice goes by is named if it is among those that rise.
         let mut figures = [(RequestFigure::P95, "p95"), (RequestFigure::Mean, "mean response time")];
         if arrivals.stated.kind == ArrivalKind::Stream {
             figures.reverse();
         }
-        let (name, seconds) = figures.into_iter().find_map(|(figure, name)| {
-            let short = stated.request_figure(figure)?;
-            let long = steady.request_figure(figure)?;
-            let [long_error, short_error] = [long.value - long.low, short.high - short.value];
-            let noise = (long_error * long_error + short_error * short_error).sqrt();
-            let excess = long.value - short.value;
-            (excess > NOTABLE_BIAS * short.value && excess > noise).then_some((name, long.value))
-        })?;
+
+        // While a notable rise may be noise, both kinds of runs are doubled.
+        let most_runs = budget.most_runs(length.steps_per_request * requests as f64).min(MAX_RUNS_FOR_WARNING);
+        let mut factor: u64 = 1;
+        let (name, seconds) = loop {
+            let rises = figures.map(|(figure, name)| notable_rise(&stated, &steady, figure).map(|rise| (name, rise)));
+            if let Some((name, rise)) = rises.into_iter().flatten().find(|(_, rise)| rise.is_clear) {
+                break (name, rise.seconds);
+            }
+            if rises.iter().all(Option::is_none) || 2 * factor * FIRST_LONG_RUNS > most_runs {
+                return None;
+            }
+            stated.append(budget.run(self.scenario, factor * stated_runs..2 * factor * stated_runs));
+            steady.append(budget.run(&long_scenario, factor * FIRST_LONG_RUNS..2 * factor * FIRST_LONG_RUNS));
+            factor *= 2;
+        };
 
         let kind = arrivals.stated.kind;
         let bound = if length.is_reached_by(requests) { "about" } else { "at least" };
@@ -169,4 +180,24 @@ impl RequestPoint<'_> {
         let has_cycles = longest_cycle(&Spec::of(self.scenario).rules) > 0.0;
         is_stream || row.load().is_some() || has_cycles || !self.scenario.resources.is_empty()
     }
+}
+
+/// A time that is notably longer in the steady state than with the stated count.
+#[derive(Clone, Copy)]
+struct Rise {
+    /// The time in the steady state.
+    seconds: f64,
+    /// True if the difference exceeds its noise.
+    is_clear: bool,
+}
+
+fn notable_rise(stated: &Replications, steady: &Replications, figure: RequestFigure) -> Option<Rise> {
+    let short = stated.request_figure(figure)?;
+    let long = steady.request_figure(figure)?;
+    let long_error = long.value - long.low;
+    let short_error = short.high - short.value;
+    let noise = (long_error * long_error + short_error * short_error).sqrt();
+
+    let excess = long.value - short.value;
+    (excess > NOTABLE_BIAS * short.value).then_some(Rise { seconds: long.value, is_clear: excess > noise })
 }
