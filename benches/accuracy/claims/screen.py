@@ -12,7 +12,6 @@ Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 CHOICES = ["agents", "architecture", "pacing"]
 MOST_POINTS = 30
 NUMBER = r"\d+(?:\.\d+)?"
-LABEL = r"^(?:(?:Amdahl|Gustafson|Gunther)'s law|Bottleneck)  +"
 
 FALSE = [
     "the advised size on the screen is that of JSON",
@@ -54,8 +53,7 @@ def duration(seconds: float) -> str:
 
 def prose_words(screen: str) -> int:
     """Counts the words outside tables and the line that repeats the command."""
-    lines = [re.sub(LABEL, "", line) for line in screen.splitlines()]
-    return sum(len(line.split()) for line in lines if not re.search(r"\S  +\S|repeat:", line))
+    return sum(len(line.split()) for line in screen.splitlines() if not re.search(r"\S  +\S|repeat:", line))
 
 
 def shows_every_point(sweep: Sweep) -> bool | None:
@@ -195,4 +193,10 @@ def findings(sweep: Sweep) -> Iterator[Claim]:
 
 def claims(sweep: Sweep, tasks: float | None) -> list[Claim]:
     text = " ".join(sweep.screen.split())
-    return [*advice(sweep, text), *figures(sweep, text, tasks), *shapes(sweep), *law_lines(sweep, text), *findings(sweep)]
+    return [
+        *advice(sweep, text),
+        *figures(sweep, text, tasks),
+        *shapes(sweep),
+        *law_lines(sweep, text),
+        *findings(sweep),
+    ]

@@ -306,13 +306,11 @@ pub(super) fn about_curve(
 pub(super) fn holds(words: &FindingWords<'_>, finding: &Finding, settings: Option<&[String]>) -> String {
     let summary = words.summary;
     let curves: Vec<&LawVerdict> = finding.rows.iter().filter_map(|&row| summary.verdicts.of_row(row)).collect();
-    let scope = match settings {
-        Some(settings) => with_settings(settings),
-        None => {
-            let each: Vec<String> =
-                finding.rows.iter().map(|&row| with_settings(&summary.curve_settings(row))).collect();
-            each.join(", and")
-        }
+    let scope = if let Some(settings) = settings {
+        with_settings(settings)
+    } else {
+        let each: Vec<String> = finding.rows.iter().map(|&row| with_settings(&summary.curve_settings(row))).collect();
+        each.join(", and")
     };
 
     let law = bounding_law(summary.is_scaled(finding.rows[0]));

@@ -73,7 +73,6 @@ fn range(jobs: &[JobOutline], figure: fn(&JobOutline) -> f64) -> (f64, f64) {
 
 /// Returns what the agents of all points have in common. It examines the largest team at several values of each axis
 /// that can change the agents.
-#[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
 pub(super) fn common_agents(store: &PointStore) -> Option<AgentOutline> {
     let all: Vec<usize> = (0..store.points.len()).collect();
     let largest = |points: &[usize]| points.iter().copied().max_by_key(|&point| store.points[point].agents);
