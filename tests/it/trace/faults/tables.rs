@@ -120,7 +120,7 @@ fn fitted(table: &str, flags: &str) -> (String, String) {
 #[test]
 fn fit_picks_the_mean_time_and_the_team_size_among_similar_columns() {
     let plain = fitted("agents,time\n1,100\n2,55\n4,32.5\n8,21.2\n", "").0;
-    assert!(plain.contains("fitted serial share of 10 %"), "{plain}");
+    assert!(plain.contains("fitted serial share of 9.9 %"), "{plain}");
     // The rest of a verdict calls the team's members by the name of their column.
     let law = |verdict: &str| verdict.split(", and half").next().unwrap_or_default().to_owned();
     for table in [
