@@ -9,12 +9,12 @@ const CALL: &str = "latency: 1m, tokens: {overhead: 0, per_message: 0}";
 const LOOP: &str = "tool_loop: {calls: 2, call_time: 20s, tool_time: 0s, output: 500, tokens_per_second: 50, \
     pace_spread: 0, job_spread: 0, orientation: 0}";
 
-/// Returns a scenario in which each attempt takes a minute and costs $1.
+/// Returns a scenario without conflicts, in which each attempt takes a minute and costs $1.
 fn text(agent: &str, tasks: u32, error_rate: f64, more: &str) -> String {
-    let size = if agent == CALL { ", size: 1000" } else { "" };
+    let (size, teamwork) = if agent == CALL { (", size: 1000", "") } else { ("", "teamwork: {unknown_conflict: 0}\n") };
     format!(
         "workload: {{amdahl: {{tasks: {tasks}, parallel_fraction: 1}}{size}}}\nprices: {{output: 1000}}\n\
-         team: {{profile: {{{agent}, error_rate: {error_rate}}}}}\n{more}"
+         team: {{profile: {{{agent}, error_rate: {error_rate}}}}}\n{teamwork}{more}"
     )
 }
 
@@ -67,6 +67,15 @@ fn agent_continues_while_person_handles_escalated_task() {
         assert_eq!(figures(&by(3)), [36, 6, 3, 3], "{agent}");
         assert_eq!(run(&by(1)).llm_calls, if agent == CALL { 6 } else { 12 });
     }
+}
+
+#[test]
+fn two_people_can_conflict_although_one_coding_agent_gave_them_their_tasks() {
+    let conflicts = |people: u32| {
+        let scenario = text(LOOP, 2, 1.0, &format!("escalation: {{after: 2, person: 30m, people: {people}}}"));
+        run(&scenario.replace("unknown_conflict: 0", "unknown_conflict: 1")).conflicts
+    };
+    assert_eq!([1, 2].map(conflicts), [0, 1]);
 }
 
 #[test]
