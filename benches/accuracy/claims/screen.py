@@ -12,6 +12,7 @@ Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 CHOICES = ["agents", "architecture", "pacing"]
 MOST_POINTS = 30
 NUMBER = r"\d+(?:\.\d+)?"
+LABEL = r"^(?:(?:Amdahl|Gustafson|Gunther)'s law|Bottleneck)  +"
 
 FALSE = [
     "the advised size on the screen is that of JSON",
@@ -53,7 +54,8 @@ def duration(seconds: float) -> str:
 
 def prose_words(screen: str) -> int:
     """Counts the words outside tables and the line that repeats the command."""
-    return sum(len(line.split()) for line in screen.splitlines() if not re.search(r"\S  +\S|repeat:", line))
+    lines = [re.sub(LABEL, "", line) for line in screen.splitlines()]
+    return sum(len(line.split()) for line in lines if not re.search(r"\S  +\S|repeat:", line))
 
 
 def shows_every_point(sweep: Sweep) -> bool | None:

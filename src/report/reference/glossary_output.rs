@@ -28,7 +28,13 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
         "The cheapest team within 10 % of the fastest, among the reliable teams with the best quality.",
         &["optimal"],
     ),
-    ("simulated", "Mean time before the correction by a profile's recorded teams.", &["mean time"]),
+    (
+        "simulated",
+        "Beside the law: the median speedup of the curves. Among times: the mean time before the correction by a \
+         profile's recorded teams.",
+        &["mean time", "the law"],
+    ),
+    ("the law", "The speedup that Amdahl's law allows a fixed job, or Gustafson's a growing one.", &["amdahl"]),
     ("finished", "Share of the runs that completed the job. Times and costs are those of these runs.", &["mean time"]),
     (
         "finding",

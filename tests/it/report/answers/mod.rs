@@ -171,7 +171,9 @@ fn explain_command_covers_every_term_used_in_tables() {
             !text.split([' ', '[', ',', ']']).any(|word| ["NaN", "inf", "-inf"].contains(&word)),
             "{command}: {text}"
         );
-        for word in printed(&text) {
+        // Some screens define a title themselves.
+        let is_defined = |word: &String| text.contains(&format!("\"{}\" is ", word.trim_end_matches(" [95 %]")));
+        for word in printed(&text).into_iter().filter(|word| !is_defined(word)) {
             words.entry(word).or_insert(command);
         }
     }
@@ -188,8 +190,9 @@ fn printed(text: &str) -> Vec<String> {
     let mut has_causes = false;
     for (index, line) in lines.iter().enumerate().filter(|(_, line)| line.starts_with("  ")) {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
-        // The line above the titles of a grid names its curves.
-        let names_curves = lines.get(index + 1).is_some_and(|next| next.starts_with("  agents "));
+        // The line above the titles of a grid names its curves, and so does the head of a table of verdicts.
+        let names_curves =
+            line.starts_with("  at ") || lines.get(index + 1).is_some_and(|next| next.starts_with("  agents  "));
         let is_first = index > 0 && lines[index - 1].is_empty() && !names_curves;
         let has_figures = cells.iter().all(|cell| cell.contains(|c: char| c.is_ascii_digit()));
         has_causes &= !line.ends_with('.');
@@ -198,13 +201,8 @@ fn printed(text: &str) -> Vec<String> {
         }
         if is_first && !has_figures && cells.len() > 2 {
             has_causes = cells.last() == Some(&"most time besides work");
-            // A title with a comma lists the settings of a curve, and "at 8 agents" is the corner of a table.
-            words.extend(
-                cells
-                    .iter()
-                    .filter(|cell| !cell.contains(", ") && !cell.starts_with("at "))
-                    .map(|cell| (*cell).to_owned()),
-            );
+            // A title with a comma lists the settings of a curve.
+            words.extend(cells.iter().filter(|cell| !cell.contains(", ")).map(|cell| (*cell).to_owned()));
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));
         } else if has_figures && !line.starts_with("   ") && line.starts_with("  agent-time") {
