@@ -119,7 +119,16 @@ fn assert_interface_remains(release: &str, keeps_column_order: bool) {
         // The paper's recorded runs decide the grid's only tie, so its lists of ties are empty.
         let is_decided =
             |name: &str| name.starts_with("/summary/fixed/grid/cells/ties/") && ran.line.contains("sweep paper -r 3");
-        let is_excused = |name: &str| is_alias(name) || is_refused(name) || is_unhelpful(name) || is_decided(name);
+        // A correction concerns these two sweeps, so `report` cannot add runs to them, and says so. The lists that need
+        // such runs are empty, and so is the advice, because each sweep has only one point.
+        let needs_runs = |name: &str| {
+            let lists = ["/answer/advised/", "/answer/findings/", "/summary/findings/", "/assumed/"];
+            let is_corrected = ran.line.contains("report uncounted-sweep") || ran.line.contains("report cached-sweep");
+            is_corrected && ran.stderr.contains("cannot repeat") && lists.iter().any(|list| name.starts_with(list))
+        };
+        let is_excused = |name: &str| {
+            is_alias(name) || is_refused(name) || is_unhelpful(name) || is_decided(name) || needs_runs(name)
+        };
         let is_gone = |name: &&String| !now.contains(name) && !is_excused(name);
         let gone: Vec<_> = before.iter().filter(is_gone).collect();
         if !gone.is_empty() {
