@@ -38,7 +38,7 @@ impl ScriptBuilder {
         steps.clear();
         requests.clear();
         controls.clear();
-        let script = Script { models, requests, controls, ..Script::default() };
+        let script = Script { requests, models, controls, ..Script::default() };
         ScriptBuilder { tasks, artifacts, steps, script, request_arrival: Time::ZERO, request_first_task: 0 }
     }
 
