@@ -355,12 +355,10 @@ class Run:
 
     def step(self, step: Entry, at: Branch) -> Process:
         read = () if self.history == "none" else at.context
-        is_answered = not at.scope.is_dead() and (
+        if not at.scope.is_dead():
             yield from self.holding(at.lanes, at.scope, self.attempts(step, read, at))
-        )
-        if is_call(step):
-            if self.history == "previous" or step.get("compacts"):
-                at.context = ()
+        if is_call(step) and (self.history == "previous" or step.get("compacts")):
+            at.context = ()
         at.context, at.has_run = (
             (*at.context, (next(self.serial), step.get("output", 0) + step.get("returns", 0))),
             True,
