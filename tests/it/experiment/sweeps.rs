@@ -310,7 +310,9 @@ fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     let (code, text, error) = run(&format!("-o {at}"));
     assert_eq!(code, 0, "{error}");
     assert!(text.starts_with("Use ") && text.contains("10,752 combinations"), "{text}");
-    assert_eq!(Vec::from_iter(text.split("\n\n").take(3)), Vec::from_iter(in_memory.split("\n\n").take(3)));
+    let stored_answer: Vec<&str> = text.split("\n\n").take(3).collect();
+    let printed_answer: Vec<&str> = in_memory.split("\n\n").take(3).collect();
+    assert_eq!(stored_answer, printed_answer);
     let (_, csv, _) = run("--format csv");
     // Streamed rows lack the four columns of their curve, which come before the last column.
     let stored = std::fs::read_to_string(path.join("sweep.csv")).expect("rows");
