@@ -2,7 +2,12 @@
 
 use std::path::Path;
 
-use crate::support::binary::brooks;
+use crate::support::binary::{Ran, brooks};
+use crate::support::files::root;
+
+/// The pages of the guide that a reader follows in one folder, in order. Other pages are run from the clone.
+const GUIDE: [&str; 4] =
+    ["docs/book/first-sweep.md", "docs/book/scenarios.md", "docs/book/ci.md", "docs/book/replay.md"];
 
 /// The console blocks of a page: a command after `$ brooks`, and the output below it up to the end of the block.
 fn transcripts(page: &str) -> Vec<(String, String)> {
@@ -31,50 +36,103 @@ fn words(command: &str) -> Vec<String> {
     words
 }
 
-/// Returns the code blocks of a page that are in the given language.
-fn code_blocks<'a>(page: &'a str, language: &str) -> Vec<&'a str> {
-    let opening = format!("```{language}\n");
-    page.split(&opening).skip(1).filter_map(|rest| rest.split("```").next()).collect()
+fn read(page: &str) -> String {
+    std::fs::read_to_string(root().join(page)).expect("a file of the project").replace("\r\n", "\n")
 }
 
-/// Saves the files that the README shows in an otherwise empty folder, as a reader without a clone would.
-fn readme_files(readme: &str) -> tempfile::TempDir {
-    let folder = tempfile::TempDir::new().expect("a folder");
-    for scenario in code_blocks(readme, "yaml") {
-        let name = scenario.lines().next().and_then(|line| line.strip_prefix("name: ")).expect("a name");
-        std::fs::write(folder.path().join(format!("{name}.yaml")), scenario).expect("written");
+/// Runs a command line of the manual, without its leading `brooks`, in a reader's folder.
+fn run_in(folder: &Path, command: &str) -> Ran {
+    let words = words(command);
+    brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).within(folder).run()
+}
+
+/// Returns as much of an output as a page quotes. A quotation may end early with `...`, or omit the closing line.
+fn excerpt(output: &str, quoted: &str) -> String {
+    const CLOSING_LINE: &str = "· repeat: ";
+
+    if let Some(start) = quoted.strip_suffix("...\n") {
+        let lines: String = output.split_inclusive('\n').take(start.lines().count()).collect();
+        return format!("{lines}...\n");
     }
-    std::fs::write(folder.path().join("plan.md"), code_blocks(readme, "markdown")[0]).expect("written");
-    folder
+    if quoted.contains(CLOSING_LINE) {
+        return output.to_owned();
+    }
+    let lines: String = output.split_inclusive('\n').filter(|line| !line.contains(CLOSING_LINE)).collect();
+    format!("{}\n", lines.trim_end())
+}
+
+/// Makes the edit that a `diff` block shows.
+fn apply_diff(file: &Path, diff: &str) {
+    let without = |mark: char| -> String {
+        diff.split_inclusive('\n').filter(|line| !line.starts_with(mark)).map(|line| &line[1..]).collect()
+    };
+    let text = std::fs::read_to_string(file).expect("the file that the page has written");
+    assert!(text.contains(&without('+')), "{diff} does not apply to {text}");
+    std::fs::write(file, text.replacen(&without('+'), &without('-'), 1)).expect("the file can be written");
+}
+
+/// Does what a code block tells the reader to do, and returns the block with the real output.
+fn follow_block(block: &str, folder: &Path) -> String {
+    let (language, text) = block.split_once('\n').expect("a code block");
+    match language {
+        "console" => {
+            let (line, quoted) = text.split_once('\n').expect("a command and its output");
+            let ran = run_in(folder, line.strip_prefix("$ brooks ").expect("a brooks command"));
+            let code = i32::from(ran.stdout.starts_with("fail:"));
+            return format!("console\n{line}\n{}", excerpt(&ran.exits(code).stdout, quoted));
+        }
+        "sh" => {
+            for command in text.lines().filter_map(|line| line.strip_prefix("brooks ")) {
+                run_in(folder, command).exits(0);
+            }
+        }
+        "diff" => apply_diff(&folder.join("job.yaml"), text),
+        _ => {}
+    }
+    block.to_owned()
+}
+
+/// Follows a page from top to bottom, and compares its transcripts with the real output.
+fn follow_page(page: &str, folder: &Path) {
+    let mut parts: Vec<String> = read(page).split("```").map(str::to_owned).collect();
+    for block in parts.iter_mut().skip(1).step_by(2) {
+        *block = follow_block(block, folder);
+    }
+    crate::support::golden::check(&format!("../../{page}"), &parts.join("```"));
 }
 
 #[test]
 fn readme_transcripts_match_output_outside_repository() {
-    let mut readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
-    let shown = transcripts(&readme.replace("```text\n$ ", "```console\n$ "));
-    let translate = include_str!("../../../docs/book/examples/translate.yaml");
-    assert_eq!(shown.len(), 7);
-    assert!(readme.contains(translate));
+    let folder = tempfile::TempDir::new().expect("a folder");
 
-    let folder = readme_files(&readme);
-    for (command, output) in shown {
-        let words = words(&command);
-        let is_check = words[0] == "check";
-        if is_check {
-            let edited = translate.replace("system: 2000", "system: 3000");
-            std::fs::write(folder.path().join("translate.yaml"), edited).expect("written");
-        }
+    follow_page("README.md", folder.path());
 
-        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).within(&folder).run();
+    assert!(folder.path().join("baselines/job.json.new").is_file(), "the README shows a failed check");
+}
 
-        assert_eq!(real.code, i32::from(is_check), "brooks {command}: {}", real.stderr);
-        let first: String = real.stdout.split_inclusive('\n').take(output.lines().count()).collect();
-        if crate::support::golden::is_blessing() {
-            readme = readme.replacen(&format!("{command}\n{output}"), &format!("{command}\n{first}"), 1);
-            std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md"), &readme).expect("written");
-        } else {
-            assert_eq!(output, first, "brooks {command}");
-        }
+#[test]
+fn slow_the_guide_can_be_followed_in_an_empty_folder() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("calls.csv"), read("docs/book/examples/calls.csv")).expect("a copy");
+
+    for page in GUIDE {
+        follow_page(page, folder.path());
+    }
+
+    assert!(folder.path().join("translator.yaml").is_file(), "the guide learns a profile");
+}
+
+#[test]
+fn guide_explains_the_lines_of_its_first_screen() {
+    let screen = transcripts(&read("docs/book/first-sweep.md")).swap_remove(0).1;
+    let explanation = read("docs/book/reading.md");
+
+    let quotations: Vec<&str> =
+        explanation.split("```text\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+
+    assert!(quotations.len() >= 7, "{quotations:?}");
+    for quotation in quotations {
+        assert!(screen.contains(quotation), "the screen lacks {quotation}");
     }
 }
 
@@ -103,11 +161,13 @@ fn readme_forecast_picture_is_current() {
 
 #[test]
 fn tutorials_show_the_files_that_they_run() {
-    let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book");
-    let read = |path: &str| std::fs::read_to_string(book.join(path)).expect("a file of the book");
-    let shown = [("first-sweep", "translate.yaml"), ("../forecast", "password-reset.md"), ("teaching", "wiki.yaml")];
+    let shown = [
+        ("docs/book/scenarios.md", "scenarios/starters/job.yaml"),
+        ("docs/forecast.md", "docs/book/examples/password-reset.md"),
+        ("docs/book/teaching.md", "docs/book/examples/wiki.yaml"),
+    ];
     for (page, file) in shown {
-        assert!(read(&format!("{page}.md")).contains(&read(&format!("examples/{file}"))), "{page}.md: {file}");
+        assert!(read(page).contains(&read(file)), "{page}: {file}");
     }
 }
 
@@ -146,7 +206,7 @@ fn check_folder(folder: &str) -> usize {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let entries = std::fs::read_dir(folder).expect("the book").map(|entry| entry.expect("an entry").path());
     let chapters = entries.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
-    chapters.map(|chapter| check(&chapter)).sum()
+    chapters.filter(|path| !GUIDE.iter().any(|page| path.ends_with(page))).map(|chapter| check(&chapter)).sum()
 }
 
 /// Holds the transcripts of a page to what the tool prints; says how many there are.

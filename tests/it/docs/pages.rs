@@ -172,7 +172,7 @@ fn glossary_cross_references_resolve() {
 fn reference_tables_match_the_program() {
     let parts = [("scenario keys", scenario_keys()), ("distributions", distributions()), ("lessons", lesson_keys())];
     check("scenario-keys.md", &parts);
-    check("importers.md", &[("importers", importers())]);
+    check("logs.md", &[("importers", importers())]);
     check("glossary.md", &[("glossary", glossary_tables())]);
 }
 

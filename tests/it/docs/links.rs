@@ -1,0 +1,77 @@
+//! Every link in the README and the manual leads to a file and a heading, and the guide does not need the annex.
+
+use std::path::{Path, PathBuf};
+
+use crate::support::files::root;
+
+/// Returns the text of a page without its code blocks.
+fn prose(page: &Path) -> String {
+    let text = std::fs::read_to_string(page).expect("a page").replace("\r\n", "\n");
+    text.split("```").step_by(2).collect()
+}
+
+/// Returns the relative links in a text, each as a path and an anchor. Either may be empty.
+fn links(text: &str) -> Vec<(&str, &str)> {
+    let targets = text.split("](").skip(1).filter_map(|rest| rest.split([')', ' ']).next());
+    let relative = targets.filter(|target| !target.contains("://"));
+    relative.map(|target| target.split_once('#').unwrap_or((target, ""))).collect()
+}
+
+/// Returns the anchor that GitHub and mdBook give to a heading.
+fn anchor(heading: &str) -> String {
+    let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+    title.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
+}
+
+/// Returns the pages that a part of docs/SUMMARY.md lists.
+fn pages_of(contents: &str) -> Vec<PathBuf> {
+    let paths = links(contents).into_iter().map(|(path, _)| root().join("docs").join(path));
+    paths.map(|path| path.canonicalize().expect("a page")).collect()
+}
+
+fn part_of_contents(title: &str) -> String {
+    let contents = prose(&root().join("docs/SUMMARY.md"));
+    contents.split("\n# ").find(|part| part.starts_with(title)).expect("a part of that title").to_owned()
+}
+
+#[test]
+fn links_lead_to_existing_files_and_headings() {
+    let mut pages = pages_of(&prose(&root().join("docs/SUMMARY.md")));
+    pages.push(root().join("README.md"));
+
+    let mut broken = Vec::new();
+    for page in &pages {
+        for (path, heading) in links(&prose(page)) {
+            let target = if path.is_empty() { page.clone() } else { page.parent().expect("a folder").join(path) };
+            // In a link to the playground, the anchor is the state of the page.
+            let names_a_heading = !heading.is_empty() && !target.ends_with("playground/index.md");
+            let is_broken = !target.exists()
+                || names_a_heading
+                    && !prose(&target).lines().any(|line| line.starts_with('#') && anchor(line) == heading);
+            if is_broken {
+                broken.push(format!("{}: {path}#{heading}", page.display()));
+            }
+        }
+    }
+
+    assert!(pages.len() > 50, "{pages:?}");
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+#[test]
+fn guide_links_to_the_annex_only_in_closing_sections() {
+    let annex = pages_of(&part_of_contents("Annex"));
+    let guide = part_of_contents("Guide");
+    let chapters: String = guide.split_inclusive('\n').filter(|line| line.starts_with("- ")).collect();
+    let chapters = pages_of(&chapters);
+    assert_eq!(chapters.len(), 6);
+
+    for page in chapters {
+        let text = prose(&page);
+        let (body, _closing_section) = text.rsplit_once("\n## ").expect("a section");
+        for (path, _) in links(body) {
+            let target = page.parent().expect("a folder").join(path).canonicalize().expect("a file");
+            assert!(!annex.contains(&target), "{} links to {path}", page.display());
+        }
+    }
+}
