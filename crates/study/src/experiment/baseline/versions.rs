@@ -207,12 +207,22 @@ impl Versions {
             "makespan_s" if !self.has_load() => (RequestFigure::Mean, 1.0),
             "cost" => (RequestFigure::Cost, requests),
             "llm_calls" => (RequestFigure::Calls, requests),
+            "input_tokens" | "output_tokens" => (RequestFigure::Tokens, requests),
+            // The success is exact only if no step can be wrong, and the quality is then the share of successes.
+            "quality" => (RequestFigure::Success, 1.0),
             _ => (RequestFigure::named(metric)?, 1.0),
         };
         let value_of = |version: usize| {
             // The probabilities do not apply if a limit has cut off some runs.
             let estimate = self.samples[version].request_figure(figure)?;
-            exact(&self.scenarios[version], figure).filter(|_| estimate.is_exact())
+            let scenario = &self.scenarios[version];
+            let value = exact(scenario, figure).filter(|_| estimate.is_exact())?;
+            let expected = scenario.graph.script()?.expected()?;
+            Some(match metric {
+                "input_tokens" => expected.total(|step| step.input),
+                "output_tokens" => expected.total(|step| step.output),
+                _ => value,
+            })
         };
         Some([factor * value_of(0)?, factor * value_of(1)?])
     }
