@@ -4,7 +4,7 @@
 //! `brooks check` writes the new results beside it, as a *pending* baseline (`hello.json.new`). `review` compares the
 //! two files, and `accept` replaces the old one with the new one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -17,9 +17,11 @@ use crate::cli::atomic_file;
 use crate::cli::input::RecordingFlags;
 use crate::cli::input::regular_file;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, compare};
+use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads::on_threads;
+use crate::experiment::baseline::curve::FEWEST_SIZES;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::traffic::for_other_arrivals;
@@ -30,6 +32,7 @@ use crate::experiment::baseline::{
 use crate::problem::{Note, plural};
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario, first_few};
+use crate::report::checks::figures::figure_names;
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms;
@@ -89,7 +92,7 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     prepared.describe(console);
-    let Prepared { file: scenario, details, .. } = prepared;
+    let Prepared { file: scenario, details, .. } = &prepared;
 
     let path = args.output.clone().unwrap_or_else(|| Path::new("baselines").join(file_name(scenario.name())));
     atomic_file::refuse_input(&path)?;
@@ -98,29 +101,31 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
         regular_file::allow_update(&path);
     }
 
-    let replications = args.reps.unwrap_or_else(|| usual_replications(&scenario));
-    let grid = Grid::new(&scenario)?;
-    if let Some(warning) = overload_warning(&scenario, &grid) {
+    let replications = args.reps.unwrap_or_else(|| usual_replications(scenario));
+    let grid = Grid::new(scenario)?;
+    if let Some(warning) = overload_warning(scenario, &grid) {
         console.tell(Note::warning("overloaded", warning));
     }
     let progress = Progress::new(console, grid.points.len() as u64 * replications);
     let recorded = on_threads(args.threads, || {
-        baseline::record(&scenario, &grid, source, replications, VERSION, &|runs| progress.add(runs))
+        baseline::record(scenario, &grid, source, replications, VERSION, &|runs| progress.add(runs))
     })?;
     let took = progress.finish();
     console.verbose(&format!("recorded in {:.2} s", took.as_secs_f64()));
 
-    let contents = file::write_with(&recorded, &details);
+    let contents = file::write_with(&recorded, details);
     console.write(&path, contents.as_bytes())?;
 
     let new_baseline = NewBaseline {
         path: &path,
         results: &recorded,
-        details: &details,
+        details,
         replications,
         bytes: contents.len(),
-        metrics: Held::for_scenario(&scenario, &[]).iter().map(|held| held.metric).collect(),
+        metrics: Held::for_scenario(scenario, &[]).iter().map(|held| held.metric).collect(),
         detectable_change: recorded.points.iter().filter_map(smallest_detectable_change).reduce(f64::max),
+        unrecorded: Unrecorded::find(&prepared, &grid),
+        is_workflow: scenario.workflow().is_some(),
     };
     new_baseline.print(console);
     Ok(())
@@ -148,6 +153,8 @@ struct NewBaseline<'a> {
     metrics: Vec<&'a str>,
     /// The smallest relative change in time that a check with another seed detects at every point.
     detectable_change: Option<f64>,
+    unrecorded: Unrecorded,
+    is_workflow: bool,
 }
 
 impl NewBaseline<'_> {
@@ -158,9 +165,28 @@ impl NewBaseline<'_> {
         }
 
         let mut text = if self.details.requests.is_empty() { self.describe_sweep() } else { self.describe_requests() };
+        if let Some(sizes) = self.too_few_sizes() {
+            let subject = if sizes == 1 { "One size is".to_owned() } else { format!("{sizes} sizes are") };
+            let _ = writeln!(
+                text,
+                "{subject} too few for a curve, so a check will not compare its shape; record {FEWEST_SIZES} or more."
+            );
+        }
+        if !self.unrecorded.is_empty() {
+            let _ = writeln!(text, "Not recorded, and so not checked: {}.", self.unrecorded.describe());
+        }
         let _ = writeln!(text, "Commit the file, and run {} in CI.\n", check_command(self.path));
         let seed = self.results.seed;
         console.show(Document::default().line(text).footer(&crate::report::footer(seed, &repeat(seed))));
+    }
+
+    /// Returns the number of recorded sizes, if they are too few for a curve that the user would expect.
+    fn too_few_sizes(&self) -> Option<usize> {
+        let sizes: BTreeSet<u32> = self.results.points.iter().map(|point| point.agents).collect();
+        // A workflow often has just the concurrency at which it runs, and a recording is compared step by step.
+        let is_single_workflow = self.is_workflow && sizes.len() == 1 && self.results.source.agents.is_none();
+        let expects_curve = !is_single_workflow && self.details.requests.is_empty();
+        (expects_curve && sizes.len() < FEWEST_SIZES).then_some(sizes.len())
     }
 
     fn to_json(&self) -> serde_json::Value {
@@ -174,6 +200,8 @@ impl NewBaseline<'_> {
         document["held"] = json!(self.metrics);
         document["requests"] = self.details.requests.len().into();
         document["reach_percent"] = json!(self.detectable_change.map(|fraction| 100.0 * fraction));
+        document["too_few_sizes"] = self.too_few_sizes().is_some().into();
+        document["not_recorded"] = json!(self.unrecorded.names());
         document
     }
 
@@ -189,7 +217,7 @@ impl NewBaseline<'_> {
                    of a request.\n";
         }
 
-        let _ = writeln!(text, "A check compares {}.", self.metrics.join(", "));
+        let _ = writeln!(text, "A check compares {}.", figure_names(&self.metrics));
         if let Some(fraction) = self.detectable_change.filter(|fraction| *fraction > 0.0) {
             let _ = writeln!(
                 text,

@@ -3,3 +3,4 @@
 pub(super) mod baseline;
 pub(super) mod baseline_input;
 pub(super) mod check;
+mod unrecorded;

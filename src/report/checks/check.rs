@@ -19,11 +19,10 @@ use crate::report::wording::ledger;
 
 pub(crate) use crate::report::checks::tables::points;
 
+pub use crate::report::checks::figures::shown;
 #[cfg(feature = "cli")]
 pub(crate) use crate::report::checks::scenario::first_few;
-pub use crate::report::checks::scenario::{
-    CheckedScenario, claim_found, claim_name, difference, overall_of, reason, shown,
-};
+pub use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};
 
 #[doc(hidden)]
 pub use crate::compat::paths::report_check::*;
@@ -195,7 +194,8 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
     json["edits"] = json!(entry.edits);
     // The JSON format calls the omissions "reservations".
     json["reservations"] = entry.omissions.iter().map(|(_, text)| text.as_str()).collect();
-    json["best_teams"] = entry.change.teams.iter().map(best_team_json).collect();
+    json["best_teams"] =
+        entry.change.study.teams.iter().filter(|team| !team.is_one_sided()).map(best_team_json).collect();
 
     if let Some(ledger) = &entry.ledger {
         json["ledger"] = ledger::to_json(ledger);

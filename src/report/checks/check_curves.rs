@@ -1,15 +1,19 @@
 //! Shows the old and the new curves of a check as Markdown, with Mermaid charts that GitHub draws.
 //!
 //! A *curve* consists of the points of a sweep that differ only in their team size. If all points have the same size,
-//! they differ in another numeric axis instead, such as the workers of a pool.
+//! they differ in another axis instead, such as the workers of a pool.
 
+use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use crate::engine::{OrderBy, SortedMap, number};
-use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, RuleOutcome};
+use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
 use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
-use crate::report::checks::scenario::shown;
+use crate::report::checks::figures::{figure_name, shown};
+use crate::report::checks::result::CheckResult;
+use crate::report::checks::scenario::crosses_capacity;
 use crate::report::render::table::{Cell, Column, Table, markdown};
 
 /// The maximum number of curves that are shown per scenario.
@@ -22,43 +26,56 @@ const CENTS_BELOW: f64 = 10.0;
 /// Times above this many seconds are drawn in minutes.
 const MINUTES_ABOVE: f64 = 600.0;
 
+/// A label of a chart is cut after this many characters.
+const LONGEST_LABEL: usize = 30;
+
+/// Orders points by their values on each axis in turn: numbers by their size, and then any other values as text.
+pub(super) fn compare_points(a: &PointOutcome, b: &PointOutcome) -> Ordering {
+    let position = |value: &str| numeric_value(value).unwrap_or(f64::INFINITY);
+    let mut by_axis = a.axes.iter().zip(&b.axes).map(|(a, b)| position(a).total_cmp(&position(b)).then(a.cmp(b)));
+    by_axis.find(|order| order.is_ne()).unwrap_or(a.agents.cmp(&b.agents))
+}
+
+/// Reads a value of an axis as a quantity, or else as the number that it starts with, as `10%` and `30/min` do.
+fn numeric_value(value: &str) -> Option<f64> {
+    axis_number(value).or_else(|| value.split(|c: char| !c.is_ascii_digit() && c != '.').next()?.parse().ok())
+}
+
 /// What varies along a curve.
 #[derive(Clone, Copy)]
 enum Along<'a> {
-    TeamSize,
+    Size { name: &'a str },
     Axis { index: usize, name: &'a str },
 }
 
 impl<'a> Along<'a> {
-    /// Takes the team size if it varies, and otherwise the last axis whose values are different numbers.
-    fn of(axes: &'a [String], points: &[PointOutcome]) -> Along<'a> {
+    /// Takes the team size if it varies, and otherwise the last axis that does, preferably one of numbers. Returns
+    /// `None` if nothing varies.
+    fn new(result: &'a CheckResult) -> Option<Along<'a>> {
+        let points = result.points();
         if points.iter().any(|point| point.agents != points[0].agents) {
-            return Along::TeamSize;
+            return Some(Along::Size { name: result.names.sizes() });
         }
-        let varies = |index: usize| points.iter().any(|point| point.axes[index] != points[0].axes[index]);
+
+        let varies = |index: &usize| points.iter().any(|point| point.axes[*index] != points[0].axes[*index]);
         // `none` lifts a limit.
-        let is_numeric = |value: &str| value == "none" || axis_number(value).is_some();
-        let index =
-            (0..axes.len()).rfind(|&index| varies(index) && points.iter().all(|point| is_numeric(&point.axes[index])));
-        index.map_or(Along::TeamSize, |index| Along::Axis { index, name: axis_name(axes, index) })
+        let is_numeric = |value: &str| value == "none" || numeric_value(value).is_some();
+        let varying = (0..result.axes.len()).filter(varies);
+        let index = varying.max_by_key(|&index| points.iter().all(|point| is_numeric(&point.axes[index])))?;
+        Some(Along::Axis { index, name: axis_name(&result.axes, index) })
     }
 
     fn title(self) -> &'a str {
         match self {
-            Along::TeamSize => "agents",
-            Along::Axis { name, .. } => name,
+            Along::Size { name } | Along::Axis { name, .. } => name,
         }
     }
 
     fn label(self, point: &PointOutcome) -> String {
         match self {
-            Along::TeamSize => point.agents.to_string(),
+            Along::Size { .. } => point.agents.to_string(),
             Along::Axis { index, .. } => point.axes[index].clone(),
         }
-    }
-
-    fn position(self, point: &PointOutcome) -> f64 {
-        axis_number(&self.label(point)).unwrap_or(f64::INFINITY)
     }
 
     /// Returns the name of a point's curve.
@@ -75,16 +92,11 @@ impl<'a> Along<'a> {
 
 /// Returns a section for each of the first `MOST_CURVES` changed curves, and the number of all changed curves. A table
 /// has at most `max_rows` rows.
-pub(in crate::report) fn to_markdown(
-    scenario: &str,
-    axes: &[String],
-    checked: &Checked,
-    max_rows: usize,
-) -> (Vec<String>, usize) {
-    let along = Along::of(axes, &checked.points);
-    let curves = changed_curves(axes, along, checked);
+pub(super) fn to_markdown(result: &CheckResult, max_rows: usize) -> (Vec<String>, usize) {
+    let (Some(checked), Some(along)) = (&result.checked, Along::new(result)) else { return (Vec::new(), 0) };
+    let curves = changed_curves(&result.axes, along, checked);
     let shown = curves.iter().take(MOST_CURVES);
-    let sections = shown.map(|(name, points)| section(scenario, name, points, along, checked, max_rows)).collect();
+    let sections = shown.map(|(name, points)| section(result, name, points, along, max_rows)).collect();
     (sections, curves.len())
 }
 
@@ -97,11 +109,11 @@ fn changed_curves<'a>(axes: &[String], along: Along<'_>, checked: &'a Checked) -
     }
     let mut curves: Vec<_> = points_by_curve.into_iter().collect();
     for (_, points) in &mut curves {
-        points.order_by(|a, b| along.position(a).total_cmp(&along.position(b)));
+        points.order_by(|a, b| compare_points(a, b));
     }
     curves.retain(|(_, points)| points.iter().any(|point| point.verdict != CheckVerdict::Identical));
 
-    let has_new_law = |curve: &str| law_rule(checked, curve).is_some_and(|rule| rule.verdict.is_change());
+    let has_new_law = |curve: &str| law_rule(&checked.rules, curve).is_some_and(|rule| rule.verdict.is_change());
     curves.order_by(|(curve_a, points_a), (curve_b, points_b)| {
         let by_law = has_new_law(curve_b).cmp(&has_new_law(curve_a));
         by_law.then(movement(points_b).total_cmp(&movement(points_a)))
@@ -110,58 +122,47 @@ fn changed_curves<'a>(axes: &[String], along: Along<'_>, checked: &'a Checked) -
 }
 
 /// Returns the section on one curve: a heading, a sentence on its scaling law, a chart and a table.
-fn section(
-    scenario: &str,
-    curve: &str,
-    points: &[&PointOutcome],
-    along: Along<'_>,
-    checked: &Checked,
-    max_rows: usize,
-) -> String {
+fn section(result: &CheckResult, curve: &str, points: &[&PointOutcome], along: Along<'_>, max_rows: usize) -> String {
+    let scenario = result.scenario.as_str();
     let mut text = String::new();
     let title = if curve.is_empty() { scenario.to_owned() } else { format!("{scenario}: {curve}") };
     let _ = writeln!(text, "\n#### {}\n", markdown(&title));
-    if let Some(rule) = law_rule(checked, curve) {
+    if let Some(rule) = law_rule(result.rules(), curve) {
         text.push_str(&law_paragraph(rule));
     }
 
-    let Some(metric) = deciding_metric(points) else { return text };
+    let Some(metric) = deciding_metric(result, points) else { return text };
     text.push_str(&chart(points, along, metric).unwrap_or_default());
 
     let mut table = table(points, along, metric);
     table.truncate(max_rows);
     text.push_str(&table.to_markdown());
     if points.len() > max_rows {
-        let noun = if matches!(along, Along::TeamSize) { "larger team" } else { "higher value" };
+        let noun = if matches!(along, Along::Size { .. }) { "larger team" } else { "further value" };
         let _ = writeln!(text, "\nNot shown: {}.", plural(points.len() - max_rows, noun));
     }
     text
 }
 
 /// Returns the outcome of the rule that compares the scaling law of a curve with the baseline's.
-fn law_rule<'a>(checked: &'a Checked, curve: &str) -> Option<&'a RuleOutcome> {
-    checked.rules.iter().find(|rule| rule.curve == curve && rule.rule == "law")
+fn law_rule<'a>(rules: &'a [RuleOutcome], curve: &str) -> Option<&'a RuleOutcome> {
+    rules.iter().find(|rule| rule.curve == curve && rule.rule == "law")
 }
 
 fn law_paragraph(rule: &RuleOutcome) -> String {
     if rule.verdict.is_change() { format!("**The shape changed:** {}.\n\n", rule.reason) } else { String::new() }
 }
 
-/// Returns the figure to draw: the time, unless another figure has a graver verdict.
-fn deciding_metric(points: &[&PointOutcome]) -> Option<&'static str> {
+/// Returns the figure to draw: the time, unless another figure has a graver verdict. Overloaded points have no time, so
+/// the utilisation is drawn if more of them have it.
+fn deciding_metric(result: &CheckResult, points: &[&PointOutcome]) -> Option<&'static str> {
     let gravest = points.iter().filter_map(|point| point.most_moved()).max_by_key(|metric| metric.verdict)?;
-    let time = points.iter().filter_map(|point| point.time()).find(|time| time.verdict == gravest.verdict);
-    Some(time.unwrap_or(gravest).held.metric)
-}
+    let times: Vec<&MetricOutcome> = points.iter().filter_map(|point| result.time_of(point)).collect();
+    let overloads: Vec<&MetricOutcome> = points.iter().filter_map(|point| point.metric(UTILISATION)).collect();
 
-fn figure_name(metric: &str) -> String {
-    match metric {
-        "makespan_s" => "time".to_owned(),
-        "response_s" => "response time".to_owned(),
-        "request_mean_s" => "mean time of a request".to_owned(),
-        "request_p95_s" => "p95".to_owned(),
-        other => other.replace('_', " "),
-    }
+    let candidates = if times.len() < 2 && overloads.len() > times.len() { overloads } else { times };
+    let preferred = candidates.into_iter().find(|metric| metric.verdict == gravest.verdict);
+    Some(preferred.unwrap_or(gravest).held.metric)
 }
 
 /// Returns the name and the size of the unit for values up to `largest_value`.
@@ -200,10 +201,12 @@ fn chart(points: &[&PointOutcome], along: Along<'_>, metric: &str) -> Option<Str
         .iter()
         .filter_map(|point| {
             let outcome = point.metric(metric)?;
-            Some(Means { label: along.label(point), before: outcome.recorded?, now: outcome.now? })
+            Some(Means { label: chart_text(&along.label(point)), before: outcome.recorded?, now: outcome.now? })
         })
         .collect();
-    if means.len() < 2 {
+    // Mermaid would merge points whose labels are cut to the same text.
+    let labels: BTreeSet<&str> = means.iter().map(|means| means.label.as_str()).collect();
+    if means.len() < 2 || labels.len() < means.len() {
         return None;
     }
 
@@ -213,16 +216,30 @@ fn chart(points: &[&PointOutcome], along: Along<'_>, metric: &str) -> Option<Str
 
     let sizes: Vec<String> = means.iter().map(|Means { label, .. }| format!("\"{label}\"")).collect();
     let mut text = format!(
-        "{CHART_START}\n  title \"Mean {}: baseline (grey) and now (orange)\"\n  x-axis \"{}\" [{}]\n  \
+        "{CHART_START}\n  title \"{}: baseline (grey) and now (orange)\"\n  x-axis \"{}\" [{}]\n  \
          y-axis \"{unit}\" 0 --> {:.0}\n",
-        figure_name(metric),
-        along.title().replace(|letter: char| !letter.is_alphanumeric() && !"._".contains(letter), " "),
+        chart_title(metric),
+        chart_text(along.title()),
         sizes.join(", "),
         axis_end
     );
     text += &chart_line(means.iter().map(|means| means.before / unit_size));
     text += &chart_line(means.iter().map(|means| means.now / unit_size));
     Some(text + "```\n\n")
+}
+
+fn chart_title(metric: &str) -> String {
+    match metric {
+        "request_p95_s" => "Response time (p95)".to_owned(),
+        "request_mean_s" => "Mean response time".to_owned(),
+        _ => format!("Mean {}", figure_name(metric)),
+    }
+}
+
+/// Makes the user's text safe for a label in Mermaid.
+fn chart_text(text: &str) -> String {
+    let harmless = text.chars().map(|c| if c.is_alphanumeric() || "._-/".contains(c) { c } else { ' ' });
+    harmless.take(LONGEST_LABEL).collect()
 }
 
 /// Formats one line of a Mermaid chart: `line [1.00, 2.50]`.
@@ -240,28 +257,57 @@ fn table(points: &[&PointOutcome], along: Along<'_>, metric: &str) -> Table {
     let mut table = Table::new(columns);
 
     for point in points {
-        let (before, now) = point.metric(metric).map_or((None, None), |found| (found.recorded, found.now));
-        let change = match (before, now) {
-            (Some(before), Some(now)) if before > 0.0 => Some(now / before - 1.0),
-            _ => None,
+        let [before, now, change] = match (point.metric(metric), point.metric(UTILISATION)) {
+            (Some(outcome), _) => value_cells(outcome),
+            (None, Some(utilisation)) => overload_cells(utilisation),
+            (None, None) => [Cell::none(), Cell::none(), Cell::none()],
         };
-        table.push(vec![
-            Cell::text(along.label(point)),
-            Cell::shown(before, |value| shown(metric, value)),
-            Cell::shown(now, |value| shown(metric, value)),
-            Cell::shown(change, |change| number::signed_percent(change, 1)),
-            Cell::text(verdict_text(point, metric)),
-        ]);
+        table.push(vec![Cell::text(along.label(point)), before, now, change, Cell::text(verdict_text(point, metric))]);
     }
     table
 }
 
-/// Names the verdict of a point. If a metric other than `table_metric` decides it, names that too: `worse (cost)`.
-fn verdict_text(point: &PointOutcome, table_metric: &str) -> String {
-    match point.most_moved() {
-        Some(worst) if worst.verdict > CheckVerdict::Equivalent && worst.held.metric != table_metric => {
-            format!("{} ({})", worst.verdict.name(), worst.held.metric)
+/// Returns the old and the new mean of a figure, and its change. The change of a share is in percentage points.
+fn value_cells(outcome: &MetricOutcome) -> [Cell; 3] {
+    let [before, now] =
+        [outcome.recorded, outcome.now].map(|mean| Cell::shown(mean, |mean| shown(outcome.held.metric, mean)));
+    let change = match outcome.recorded.zip(outcome.now) {
+        Some((before, now)) if outcome.held.is_fraction() => {
+            Cell::number(now - before, format!("{} points", number::signed(100.0 * (now - before), 1)))
         }
-        _ => point.verdict.name().to_owned(),
+        Some((before, now)) if before > 0.0 => {
+            Cell::number(now / before - 1.0, number::signed_percent(now / before - 1.0, 1))
+        }
+        _ => Cell::none(),
+    };
+    [before, now, change]
+}
+
+/// Returns the cells of a point whose times were not compared, because a version is overloaded.
+fn overload_cells(utilisation: &MetricOutcome) -> [Cell; 3] {
+    let cell = |own: Option<f64>, other: Option<f64>| {
+        if crosses_capacity(utilisation) {
+            Cell::text(if own > other { "overloaded" } else { "keeps up" })
+        } else if own >= Some(1.0) {
+            Cell::text("overloaded")
+        } else {
+            Cell::none()
+        }
+    };
+    [cell(utilisation.recorded, utilisation.now), cell(utilisation.now, utilisation.recorded), Cell::none()]
+}
+
+/// Names the verdict of a point. If `table_metric` does not explain it, adds the figure that does:
+/// `worse: cost $0.20 -> $0.30`.
+fn verdict_text(point: &PointOutcome, table_metric: &str) -> String {
+    let verdict = point.verdict.name();
+    let is_explained = point.verdict <= CheckVerdict::Equivalent
+        || point.metric(table_metric).is_some_and(|metric| metric.verdict == point.verdict);
+    let Some(cause) = point.most_moved() else { return verdict.to_owned() };
+    if is_explained || cause.verdict != point.verdict {
+        return verdict.to_owned();
     }
+
+    let [before, now, _] = value_cells(cause);
+    format!("{verdict}: {} {} -> {}", figure_name(cause.held.metric), before.shown, now.shown)
 }

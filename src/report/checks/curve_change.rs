@@ -1,85 +1,119 @@
-//! Words the lines below a check's verdict: what a change has done to the best team, or to the shape of a curve.
+//! Words the lines below a check's verdict: what a change has done to the advice, to the shape of a curve and to the
+//! capacity under load, and what now holds the curve back.
 //!
 //! A *condition* is one combination of the sweep's other settings, under which teams compete.
 
-use crate::experiment::baseline::RuleOutcome;
+use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
+use crate::experiment::baseline::{MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
 use crate::experiment::requests::Bottleneck;
-use crate::prediction::answer::BestTeam;
-use crate::problem::plural;
+use crate::experiment::result::curve_of;
+use crate::prediction::answer::{BestTeam, CapacityChange, CurveStudy};
+use crate::problem::{one_line, plural};
+use crate::report::checks::figures::{figure_name, shown};
+use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::LONGEST_CURVE_NAME;
-use crate::report::recordings::workflow::name_slots;
+use crate::report::recordings::workflow::{bottleneck_name, name_slots};
+use crate::report::render::number;
+use crate::report::sweeps::request_table::{per_minute, rate_number};
 use crate::report::wording::ranking;
 use crate::report::wording::terms::Terms;
 
-/// The best teams, in the baseline and now, under the conditions in which some point has changed.
+/// What a change has done to the curves of a scenario, and what its wording depends on.
 #[derive(Default)]
 pub(crate) struct CurveChange {
-    /// One entry per changed condition. A best team has *moved* if it differs from the baseline's. The largest move
-    /// comes first.
-    pub(crate) teams: Vec<BestTeam>,
+    pub(crate) study: CurveStudy,
     /// True if the size of a team is the concurrency of a workflow.
     pub(crate) is_workflow: bool,
+    /// True if the baseline lacks some points of the scenario, one of which a sweep might advise.
+    pub(crate) is_partial: bool,
+}
+
+/// Returns the lines that say how the curves of a result have changed. The advice comes first.
+pub(super) fn lines(result: &CheckResult) -> Vec<String> {
+    let change = &result.change;
+    let mut lines = Vec::new();
+    if let Some(advice) = describe_advice(result) {
+        let scope = if change.is_partial { "among the recorded points, " } else { "" };
+        lines.push(format!("{scope}{advice}"));
+    }
+    lines.extend(describe_shape(result));
+
+    // What limits the speed does not explain a change of the cost alone.
+    let has_new_time = result.points().iter().any(|point| {
+        let mut times = result.time_of(point).into_iter().chain(point.metric(UTILISATION));
+        times.any(|time| time.verdict.is_change())
+    });
+    if has_new_time {
+        lines.extend(change.study.capacity.as_ref().map(|capacity| describe_capacity(result, capacity)));
+        lines.extend(change.bottleneck());
+    }
+    lines
+}
+
+/// Returns a sentence such as `the best team went from 12 agents to 8, and the time from 1m 00s to 1m 30s`.
+fn describe_advice(result: &CheckResult) -> Option<String> {
+    let change = &result.change;
+    let subject = change.subject();
+    let team = change.study.teams.first()?;
+
+    // Name the condition, unless its name is too long for a headline.
+    let scope = match team.condition.len() {
+        0 => String::new(),
+        1..=LONGEST_CURVE_NAME => format!(" ({})", team.condition),
+        _ => " of one condition".to_owned(),
+    };
+    if team.has_moved() {
+        let times = result.time_of(&team.before).zip(result.time_of(&team.now));
+        let times = times.and_then(|(before, now)| format_values(before, now));
+        let effect = times.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
+        return Some(format!("{subject}{scope} went {}{effect}", change.format_old_and_new(team)));
+    }
+
+    let size = change.format_size(team);
+    let verb = if change.is_workflow { "is" } else { "has" };
+    match team.is_advised {
+        [true, false] => {
+            let verb = if change.is_workflow { "was" } else { "had" };
+            Some(format!("{subject}{scope} {verb} {size}, and now none of the compared points can be advised"))
+        }
+        [false, true] => {
+            Some(format!("{subject}{scope} now {verb} {size}; none of the points could be advised before"))
+        }
+        _ if change.study.teams.len() > 1 || !team.condition.is_empty() => {
+            Some(format!("{subject} is the same under each condition"))
+        }
+        _ => {
+            let changed = team.now.most_moved().filter(|metric| metric.verdict.is_change());
+            let values = changed.and_then(|metric| format_values(metric, metric));
+            let effect = values.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
+            let still = if change.is_workflow { "is still" } else { "still has" };
+            Some(format!("{subject} {still} {size}{effect}"))
+        }
+    }
+}
+
+/// Returns the name of a figure, and `from 10 s to 12 s` with the recorded value of `before` and the present one of
+/// `now`. Returns `None` if they read alike.
+fn format_values(before: &MetricOutcome, now: &MetricOutcome) -> Option<(&'static str, String)> {
+    let metric = now.held.metric;
+    let [old, new] = [before.recorded?, now.now?].map(|value| shown(metric, value));
+    (before.held.metric == metric && old != new).then(|| (figure_name(metric), format!("from {old} to {new}")))
 }
 
 impl CurveChange {
-    /// Returns the best teams that differ from the baseline's.
-    pub(super) fn moved(&self) -> impl Iterator<Item = &BestTeam> {
-        self.teams.iter().filter(|team| team.has_moved())
-    }
-
-    /// Returns a sentence such as `the best team went from 12 agents to 8`, or else says that the best team is
-    /// unchanged and how the curve's shape has changed.
-    pub(super) fn headline(&self, rules: &[RuleOutcome]) -> Option<String> {
-        if let Some(team) = self.moved().next() {
-            return Some(self.describe_move(team));
-        }
-
-        let mut sentences = Vec::new();
-        match self.teams.as_slice() {
-            [] => {}
-            [BestTeam { condition, slots: Some((owner, [_, count])), .. }] if condition.is_empty() => {
-                sentences.push(format!("the advice is still {}", name_limit(owner, *count)));
-            }
-            _ if self.advises_slots() => sentences.push("the advice is the same".to_owned()),
-            [team] if team.condition.is_empty() && self.is_workflow => {
-                sentences.push(format!("the best concurrency is still {}", team.now.agents));
-            }
-            [team] if team.condition.is_empty() => {
-                sentences.push(format!("the best team still has {}", plural(team.now.agents, "agent")));
-            }
-            _ if self.is_workflow => sentences.push("the best concurrencies are the same".to_owned()),
-            _ => sentences.push("the best teams are the same".to_owned()),
-        }
-        if let Some(shape_change) = describe_shape_change(rules) {
-            sentences.push(shape_change);
-        }
-        if sentences.is_empty() { None } else { Some(sentences.join("; ")) }
-    }
-
-    /// Says how one best team has moved.
-    fn describe_move(&self, team: &BestTeam) -> String {
-        // Name the condition, unless its name is too long for a headline.
-        let scope = match team.condition.len() {
-            0 => String::new(),
-            1..=LONGEST_CURVE_NAME => format!(" ({})", team.condition),
-            _ => " of one condition".to_owned(),
-        };
-        format!("{}{scope} went {}", self.subject(), self.format_old_and_new(team))
-    }
-
-    /// Quotes the first cause that now holds back the curve of the team in the headline, if that team has moved.
-    pub(super) fn bottleneck(&self) -> Option<String> {
-        let mut ranking = self.moved().next()?.ranking.clone()?;
+    /// Quotes the first cause that now holds back the curve in the headline.
+    fn bottleneck(&self) -> Option<String> {
+        let mut ranking = self.study.ranking.clone()?;
         // Two causes that hide each other are named together.
         ranking.causes.truncate(if ranking.together.is_some() { 2 } else { 1 });
-        let clause = ranking::clause(&ranking, Terms { is_workflow: self.is_workflow, ..Terms::default() })?;
+        let clause = ranking::clause(&ranking, self.terms())?;
         Some(format!("on its new curve, {clause}"))
     }
 
     /// Lists the conditions whose best team has moved, unless the headline already names the only one.
     #[cfg(feature = "cli")]
     pub(crate) fn details(&self) -> Option<String> {
-        let moved: Vec<&BestTeam> = self.moved().collect();
+        let moved: Vec<&BestTeam> = self.study.teams.iter().filter(|team| team.has_moved()).collect();
         if moved.is_empty() || matches!(moved[..], [only] if only.condition.len() <= LONGEST_CURVE_NAME) {
             return None;
         }
@@ -88,17 +122,26 @@ impl CurveChange {
         Some(format!("{} went {}", self.subject(), crate::report::check::first_few(&moves)))
     }
 
-    fn advises_slots(&self) -> bool {
-        self.teams.iter().any(|team| team.slots.is_some())
+    fn terms(&self) -> Terms {
+        Terms { is_workflow: self.is_workflow, ..Terms::default() }
     }
 
     fn subject(&self) -> &'static str {
-        if self.advises_slots() {
+        if self.study.teams.iter().any(|team| team.slots.is_some()) {
             "the advice"
         } else if self.is_workflow {
             "the best concurrency"
         } else {
             "the best team"
+        }
+    }
+
+    /// Formats the present size of a team: `8 agents`, `5 workers`, or a concurrency as a bare number.
+    fn format_size(&self, team: &BestTeam) -> String {
+        match &team.slots {
+            Some((owner, [_, count])) => name_limit(owner, *count),
+            None if self.is_workflow => team.now.agents.to_string(),
+            None => plural(team.now.agents, "agent"),
         }
     }
 
@@ -123,12 +166,84 @@ fn name_limit(owner: &Bottleneck, slots: Option<u32>) -> String {
     slots.map_or_else(|| "no limit".to_owned(), |count| name_slots(owner, count))
 }
 
-/// Describes how the shape of a curve has changed, if it has.
-fn describe_shape_change(rules: &[RuleOutcome]) -> Option<String> {
-    let changed: Vec<&RuleOutcome> = rules.iter().filter(|rule| rule.verdict.is_change()).collect();
-    let curve = if changed.first()?.curve.is_empty() { "the curve" } else { "a curve" };
-    Some(match changed.iter().find(|rule| rule.rule == "law") {
-        Some(law) => format!("{curve} changed: {}", law.reason),
-        None => format!("{curve} changed its shape"),
-    })
+/// Describes the new shape of one curve: that of the advised team if it has changed, or else the first that has.
+fn describe_shape(result: &CheckResult) -> Option<String> {
+    let changed: Vec<&RuleOutcome> = result.rules().iter().filter(|rule| rule.verdict.is_change()).collect();
+    let advised = result.change.study.teams.first().map(|team| curve_of(&result.axes, &team.now.axes));
+    let of_advised = changed.iter().find(|rule| advised.as_ref() == Some(&rule.curve));
+    let curve = &of_advised.or(changed.first())?.curve;
+
+    let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law");
+    let mut clauses: Vec<String> = law.iter().map(|rule| rule.reason.clone()).collect();
+    clauses.extend(describe_speedup(result, curve));
+    if clauses.is_empty() {
+        // The table of rules has the parameters that have changed.
+        clauses.push("its fitted law has other parameters".to_owned());
+    }
+
+    let name = if result.rules().iter().all(|rule| rule.curve == *curve) {
+        "the curve".to_owned()
+    } else if curve.len() <= LONGEST_CURVE_NAME {
+        format!("the curve of {}", one_line(curve))
+    } else {
+        "a curve".to_owned()
+    };
+    Some(format!("{name} changed: {}", clauses.join("; ")))
+}
+
+/// Compares the largest team of a curve with the smallest: `the speedup at 16 agents went from 16x to 4.0x`.
+fn describe_speedup(result: &CheckResult, curve: &str) -> Option<String> {
+    let on_curve = result.points().iter().filter(|point| curve_of(&result.axes, &point.axes) == curve);
+    let timed: Vec<(u32, [f64; 2])> = on_curve.filter_map(|point| Some((point.agents, makespans(point)?))).collect();
+    let &(smallest, small_times) = timed.iter().min_by_key(|(size, _)| *size)?;
+    let &(largest, large_times) = timed.iter().max_by_key(|(size, _)| *size)?;
+
+    // If the work grows with the team, a ratio of times is not a speedup.
+    let does_work_grow = result.rules().iter().any(|rule| rule.curve == curve && rule.rule == GUSTAFSON_PARAMETER);
+    let [before, now] = [0, 1].map(|side| {
+        let speedup = small_times[side] / large_times[side];
+        number::factor(if does_work_grow { 1.0 / speedup } else { speedup })
+    });
+    if before == now {
+        return None;
+    }
+
+    let team = result.change.terms().in_words(largest, "");
+    if does_work_grow {
+        return Some(format!("the time of {team} went from {before} to {now} times that of {smallest}"));
+    }
+    let reference = if smallest == 1 { String::new() } else { format!(" over {smallest}") };
+    Some(format!("the speedup of {team}{reference} went from {before}x to {now}x"))
+}
+
+/// Returns the mean time of a point's runs, before and now.
+fn makespans(point: &PointOutcome) -> Option<[f64; 2]> {
+    let time = point.metric("makespan_s")?;
+    Some([time.recorded?, time.now?]).filter(|times| times.iter().all(|seconds| *seconds > 0.0))
+}
+
+/// Returns a sentence such as `at slots 5, the capacity is 23.1 requests a minute (was 33.3) for a load of 30; the
+/// tightest resource is the pool of workers`.
+fn describe_capacity(result: &CheckResult, CapacityChange { point, before, now }: &CapacityChange) -> String {
+    let before = before.as_ref();
+    let noun = if result.change.is_workflow { "request" } else { "task" };
+    let name = result.names.shown(&result.place(point));
+    let place = if name.is_empty() { String::new() } else { format!("at {name}, ") };
+
+    let rate = rate_number(now.rate);
+    let former_rate = was(before.map(|before| rate_number(before.rate)), &rate);
+    let former_capacity = was(before.map(|before| rate_number(before.sustained)), &rate_number(now.sustained));
+    let capacity = per_minute(now.sustained, noun);
+    let text = format!("{place}the capacity is {capacity}{former_capacity} for a load of {rate}{former_rate}");
+
+    let Some(tightest) = &now.tightest else { return text };
+    let resource = format!("the {}", bottleneck_name(tightest));
+    let former_resource = before.and_then(|before| before.tightest.as_ref());
+    let former_resource = was(former_resource.map(|former| format!("the {}", bottleneck_name(former))), &resource);
+    format!("{text}; the tightest resource is {resource}{former_resource}")
+}
+
+/// Returns ` (was FORMER)`, or nothing if the former value is unknown or reads like the present one.
+fn was(former: Option<String>, present: &str) -> String {
+    former.filter(|former| former != present).map(|former| format!(" (was {former})")).unwrap_or_default()
 }

@@ -15,6 +15,7 @@ use crate::experiment::baseline::requests::{
 };
 use crate::experiment::baseline::{COMPLETED, Overall};
 use crate::problem::{one_line, plural};
+use crate::report::checks::figures::figure_name;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -283,10 +284,8 @@ fn format_bound(comparison: &RequestComparison, bound: &RiseBound) -> String {
 
 fn metric_name(comparison: &RequestComparison, metric: &str) -> String {
     match metric {
-        "makespan_s" => "time".to_owned(),
         "cost" if !comparison.has_prices => "tokens".to_owned(),
-        "llm_calls" => "calls".to_owned(),
-        other => other.replace('_', " "),
+        other => figure_name(other).to_owned(),
     }
 }
 

@@ -1,17 +1,20 @@
-//! Turns the findings of a check into *annotations*: lines of output that GitHub Actions shows beside a file.
+//! Turns the results of a check into *annotations*: lines of output that GitHub Actions shows beside a file. A scenario
+//! gets at most one.
 
-use crate::experiment::baseline::Overall;
+use crate::experiment::baseline::{ClaimStatus, Overall};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::{first_few, one_line};
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{CheckedScenario, claim_found_with, claim_name, overall_of, reason_with};
+use crate::report::checks::scenario::{CheckedScenario, claim_found_with, claim_name};
 
 /// The maximum number of annotations for the results of a check. GitHub shows only ten per step.
 const MAX_ANNOTATIONS: usize = 10;
-/// The maximum number of points that a warning about dropped points names.
-const MAX_NAMED_POINTS: usize = 10;
+/// The maximum number of edits, findings or points in one list of an annotation.
+const MAX_LISTED: usize = 5;
 /// The line that an annotation points at if it concerns the whole file.
 const FIRST_LINE: u32 = 1;
+/// A line break within the message of a workflow command.
+const LINE_BREAK: &str = "%0A";
 
 /// Returns workflow commands, one per line: `::error file=..,line=..,title=..::..`.
 pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
@@ -23,93 +26,67 @@ pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, Stri
     let mut errors: Vec<String> = problems.iter().map(problem_annotation).collect();
     let mut warnings = Vec::new();
     for entry in entries {
-        for Annotation { overall, line, text } in annotations_of(entry, strict) {
-            match overall {
-                Overall::Pass => {}
-                Overall::Inconclusive => warnings.push(annotation("warning", entry, line, &text)),
-                Overall::Fail => errors.push(annotation("error", entry, line, &text)),
-            }
+        let overall = entry.overall(strict);
+        if overall == Overall::Fail {
+            errors.push(annotation("error", entry, strict));
+        } else if overall == Overall::Inconclusive || !cautions(entry).is_empty() {
+            warnings.push(annotation("warning", entry, strict));
         }
     }
 
     // GitHub stops after ten, so errors come first.
-    let mut output = join_limited([errors, warnings].concat());
-    for entry in entries {
-        output += &dropped_points_warning(entry);
-    }
-    output
+    join_limited([errors, warnings].concat())
 }
 
-/// An annotation of one part of a check. It is not printed if that part passes.
-struct Annotation {
-    overall: Overall,
-    line: u32,
-    text: String,
-}
-
-impl Annotation {
-    fn on_whole_file(overall: Overall, text: String) -> Annotation {
-        Annotation { overall, line: FIRST_LINE, text }
-    }
-}
-
-/// Returns an annotation for each part of the check of one scenario.
-fn annotations_of(entry: &CheckResult, strict: bool) -> Vec<Annotation> {
-    let mut annotations = Vec::new();
-    for case in entry.step_cases(strict) {
-        annotations.push(Annotation::on_whole_file(case.overall, case.text));
-    }
-    for (overall, text) in &entry.omissions {
-        annotations.push(Annotation::on_whole_file(*overall, text.clone()));
-    }
-    for warning in &entry.warnings {
-        annotations.push(Annotation::on_whole_file(Overall::Inconclusive, warning.clone()));
-    }
-
-    for point in entry.judged_points() {
-        // An old baseline can let an inconclusive point pass. Such a point is annotated all the same.
-        let overall_without_excuse = Overall::new(entry.effective_verdict(point), strict);
-        let overall = entry.overall_of_point(point, strict).max(overall_without_excuse);
-        let text = format!("{}: {}", entry.point_verdict_name(point), reason_with(entry, point, entry.names));
-        annotations.push(Annotation::on_whole_file(overall, text));
-    }
-    for rule in entry.rules() {
-        let name = if rule.curve.is_empty() { rule.rule.clone() } else { format!("{} of {}", rule.rule, rule.curve) };
-        let text = format!("{name}: was {}, is {}; {}", rule.recorded, rule.now, rule.reason);
-        annotations.push(Annotation::on_whole_file(entry.overall_of_rule(rule, strict), text));
-    }
-    for claim in &entry.claims {
-        let text = format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found_with(claim, entry.names));
-        annotations.push(Annotation {
-            overall: overall_of(claim.status),
-            line: claim.claim.line.max(FIRST_LINE),
-            text,
-        });
-    }
-    annotations
-}
-
-/// Returns a warning that recorded points were not checked; empty if there are none.
-fn dropped_points_warning(entry: &CheckResult) -> String {
-    let points = &entry.dropped_points;
-    if points.is_empty() {
-        return String::new();
-    }
-
-    let text = format!(
-        "not checked, because the sweep no longer has them: {} of {} recorded points ({})",
-        points.len(),
-        points.len() + entry.points().len(),
-        first_few(points, MAX_NAMED_POINTS).join("; ")
-    );
-    annotation("warning", entry, FIRST_LINE, &text) + "\n"
-}
-
-fn annotation(level: &str, entry: &CheckResult, line: u32, text: &str) -> String {
-    let file = entry.repository_path.as_deref().unwrap_or(entry.file());
-    let file = escape_property(file);
+/// Returns the one annotation of a scenario.
+fn annotation(level: &str, entry: &CheckResult, strict: bool) -> String {
+    let file = escape_property(entry.repository_path.as_deref().unwrap_or(entry.file()));
     let title = escape_property(&format!("brooks check: {}", entry.scenario));
-    format!("::{level} file={file},line={line},title={title}::{}", escape_message(text))
+    let open_claim = entry.claims.iter().find(|claim| claim.status != ClaimStatus::Satisfied);
+    let line = entry.edited_line.or(open_claim.map(|claim| claim.claim.line)).unwrap_or(FIRST_LINE).max(FIRST_LINE);
+
+    let lines: Vec<String> = message(entry, strict).iter().map(|text| escape_message(text)).collect();
+    format!("::{level} file={file},line={line},title={title}::{}", lines.join(LINE_BREAK))
+}
+
+/// Returns the lines of an annotation: the headline, further findings, the edits and the warnings.
+fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
+    let outcome = entry.outcome(strict);
+    // The level of an error already says that the check has failed.
+    let has_failed = entry.overall(strict) == Overall::Fail;
+    let mut lines = vec![if has_failed { outcome } else { format!("{}: {outcome}", entry.verdict_word(strict)) }];
+    lines.extend(entry.explanation());
+
+    // The headline states only the first finding on the steps of a recording.
+    let cases = entry.step_cases(strict);
+    if cases.len() > 1 {
+        lines.extend(first_few(cases.into_iter().skip(1).map(|case| case.text), MAX_LISTED));
+    }
+    let open_claims = entry.claims.iter().filter(|claim| claim.status != ClaimStatus::Satisfied).map(|claim| {
+        format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found_with(claim, entry.names))
+    });
+    lines.extend(first_few(open_claims, MAX_LISTED));
+
+    if !entry.edits.is_empty() {
+        lines.push(format!("edited: {}", first_few(&entry.edits, MAX_LISTED).join("; ")));
+    }
+    lines.extend(cautions(entry));
+    lines
+}
+
+/// Returns what a reviewer should know even if the check passes.
+fn cautions(entry: &CheckResult) -> Vec<String> {
+    let mut cautions = entry.warnings.clone();
+    let points = &entry.dropped_points;
+    if !points.is_empty() {
+        cautions.push(format!(
+            "not checked, because the sweep no longer has them: {} of {} recorded points ({})",
+            points.len(),
+            points.len() + entry.points().len(),
+            first_few(points, MAX_LISTED).join("; ")
+        ));
+    }
+    cautions
 }
 
 /// Returns an error annotation for each problem that prevented a result. A problem is a file, a line and a text. The

@@ -1,8 +1,9 @@
 //! Results of `brooks check`, for people and for CI servers.
 
 pub mod check;
-pub(super) mod check_curves;
+mod check_curves;
 mod curve_change;
+pub(crate) mod figures;
 pub(crate) mod findings;
 pub mod github;
 #[cfg(feature = "cli")]

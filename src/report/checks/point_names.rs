@@ -24,6 +24,11 @@ impl PointNames {
         if sizes.all(|size| Some(size) == first) { PointNames::SettingsOnly } else { PointNames::Concurrencies }
     }
 
+    /// Returns the title of a column or an axis of sizes.
+    pub(super) fn sizes(self) -> &'static str {
+        if matches!(self, PointNames::Teams) { "agents" } else { "concurrency" }
+    }
+
     /// Names the size of a point, or returns an empty text.
     pub(super) fn size(self, agents: u32) -> String {
         match self {
@@ -35,7 +40,7 @@ impl PointNames {
 
     /// Turns a label into a name that starts with the size: `4 agents, preassigned`. The name is empty for the only
     /// point of a workflow. The label of a curve has no size, and stays as it is.
-    pub(super) fn shown(self, label: &str) -> String {
+    pub(crate) fn shown(self, label: &str) -> String {
         let (settings, size) = label.rsplit_once(", ").unwrap_or(("", label));
         let count = size.split(' ').next().and_then(|count| count.parse::<u32>().ok());
         let Some(agents) = count.filter(|&agents| plural(agents, "agent") == size) else { return label.to_owned() };

@@ -20,11 +20,11 @@ use std::ops::{Deref, DerefMut};
 
 use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure};
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, Overall, PointOutcome, RuleOutcome};
-use crate::report::checks::curve_change::CurveChange;
-use crate::report::checks::findings;
+use crate::report::checks::curve_change::{self, CurveChange};
+use crate::report::checks::figures::{figure_name, figure_names, shown};
 use crate::report::checks::point_names::PointNames;
-use crate::report::checks::scenario::{CheckedScenario, overall_of, shown, verdict_of_claims};
-use crate::report::listed;
+use crate::report::checks::scenario::{CheckedScenario, overall_of, verdict_of_claims};
+use crate::report::checks::{findings, steps};
 use crate::trace::ledger::Ledger;
 
 /// The value of `strict` for a check without `--strict`.
@@ -43,7 +43,7 @@ impl Skipped {
     }
 }
 
-/// One result of the comparison of steps, which CI reports as a test case or an annotation.
+/// One result of the comparison of steps, which CI reports as a test case.
 pub(super) struct StepCase {
     pub(super) name: String,
     pub(super) overall: Overall,
@@ -84,12 +84,16 @@ pub(crate) struct CheckResult {
     pub(crate) skipped: Vec<Skipped>,
     pub(crate) allowed: Allowed,
     pub(crate) names: PointNames,
-    /// How the best teams differ from the baseline's.
+    /// The time by which the scenario's teams are judged, if the scenario is known.
+    pub(crate) time_metric: Option<&'static str>,
+    /// How the best teams and the limits differ from the baseline's.
     pub(crate) change: CurveChange,
     /// The path of [`CheckedScenario::file`] from the root of the repository, if that is known.
     pub(crate) repository_path: Option<String>,
     /// What has been edited since the baseline: settings, tolerances and assertions.
     pub(crate) edits: Vec<String>,
+    /// The first line of the scenario's file that has been edited, if that is known.
+    pub(crate) edited_line: Option<u32>,
     /// Corrections to brooks since the baseline was recorded, which may explain why the check does not pass.
     pub(crate) corrections: Vec<String>,
     /// The names of the recorded points that have left the sweep.
@@ -142,6 +146,7 @@ impl CheckResult {
             skipped,
             allowed: Allowed::default(),
             names: PointNames::default(),
+            time_metric: None,
             change: CurveChange::default(),
             base: scenario,
             steps,
@@ -151,6 +156,7 @@ impl CheckResult {
             omissions,
             repository_path: None,
             edits: Vec::new(),
+            edited_line: None,
             corrections: Vec::new(),
             dropped_points: Vec::new(),
             ledger: None,
@@ -221,6 +227,11 @@ impl CheckResult {
         if has_passed_by_steps && verdict == CheckVerdict::Inconclusive { "not judged" } else { verdict.name() }
     }
 
+    /// Returns the outcome of the time by which a point is judged. An overloaded point has none.
+    pub(super) fn time_of<'a>(&self, point: &'a PointOutcome) -> Option<&'a MetricOutcome> {
+        self.time_metric.and_then(|metric| point.metric(metric)).or_else(|| point.time())
+    }
+
     /// Returns the points that count towards the verdict.
     pub(crate) fn judged_points(&self) -> &[PointOutcome] {
         if self.has_judged_points() { self.points() } else { &[] }
@@ -256,7 +267,7 @@ impl CheckResult {
 
     /// Returns the verdict of a point. If improvements are allowed, only the metrics that may be worse count, and a
     /// point without such a metric is equivalent.
-    pub(super) fn effective_verdict(&self, point: &PointOutcome) -> CheckVerdict {
+    fn effective_verdict(&self, point: &PointOutcome) -> CheckVerdict {
         if !self.allowed.better {
             return point.verdict;
         }
@@ -330,14 +341,23 @@ impl CheckResult {
 
     /// Returns the outcome in one line, such as `pass: hello: all 9 points identical`.
     pub(super) fn verdict_line(&self, strict: bool) -> String {
+        format!("{}: {}: {}", self.verdict_word(strict), self.scenario, self.outcome(strict))
+    }
+
+    pub(super) fn verdict_word(&self, strict: bool) -> &'static str {
+        let overall = self.overall(strict);
+        if overall == Overall::Pass && self.is_excused() { "undecided" } else { overall.name() }
+    }
+
+    /// Returns the summary, with the reservations that limit the verdict.
+    pub(super) fn outcome(&self, strict: bool) -> String {
         let overall = self.overall(strict);
         let fails_only_if_strict = overall == Overall::Fail && self.overall(NOT_STRICT) != Overall::Fail;
         let strict_hint = if fails_only_if_strict { " (--strict: only identical passes)" } else { "" };
-        let word = if overall == Overall::Pass && self.is_excused() { "undecided" } else { overall.name() };
 
         let has_changed = self.judged_points().iter().any(|point| point.verdict != CheckVerdict::Identical);
         let missing_metrics = if has_changed && !self.unwatched.is_empty() {
-            format!("; not compared, because the baseline is too old: {}", listed(&self.unwatched))
+            format!("; not compared, because the baseline is too old: {}", figure_names(&self.unwatched))
         } else {
             String::new()
         };
@@ -350,17 +370,19 @@ impl CheckResult {
                 omissions.push_str(text);
             }
         }
-        format!("{word}: {}: {}{omissions}{missing_metrics}{strict_hint}", self.scenario, self.summary())
+        format!("{}{omissions}{missing_metrics}{strict_hint}", self.summary())
     }
 
     /// Returns the lines below the verdict: how the curve has changed, and the corrections in brooks that may be the
     /// cause.
     pub(super) fn explanation(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        if let Some(curve_change) = self.change.headline(self.rules()) {
-            lines.push(curve_change);
+        if let Some(comparison) = &self.steps
+            && self.shows_steps()
+        {
+            lines.extend(steps::request_time_line(comparison));
         }
-        lines.extend(self.change.bottleneck());
+        lines.extend(curve_change::lines(self));
         for correction in &self.corrections {
             // A correction reads `corrected in model N: ...`, which completes this sentence.
             lines.push(format!("possibly because of a result that was {correction}"));
@@ -444,5 +466,5 @@ fn describe_overload(scenario: &CheckedScenario, steps: &RequestComparison) -> O
         metrics.find(|metric| metric.verdict == CheckVerdict::Worse && metric.exceeds_load_margin(p95_growth))?;
     let name = worsened.held.metric;
     let [before, now] = [worsened.recorded?, worsened.now?].map(|value| shown(name, value));
-    Some(format!("but under the simulated load, {name} rises from {before} to {now}"))
+    Some(format!("but under the simulated load, {} rises from {before} to {now}", figure_name(name)))
 }

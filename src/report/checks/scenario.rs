@@ -7,11 +7,12 @@ use std::fmt::Write as _;
 
 use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, point_name};
 use crate::experiment::baseline::{
-    AssertOutcome, COMPLETED, CheckVerdict, Checked, ClaimStatus, Difference, FAILED_REQUESTS, MetricOutcome, Overall,
-    PointOutcome, RuleOutcome, UTILISATION,
+    AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
+    UTILISATION,
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
+use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::point_names::PointNames;
 use crate::report::render::number;
 use crate::scenario::library::{self, SCENARIOS};
@@ -102,12 +103,11 @@ impl CheckedScenario {
     /// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
     fn largest_change(&self, point: &PointOutcome, names: PointNames) -> Option<String> {
         let metric = point.most_moved()?;
-        let name = if metric.held.metric == "makespan_s" { "time" } else { metric.held.metric };
+        let name = figure_name(metric.held.metric);
         let (size, _) = size_and_interval(metric)?;
         let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_CURVE_NAME;
         let location = at(&if is_long { names.size(point.agents) } else { names.shown(&self.place(point)) });
-        // The utilisation has no tolerance if exactly one version is overloaded.
-        if name == UTILISATION && metric.held.tolerance == 0.0 {
+        if crosses_capacity(metric) {
             let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
             let [recorded, now] = [metric.recorded?, metric.now?].map(number::percent);
             return Some(format!("{change} overloaded: utilisation {recorded} -> {now}{location}"));
@@ -122,6 +122,11 @@ impl CheckedScenario {
         let strictly = if fails_only_if_strict { " (--strict: only identical passes)" } else { "" };
         format!("{}: {}: {}{strictly}", overall.name(), self.scenario, self.summary())
     }
+}
+
+/// Returns true for the utilisation of a point that is overloaded in exactly one version. It then has no tolerance.
+pub(super) fn crosses_capacity(metric: &MetricOutcome) -> bool {
+    metric.held.metric == UTILISATION && metric.held.tolerance == 0.0
 }
 
 /// Returns ` at NAME`, or nothing if the name is empty.
@@ -200,7 +205,7 @@ fn verdict_of_points(checked: &Checked) -> String {
 }
 
 fn share_of_points(count: usize, all: usize) -> String {
-    format!("{count} of {all} points")
+    if all == 1 { "the only point is".to_owned() } else { format!("{count} of {all} points") }
 }
 
 pub(super) fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
@@ -322,23 +327,17 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
     })
 }
 
-/// Formats a `value` of `metric` for people, in the metric's unit: a duration, money, a percentage or tokens.
-pub fn shown(metric: &str, value: f64) -> String {
-    match metric {
-        "makespan_s" | "response_s" | "request_mean_s" | "request_p95_s" => number::seconds(value),
-        "cost" => number::money(value),
-        "quality" | "request_success" | COMPLETED | FAILED_REQUESTS | UTILISATION => {
-            format!("{} %", number::significant(100.0 * value))
-        }
-        "input_tokens" | "output_tokens" => number::tokens(value),
-        _ => number::significant(value),
-    }
-}
-
 /// Formats a difference: `+3.0 % [+2.9, +3.1]`. The difference of two shares is in percentage points.
 pub fn difference(metric: &MetricOutcome) -> Option<String> {
     let (size, interval) = size_and_interval(metric)?;
     Some(size + &interval)
+}
+
+/// Like [`difference`], but a difference without any error gets no interval.
+pub(super) fn short_difference(metric: &MetricOutcome) -> Option<String> {
+    let (size, interval) = size_and_interval(metric)?;
+    let is_exact = metric.difference?.error <= ROUNDING_ERROR;
+    Some(if is_exact { size } else { size + &interval })
 }
 
 /// Returns the size and the interval that make up a [`difference`]. The interval is empty or starts with a space.

@@ -327,7 +327,7 @@ fn diff_verdict(comparison: &RequestComparison) -> Vec<String> {
         lines.push(format!("  {sentence}"));
     }
     if let Some(line) = request_time_line(comparison) {
-        lines.push(line);
+        lines.push(format!("  {line}"));
     }
     if comparison.overall() == Overall::Inconclusive {
         lines.push(format!("  {}", findings::advice(comparison)));
@@ -335,8 +335,8 @@ fn diff_verdict(comparison: &RequestComparison) -> Vec<String> {
     lines
 }
 
-/// Returns an indented line such as `as recorded, a request takes 12 s instead of 10 s (p95 20 s instead of 15 s)`.
-fn request_time_line(comparison: &RequestComparison) -> Option<String> {
+/// Returns a line such as `as recorded, a request takes 12 s instead of 10 s (p95 20 s instead of 15 s)`.
+pub(super) fn request_time_line(comparison: &RequestComparison) -> Option<String> {
     let [p95_before, p95_now] = comparison.p95_seconds?.map(number::seconds);
     let [before, now] = StepRow::sum(&comparison.rows).seconds.map(number::seconds);
     let [_, compared_now] = &comparison.compared;
@@ -344,7 +344,7 @@ fn request_time_line(comparison: &RequestComparison) -> Option<String> {
     let request = if comparison.failed == [0, 0] { "a request" } else { "a completed request" };
     let mean = if now == before { format!("{now}, as before") } else { format!("{now} instead of {before}") };
     let p95 = if compared_now.len() > 1 { format!(" (p95 {p95_now} instead of {p95_before})") } else { String::new() };
-    Some(format!("  as recorded, {request} takes {mean}{p95}"))
+    Some(format!("as recorded, {request} takes {mean}{p95}"))
 }
 
 /// Returns the sentences that explain how `diff` compared the recordings.

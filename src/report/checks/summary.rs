@@ -157,11 +157,10 @@ fn steps_section(entry: &CheckResult, max_rows: usize) -> Option<String> {
 
 /// Returns the sections on the changed curves of a scenario. The first curve is shown, and the others are collapsed.
 fn curve_sections(entry: &CheckResult, max_rows: usize) -> Vec<String> {
-    let Some(checked) = &entry.checked else { return Vec::new() };
     if !entry.shows_curves() {
         return Vec::new();
     }
-    let (curves, changed_curves) = check_curves::to_markdown(&entry.scenario, &entry.axes, checked, max_rows);
+    let (curves, changed_curves) = check_curves::to_markdown(entry, max_rows);
     let Some((first, others)) = curves.split_first() else { return Vec::new() };
 
     let mut sections = vec![first.clone()];

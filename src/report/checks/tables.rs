@@ -5,9 +5,11 @@
 
 use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
+use crate::report::checks::check_curves::compare_points;
+use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{claim_found_with, claim_name, difference, shown, tolerance};
+use crate::report::checks::scenario::{claim_found_with, claim_name, short_difference, tolerance};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
@@ -36,9 +38,12 @@ pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
     for entry in entries {
         let listed_points = if is_full_table { entry.points() } else { entry.judged_points() };
         let mut points: Vec<&PointOutcome> = listed_points.iter().collect();
-        // A table that will be cut short starts with the gravest points.
-        if !is_full_table && points.len() > MOST_ROWS {
-            points.order_by_key(|point| std::cmp::Reverse(point.verdict));
+        if !is_full_table {
+            points.order_by(|a, b| compare_points(a, b));
+            // A table that will be cut short starts with the gravest points.
+            if points.len() > MOST_ROWS {
+                points.order_by_key(|point| std::cmp::Reverse(point.verdict));
+            }
         }
 
         for point in points {
@@ -83,7 +88,7 @@ fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec
         [metric.recorded, metric.now].map(|value| Cell::shown(value, |value| shown(metric.held.metric, value)));
     let ends = metric.difference.map_or([None; 2], |difference| [Some(difference.low), Some(difference.high)]);
     let [low, high] = ends.map(|end| Cell::shown(end, |value| format!("{value:+.4}")));
-    let shown_difference = difference(metric).unwrap_or_else(|| number::NONE.to_owned());
+    let shown_difference = short_difference(metric).unwrap_or_else(|| number::NONE.to_owned());
     let tint = match metric.verdict {
         CheckVerdict::Worse => Tint::Bad,
         CheckVerdict::Better => Tint::Good,
@@ -94,7 +99,7 @@ fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec
     vec![
         Cell::text(entry.scenario.as_str()),
         Cell { shown: entry.names.shown(&label), ..Cell::text(label.as_str()) },
-        Cell::text(metric.held.metric),
+        Cell { shown: figure_name(metric.held.metric).to_owned(), ..Cell::text(metric.held.metric) },
         recorded,
         now,
         Cell::number(metric.difference.map_or(f64::NAN, |difference| difference.estimate), shown_difference),
@@ -120,6 +125,7 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
                 if rule.reason.is_empty() { verdict.to_owned() } else { format!("{verdict}: {}", rule.reason) };
             let [name, recorded, now] = match rule.rule.as_str() {
                 "law" => ["shape", shape_name(&rule.recorded), shape_name(&rule.now)],
+                "peak_agents" => ["peak", rule.recorded.as_str(), rule.now.as_str()],
                 name => [name, rule.recorded.as_str(), rule.now.as_str()],
             };
             let cells = [entry.scenario.as_str(), rule.curve.as_str(), name, recorded, now, verdict.as_str()];
@@ -174,7 +180,8 @@ pub(super) fn skipped(entries: &[CheckResult]) -> Table {
     let mut table = Table::new(["scenario", "what", "why"].map(|name| Column::text(name, name)).into());
     for entry in entries {
         for skipped in &entry.skipped {
-            table.push([&entry.scenario, &skipped.name, &skipped.reason].map(|text| Cell::text(text.as_str())).into());
+            let name = entry.names.shown(figure_name(&skipped.name));
+            table.push([&entry.scenario, &name, &skipped.reason].map(|text| Cell::text(text.as_str())).into());
         }
     }
     drop_scenario_column_if_single(&mut table, entries);

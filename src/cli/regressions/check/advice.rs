@@ -16,6 +16,7 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{self, BaselineDetails, CheckVerdict, Grid, Overall, file, usual_replications};
 use crate::problem::plural;
 use crate::report::VERSION;
+use crate::report::checks::figures::figure_names;
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
 use crate::scenario::library::is_former_version;
@@ -165,7 +166,7 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
     if !job.missing_key_metrics.is_empty() {
         result.warn(format!(
             "{name}: the baseline lacks {}, so slower answers can pass. Record it again: {}",
-            job.missing_key_metrics.join(" and "),
+            figure_names(&job.missing_key_metrics),
             job.record_command(None)
         ));
     }

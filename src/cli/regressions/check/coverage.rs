@@ -11,10 +11,12 @@ use crate::experiment::baseline::{CheckVerdict, Overall, SweepEdits};
 use crate::problem::plural;
 use crate::report::check::first_few;
 use crate::report::checks::result::CheckResult;
+use crate::report::listed;
 
 /// Adds to the result every point and metric that was not compared, with the reason.
 pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
     add_skipped_points(job, result);
+    add_unrecorded_values(job, result);
     add_skipped_metrics(job, stored, result);
 
     let name = result.scenario.clone();
@@ -22,6 +24,30 @@ pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mu
         result.notes.push(format!("{name}: {note}"));
     }
     add_removed_sizes(job, result);
+}
+
+/// Reports the sizes and other values of the sweep that the baseline's command line leaves out.
+fn add_unrecorded_values(job: &CheckJob, result: &mut CheckResult) {
+    if job.unrecorded.is_empty() {
+        return;
+    }
+
+    let options = listed(&job.source.options());
+    for name in job.unrecorded.names() {
+        result.skip(&name, &format!("not in the baseline, which was recorded with {options}"));
+    }
+    let values = job.unrecorded.describe();
+    result.omissions.push((Overall::Pass, format!("not checked: {values}, which the baseline lacks")));
+    result.change.is_partial = true;
+
+    let record = job.whole_sweep_command();
+    let note = format!("{}: the baseline lacks {values}. To check the whole sweep: {record}", result.scenario);
+    // The gap deserves a warning only if there is an edit that it may hide.
+    if job.changed_settings.is_empty() {
+        result.notes.push(note);
+    } else {
+        result.annotate(note);
+    }
 }
 
 /// Reports the recorded team sizes that the sweep no longer lists. They are still simulated and compared.
@@ -86,14 +112,17 @@ fn advise_on_edited_sweep(job: &CheckJob, result: &mut CheckResult) {
     result.advice.push(advice);
 }
 
-/// Adds an omission such as "not compared: 2 removed points, 1 new point", which does not affect the verdict.
+/// Adds an omission such as "not compared: 2 removed points, 1 new point (8 agents)", which does not affect the
+/// verdict.
 fn mention_removed_and_new_points(edits: &SweepEdits, result: &mut CheckResult) {
     let mut counts = Vec::new();
     if !edits.dropped.is_empty() {
         counts.push(plural(edits.dropped.len(), "removed point"));
     }
     if !edits.added.is_empty() {
-        counts.push(plural(edits.added.len(), "new point"));
+        let names: Vec<String> = edits.added.iter().map(|point| result.names.shown(point)).collect();
+        counts.push(format!("{} ({})", plural(edits.added.len(), "new point"), first_few(&names)));
+        result.change.is_partial = true;
     }
     if !counts.is_empty() {
         result.omissions.push((Overall::Pass, format!("not compared: {}", counts.join(", "))));

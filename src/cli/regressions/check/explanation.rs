@@ -1,27 +1,46 @@
-//! Explains how a change to a scenario has affected its best team.
+//! Explains how a change to a scenario has affected its curves, and finds the line of the change.
 
 use super::job::CheckJob;
+use crate::cli::input::InputKind;
 use crate::experiment::advice::Subject;
-use crate::experiment::baseline::Alignment;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::prediction::answer::BestTeam;
+use crate::experiment::baseline::{Alignment, TermChange};
+use crate::prediction::answer::CurveStudy;
 use crate::report::checks::result::CheckResult;
 
-/// Adds the best team before and after the change to the result.
+/// Adds the best team and the limits before and after the change to the result.
 pub(super) fn explain(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
     let file = &job.now.file;
-    let subject = Subject::of(file);
-    // A recording is compared step by step, and work that grows with the team has no best team.
-    if job.now.is_recording() || subject == Subject::Votes || file.is_scaled() {
-        return;
-    }
     let Some(checked) = &result.checked else { return };
 
     let simulated = job.counterparts.as_ref().unwrap_or(&job.grid);
-    result.change.teams = BestTeam::find(&Alignment::new(file, &job.grid, stored), simulated, checked);
-    result.change.is_workflow = subject.is_workflow();
+    result.change.study = CurveStudy::new(&Alignment::new(file, &job.grid, stored), simulated, checked);
+    result.change.is_workflow = Subject::of(file).is_workflow();
     if let Some(details) = result.change.details() {
         let note = format!("{}: {details}", result.scenario);
         result.notes.push(note);
     }
+}
+
+/// Returns the first line of the scenario's file whose setting has been edited, or else that of its edited tolerances or
+/// assertions. The settings of a plan, a recording or a built-in scenario have no lines in the file that `result` names.
+pub(super) fn edited_line(job: &CheckJob, stored: &StoredBaseline, result: &CheckResult) -> Option<u32> {
+    let path = &job.source.scenario;
+    if result.file() != path.as_str() || job.now.is_recording() || InputKind::of(path) != InputKind::Scenario {
+        return None;
+    }
+
+    let file = &job.now.file;
+    if !job.changed_settings.is_empty() {
+        return stored.details.first_edited_line(file);
+    }
+    let section = match job.term_changes.first()? {
+        TermChange::Tolerance { .. } | TermChange::MaxReplications { .. } => "check",
+        TermChange::AssertionRemoved(_) | TermChange::AssertionWeakened { .. } | TermChange::AssertionAdded(_) => {
+            "assert"
+        }
+        TermChange::Reference { .. } => "baseline",
+        TermChange::Mapping { .. } | TermChange::File(_) => return None,
+    };
+    file.root().key(section).map(|node| node.line).filter(|line| *line > 0)
 }

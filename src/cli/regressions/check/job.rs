@@ -15,6 +15,7 @@ use crate::cli::args::{CheckArgs, PriceArgs};
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::{file_name, import_options, record_command};
 use crate::cli::regressions::baseline_input::{InputReading, Prepared};
+use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::RequestComparison;
 use crate::experiment::baseline::{
@@ -69,6 +70,8 @@ pub(super) struct CheckJob {
     pub(super) changed_settings: Vec<String>,
     /// The edits that have no effect, because the baseline's `-a`, `-n` or `--set` overrides them.
     pub(super) overridden: OverriddenEdits,
+    /// The sizes and other values of the sweep that the baseline's `-a`, `-n` or `--set` leaves out.
+    pub(super) unrecorded: Unrecorded,
     /// The edits of tolerances and assertions (the "terms" of the check).
     pub(super) term_changes: Vec<TermChange>,
     /// The metrics and other parts of the check that have to be left out.
@@ -108,6 +111,22 @@ impl CheckJob {
         }
         let runs = stored.recorded.replications;
         (runs != usual_replications(&self.now.file)).then_some(runs)
+    }
+
+    /// Returns the command that records the whole sweep of the scenario, without the baseline's options.
+    pub(super) fn whole_sweep_command(&self) -> String {
+        let source = ScenarioSource { scenario: self.source.scenario.clone(), ..ScenarioSource::default() };
+        let path = self.baseline.as_ref().and_then(|(path, _)| explicit_path(path, &self.now.file));
+        record_command(&source, path, self.custom_runs(), self.now.details.prices.as_deref())
+    }
+
+    /// Returns the scenario that notes on its settings refer to. A limit that the recorded sizes never reach must not
+    /// be called idle if the scenario has larger teams.
+    pub(super) fn noted_scenario(&self) -> &ScenarioFile {
+        match &self.now.written {
+            Some(written) if !self.unrecorded.is_empty() && self.source.set.is_empty() => written,
+            _ => &self.now.file,
+        }
     }
 
     /// Returns the changes to tolerances and assertions that make the check easier to pass.

@@ -10,6 +10,7 @@ use crate::cli::regressions::baseline::{
     ONLY_FOR_RECORDINGS, default_record_command, file_name, import_options, list_folder, parse, read, record_command,
 };
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
+use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{Grid, OverriddenEdits, ScenarioSource, Settings, SweepEdits, stated_assertions};
@@ -189,6 +190,7 @@ fn prepare_job(
 
     let overridden = stored.map(|stored| find_overridden_edits(stored, &source, &now, &grid)).unwrap_or_default();
     let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
+    let unrecorded = Unrecorded::find(&now, &grid);
     let claims = assign_claims(&source, &now, &grid, &overridden)?;
 
     let mut job = CheckJob {
@@ -203,6 +205,7 @@ fn prepare_job(
         edits: SweepEdits::default(),
         changed_settings: Vec::new(),
         overridden,
+        unrecorded,
         term_changes,
         skipped: Vec::new(),
         missing_key_metrics: Vec::new(),

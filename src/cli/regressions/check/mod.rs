@@ -32,6 +32,7 @@ use crate::cli::args::{CheckArgs, Format};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads::on_threads;
+use crate::experiment::advice::Focus;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{self, AssertOutcome, EditDoubt, Edits, Held, Overall, Settings, usual_replications};
 use crate::problem::suggest::suggestion;
@@ -205,7 +206,7 @@ fn check_all(
             failures.push(failure);
         }
         advise_recording(job, &mut result);
-        scenario_notes::add(console, &job.now.file, &mut result);
+        scenario_notes::add(console, job.noted_scenario(), &mut result);
         scenario_notes::add_ledger(job.now.ledger(), &mut result);
         result.repository_path = path_from_root(result.file());
         result.dropped_points.clone_from(&job.edits.dropped);
@@ -303,6 +304,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
 
     let mut result = CheckResult::new(scenario, job.steps.clone());
     result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
+    result.time_metric = Some(Focus::new(&job.now.file, None).time().name());
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
         result.skip("makespan_s", "the arrivals changed");
@@ -380,6 +382,7 @@ fn add_changes_since_baseline(
         explanation::explain(job, stored, result);
     }
     result.edits.clone_from(&job.changed_settings);
+    result.edited_line = explanation::edited_line(job, stored, result);
     terms::add_changes(job, stored, settings, judge, result);
     upgrade::add_notes(job, stored, result);
 }

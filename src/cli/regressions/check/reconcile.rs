@@ -16,6 +16,7 @@ use crate::experiment::requests::RequestFigure;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
 use crate::report::check::first_few;
+use crate::report::checks::figures::figure_names;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
 use crate::scenario::{ScenarioFile, library};
@@ -210,7 +211,7 @@ fn skip_missing_metrics(job: &mut CheckJob, metrics: Vec<&'static str>, record: 
     job.missing_key_metrics = key_metrics;
     if !other_metrics.is_empty() {
         let name = &stored.recorded.scenario;
-        let metrics = other_metrics.join(", ");
+        let metrics = figure_names(&other_metrics);
         job.notes
             .push(format!("{name}: not compared, because the baseline lacks them: {metrics}. To add them: {record}"));
     }
@@ -460,7 +461,9 @@ fn describe_changed_parts(then: &Identity, now: &Identity, edits: &[String]) -> 
         parts.push("the team");
     }
     if has_other_rules && !is_only_workload_edited {
-        parts.push("the rules (architecture, pacing, consistency, resources, limits or prices)");
+        // The edits say which rules are meant, if they are known.
+        let all_rules = "the rules (architecture, pacing, consistency, resources, limits or prices)";
+        parts.push(if edits.is_empty() { all_rules } else { "the rules" });
     }
     parts.join(" and ")
 }

@@ -11,6 +11,7 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
 use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings, TermChange};
 use crate::report::check::first_few;
+use crate::report::checks::figures::figure_name;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
@@ -150,7 +151,7 @@ fn widenings_needed_by_curve(
 fn add_removed_tolerance(metric: &str, result: &mut CheckResult) {
     let has_changed_results = result.judged_points().iter().any(|point| point.verdict != CheckVerdict::Identical);
     if has_changed_results {
-        let text = format!("{metric} is not compared, because its tolerance was removed");
+        let text = format!("not compared: {}, whose tolerance was removed", figure_name(metric));
         result.omissions.push((Overall::Pass, text));
         result.skip(metric, "its tolerance was removed");
     }

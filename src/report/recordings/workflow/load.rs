@@ -91,7 +91,7 @@ pub(crate) fn name_slots(bottleneck: &Bottleneck, count: u32) -> String {
 }
 
 /// Names a bottleneck without an article.
-pub(super) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
+pub(crate) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
     match bottleneck {
         Bottleneck::Pool => "pool of workers".to_owned(),
         Bottleneck::Tool(name) => format!("tool {}", one_line(name)),

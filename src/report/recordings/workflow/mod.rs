@@ -29,7 +29,7 @@ use serde_json::Value;
 pub(crate) use self::capacity::CapacityReport;
 pub(crate) use self::doubt::speed_doubt;
 use self::headline::WorkflowWording;
-pub(crate) use self::load::name_slots;
+pub(crate) use self::load::{bottleneck_name, name_slots};
 use crate::engine::OrderBy;
 use crate::experiment::advice::group_rows;
 use crate::experiment::result::{axis_name, axis_number};

@@ -31,9 +31,11 @@ pub use crate::experiment::baseline::recorded::RecordedCurve;
 /// Least relative change of a parameter that counts.
 const RELEVANT_CHANGE: f64 = 0.1;
 /// A law is fitted only to a curve with at least this many team sizes.
-const FEWEST_SIZES: usize = 3;
+#[doc(hidden)]
+pub const FEWEST_SIZES: usize = 3;
 /// Only the stored curve of a job that grows has a parameter of this name.
-const GUSTAFSON_PARAMETER: &str = "s";
+#[doc(hidden)]
+pub const GUSTAFSON_PARAMETER: &str = "s";
 
 /// Outcome of one rule.
 #[derive(Clone, Debug)]

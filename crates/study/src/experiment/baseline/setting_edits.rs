@@ -5,9 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::experiment::baseline::details::{BaselineDetails, NOT_SET, Values, changed_paths, describe_change};
+use crate::experiment::baseline::details::{
+    BaselineDetails, NOT_SET, Values, changed_paths, describe_change, leaves_of, values_of,
+};
 use crate::problem::one_line;
-use crate::scenario::{DEFAULT_PROFILE, TEAM_PROFILE, is_within};
+use crate::scenario::{DEFAULT_PROFILE, ScenarioFile, TEAM_PROFILE, is_within};
 
 const WORKFLOW: &str = "workload.workflow";
 
@@ -49,6 +51,36 @@ impl BaselineDetails {
         changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
         changes
     }
+
+    /// Returns the first line of `file` that has an edited setting. A removed setting counts for the section that held
+    /// it. An edit of the sweep counts only if nothing else was edited, because it changes no result.
+    pub fn first_edited_line(&self, file: &ScenarioFile) -> Option<u32> {
+        if self.values.is_empty() {
+            return None;
+        }
+
+        // Values from the command line have no line.
+        let mut lines: Vec<(String, u32)> = leaves_of(file).into_iter().map(|(path, node)| (path, node.line)).collect();
+        lines.retain(|(_, line)| *line > 0);
+
+        let present = values_of(file);
+        let edits = changed_paths(&self.values, &present).into_iter().filter_map(|path| {
+            let is_removed = !present.contains_key(path);
+            let line = if is_removed { line_of_section(path, &lines) } else { first_line_within(path, &lines) };
+            Some((is_within(path, "sweep"), is_removed, line?))
+        });
+        edits.min().map(|(_, _, line)| line)
+    }
+}
+
+/// Returns the first line of the innermost section around `path` that still has values. `lines` has the path and the
+/// line of each value.
+fn line_of_section(path: &str, lines: &[(String, u32)]) -> Option<u32> {
+    path.rmatch_indices(['.', '[']).find_map(|(end, _)| first_line_within(&path[..end], lines))
+}
+
+fn first_line_within(section: &str, lines: &[(String, u32)]) -> Option<u32> {
+    lines.iter().filter(|(path, _)| is_within(path, section)).map(|(_, line)| *line).min()
 }
 
 /// Writes out the profiles that two versions of a scenario imply, so that their difference shows a profile that an edit

@@ -15,8 +15,8 @@ const INTERVALS: [&str; 2] = ["workload.requests.interarrival", "workload.stream
 #[doc(hidden)]
 pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Option<(RecordedBaseline, String)> {
     let StoredBaseline { recorded, details, .. } = stored;
-    let time = WAITING_TIMES.into_iter().find(|time| recorded.has(time))?;
-    if arrivals(details) == arrivals(now) {
+    let has_arrivals = WAITING_TIMES.iter().any(|time| recorded.has(time));
+    if !has_arrivals || arrivals(details) == arrivals(now) {
         return None;
     }
 
@@ -40,7 +40,7 @@ pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Opt
         format!("; recorded totals are scaled from {before} arrivals to {now}")
     };
     let note = format!(
-        "{}: the arrivals changed, so {time} is compared and the time of the whole run is not{scaled}",
+        "{}: the arrivals changed, so response times are compared and the time of the whole run is not{scaled}",
         recorded.scenario
     );
     Some((recorded, note))

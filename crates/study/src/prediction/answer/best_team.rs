@@ -1,4 +1,4 @@
-//! The team that a sweep advises before and after a change to its scenario, for `brooks check`.
+//! The team that a sweep advises before and after a change to its scenario, and what limits it, for `brooks check`.
 //!
 //! The recorded and the present runs become the rows of two sweeps, and the sweep's own adviser chooses among each. A
 //! contest is a group of rows that compete under the same condition.
@@ -6,14 +6,15 @@
 use std::cmp::Reverse;
 
 use crate::engine::OrderBy;
-use crate::experiment::advice::{Contest, Focus, SweepAdvice, group_rows, is_choice};
+use crate::experiment::advice::{Contest, Focus, Subject, SweepAdvice, group_rows, is_choice};
 use crate::experiment::baseline::check::pairs;
 use crate::experiment::baseline::{
-    Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, PointOutcome, RecordedPoint, UTILISATION, restore,
+    Alignment, Checked, ComparedRows, FAILED_REQUESTS, Grid, MetricOutcome, PointOutcome, RecordedPoint, UTILISATION,
+    restore,
 };
 use crate::experiment::causes::SweepSource;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{Bottleneck, Load, LongRunBudget, RequestFigure, RequestPoint};
+use crate::experiment::requests::{Bottleneck, Demand, Load, LongRunBudget, PoolTime, RequestFigure, RequestPoint};
 use crate::experiment::result::{Appended, curve_of, is_agents, is_scaled_at};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::verdict::{CauseRanking, FEW_CURVES};
@@ -31,6 +32,8 @@ pub struct BestTeam {
     pub condition: String,
     pub before: PointOutcome,
     pub now: PointOutcome,
+    /// Whether any point can be advised, before and now. If one side has none, it repeats the point of the other.
+    pub is_advised: [bool; 2],
     /// The settings other than the size and the `slots` in which the two teams differ, before and now.
     pub choices: [String; 2],
     /// The pool or tool whose slots were chosen, with their number before and now. A number is `None` for no limit.
@@ -44,28 +47,91 @@ impl BestTeam {
         self.before.axes != self.now.axes
     }
 
-    /// Returns the advice of each contest in which some point has changed, the largest move first. If no advice has
-    /// moved, but the best size within a single curve has, it returns the advice on each curve instead.
-    ///
-    /// `grid` holds the points that were simulated for `checked`.
-    pub fn find(alignment: &Alignment<'_>, grid: &Grid, checked: &Checked) -> Vec<BestTeam> {
-        if !checked.points.iter().any(|point| point.verdict.is_change()) {
-            return Vec::new();
-        }
-        let Some(comparison) = Comparison::new(alignment, grid, checked) else { return Vec::new() };
+    /// Returns true if a point could be advised only before the change, or only after it.
+    pub fn is_one_sided(&self) -> bool {
+        self.is_advised.contains(&false)
+    }
+}
 
-        let mut teams = if alignment.file.workflow().is_some() {
+/// How much arriving work a point can serve.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct Capacity {
+    /// The most requests per minute.
+    pub sustained: f64,
+    /// The requests that arrive per minute.
+    pub rate: f64,
+    /// The resource that sets the capacity of a workflow. A stream has none.
+    pub tightest: Option<Bottleneck>,
+}
+
+impl Capacity {
+    fn new(scenario: &Scenario, row: &PointResult) -> Option<Capacity> {
+        let load = row.load()?;
+        let rate = load.rate()?;
+        let demands = Demand::all(scenario, PoolTime::UnderLoad);
+        let tightest = Demand::tightest(&demands).map(|demand| demand.bottleneck.clone());
+        Some(Capacity { sustained: load.sustained, rate, tightest })
+    }
+}
+
+/// The capacity of one point, before and now.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct CapacityChange {
+    pub point: PointOutcome,
+    /// `None` if nothing limited the recorded version, or if it cannot be simulated again.
+    pub before: Option<Capacity>,
+    pub now: Capacity,
+}
+
+/// What a change has done to the advice and to the limits of a scenario. It is empty unless some point has changed.
+#[derive(Clone, Default)]
+#[doc(hidden)]
+pub struct CurveStudy {
+    /// The advice of each contest in which some point has changed, the largest move first. If no advice has moved, but
+    /// the best size within a single curve has, it is the advice on each curve instead.
+    pub teams: Vec<BestTeam>,
+    /// What now holds back the curve of the first team, or without a team the curve that has changed most.
+    pub ranking: Option<CauseRanking>,
+    /// The capacity of the point that was advised, or without a team that of the point that has changed most.
+    pub capacity: Option<CapacityChange>,
+}
+
+impl CurveStudy {
+    /// `grid` holds the points that were simulated for `checked`.
+    pub fn new(alignment: &Alignment<'_>, grid: &Grid, checked: &Checked) -> CurveStudy {
+        if !checked.points.iter().any(|point| point.verdict.is_change()) {
+            return CurveStudy::default();
+        }
+        let Some(comparison) = Comparison::new(alignment, grid, checked) else { return CurveStudy::default() };
+
+        let file = alignment.file;
+        // Neither votes nor work that grows with the team have a best team.
+        let mut teams = if Subject::of(file) == Subject::Votes || file.is_scaled() {
+            Vec::new()
+        } else if file.workflow().is_some() {
             comparison.advise_workflow().unwrap_or_default()
         } else {
             comparison.advise_teams()
         };
-        teams.order_by_key(|(team, _)| Reverse((team.has_moved(), team.before.agents.abs_diff(team.now.agents))));
+        teams.order_by_key(|(team, _)| {
+            Reverse((team.has_moved(), team.is_one_sided(), team.before.agents.abs_diff(team.now.agents)))
+        });
 
         // As in a sweep, only a few curves are studied.
         for (team, row) in teams.iter_mut().take(FEW_CURVES).filter(|(team, _)| team.slots.is_none()) {
             team.ranking = comparison.ranking(*row);
         }
-        teams.into_iter().map(|(team, _)| team).collect()
+        let teams: Vec<BestTeam> = teams.into_iter().map(|(team, _)| team).collect();
+
+        let (row, ranking) = if let Some(team) = teams.first() {
+            (checked.points.iter().position(|point| point.axes == team.before.axes), team.ranking.clone())
+        } else {
+            let row = comparison.most_changed_row();
+            (row, row.and_then(|row| comparison.ranking(row)))
+        };
+        CurveStudy { teams, ranking, capacity: row.and_then(|row| comparison.capacity_change(row)) }
     }
 }
 
@@ -77,6 +143,8 @@ struct Comparison<'a> {
     focus: Focus,
     rows: ComparedRows,
     outcomes: &'a [PointOutcome],
+    /// The present scenario of each point.
+    scenarios: Vec<&'a Scenario>,
     /// The paths and values that select each point in the present scenario.
     settings: Vec<Settings>,
     /// The recorded version of a workflow or a stream, with the settings of each point in it, if it can be restored.
@@ -86,7 +154,7 @@ struct Comparison<'a> {
 type Settings = Vec<(String, Node)>;
 
 impl<'a> Comparison<'a> {
-    fn new(alignment: &'a Alignment<'_>, grid: &Grid, checked: &'a Checked) -> Option<Comparison<'a>> {
+    fn new(alignment: &'a Alignment<'_>, grid: &'a Grid, checked: &'a Checked) -> Option<Comparison<'a>> {
         let file = alignment.file;
         let recorded = &alignment.stored.recorded;
         let pairs = pairs(recorded, grid);
@@ -95,7 +163,7 @@ impl<'a> Comparison<'a> {
         let points: Vec<&RecordedPoint> = pairs.iter().map(|&(index, _)| &recorded.points[index]).collect();
         let settings = settings_of(alignment, &points)?;
         let has_requests = file.workflow().is_some() || grid.has_arrivals(file);
-        let restored = if has_requests && points.len() > 1 { restore(alignment.stored, file) } else { None };
+        let restored = if has_requests { restore(alignment.stored, file) } else { None };
         let earlier = restored.and_then(|(earlier, earlier_grid)| {
             let settings = settings_of(&Alignment::new(&earlier, &earlier_grid, alignment.stored), &points)?;
             Some((earlier, settings))
@@ -113,7 +181,7 @@ impl<'a> Comparison<'a> {
             }
 
             // If work arrives over time, both versions are measured as their sweeps would measure them.
-            let repeatable = earlier.as_ref().filter(|_| point.arrivals().is_some());
+            let repeatable = earlier.as_ref().filter(|_| points.len() > 1 && point.arrivals().is_some());
             if repeatable.is_some_and(|(file, settings)| repeat(file, &settings[row], before, budget).is_some()) {
                 point.settle(now, budget, None);
                 continue;
@@ -129,7 +197,8 @@ impl<'a> Comparison<'a> {
         let mut focus = Sweep::new(file, recorded.replications).focus();
         focus.source = SweepSource::default();
         let replications = recorded.replications;
-        Some(Comparison { file, replications, focus, rows, outcomes: &checked.points, settings, earlier })
+        let scenarios = pairs.iter().map(|&(_, grid_index)| &grid.points[grid_index].scenario).collect();
+        Some(Comparison { file, replications, focus, rows, outcomes: &checked.points, scenarios, settings, earlier })
     }
 
     /// Returns the advice on teams of agents, each with the row that is advised now.
@@ -139,7 +208,7 @@ impl<'a> Comparison<'a> {
         let advise = |is_chosen: &dyn Fn(&str) -> bool| {
             let conditions = self.axes_where(&|path| !is_chosen(path));
             let contests = group_rows(&self.rows.now, &conditions).into_iter().filter_map(|rows| {
-                let advised = [before.choose(&rows)?.team, now.choose(&rows)?.team];
+                let advised = [&before, &now].map(|advice| Some(advice.choose(&rows)?.team));
                 self.best_team(&rows, advised)
             });
             contests.collect::<Vec<_>>()
@@ -163,11 +232,13 @@ impl<'a> Comparison<'a> {
         let before = by_earlier.or_else(|| advise(self.file, &self.settings, &self.rows.before))?;
         let now = advise(self.file, &self.settings, &self.rows.now)?;
         let contests = before.into_iter().zip(now);
-        Some(contests.filter_map(|((_, before), (rows, now))| self.best_team(&rows, [before?, now?])).collect())
+        Some(contests.filter_map(|((_, before), (rows, now))| self.best_team(&rows, [before, now])).collect())
     }
 
     /// Describes a contest and its winners. Returns `None` if nothing was chosen, or if none of its points has changed.
-    fn best_team(&self, rows: &[usize], [before, now]: [usize; 2]) -> Option<(BestTeam, usize)> {
+    fn best_team(&self, rows: &[usize], advised: [Option<usize>; 2]) -> Option<(BestTeam, usize)> {
+        let before = advised[0].or(advised[1])?;
+        let now = advised[1].unwrap_or(before);
         let sweep = &self.rows.now;
         // Teams with different amounts of work do not compete.
         let is_scaled = is_scaled_at(&sweep.axes, &sweep.rows[now].axes) == Some(true);
@@ -196,6 +267,7 @@ impl<'a> Comparison<'a> {
             condition: self.name(now, &shared),
             before: self.outcomes[before].clone(),
             now: self.outcomes[now].clone(),
+            is_advised: advised.map(|row| row.is_some()),
             choices: [before, now].map(|row| self.name(row, &differing)),
             slots: pool.map(|(axis, owner)| (owner, [before, now].map(|row| value(row, axis).parse().ok()))),
             ranking: None,
@@ -234,12 +306,31 @@ impl<'a> Comparison<'a> {
         let sweep = SweepResult {
             axes: self.settings[row].iter().map(|(path, _)| axis_name(path)).collect(),
             rows: rows.collect(),
+            scaled: self.file.is_scaled(),
             ..now.clone()
         };
 
         let mut focus = self.focus.clone();
         focus.source = SweepSource::new(self.file);
         SweepSummary::new(&sweep, &focus, None).rank_first_curve().cloned()
+    }
+
+    /// Returns the row with the gravest verdict, and among those the one that moved most.
+    fn most_changed_row(&self) -> Option<usize> {
+        let movement = |row: usize| self.outcomes[row].most_moved().map_or(0.0, MetricOutcome::movement);
+        (0..self.outcomes.len()).max_by(|&a, &b| {
+            self.outcomes[a].verdict.cmp(&self.outcomes[b].verdict).then(movement(a).total_cmp(&movement(b)))
+        })
+    }
+
+    /// Returns `None` unless work arrives over time, and something limits it.
+    fn capacity_change(&self, row: usize) -> Option<CapacityChange> {
+        let now = Capacity::new(self.scenarios[row], &self.rows.now.rows[row])?;
+        let before = self.earlier.as_ref().and_then(|(earlier, settings)| {
+            let (scenario, repeated) = reproduce(earlier, &borrowed(&settings[row]), &self.rows.before.rows[row])?;
+            Capacity::new(&scenario, &repeated)
+        });
+        Some(CapacityChange { point: self.outcomes[row].clone(), before, now })
     }
 }
 
@@ -258,8 +349,26 @@ fn axis_values(file: &ScenarioFile, settings: &[(String, Node)]) -> Option<Vec<N
     file.axes().iter().map(|axis| value_of(&axis.path)).collect()
 }
 
-/// Repeats the runs of a `recorded` row in the earlier version of its scenario, and gives the row all their figures,
-/// their load and their steady state. Returns `None`, and changes nothing, if the runs turn out differently.
+/// Repeats the runs of a `recorded` row in the earlier version of its scenario. Returns that version of the point, and
+/// a row with all its figures and its load. Returns `None` if the runs turn out differently.
+fn reproduce(
+    earlier: &ScenarioFile,
+    settings: &[(&str, &Node)],
+    recorded: &PointResult,
+) -> Option<(Scenario, PointResult)> {
+    let scenario = earlier.at(settings).ok()?;
+    let runs = runner::run(&[&scenario], recorded.runs as u64, &|_| ()).pop()?;
+    if runs.digest != recorded.digest {
+        return None;
+    }
+
+    let mut row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(&scenario));
+    RequestPoint { file: earlier, settings, scenario: &scenario }.add_load(&mut row);
+    Some((scenario, row))
+}
+
+/// Gives a `recorded` row all the figures of its runs, their load and their steady state. Returns `None`, and changes
+/// nothing, if the runs cannot be reproduced.
 fn repeat(
     earlier: &ScenarioFile,
     settings: &[(String, Node)],
@@ -267,16 +376,8 @@ fn repeat(
     budget: LongRunBudget<'_>,
 ) -> Option<()> {
     let settings = &borrowed(settings);
-    let scenario = &earlier.at(settings).ok()?;
-    let runs = runner::run(&[scenario], recorded.runs as u64, &|_| ()).pop()?;
-    if runs.digest != recorded.digest {
-        return None;
-    }
-
-    let mut row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(scenario));
-    let point = RequestPoint { file: earlier, settings, scenario };
-    point.add_load(&mut row);
-    point.settle(&mut row, budget, None);
+    let (scenario, mut row) = reproduce(earlier, settings, recorded)?;
+    RequestPoint { file: earlier, settings, scenario: &scenario }.settle(&mut row, budget, None);
     recorded.metrics = row.metrics;
     recorded.incidents = row.incidents;
     Some(())

@@ -21,7 +21,7 @@ use crate::problem::Note;
 use crate::scaling::Ranged;
 
 #[doc(hidden)]
-pub use best_team::BestTeam;
+pub use best_team::{BestTeam, Capacity, CapacityChange, CurveStudy};
 #[doc(hidden)]
 pub use decision::AdvisedRow;
 pub(crate) use decision::Decision;

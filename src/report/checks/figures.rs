@@ -1,0 +1,41 @@
+//! The names and units of the figures that a check compares. Files keep the keys, such as `makespan_s`.
+
+use crate::experiment::baseline::{COMPLETED, FAILED_REQUESTS, UTILISATION};
+use crate::report::listed;
+use crate::report::render::number;
+
+/// Returns the name of a metric for people. Any other text is returned as it is.
+pub(crate) fn figure_name(metric: &str) -> &str {
+    match metric {
+        "makespan_s" => "time",
+        "response_s" => "response time",
+        "request_mean_s" => "mean response time",
+        "request_p95_s" => "p95",
+        "request_success" => "success",
+        "llm_calls" => "calls",
+        "input_tokens" => "input tokens",
+        "output_tokens" => "output tokens",
+        COMPLETED => "completion",
+        FAILED_REQUESTS => "failed requests",
+        other => other,
+    }
+}
+
+/// Lists the names of some metrics: `time, cost and quality`.
+pub(crate) fn figure_names(metrics: &[&str]) -> String {
+    let names: Vec<&str> = metrics.iter().copied().map(figure_name).collect();
+    listed(&names)
+}
+
+/// Formats a `value` of `metric` for people, in the metric's unit: a duration, money, a percentage or tokens.
+pub fn shown(metric: &str, value: f64) -> String {
+    match metric {
+        "makespan_s" | "response_s" | "request_mean_s" | "request_p95_s" => number::seconds(value),
+        "cost" => number::money(value),
+        "quality" | "request_success" | COMPLETED | FAILED_REQUESTS | UTILISATION => {
+            format!("{} %", number::significant(100.0 * value))
+        }
+        "input_tokens" | "output_tokens" => number::tokens(value),
+        _ => number::significant(value),
+    }
+}
