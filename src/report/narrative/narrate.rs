@@ -347,7 +347,9 @@ impl Narrator<'_> {
             TaskEventKind::Rejected => {
                 format!("{verb} {task}: wrong, and {} finds it", self.rejecting_check(index, event.task))
             }
-            TaskEventKind::Conflicted => format!("{verb} {task}: it clashes with what others have changed meanwhile"),
+            TaskEventKind::Conflicted => {
+                format!("has its work on {task} refused: it clashes with what others have changed meanwhile")
+            }
             TaskEventKind::Orphaned => {
                 self.owner[id] = Some(event.agent);
                 format!("forgets its claim on {task}")
