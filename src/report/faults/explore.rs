@@ -1,4 +1,5 @@
-//! Report of `brooks explore`: the answer, the shortest story that shows it, and the coverage of the search.
+//! Report of `brooks explore`: the answer, the shortest story that shows it, and what was not searched. The coverage of
+//! the search follows under `-v` and in other formats.
 //!
 //! The search visits every order of events within a budget of injected faults, such as crashes. These terms recur:
 //!
@@ -60,9 +61,10 @@ impl<'a> ExplorationReport<'a> {
         FullExplorationReport { counterexample, ..self.with_default_message_faults() }.answer()
     }
 
-    /// Returns text for a terminal.
+    /// Returns text for a terminal, with the coverage of the search.
     pub fn to_text(&self) -> String {
-        self.with_default_message_faults().document(Detail::terminal(usize::MAX)).to_text(false, usize::MAX)
+        let detail = Detail::terminal(usize::MAX).verbose(true);
+        self.with_default_message_faults().document(detail).to_text(false, usize::MAX)
     }
 
     /// Returns Markdown.
@@ -288,6 +290,13 @@ impl FullExplorationReport<'_> {
         rows.iter().filter(|(_, names)| !names.is_empty()).map(|(title, names)| wrap_list(title, names)).collect()
     }
 
+    /// Names the properties that the search did not look for, if there are any.
+    fn describe_unsought_properties(&self) -> Option<String> {
+        let unsought = self.properties().filter(|property| !self.bounds.excluded.contains(property));
+        let names: Vec<&str> = unsought.map(Property::name).collect();
+        (!names.is_empty()).then(|| format!("not looked for: {} (-v shows what was covered)", names.join(", ")))
+    }
+
     /// Returns the table of properties as CSV.
     pub(crate) fn to_csv(&self) -> String {
         self.property_table().to_csv()
@@ -487,20 +496,33 @@ impl FullExplorationReport<'_> {
         self.has_message_events() && may_repeat && !reads_whole_rounds
     }
 
-    /// Returns the closing lines: the size of the search, its limits, and the options that had no effect.
-    fn notes(&self) -> Vec<String> {
+    fn is_teaching_protocol(&self) -> bool {
+        TeachingProtocol::named(&self.scenario.architecture_name).is_some()
+    }
+
+    /// Returns the size of the search, and the property under which a teaching protocol's invariant is listed.
+    fn notes_on_coverage(&self) -> Vec<String> {
         let Exploration { states, events, depth, most_events, memory, .. } = self.exploration;
         let longest = most_events.map_or(String::new(), |most| format!("; the longest run has {most}"));
-        let mut notes = vec![
-            format!(
-                "searched {} states and {} transitions ({} kB) to a depth of {}{longest}",
-                number::count(*states as u64),
-                number::count(*events as u64),
-                number::count(memory.div_ceil(1_000) as u64),
-                plural(depth, "event"),
-            ),
-            "times only show the order of events (1 µs each); latencies, limits and prices are ignored".to_owned(),
-        ];
+        let mut notes = vec![format!(
+            "searched {} states and {} transitions ({} kB) to a depth of {}{longest}",
+            number::count(*states as u64),
+            number::count(*events as u64),
+            number::count(memory.div_ceil(1_000) as u64),
+            plural(depth, "event"),
+        )];
+
+        if self.is_teaching_protocol() {
+            let name = Property::InvalidDecision.name();
+            notes.push(format!("a broken invariant of the protocol counts as \"{name}\""));
+        }
+        notes
+    }
+
+    /// Returns the closing lines: what the search left out, and the options that had no effect.
+    fn notes_on_limits(&self) -> Vec<String> {
+        let times = "times only show the order of events (1 µs each); latencies, limits and prices are ignored";
+        let mut notes = vec![times.to_owned()];
 
         notes.extend(self.notes_on_messages());
         if self.message_budget.lies > 0 && !self.has_liar() {
@@ -510,16 +532,15 @@ impl FullExplorationReport<'_> {
             notes.push("--duplicates has no effect: no message of this scenario can arrive twice".to_owned());
         }
 
-        notes.extend(self.notes_on_what_was_tested());
+        notes.extend(self.notes_on_untested_policy());
         notes
     }
 
-    /// Returns notes on what the search has tested: the invariant of a teaching protocol, or the consistency policy.
-    fn notes_on_what_was_tested(&self) -> Vec<String> {
+    /// Returns a note for each situation that would have tested the consistency policy, but never occurred.
+    fn notes_on_untested_policy(&self) -> Vec<String> {
         // A teaching protocol is a test of its invariant, not of the consistency policy.
-        if TeachingProtocol::named(&self.scenario.architecture_name).is_some() {
-            let name = Property::InvalidDecision.name();
-            return vec![format!("a broken invariant of the protocol counts as \"{name}\"")];
+        if self.is_teaching_protocol() {
+            return Vec::new();
         }
 
         // A search that stopped early may still have been about to reach any situation.
@@ -608,12 +629,17 @@ impl Report for FullExplorationReport<'_> {
             document.verbatim(format!("{}\n\n{}", self.story.trim_end(), self.final_states()).trim_end()).gap();
         }
 
-        if detail.is_terminal() {
-            document.line(self.coverage());
+        if detail.is_screen() {
+            document.paragraphs(self.describe_unsought_properties());
         } else {
-            document.table(self.property_table(), TableFit::Whole).table(self.situation_table(), TableFit::Whole);
+            if detail.is_terminal() {
+                document.line(self.coverage());
+            } else {
+                document.table(self.property_table(), TableFit::Whole).table(self.situation_table(), TableFit::Whole);
+            }
+            document.gap().lines(self.notes_on_coverage());
         }
-        document.gap().lines(self.notes()).gap().footer(&footer(self.scenario.seed, self.command));
+        document.lines(self.notes_on_limits()).gap().footer(&footer(self.scenario.seed, self.command));
         document
     }
 

@@ -44,10 +44,7 @@ fn explore_command_narrates_how_an_update_is_lost() {
     3 µs  agent 2  commits \"search\": done
 ";
     assert!(text.starts_with(expected), "{text}");
-    assert!(
-        text.contains("  allowed      stale acceptance, overwrite\n")
-            && text.contains("repeat: brooks explore lost-update")
-    );
+    assert!(text.contains("repeat: brooks explore lost-update"), "{text}");
     assert!(err.contains("found: lost update"), "{err}");
     for policy in ["lock", "optimistic"] {
         let (code, text, _) = ends(&format!("explore lost-update --set consistency={policy}"));
@@ -58,6 +55,17 @@ fn explore_command_narrates_how_an_update_is_lost() {
     assert!(code == 1 && text.starts_with("**overwrite of "), "{text}");
     let (code, text, _) = ends("explore lost-update --set team.profile.detection=1");
     assert!(code == 0 && text.contains("every order of replies ends with all tasks done"), "{text}");
+}
+
+#[test]
+fn explore_shows_what_it_left_out_and_keeps_its_coverage_for_verbose() {
+    let (_, screen, _) = ends("explore lost-update --set consistency=lock");
+    let (_, verbose, _) = ends("explore lost-update --set consistency=lock -v");
+
+    assert!(screen.contains("\nAssumed: ") && screen.contains("\nnot looked for: stale acceptance"), "{screen}");
+    for coverage in ["\n  looked for ", "\n  reached ", "\nsearched "] {
+        assert!(verbose.contains(coverage) && !screen.contains(coverage), "{coverage}\n{screen}\n{verbose}");
+    }
 }
 
 #[test]
