@@ -9,7 +9,12 @@ use crate::question::RaceQuestion;
 use crate::race::sides::{Side, Sides};
 use crate::run::check_size;
 
-/// Divides the gap over the same runs as the race shows. A recording cannot be run again, so it has no division.
+/// The ratio of two mean times is uncertain by about 15 % after the 60 runs of a race, and by 5 % after this many.
+const MOST_RUNS: u64 = 600;
+/// The model calls of both teams together that the runs may take, unless the race itself took more.
+const CALL_BUDGET: u64 = 40_000;
+
+/// Divides the gap over more runs than the race shows. A recording cannot be run again, so it has no division.
 pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, Failure> {
     let sides = Sides::new(question, attached)?.all;
     let [Side::Simulated(first), Side::Simulated(second)] = sides.as_slice() else {
@@ -22,7 +27,10 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
         check_size(&scenario)?;
         entrants.push(Entrant::new("", scenario));
     }
-    let runs = RaceRuns::new(entrants, RaceRuns::MOST_RUNS).count();
+    let race = RaceRuns::new(entrants, RaceRuns::MOST_RUNS);
+    let calls: u64 = race.teams().flat_map(|(_, runs)| runs).map(|run| u64::from(run.llm_calls)).sum();
+    let affordable_runs = CALL_BUDGET * race.count() / calls.max(1);
+    let runs = affordable_runs.clamp(race.count(), MOST_RUNS);
 
     let teams = [Subject::of(first, &[]), Subject::of(second, &[])];
     Ok(json!({ "gap": gap_json(teams, ["A", "B"], runs) }))
