@@ -7,16 +7,14 @@ use std::io::{BufRead, IsTerminal, Write};
 
 use clap::Args;
 use serde_json::Value;
-use unicode_width::UnicodeWidthStr;
 
 use crate::cli::args::{Format, LessonArgs};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::Note;
-use crate::report::narrative::lesson::{Lesson, shell_words};
+use crate::report::narrative::lesson::{Lesson, shell_words, wrap_command, wrap_line};
 use crate::report::narrative::transcript::{Transcript, with_seed};
 use crate::report::render::table::{Cell, Column, Table};
 
-const COLUMNS: usize = 80;
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
 const LETTERS: [&str; 3] = ["a", "b", "c"];
@@ -51,6 +49,8 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
     if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(Transcript::takes_seed) {
         let text = "--seed has no effect on this lesson's transcripts, which draw no random numbers";
         console.tell(Note::new("no-effect", text).with_key("--seed"));
+    } else if console.seed.is_some() {
+        console.note("the transcripts use your seed, but the text quotes the figures of the usual one");
     }
     if console.format == Format::Markdown {
         console.print(&with_live_transcripts(lesson.markdown(), console.seed, run)?);
@@ -161,7 +161,8 @@ fn render_blocks(markdown: &str, seed: Option<u64>) -> Vec<String> {
     for (index, piece) in markdown.replace('\r', "").split("```").enumerate() {
         let is_code_block = index % 2 == 1;
         if is_code_block {
-            blocks.push(render_code_block(piece));
+            // A long transcript can be paged between its paragraphs.
+            blocks.extend(render_code_block(piece).split("\n\n").map(|lines| format!("{}\n", lines.trim_end())));
         } else {
             let paragraphs = piece.split("\n\n").map(str::trim).filter(|text| is_shown(text));
             blocks.extend(paragraphs.map(|text| render_paragraph(text, seed)));
@@ -172,10 +173,6 @@ fn render_blocks(markdown: &str, seed: Option<u64>) -> Vec<String> {
 
 /// Renders the text between two fences. Its first line is the name of the language, and is left out.
 fn render_code_block(text: &str) -> String {
-    if let Some((command, lines)) = text.strip_prefix("console law\n").and_then(|rest| rest.split_once("\n  ...\n")) {
-        return format!("{}...\n{}", wrap_command(command), wrap_labelled(lines));
-    }
-
     // The output follows the line of the language and the line of the command. If all of it is indented, as a table is,
     // drop that margin to gain two characters of width.
     let mut output_lines = text.lines().skip(2);
@@ -211,39 +208,6 @@ fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     } else {
         wrap_line(&plain.replace('\n', " "), "")
     }
-}
-
-fn wrap_line(line: &str, indent: &str) -> String {
-    fill_lines(line.split(' '), COLUMNS, "\n", indent)
-}
-
-/// Wraps lines that have a label and a text anew, and keeps the texts in their column.
-fn wrap_labelled(lines: &str) -> String {
-    let column = lines.split_once("  ").map_or(0, |(_, rest)| lines.len() - rest.trim_start().len());
-    let indent = " ".repeat(column);
-    lines.replace(&format!("\n{indent}"), " ").lines().map(|line| wrap_line(line, &indent)).collect()
-}
-
-/// Breaks a command outside its quotes, so that it can still be pasted into a shell.
-fn wrap_command(line: &str) -> String {
-    // Leave two columns for the space and the backslash at the end of a line.
-    fill_lines(shell_words(line), COLUMNS - 2, " \\\n", "    ")
-}
-
-/// Joins words into lines of at most `width` columns. Each line but the first starts with `indent`.
-fn fill_lines<'a>(mut words: impl Iterator<Item = &'a str>, width: usize, line_break: &str, indent: &str) -> String {
-    let mut lines = Vec::new();
-    let mut line = words.next().unwrap_or_default().to_owned();
-    for word in words {
-        if line.width() + 1 + word.width() > width {
-            lines.push(std::mem::replace(&mut line, indent.to_owned()));
-        } else {
-            line.push(' ');
-        }
-        line.push_str(word);
-    }
-    lines.push(line + "\n");
-    lines.join(line_break)
 }
 
 fn lesson_table() -> Table {

@@ -3,6 +3,11 @@
 //! Each lesson is a Markdown page in docs/book/lessons, which is compiled into the program. Its title, its commands and
 //! its settings are all read from that page.
 
+use unicode_width::UnicodeWidthStr;
+
+/// The width of a lesson in a terminal.
+const COLUMNS: usize = 80;
+
 /// A lesson: a question, a guess, and the runs that answer it.
 #[derive(Clone, Copy, Debug)]
 pub struct Lesson {
@@ -207,4 +212,31 @@ pub(crate) fn shell_words(command: &str) -> impl Iterator<Item = &str> {
         is_quoted ^= c == '\'';
         c == ' ' && !is_quoted
     })
+}
+
+/// Wraps a line to the width of a lesson. Each line but the first starts with `indent`.
+pub(crate) fn wrap_line(line: &str, indent: &str) -> String {
+    fill_lines(line.split(' '), COLUMNS, "\n", indent)
+}
+
+/// Breaks a command outside its quotes, so that it can still be pasted into a shell.
+pub(crate) fn wrap_command(line: &str) -> String {
+    // Leave two columns for the space and the backslash at the end of a line.
+    fill_lines(shell_words(line), COLUMNS - 2, " \\\n", "    ")
+}
+
+/// Joins words into lines of at most `width` columns. Each line but the first starts with `indent`.
+fn fill_lines<'a>(mut words: impl Iterator<Item = &'a str>, width: usize, line_break: &str, indent: &str) -> String {
+    let mut lines = Vec::new();
+    let mut line = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        if line.width() + 1 + word.width() > width {
+            lines.push(std::mem::replace(&mut line, indent.to_owned()));
+        } else {
+            line.push(' ');
+        }
+        line.push_str(word);
+    }
+    lines.push(line + "\n");
+    lines.join(line_break)
 }

@@ -4,12 +4,14 @@
 //! |---|---|
 //! | `console`, with `\| head -N` after the command | the first lines |
 //! | `console table` | the first table |
-//! | `console law` | the lines on the laws and the bottleneck |
+//! | `console law` | the first table, and the lines on the laws and the bottleneck |
+//! | `console search` | the result of a search; for a violation, also its events and the agents' last states |
 //! | `console measured` | the key `measured` of a sweep's JSON, as a table |
 //! | `console WORD` | the lines with that word, as `grep` would |
 
 use serde_json::Value;
 
+use crate::report::narrative::lesson::wrap_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 
@@ -25,6 +27,7 @@ enum Excerpt<'a> {
     Head(usize),
     Table,
     Laws,
+    Search,
     Measured,
     LinesWith(&'a str),
 }
@@ -46,6 +49,7 @@ impl<'a> Transcript<'a> {
         let excerpt = match kind.trim() {
             "table" => Excerpt::Table,
             "law" => Excerpt::Laws,
+            "search" => Excerpt::Search,
             "measured" => Excerpt::Measured,
             word => Excerpt::LinesWith(word),
         };
@@ -64,7 +68,10 @@ impl<'a> Transcript<'a> {
                 format!("console\n$ {command} | head -{count}\n{head}")
             }
             Excerpt::Table => format!("console table\n$ {command}\n  ...\n{}", first_table(output)),
-            Excerpt::Laws => format!("console law\n$ {command}\n  ...\n{}", law_lines(output)),
+            Excerpt::Laws => {
+                format!("console law\n$ {command}\n  ...\n{}\n{}", first_table(output), law_lines(output))
+            }
+            Excerpt::Search => format!("console search\n$ {command}\n{}", search_result(output)),
             Excerpt::Measured => {
                 format!("console measured\n$ {command}\n  ... its key \"measured\", as a table:\n{}", measured(output))
             }
@@ -99,26 +106,36 @@ fn first_table(output: &str) -> String {
     from_table.take_while(|line| is_indented(line)).collect()
 }
 
-/// Returns the paragraph that starts with the label of a law.
+/// Returns the paragraph that starts with the label of a law. Its texts are wrapped anew, and stay in their column.
 fn law_lines(output: &str) -> String {
     let has_label = |paragraph: &&str| paragraph.lines().next().is_some_and(|line| line.contains("'s law  "));
-    output.split("\n\n").find(has_label).map(|lines| format!("{}\n", lines.trim_end())).unwrap_or_default()
+    let lines = output.split("\n\n").find(has_label).unwrap_or_default();
+
+    let column = lines.split_once("  ").map_or(0, |(_, rest)| lines.len() - rest.trim_start().len());
+    let indent = " ".repeat(column);
+    lines.replace(&format!("\n{indent}"), " ").lines().map(|line| wrap_line(line, &indent)).collect()
 }
 
-/// Returns the lines that contain `word`. An indented line after a line of prose continues that line.
-fn lines_containing(output: &str, word: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for line in output.lines() {
-        match lines.last_mut() {
-            Some(last) if is_indented(line) && !last.is_empty() && !last.starts_with(' ') => {
-                last.push(' ');
-                last.push_str(line.trim_start());
-            }
-            _ => lines.push(line.to_owned()),
-        }
-    }
+/// Returns the first paragraph of `explore`, wrapped anew, and the indented paragraphs that follow it.
+fn search_result(output: &str) -> String {
+    let mut paragraphs = output.split("\n\n");
+    let opening = paragraphs.next().unwrap_or_default();
+    let (headline, remark) = opening.split_once('\n').unwrap_or((opening, ""));
 
-    lines.into_iter().filter(|line| line.contains(word)).map(|line| line + "\n").collect()
+    let mut text = wrap_line(headline, "");
+    if !remark.is_empty() {
+        text += &wrap_line(&remark.replace('\n', " "), "");
+    }
+    for paragraph in paragraphs.take_while(|paragraph| is_indented(paragraph)) {
+        text.push('\n');
+        text.push_str(paragraph);
+        text.push('\n');
+    }
+    text
+}
+
+fn lines_containing(output: &str, word: &str) -> String {
+    output.split_inclusive('\n').filter(|line| line.contains(word)).collect()
 }
 
 /// Puts the recorded time and share of finished runs beside the simulated ones, for each row of a sweep.

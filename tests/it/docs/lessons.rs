@@ -39,6 +39,50 @@ fn slow_the_lesson_transcripts_are_up_to_date() {
     }
 }
 
+/// Returns the output in a lesson's transcripts, without their commands.
+fn shown_output(page: &str) -> String {
+    let blocks = page.split("```").filter(|block| block.starts_with("console"));
+    blocks.flat_map(|block| block.lines().skip(2)).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the numbers in a text with their units, such as `1.85x`, `65 %` and `2m 20s`, and the words in quotes.
+fn figures(text: &str) -> Vec<String> {
+    let is_number = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
+    let mut found: Vec<String> = Vec::new();
+    let mut previous = "";
+    for word in text.split_whitespace().map(|word| word.trim_matches([',', '.', ':', ';', '(', ')', '"'])) {
+        let is_unit = matches!(word, "%" | "s") || previous.ends_with('m') && is_number(word);
+        match found.last_mut() {
+            Some(last) if is_unit && is_number(previous) => *last = format!("{last} {word}"),
+            _ if is_number(word) => found.push(word.to_owned()),
+            _ => {}
+        }
+        previous = word;
+    }
+
+    let quoted = text.lines().flat_map(|line| line.split('"').skip(1).step_by(2));
+    found.extend(quoted.flat_map(str::split_whitespace).map(str::to_owned));
+    found
+}
+
+/// The test of the transcripts keeps these pages equal to the real output.
+#[test]
+fn every_figure_in_the_answer_of_a_lesson_appears_in_its_transcripts() {
+    for lesson in Lesson::all() {
+        let page = fs::read_to_string(folder().join(format!("{}.md", lesson.name()))).expect("a page");
+        let answer = page.lines().find_map(|line| line.split_once(") Right. ")).expect("a right answer").1;
+        let output = shown_output(&page);
+        let quoted = figures(answer);
+        let shown = figures(&output);
+
+        for figure in &quoted {
+            assert!(shown.contains(figure), "{}: {figure} is not in\n{output}", lesson.name());
+        }
+        let shows_counterexample = page.contains("```console search") && output.contains(" µs  agent ");
+        assert!(!quoted.is_empty() || shows_counterexample, "{}: the answer has no evidence", lesson.name());
+    }
+}
+
 #[test]
 fn lesson_simulates_with_the_given_seed() {
     let usual = brooks("lesson stragglers").run().done();

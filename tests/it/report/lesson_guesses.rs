@@ -59,7 +59,7 @@ fn check_scaling(lesson: Lesson, seed: u64) -> Option<(char, bool)> {
             ('c', random - two > (random - all) / 2.0)
         }
         "one-or-many" => {
-            let [one, two, _] = times(lesson, seed);
+            let [one, two, _, _, _] = times(lesson, seed);
             ('a', two > 1.1 * one)
         }
         "retries" => {
