@@ -138,7 +138,8 @@ impl<'a> Assembly<'a> {
             None => None,
         };
 
-        let total = Total::new(&head, &plan.focus, plan.points);
+        let mut total = Total::new(&head, &plan.focus, plan.points);
+        total.keep_rows_for_page(&head, &plan.focus, plan.points, plan.command.as_deref());
         Ok(Assembly {
             console,
             head,

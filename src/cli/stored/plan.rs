@@ -259,7 +259,7 @@ impl PlanFile {
 }
 
 /// Returns the current command line with an explicit seed, and without the options that do not affect the results.
-fn repeatable_command(seed: u64) -> String {
+pub(in crate::cli) fn repeatable_command(seed: u64) -> String {
     let typed = command_without(&OPTIONS_WITHOUT_EFFECT, &FLAGS_WITHOUT_EFFECT);
     let has_seed = typed.split(' ').any(|word| word == "--seed" || word.starts_with("--seed="));
     if has_seed { typed } else { format!("{typed} --seed {seed}") }

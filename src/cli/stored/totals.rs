@@ -10,6 +10,7 @@ use crate::experiment::advice::{Focus, is_reliable};
 use crate::experiment::summary::{SummaryBuilder, SweepSummary};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
 use crate::scaling::precision::half_width_is_enough;
 
 /// The maximum number of points whose rows are kept in memory and shown. A larger sweep gets only a summary.
@@ -33,6 +34,8 @@ pub(in crate::cli) struct Total {
     pub(in crate::cli) cheapest: Option<PointResult>,
     /// The summary of a sweep whose rows are not kept, after [`Total::finish`].
     pub(in crate::cli) summary: Option<SweepSummary>,
+    /// The rows for the explorer, if the sweep has a summary and a page.
+    pub(in crate::cli) thinned: Option<ThinnedSweep>,
     builder: Option<SummaryBuilder>,
 }
 
@@ -41,6 +44,19 @@ impl Total {
     pub(in crate::cli) fn new(head: &SweepResult, focus: &Focus, points: usize) -> Total {
         let is_summarised = points > SHOWN && points <= SUMMARISED;
         Total { builder: is_summarised.then(|| SummaryBuilder::new(head, focus, points)), ..Total::default() }
+    }
+
+    /// Also keeps some rows for the explorer of a page. The arguments are those of [`ThinnedSweep::new`].
+    pub(in crate::cli) fn keep_rows_for_page(
+        &mut self,
+        head: &SweepResult,
+        focus: &Focus,
+        points: usize,
+        command: Option<&str>,
+    ) {
+        if self.builder.is_some() {
+            self.thinned = ThinnedSweep::new(head, focus, points, command);
+        }
     }
 
     /// Completes the summary after the last row.
@@ -52,6 +68,9 @@ impl Total {
     pub(in crate::cli) fn add(&mut self, row: &PointResult, focus: &Focus) {
         if let Some(builder) = &mut self.builder {
             builder.add(row, focus);
+        }
+        if let Some(thinned) = &mut self.thinned {
+            thinned.add(row);
         }
         self.points += 1;
         self.runs += row.runs as u64;

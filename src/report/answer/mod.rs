@@ -91,6 +91,12 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
+    /// Returns the answer for the page of a sweep, if that takes the place of [`Advice::page`]. The caller builds that
+    /// page, because every trait method is linked into the playground, which does not use the explorer.
+    fn answer_for_sweep_page(&self) -> Option<SweepAnswer<'_>> {
+        None
+    }
+
     /// Returns the content of a page.
     fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let missing_points_warning = self.sweep().map(|answer| missing(answer.sweep(), origin)).unwrap_or_default();

@@ -13,7 +13,6 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page::{Provenance, SweepReport};
 use crate::report::sweeps::{rows, sweep};
 
 pub(crate) struct TeamsAdvice {
@@ -89,13 +88,13 @@ impl Advice for TeamsAdvice {
         answer.speedup_chart()
     }
 
-    fn page(&self, origin: &Provenance, _: bool) -> Document {
-        let mut answer = self.answer();
+    fn answer_for_sweep_page(&self) -> Option<SweepAnswer<'_>> {
+        let answer = self.answer();
         let measured = MeasuredHeadline::new(&self.result, &self.findings);
-        if !measured.is_empty() {
-            let headline = measured.around(answer.headline());
-            answer = answer.with_headline(headline);
+        if measured.is_empty() {
+            return Some(answer);
         }
-        SweepReport { sweep: &self.result, origin: origin.clone() }.page_of(&answer)
+        let headline = measured.around(answer.headline());
+        Some(answer.with_headline(headline))
     }
 }

@@ -3,6 +3,7 @@
 //! A document is rendered as terminal text, as Markdown or as a "page", which is an HTML file. The "answer" is the
 //! opening text of a report, which states its main result.
 
+use crate::report::render::script::PageScript;
 use crate::report::render::table::Table;
 
 /// A report as a sequence of blocks. All text in it is plain: the renderers escape, wrap and colour it.
@@ -14,6 +15,7 @@ pub(crate) struct Document {
     pub(super) footer: Option<String>,
     /// The most columns that the text uses on a terminal, however wide that is.
     pub(super) max_width: Option<usize>,
+    pub(super) script: Option<PageScript>,
 }
 
 #[derive(Clone, Debug)]
@@ -293,6 +295,12 @@ impl Document {
         } else {
             self.push(Block::Figure(Markup { heading: String::new(), html, is_section: false }))
         }
+    }
+
+    /// Sets the script that brings some [markup](Self::markup) to life. Only a whole page has it.
+    pub(crate) fn script(&mut self, script: PageScript) -> &mut Document {
+        self.script = Some(script);
+        self
     }
 
     /// Adds text in a fixed-width font: a character plot, a transcript or a file.

@@ -9,7 +9,8 @@ use crate::report::render::xml::escaped;
 impl Document {
     /// Returns an HTML page. All text is escaped, so none of it is read as markup.
     pub(crate) fn to_html(&self) -> String {
-        html::page(&self.title, &format!("<h1>{}</h1>\n{}", escaped(&self.title), self.to_fragment()))
+        let body = format!("<h1>{}</h1>\n{}", escaped(&self.title), self.to_fragment());
+        html::page(&self.title, &body, self.script.as_ref())
     }
 
     /// Returns the blocks and the footer as a part of a page.

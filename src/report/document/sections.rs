@@ -1,9 +1,6 @@
-//! The sections that follow an answer. A page gives them headings and can fold them; other media print their contents.
-
-use std::fmt::Write as _;
+//! The sections that follow the answer on a page. They have headings, and can be folded.
 
 use crate::report::document::blocks::{Block, Document, Markup};
-use crate::report::document::report::Detail;
 use crate::report::render::xml::escaped;
 
 pub(crate) struct Section {
@@ -30,23 +27,9 @@ impl Section {
 }
 
 impl Document {
-    /// Adds links to the sections that are not empty. Only a page shows them.
-    pub(crate) fn contents(&mut self, sections: &[Section]) -> &mut Document {
-        let mut links = String::new();
-        for section in sections.iter().filter(|section| !section.is_empty()) {
-            let _ = writeln!(links, "<li><a href=\"#{}\">{}</a></li>", section.anchor(), section.heading);
-        }
-        self.markup(format!("<nav aria-label=\"Contents\"><ul class=\"key\">\n{links}</ul></nav>"))
-    }
-
-    /// Adds the sections that are not empty.
-    pub(crate) fn sections(&mut self, sections: Vec<Section>, detail: Detail) -> &mut Document {
+    /// Adds the sections that are not empty. Only a page shows them.
+    pub(crate) fn sections(&mut self, sections: Vec<Section>) -> &mut Document {
         for mut section in sections.into_iter().filter(|section| !section.is_empty()) {
-            if !detail.is_page() {
-                self.end_section().append(section.body);
-                continue;
-            }
-
             // Screen readers name a table without a caption after the title.
             section.heading.clone_into(&mut section.body.title);
             let body = section.body.to_fragment();

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::report::render::chart::style::STYLE as CHART;
+use crate::report::render::script::PageScript;
 use crate::report::render::table::{Align, Column, Table};
 use crate::report::render::xml::escaped;
 
@@ -18,7 +19,7 @@ svg{max-width:100%;height:auto}.v{font-size:1.1em;margin:.3em 0}figure{margin:0}
 ul.key{list-style:none;padding:0;display:flex;flex-wrap:wrap;gap:.2em 1.2em}svg.key{vertical-align:-.1em}\
 .defs{position:absolute}.grid{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,25em),1fr));gap:1em 1.5em}\
 .grid figure{display:grid;grid-row:span 2;grid-template-rows:subgrid;row-gap:.3em;align-items:start}\
-.maps{display:flex;flex-wrap:wrap;gap:1em 2em}.note{background:var(--note);border-left:4px solid var(--edge);padding:.5em .8em}\
+.note{background:var(--note);border-left:4px solid var(--edge);padding:.5em .8em}\
 .narrow{display:none}@media screen and (max-width:44em){.broad{display:none}.narrow{display:block}table{font-size:.75em}\
 th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inherit}summary{cursor:pointer;margin:.5em 0}.wide{overflow-x:auto}code{font-family:monospace;overflow-wrap:anywhere}.faint{color:var(--faint)}\
 @media print{body{margin:0;max-width:none;font-size:10pt}h2,h3,caption{break-after:avoid}figure,tr{break-inside:avoid}\
@@ -30,14 +31,16 @@ pub(crate) fn style() -> String {
     format!("{STYLE}{CHART}")
 }
 
-/// Returns a page of this title.
-pub(crate) fn page(title: &str, body: &str) -> String {
+/// Returns a page of this title. It loads nothing, and runs no script but the given one.
+pub(crate) fn page(title: &str, body: &str, script: Option<&PageScript>) -> String {
     let title = escaped(title);
+    let (policy, further_style, scripts) =
+        script.map_or(("", "", ""), |script| (script.policy.as_str(), script.style, script.elements.as_str()));
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\"/>\
-         <title>{title}</title><style>{}</style></head>\n<body>\n{body}</body>\n</html>\n",
+         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'{policy}\"/>\
+         <title>{title}</title><style>{}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
         style()
     )
 }
@@ -95,7 +98,7 @@ mod tests {
     fn page_escapes_markup_in_titles_and_cells() {
         let mut cells = Table::new(vec![Column::text("a", "<a> & \"b\""), Column::number("n", "n")]);
         cells.push(vec![Cell::text("</td><script>"), Cell::count(1)]);
-        let page = page("a </title> & b", &table(&cells, "a \"caption\""));
+        let page = page("a </title> & b", &table(&cells, "a \"caption\""), None);
         assert_well_formed(&page);
         assert!(!page.contains("<script") && page.contains("&lt;/td&gt;&lt;script&gt;"));
     }

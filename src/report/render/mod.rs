@@ -4,6 +4,7 @@ mod canvas;
 pub(crate) mod chart;
 pub(crate) mod fold;
 pub(crate) mod html;
+pub(crate) mod script;
 pub mod shell;
 pub(crate) mod split;
 pub mod table;

@@ -1,4 +1,4 @@
-//! The report of `brooks sweep` as text: its screen and, in detail, the sections of its summary and a table per curve.
+//! The report of `brooks sweep` as text: its screen and, in detail, its remarks and a table per curve.
 //!
 //! A curve is a set of points that differ only in the team size.
 
@@ -62,7 +62,7 @@ fn is_wide(detail: Detail) -> bool {
 fn add_details(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail) {
     let sweep = answer.sweep();
     document.paragraphs(answer.remarks());
-    document.sections(sweep_summary::sections(answer.summary(), detail), detail).end_section();
+    document.end_section().paragraphs(sweep_summary::why_laws_are_untested(answer.summary())).end_section();
 
     if answer.is_summarised() && !detail.is_terminal() && !detail.is_verbose {
         document.line("-v lists every curve.");

@@ -3,6 +3,7 @@
 use crate::cli::args::SweepArgs;
 use crate::cli::scaling::sweep::answer::answer;
 use crate::cli::scaling::sweep::stream::SweepJob;
+use crate::cli::stored::plan::repeatable_command;
 use crate::cli::stored::totals::{
     HELD as MAX_HELD_POINTS, SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total,
 };
@@ -99,7 +100,11 @@ fn simulate(job: SweepJob<'_>, row_use: RowUse) -> Result<(Vec<PointResult>, Swe
     // The focus says what the advice is about. A summary needs it now, because it judges each row as it arrives.
     let summary_focus = if row_use == RowUse::Summary { Some(job.question.focus(sweep)) } else { None };
     if let Some(focus) = &summary_focus {
-        totals.total = Total::new(&sweep.head(), focus, point_count);
+        let head = sweep.head();
+        totals.total = Total::new(&head, focus, point_count);
+        if args.page.html.is_some() {
+            totals.total.keep_rows_for_page(&head, focus, point_count, Some(&repeatable_command(head.seed)));
+        }
     }
 
     let mut point_indices = 0..point_count;

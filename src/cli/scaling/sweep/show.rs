@@ -14,6 +14,8 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
+use crate::report::wording::grounds;
 use crate::report::{self, sweeps::sweep_summary};
 
 /// The maximum number of curves in a terminal plot.
@@ -118,9 +120,18 @@ impl Report for FinishedSweep<'_> {
             Some(output) => format!("All rows: {}", output.join("sweep.csv").display()),
             None => "-o DIR or --format csv gives every row.".to_owned(),
         };
-        let mut document = match &self.total.summary {
-            Some(summary) => sweep_summary::document(&self.result.scenario, summary, where_to_find_rows, detail),
-            None => too_large_document(self.total.points, &where_to_find_rows),
+        let title = &self.result.scenario;
+        let explorer =
+            if detail.is_page() { self.total.thinned.as_ref().and_then(ThinnedSweep::explorer) } else { None };
+        let mut document = match (&self.total.summary, explorer) {
+            (Some(summary), Some(explorer)) => {
+                let screen = sweep_summary::whole_screen(title, summary, where_to_find_rows, detail);
+                let mut remarks = Document::default();
+                remarks.paragraphs(grounds::rests_on_line(summary));
+                explorer.page(self.result.question.as_deref(), screen, remarks)
+            }
+            (Some(summary), None) => sweep_summary::document(title, summary, where_to_find_rows, detail),
+            (None, _) => too_large_document(self.total.points, &where_to_find_rows),
         };
         document.footer(&report::footer(self.result.seed, self.command));
         document

@@ -25,27 +25,17 @@ pub(crate) struct HeatMap {
 
 pub(crate) struct HeatCell {
     pub(crate) text: String,
-    /// A second line; may be empty.
-    pub(crate) detail: String,
-    /// The chart style whose colour the cell has.
-    pub(crate) style: usize,
     /// Strength of the colour, from 0 to 1.
     pub(crate) strength: f64,
 }
 
 impl HeatMap {
-    /// Returns true if all cells read the same.
-    pub(crate) fn is_uniform(&self) -> bool {
-        let mut texts = self.cells.iter().flatten().map(|cell| cell.as_ref().map(|cell| (&cell.text, &cell.detail)));
-        texts.next().is_none_or(|first| texts.all(|other| other == first))
-    }
-
     pub(crate) fn to_svg(&self, is_file: bool) -> String {
         let (column_title, column_labels) = &self.columns;
         let (row_title, row_labels) = &self.rows;
 
         let filled_cells = self.cells.iter().flatten().filter_map(Option::as_ref);
-        let cell_texts = filled_cells.flat_map(|cell| [&cell.text, &cell.detail]);
+        let cell_texts = filled_cells.map(|cell| &cell.text);
         let text_width = widest(cell_texts.chain(column_labels)).max(MIN_TEXT_WIDTH);
         let column_width = text_width * TEXT_WIDTH_FACTOR + CELL_PADDING;
         let left = widest(row_labels.iter().chain([row_title])) + 14.0;
@@ -83,7 +73,7 @@ impl HeatMap {
         let mut rows = Vec::new();
         for (label, cells) in row_labels.iter().zip(&self.cells) {
             let cells = column_labels.iter().zip(cells).map(|(column, cell)| match cell {
-                Some(cell) => format!("{column}: {} {}", cell.text, cell.detail),
+                Some(cell) => format!("{column}: {}", cell.text),
                 None => format!("{column}: none"),
             });
             rows.push(format!("{} {label}. {}", row_title, cells.collect::<Vec<_>>().join(", ")));
@@ -99,19 +89,13 @@ impl HeatCell {
         let opacity = 0.06 + 0.44 * self.strength.clamp(0.0, 1.0);
         svg.push(&format!(
             "<rect class=\"bar {}\" x=\"{x:.1}\" y=\"{y:.1}\" width=\"{:.1}\" height=\"{}\" fill-opacity=\"{:.2}\"/>",
-            colour_class(self.style),
+            colour_class(0),
             column_width - 2.0,
             ROW_HEIGHT - 2.0,
             opacity
         ));
 
-        let middle = x + column_width / 2.0;
-        if self.detail.is_empty() {
-            svg.text("mid small", middle, y + ROW_BASELINE, &self.text);
-        } else {
-            svg.text("mid small", middle, y + 16.0, &self.text);
-            svg.text("mid", middle, y + 31.0, &self.detail);
-        }
+        svg.text("mid small", x + column_width / 2.0, y + ROW_BASELINE, &self.text);
     }
 }
 

@@ -15,6 +15,7 @@ mod chart;
 mod columns;
 mod details;
 mod effect;
+pub(crate) mod explorer;
 mod headline;
 mod stream;
 mod view;

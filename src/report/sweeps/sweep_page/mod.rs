@@ -1,6 +1,6 @@
-//! A sweep as a self-contained HTML page: the verdict, pictures, all points, the assumptions and the command.
+//! A sweep as a self-contained HTML page: the answer, the explorer, the main figure, the assumptions and the command.
 //!
-//! It opens with the same screen as a terminal. Its first sections are those of `-v`, with pictures.
+//! A sweep that gets no explorer, such as a stream, has the tables of the terminal and a table of its points instead.
 
 mod facets;
 mod points;
@@ -21,6 +21,7 @@ use crate::report::render::html;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_answer::explorer::Explorer;
 pub(crate) use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
 pub(crate) use crate::report::sweeps::sweep_page::words::{endings, missing};
@@ -108,33 +109,57 @@ impl SweepReport<'_> {
 
     /// Returns the page, given the answer to the sweep.
     pub(crate) fn page_of(&self, answer: &SweepAnswer<'_>) -> Document {
-        let mut page = Document::titled(&self.sweep.scenario);
-        page.markup(shares::patterns()).paragraphs(&self.sweep.question).warning(&missing(self.sweep, &self.origin));
-        add_answer(&mut page, answer);
+        let missing_points = missing(self.sweep, &self.origin);
+        let explorer =
+            if missing_points.is_empty() { Explorer::new(answer, self.origin.command.as_deref()) } else { None };
+        let (screen, remarks) = self.screen_and_remarks(answer);
 
-        let sections = self.sections(answer);
-        page.line(endings(self.sweep)).contents(&sections).sections(sections, Detail::PAGE);
+        let mut sections = vec![Section::open(causes::HEADING, answer.lost_time_chart())];
+        let mut page = if let Some(explorer) = explorer {
+            explorer.page(self.sweep.question.as_deref(), screen, remarks)
+        } else {
+            let is_large = answer.overview().is_some();
+            if !is_large {
+                sections.push(Section::open("Details", answer.detail_pictures()));
+            }
+            let body = points::points(self.sweep, &answer.findings().focus);
+            sections.push(Section { heading: "Points", body, is_folded: is_large });
+
+            let mut page = Document::titled(&self.sweep.scenario);
+            page.markup(shares::patterns()).paragraphs(&self.sweep.question).warning(&missing_points);
+            page.append(screen.document(Detail::PAGE)).append(remarks);
+            page
+        };
+
+        let mut assumptions = Document::default();
+        assumptions.list("", &words::list_assumptions(self.sweep, &self.origin));
+        sections.push(Section::open("What was assumed", assumptions));
+        sections.push(Section::open("How to repeat it", self.how_to_repeat()));
+        page.sections(sections);
         page
     }
 
-    /// Returns the sections that follow the answer. A large sweep gets no detailed pictures, and folds its long parts.
-    fn sections(&self, answer: &SweepAnswer<'_>) -> Vec<Section> {
-        let is_large = answer.overview().is_some();
-        let mut sections = sweep_summary::sections(answer.summary(), Detail::PAGE);
-        if !is_large {
-            sections.push(Section::open(causes::HEADING, answer.lost_time_chart()));
-            sections.push(Section::open("Details", answer.detail_pictures()));
+    /// Returns the screen of the sweep with its main pictures, and the remarks for which a screen has no room.
+    fn screen_and_remarks(&self, answer: &SweepAnswer<'_>) -> (Screen, Document) {
+        let is_summarised = answer.is_summarised();
+        let mut screen = answer.parts(if is_summarised { Detail::terminal(TERMINAL_WIDTH) } else { Detail::PAGE });
+        if is_summarised {
+            screen.legend = Vec::from_iter(sweep_summary::largest_team(answer.summary()));
         }
+        // The hints on seeing more are for a terminal.
+        screen.closing.clear();
 
-        let points_table = points::points(self.sweep, &answer.findings().focus);
-        let mut assumptions = Document::default();
-        assumptions.list("", &words::list_assumptions(self.sweep, &self.origin));
-        sections.extend([
-            Section { heading: "Points", body: points_table, is_folded: is_large },
-            Section { heading: "What was assumed", body: assumptions, is_folded: is_large },
-            Section::open("How to repeat it", self.how_to_repeat()),
-        ]);
-        sections
+        // The figure of the laws shows how fast the teams are, so the chart only adds to it for another question.
+        let laws = answer.law_figure().map(|figure| figure.to_html());
+        let needs_chart = laws.is_none() || !(answer.is_about_speed() || answer.overview().is_some());
+        let chart = if needs_chart { answer.figure() } else { None };
+        screen.picture = chart.map(|chart| format!("<figure>{chart}</figure>")).into_iter().chain(laws).collect();
+
+        let mut remarks = Document::default();
+        remarks.paragraphs(self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row))));
+        remarks.folded(Document::titled("More findings").details(further_details(answer, &screen)));
+        remarks.line(endings(self.sweep));
+        (screen, remarks)
     }
 
     /// Lists the commands, the seed, the version and the digests that are needed to repeat the sweep.
@@ -158,33 +183,6 @@ impl SweepReport<'_> {
     }
 }
 
-/// Adds the screen of the sweep with its main pictures, and the findings for which a screen has no room.
-fn add_answer(page: &mut Document, answer: &SweepAnswer<'_>) {
-    let is_summarised = answer.is_summarised();
-    let mut screen = answer.parts(if is_summarised { Detail::terminal(TERMINAL_WIDTH) } else { Detail::PAGE });
-    if is_summarised {
-        screen.legend = Vec::from_iter(sweep_summary::largest_team(answer.summary()));
-    }
-    let details = further_details(answer, &screen);
-
-    let laws = answer.law_figure().map(|figure| figure.to_html()).unwrap_or_default();
-    let chart = if answer.overview().is_some() { None } else { answer.figure() };
-    let chart = chart.map(|chart| format!("<figure>{chart}</figure>")).unwrap_or_default();
-    // The figure of the laws comes first, unless the user has asked about something other than speed.
-    let (picture, later_picture) = if answer.is_about_speed() || answer.overview().is_some() {
-        (laws + &chart, String::new())
-    } else {
-        (chart, laws)
-    };
-    // The sections replace the grid of advice and the hints on seeing more.
-    page.append(Screen { picture, advice: None, closing: Vec::new(), ..screen }.document(Detail::PAGE));
-    page.markup(later_picture);
-
-    let sweep = answer.sweep();
-    page.paragraphs(sweep.rows.iter().find_map(|row| unmodelled_effect(sweep.architecture(row))));
-    page.folded(Document::titled("More findings").details(&details));
-}
-
 /// Returns the findings and headline sentences that are not on the `screen`, followed by background remarks.
 fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
     let mut shown: Vec<String> = screen.findings.iter().map(ToldFinding::joined).collect();
@@ -197,17 +195,19 @@ fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
 
     details.extend(answer.remarks());
     details.extend(answer.tested_assumptions());
+    details.extend(sweep_summary::why_laws_are_untested(answer.summary()).map(str::to_owned));
     details
 }
 
-/// Returns the pictures of all points with their legends, as a part of a page.
+/// Returns the pictures of all points with their legends, as a part of a page. A large sweep gets its main figure.
 pub fn pictures(sweep: &SweepResult) -> String {
     let answer = SweepAnswer::without_diagnosis(sweep);
     let mut page = Document::from_markup(shares::patterns());
-    match answer.overview() {
-        Some(summary) => page.sections(sweep_summary::sections(summary, Detail::PAGE), Detail::PAGE),
-        None => page.append(answer.detail_pictures()),
-    };
+    if answer.overview().is_some() {
+        page.markup(answer.figure().map(|figure| format!("<figure>{figure}</figure>")).unwrap_or_default());
+    } else {
+        page.append(answer.detail_pictures());
+    }
     page.to_fragment()
 }
 

@@ -303,9 +303,10 @@ fn cost(part: &WorkSummary) -> Option<String> {
 }
 
 /// States the cost of the advised team in few words, for the line after the advice.
-pub(super) fn cost_range(part: &WorkSummary) -> Option<String> {
+pub(super) fn cost_range(part: &WorkSummary, has_scaled_work_too: bool) -> Option<String> {
     let subject = if part.best.is_overruled { "A simulated run" } else { "A run" };
-    Some(format!("{subject} {}.", spending(part)?))
+    let job = if has_scaled_work_too { " of the fixed job" } else { "" };
+    Some(format!("{subject}{job} {}.", spending(part)?))
 }
 
 /// Returns `costs $0.70 to $1.59`, or `uses 19 k tokens`.

@@ -1,4 +1,4 @@
-//! The judgement of each curve as a table: `laws.csv`, `laws` in JSON, and a part of the page.
+//! The judgement of each curve as a table: `laws.csv`, and `laws` in JSON.
 
 use serde_json::Value;
 
@@ -8,16 +8,12 @@ use crate::experiment::summary::law_test::{LawOutcome, LawTest};
 use crate::experiment::summary::laws::{CurveAxis, LawRow};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
-use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::fits::trend_key;
-use crate::report::sweeps::sweep_summary::sentences::count;
 use crate::report::sweeps::sweep_summary::verdict_columns;
 use crate::report::wording::{causes, ranking};
 
-/// A page lists at most this many curves.
-const MOST_ON_PAGE: usize = 500;
 /// The parameters that give the laws their shapes. `lambda` has a separate column.
 const PARAMETERS: [&str; 5] = ["p", "s", "knee", "sigma", "kappa"];
 
@@ -88,28 +84,6 @@ fn listed_curves(summary: &SweepSummary) -> Vec<ListedCurve<'_>> {
         }
     }
     curves
-}
-
-/// Returns the table without its empty columns and with a title; empty without curves.
-pub(super) fn for_page(summary: &SweepSummary) -> Document {
-    let mut table = curve_table(summary);
-    let curves = table.rows().len();
-    if curves == 0 {
-        return Document::default();
-    }
-
-    table.truncate(MOST_ON_PAGE);
-    // The column `cause` comes from the speedup stack, and a page has only one ranking of causes.
-    table.retain(|column, _| !verdict_columns::is_detail(&column.key) && column.key != "cause");
-    table.retain(|_, cells| cells.iter().any(|cell| !cell.raw.is_empty() && cell.raw != "not tested"));
-    let omission = if curves > MOST_ON_PAGE {
-        format!(" (the first {MOST_ON_PAGE} of {}; laws.csv has all)", count(curves))
-    } else {
-        String::new()
-    };
-    let mut document = Document::titled(format!("The laws, curve by curve{omission}"));
-    document.table(table, TableFit::Whole);
-    document
 }
 
 /// Returns the axes other than the architecture, with their positions.

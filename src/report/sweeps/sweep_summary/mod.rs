@@ -1,7 +1,6 @@
 //! Renders the summary of a sweep: a document, JSON, and pictures.
 
 mod advice;
-mod advice_table;
 mod conclusion;
 mod condition_panels;
 mod curve_panels;
@@ -10,7 +9,6 @@ mod json;
 mod law_figure;
 mod pictures;
 mod screen;
-mod sections;
 mod sentences;
 pub(in crate::report) mod stacks;
 mod tables;
@@ -23,8 +21,7 @@ pub(crate) use json::{json_with_words, to_json};
 pub(crate) use law_figure::law_figure;
 pub(in crate::report) use law_figure::stack_figure;
 pub(crate) use pictures::main_picture;
-pub(crate) use screen::{document, largest_team, screen};
-pub(crate) use sections::sections;
+pub(crate) use screen::{document, largest_team, screen, whole_screen};
 pub(in crate::report) use sentences::serial_law;
 pub(crate) use stacks::{stacks_csv, stacks_json};
 pub(in crate::report) use tables::{CaptionedTable, grid_table};

@@ -6,8 +6,8 @@ use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Detail, Document};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_summary::advice::{cost_range, effects, headline, unsettled};
+use crate::report::sweeps::sweep_summary::conclusion::why_laws_are_untested;
 use crate::report::sweeps::sweep_summary::law_figure::law_figure;
-use crate::report::sweeps::sweep_summary::sections::sections;
 use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::tables::{grid_table, sized_grid};
 use crate::report::sweeps::verdict_table::VerdictTable;
@@ -58,26 +58,24 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
     }
 }
 
-/// Returns the report on a sweep whose rows were too many to keep. `closing_line` ends its screen.
-pub(crate) fn document(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Document {
+/// Returns the screen of a sweep whose rows were too many to keep, with its findings and with a picture for a page.
+pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Screen {
     let mut screen = Screen { title: title.to_owned(), ..screen(summary, &headline(summary), detail) };
     (screen.laws, screen.findings) = laws_and_findings(summary);
     screen.warnings.extend(grounds::overload_line(summary));
     screen.closing.push(closing_line);
     if detail.is_page() {
         screen.picture = law_figure(summary, &|_| None).map(|figure| figure.to_html()).unwrap_or_default();
-        // The maps of the page replace the grid.
-        screen.advice = None;
     }
+    screen
+}
 
-    let mut document = screen.document(detail);
+/// Returns the report on a sweep whose rows were too many to keep. `closing_line` ends its screen.
+pub(crate) fn document(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Document {
+    let mut document = whole_screen(title, summary, closing_line, detail).document(detail);
     if !detail.is_screen() {
-        let sections = sections(summary, detail);
-        document
-            .paragraphs(grounds::rests_on_line(summary))
-            .contents(&sections)
-            .sections(sections, detail)
-            .end_section();
+        document.paragraphs(grounds::rests_on_line(summary)).end_section();
+        document.paragraphs(why_laws_are_untested(summary)).end_section();
     }
     document
 }
@@ -105,7 +103,7 @@ fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
         if !part.best.has_choice {
             lines.extend(effects(part, summary.is_sampled));
         } else if part.best.has_prices || summary.states_tokens() {
-            lines.extend(cost_range(part));
+            lines.extend(cost_range(part, summary.parts.len() > 1));
         }
     }
     lines.dedup();

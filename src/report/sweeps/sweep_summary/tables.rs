@@ -70,14 +70,14 @@ fn tie_label(index: usize, tie_count: usize) -> String {
 }
 
 /// Returns the label of a cell with a tie: `tie`, or `tie 2` if the grid has several.
-pub(super) fn tie_name(part: &WorkSummary, cell: &GridCell) -> Option<String> {
+fn tie_name(part: &WorkSummary, cell: &GridCell) -> Option<String> {
     let kinds = tied_kinds(cell)?;
     let sets = tie_sets(part);
     Some(tie_label(sets.iter().position(|set| *set == kinds)?, sets.len()))
 }
 
 /// Explains the labels of the ties: `; tie: preassigned and self_claim`.
-pub(super) fn tie_key(part: &WorkSummary) -> String {
+fn tie_key(part: &WorkSummary) -> String {
     let sets = tie_sets(part);
     let entries = sets.iter().enumerate();
     let parts: Vec<String> =
@@ -135,7 +135,7 @@ fn team_name(part: &WorkSummary, cell: &GridCell, usual: &[TeamKind]) -> String 
 }
 
 /// Returns a clause that names the values at which the conditions outside the grid are held.
-pub(super) fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
+fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
     let held = &part.best.grid.held;
     if summary.is_sampled {
         ", from pooled samples".to_owned()

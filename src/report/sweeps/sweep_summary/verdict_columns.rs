@@ -9,8 +9,6 @@ use Field::{Count, Number, Text};
 
 /// The columns whose cells are `true` or `false`.
 pub(super) const FLAGS: [&str; 2] = ["settled", "beats_law"];
-/// The columns that a page shows.
-const ON_PAGE: [&str; 6] = ["follows", "limit", "limit_by", "peak", "loss", "speedup_without_loss"];
 
 /// How a column reads its value from a verdict.
 #[derive(Clone, Copy)]
@@ -67,11 +65,6 @@ pub(super) fn cells(verdict: Option<&LawVerdict>) -> impl Iterator<Item = Cell> 
         Number(read) => Cell::shown(verdict.and_then(read), number::significant),
         Text(read) => verdict.and_then(read).unwrap_or_else(Cell::none),
     })
-}
-
-/// Returns true for a column of the verdict that only files have.
-pub(super) fn is_detail(key: &str) -> bool {
-    FIELDS.iter().any(|(field, _)| *field == key) && !ON_PAGE.contains(&key)
 }
 
 /// Returns a cell that holds the key of a cause, and shows its name.

@@ -187,7 +187,7 @@ impl Comparison<'_> {
     }
 }
 
-fn share_of_law(curve: &LawVerdict) -> Option<String> {
+pub(crate) fn share_of_law(curve: &LawVerdict) -> Option<String> {
     if curve.above_law.is_some() {
         Some("does not apply".to_owned())
     } else {
@@ -195,7 +195,7 @@ fn share_of_law(curve: &LawVerdict) -> Option<String> {
     }
 }
 
-fn prediction_error(curve: &LawVerdict) -> Option<String> {
+pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {
     let test = curve.prediction.filter(|_| !curve.is_scaled)?.test;
     let error = number::whole_percent(test.error().abs());
     Some(match curve.quoted_prediction() {

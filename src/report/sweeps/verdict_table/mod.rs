@@ -16,12 +16,28 @@ use crate::report::render::table::broken;
 use crate::report::wording::conditions;
 use crate::report::wording::findings::{FindingWords, Telling, ToldFinding};
 use crate::report::wording::terms::Terms;
+pub(crate) use by_curve::{prediction_error, share_of_law};
 pub(crate) use content::{VerdictTable, WIDTH};
 
 /// The spaces before a note below a table.
 const NOTE_INDENT: usize = 2;
 /// A plain screen has room for a table of curves in at most this many parts.
 const MOST_PARTS: usize = 3;
+
+/// Returns the words that precede verdicts which may not hold for real teams; otherwise an empty string.
+pub(crate) fn proviso(basis: VerdictBasis) -> &'static str {
+    match basis {
+        VerdictBasis::Simulated => "",
+        VerdictBasis::Corrected => "In the simulation, before its times are corrected:",
+        VerdictBasis::Guessed => "If the guesses about the recording are right:",
+        VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
+    }
+}
+
+/// Returns the labelled lines that a sweep of only this curve would have.
+pub(crate) fn lines_on(words: &FindingWords<'_>, curve: &LawVerdict) -> Vec<(&'static str, String)> {
+    one_curve::table(words, curve).lines
+}
 
 impl VerdictTable {
     /// Returns `None` if no curve has a verdict worth showing.
@@ -36,12 +52,7 @@ impl VerdictTable {
             [only] if summary.verdicts.curves.len() == 1 => one_curve::table(&words, only),
             _ => by_curve::table(&words, &shown).or_medians(&words),
         };
-        table.caption = match basis {
-            VerdictBasis::Simulated => "",
-            VerdictBasis::Corrected => "In the simulation, before its times are corrected:",
-            VerdictBasis::Guessed => "If the guesses about the recording are right:",
-            VerdictBasis::Contradicted => "In the simulation, which the measurements contradict:",
-        };
+        table.caption = proviso(basis);
         Some(table)
     }
 

@@ -41,6 +41,22 @@ pub(crate) fn bounding_law(is_scaled: bool) -> &'static str {
     if is_scaled { "Gustafson's law" } else { "Amdahl's law" }
 }
 
+/// Names the line of Amdahl's or Gustafson's law on a chart. Without serial work, both are just the number of workers.
+pub(crate) fn bound_line_name(curve: &LawVerdict) -> &'static str {
+    if curve.serial_share == Some(0.0) { "linear speedup" } else { bounding_law(curve.is_scaled) }
+}
+
+/// Returns Gunther's fit if a chart draws it: the screen gives its parameters, and it does not lie on Amdahl's law.
+pub(crate) fn drawn_fit(curve: &LawVerdict) -> Option<&GuntherFit> {
+    let is_tested = curve.prediction.is_some() && !curve.is_scaled;
+    if is_tested && !reaches_law(curve) { curve.shown_fit() } else { None }
+}
+
+/// Names the line of Gunther's fit, so that it is not taken for the prediction.
+pub(crate) fn fit_label(fit: &GuntherFit) -> String {
+    format!("Gunther's fit to all sizes, within {}", at_most(fit.error.abs()))
+}
+
 /// Formats a speedup, such as `3.1x`. Small speedups get two decimals.
 ///
 /// `highest` only selects the precision, so that all speedups of one comparison look alike.

@@ -1,0 +1,225 @@
+//! What the explorer shows for one condition: its advice, its chart, its verdicts and its points.
+
+use std::collections::BTreeMap;
+
+use crate::experiment::summary::verdict::LawVerdict;
+use crate::report::listed;
+use crate::report::render::chart::axis::MOST_STEPS;
+use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
+use crate::report::sweeps::sweep_answer::explorer::data::{Condition, Curve, Position, Scale, Spark, position};
+use crate::report::sweeps::sweep_answer::explorer::figures::{Measure, SPEEDUP, SPENDING, TIME};
+use crate::report::sweeps::sweep_answer::explorer::grid::ConditionRows;
+use crate::report::sweeps::sweep_answer::explorer::laws::CurveLaws;
+use crate::report::sweeps::sweep_answer::headline;
+use crate::report::sweeps::sweep_summary::serial_law;
+use crate::report::sweeps::verdict_table::{self, prediction_error, share_of_law};
+use crate::report::wording::advice;
+use crate::report::wording::conditions::capitalised;
+use crate::report::wording::job::unusual_baseline;
+
+/// A chart ends at this multiple of the highest value on it.
+const HEADROOM: f64 = 1.06;
+/// A law may stretch the chart to this multiple of the highest point. A higher law leaves it.
+const MAX_LAW_STRETCH: f64 = 2.0;
+
+impl Builder<'_> {
+    /// Returns a condition without its tile, which depends on all other conditions.
+    pub(super) fn condition(&self, condition: &ConditionRows, options: String) -> Condition {
+        let is_scaled = self.is_scaled(condition);
+        let laws: Vec<CurveLaws> = condition.curves.iter().map(|curve| self.laws(curve)).collect();
+        let measures = &self.figures.measures;
+        let tops: Vec<f64> = measures.iter().map(|measure| top(measure, condition, &laws)).collect();
+        let scales = measures.iter().zip(&tops).map(|(measure, &top)| self.scale(measure, top, is_scaled));
+
+        let mut advice = self.advice(condition).into_iter();
+        let headline = advice.next().unwrap_or_default();
+        let caveats: Vec<String> = advice.chain(self.coinciding_curves(condition)).collect();
+        let advised = self.advised(condition);
+        let flag = match advised[..] {
+            [row] if self.view().is_along_agents() => format!("use {}", self.view().sweep.rows[row].agents),
+            _ => String::new(),
+        };
+
+        let headings: Vec<String> =
+            self.grid.axes.iter().map(|axis| self.heading(axis.axes[0], condition.rows[0])).collect();
+        let curves = condition.curves.iter().zip(&laws).enumerate();
+        Condition {
+            at: condition.at.clone(),
+            title: capitalised(&headings.join(" · ")),
+            advice: headline,
+            caveat: caveats.join(" "),
+            team: self.first_team(condition),
+            advised: advised.iter().map(|&row| self.grid.place(row)).collect(),
+            flag,
+            scales: scales.collect(),
+            options,
+            heads: self.heads(is_scaled),
+            verdict_heads: self.verdict_heads(condition),
+            curves: curves.map(|(team, (rows, laws))| self.curve(team, rows, laws, &tops)).collect(),
+            tile: Vec::new(),
+            spark: Spark::default(),
+        }
+    }
+
+    /// Returns the advice and the reasons for it. The answer of the page has them if there is only one condition.
+    fn advice(&self, condition: &ConditionRows) -> Vec<String> {
+        let view = self.view();
+        if self.grid.axes.is_empty() || view.advice.choices.is_empty() {
+            return Vec::new();
+        }
+        if let Some(line) = advice::of_policy(&view.findings.decision.policy, view.terms()) {
+            return vec![line];
+        }
+
+        let advised = self.advised(condition);
+        let is_one_contest = self.grid.steps.axes.iter().all(|axis| view.advice.choices.contains(axis));
+        let mut lines = match advised[..] {
+            _ if is_one_contest && !self.is_scaled(condition) => {
+                headline::for_group(view, &condition.rows, view.advice.choose(&condition.rows))
+            }
+            [] => vec!["No team is advised.".to_owned()],
+            [row] if is_one_contest => vec![headline::advice_by_work_rate(view, row)],
+            _ => vec!["The rings mark the advised teams.".to_owned()],
+        };
+        if advised.iter().any(|&row| !self.is_settled(row)) {
+            lines.push("More runs could change this choice.".to_owned());
+        }
+        lines
+    }
+
+    /// Names the curves that hide each other because they take the same times.
+    fn coinciding_curves(&self, condition: &ConditionRows) -> Vec<String> {
+        let Some(time) = self.figures.measure(TIME) else { return Vec::new() };
+        let mut names_by_times: BTreeMap<Vec<Option<u64>>, Vec<String>> = BTreeMap::new();
+        for (team, curve) in condition.curves.iter().enumerate() {
+            let times: Vec<Option<u64>> = curve.iter().map(|&row| Some(time.means[row?]?.to_bits())).collect();
+            if times.iter().any(Option::is_some) {
+                names_by_times.entry(times).or_default().push(self.team_name(team));
+            }
+        }
+
+        let groups = names_by_times.values().filter(|names| names.len() > 1);
+        groups.map(|names| format!("The times of {} coincide.", listed(names))).collect()
+    }
+
+    fn scale(&self, measure: &Measure, top: f64, is_scaled: bool) -> Scale {
+        let view = self.view();
+        let baseline = if view.sweep.rows.iter().any(|row| row.over_one_agent) {
+            unusual_baseline(self.answer.summary()).unwrap_or("one agent")
+        } else {
+            "the baseline"
+        };
+        let growth = if is_scaled { " (the job grows with the team)" } else { "" };
+        let title = match measure.key {
+            SPEEDUP if is_scaled => format!("Work per hour, relative to {baseline}"),
+            SPEEDUP => format!("Speedup over {baseline}"),
+            key if key == TIME || SPENDING.contains(&key) => format!("{} of a run{growth}", measure.label),
+            _ => measure.label.clone(),
+        };
+
+        let mut ticks = vec![(0, "0".to_owned())];
+        let steps = measure.axis.steps(0.0, top, MOST_STEPS).into_iter().skip(1);
+        ticks.extend(steps.map(|value| (position(value / top), measure.axis.label(value))));
+        Scale { title, ticks }
+    }
+
+    fn laws(&self, curve: &[Option<usize>]) -> CurveLaws {
+        match self.verdict(curve).zip(self.basis) {
+            Some((verdict, basis)) => CurveLaws::new(&self.answer.finding_words(), verdict, basis),
+            None => CurveLaws::default(),
+        }
+    }
+
+    /// Returns the titles of the cells of [`Builder::cells`].
+    fn heads(&self, is_scaled: bool) -> Vec<String> {
+        let mut heads: Vec<String> = self.figures.columns.iter().map(|column| capitalised(&column.title)).collect();
+        let further = ["95 % interval", serial_law(is_scaled), "Gunther's fit", "Prediction", "Runs"];
+        heads.extend(further.map(str::to_owned));
+        heads
+    }
+
+    fn cells(&self, row: usize, laws: &CurveLaws) -> Vec<String> {
+        let point = &self.view().sweep.rows[row];
+        let mut cells: Vec<String> =
+            self.figures.columns.iter().map(|column| column.cells[row].shown.clone()).collect();
+
+        let interval = self.figures.measure(SPEEDUP).and_then(|speedup| speedup.interval(row));
+        cells.push(interval.map(|ends| ends.map(|end| number::fixed(end, 2)).join("–")).unwrap_or_default());
+        for kind in CurveLaws::KINDS {
+            cells.push(laws.speedup(kind, point.agents).map(self.figures.show_speedup).unwrap_or_default());
+        }
+        cells.push(number::count(point.runs as u64));
+        cells
+    }
+
+    /// `tops` has the highest value on the chart of each measure.
+    fn curve(&self, team: usize, rows: &[Option<usize>], laws: &CurveLaws, tops: &[f64]) -> Curve {
+        let mut plots = Vec::new();
+        let mut guides = Vec::new();
+        for (measure, &top) in self.figures.measures.iter().zip(tops) {
+            plots.push(rows.iter().map(|row| row.map(|row| plot(measure, row, top)).unwrap_or_default()).collect());
+            if measure.key == SPEEDUP {
+                // The interval of the speedup stands between the figures and the laws.
+                let first_column = self.figures.columns.len() + 1;
+                guides = laws.guides(&self.grid.scale, top, first_column, self.figures.show_speedup);
+            }
+        }
+
+        let points = &self.view().sweep.rows;
+        let has_failed_runs = |step: &usize| rows[*step].is_some_and(|row| points[row].completed < points[row].runs);
+        let verdict = self.verdict(rows);
+        // The answer of the page has the lines on the only curve.
+        let is_only_curve = self.view().curves.len() == 1;
+        let lines = match verdict {
+            Some(verdict) if !is_only_curve => verdict_table::lines_on(&self.answer.finding_words(), verdict),
+            _ => Vec::new(),
+        };
+        Curve {
+            team,
+            plots,
+            rows: rows.iter().map(|row| row.map(|row| self.cells(row, laws)).unwrap_or_default()).collect(),
+            unfinished: (0..rows.len()).filter(has_failed_runs).collect(),
+            guides,
+            verdicts: self.verdict_cells(verdict),
+            lines,
+        }
+    }
+
+    /// Returns the titles of a table that compares the curves. The answer of the page has that table if there is only
+    /// one condition.
+    fn verdict_heads(&self, condition: &ConditionRows) -> Vec<String> {
+        let has_verdicts = condition.curves.iter().any(|curve| self.verdict(curve).is_some());
+        if !has_verdicts || self.grid.axes.is_empty() || condition.curves.len() == 1 {
+            return Vec::new();
+        }
+
+        let share = format!("Share of {}'s speedup", serial_law(self.is_scaled(condition)));
+        vec!["Largest team".to_owned(), share, "Error of Gunther's prediction".to_owned()]
+    }
+
+    fn verdict_cells(&self, verdict: Option<&LawVerdict>) -> Vec<String> {
+        let largest = verdict.and_then(LawVerdict::largest);
+        let speedup = largest.map(|team| (self.figures.show_speedup)(team.speedup.estimate));
+        let reached = speedup.zip(largest).map(|(speedup, team)| format!("{speedup} at {}", team.agents));
+        let cells = [reached, verdict.and_then(share_of_law), verdict.and_then(prediction_error)];
+        cells.into_iter().map(Option::unwrap_or_default).collect()
+    }
+}
+
+/// Returns the value at the upper edge of a chart.
+fn top(measure: &Measure, condition: &ConditionRows, laws: &[CurveLaws]) -> f64 {
+    let highest = measure.highest(&condition.rows);
+    let mut top = highest;
+    if measure.key == SPEEDUP {
+        let near_laws = laws.iter().flat_map(CurveLaws::peaks).filter(|&law| law <= MAX_LAW_STRETCH * highest);
+        top = near_laws.fold(highest, f64::max);
+    }
+    if top > 0.0 { HEADROOM * top } else { 1.0 }
+}
+
+/// Returns the position of a row's mean, followed by the ends of its interval.
+fn plot(measure: &Measure, row: usize, top: f64) -> Vec<Position> {
+    let values = measure.means[row].into_iter().chain(measure.interval(row).into_iter().flatten());
+    values.map(|value| position(value / top)).collect()
+}

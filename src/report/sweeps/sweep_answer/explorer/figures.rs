@@ -1,0 +1,104 @@
+//! The figures of each point: the columns of the screen's table, and those of them that the chart can show.
+
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::number;
+use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, speedup_format};
+use crate::report::sweeps::sweep_answer::columns;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::conditions::capitalised;
+
+pub(super) const SPEEDUP: &str = "speedup";
+pub(super) const TIME: &str = "time";
+/// The keys under which the screen shows what a run spends.
+pub(super) const SPENDING: [&str; 3] = ["cost", "tokens", "calls"];
+
+/// A figure that the chart can show.
+pub(super) struct Measure {
+    pub(super) key: &'static str,
+    pub(super) label: String,
+    /// The index of its column.
+    pub(super) column: usize,
+    pub(super) axis: ChartAxis,
+    /// The mean of each row.
+    pub(super) means: Vec<Option<f64>>,
+    /// The half-width of each row's interval, as a share of its mean.
+    margins: Vec<Option<f64>>,
+}
+
+impl Measure {
+    /// Returns `None` for a column that is not drawn.
+    fn new(view: &SweepView<'_>, index: usize, column: &FigureColumn) -> Option<Measure> {
+        let axis = match column.key {
+            TIME => ChartAxis::time(""),
+            SPEEDUP => ChartAxis::new("", |speedup| number::plain(speedup) + "x"),
+            "cost" => ChartAxis::new("", number::money),
+            "tokens" => ChartAxis::new("", number::tokens),
+            "calls" => ChartAxis::new("", number::plain),
+            "quality" | "completed" => ChartAxis::new("", number::percent),
+            "metric" => ChartAxis::new("", view.show),
+            _ => return None,
+        };
+
+        let mut margins = Vec::new();
+        for (row, outcome) in view.sweep.rows.iter().zip(&view.advice.outcomes) {
+            let interval = match column.key {
+                TIME => outcome.map(|team| team.time.interval()),
+                SPEEDUP => row.speedup,
+                _ => None,
+            };
+            // `is_normal` excludes margins that are zero, infinite or NaN.
+            margins.push(interval.map(|mean| mean.half_width / mean.estimate).filter(|margin| margin.is_normal()));
+        }
+
+        let label = if column.key == SPEEDUP { "Speedup".to_owned() } else { capitalised(&column.title) };
+        let means = column.cells.iter().map(|cell| cell.raw.parse().ok()).collect();
+        Some(Measure { key: column.key, label, column: index, axis, means, margins })
+    }
+
+    /// Returns the ends of the 95 % interval of a row's mean.
+    pub(super) fn interval(&self, row: usize) -> Option<[f64; 2]> {
+        let mean = self.means[row]?;
+        let half_width = mean * self.margins[row]?;
+        Some([(mean - half_width).max(0.0), mean + half_width])
+    }
+
+    /// Returns the highest mean among some rows, or 0 if they have none.
+    pub(super) fn highest(&self, rows: &[usize]) -> f64 {
+        rows.iter().filter_map(|&row| self.means[row]).fold(0.0, f64::max)
+    }
+}
+
+pub(super) struct Figures {
+    /// The columns that have a value somewhere. The speedup comes last, next to the laws.
+    pub(super) columns: Vec<FigureColumn>,
+    /// The speedup comes first.
+    pub(super) measures: Vec<Measure>,
+    pub(super) show_speedup: fn(f64) -> String,
+}
+
+impl Figures {
+    pub(super) fn new(view: &SweepView<'_>) -> Figures {
+        let is_detailed = false;
+        let mut columns = columns::point_figures(view, is_detailed).columns;
+        // The screen has one column of a law for all curves, whereas each curve here gets its own.
+        columns.retain(|column| column.role != ColumnRole::Law && column.cells.iter().any(|cell| !cell.raw.is_empty()));
+        columns.sort_by_key(|column| column.key == SPEEDUP);
+
+        let mut measures: Vec<Measure> =
+            columns.iter().enumerate().filter_map(|(index, column)| Measure::new(view, index, column)).collect();
+        measures.sort_by_key(|measure| measure.key != SPEEDUP);
+
+        let speedups = measures.iter().filter(|measure| measure.key == SPEEDUP).flat_map(|measure| &measure.means);
+        let show_speedup = speedup_format(speedups.flatten().copied());
+        Figures { columns, measures, show_speedup }
+    }
+
+    pub(super) fn measure(&self, key: &str) -> Option<&Measure> {
+        self.measures.iter().find(|measure| measure.key == key)
+    }
+
+    /// Returns the text of a row in the column of a measure.
+    pub(super) fn text(&self, measure: &Measure, row: usize) -> String {
+        self.columns[measure.column].cells[row].shown.clone()
+    }
+}
