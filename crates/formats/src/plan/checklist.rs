@@ -18,7 +18,9 @@ pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) 
 
     checks::report_possible_checks(draft, &file.path, outline, &tasks);
     entries::add(draft, &file.path, outline, &tasks, &ids, &names);
-    draft.selection = Some(describe::summary(outline, &tasks, &entries::leaves(draft)));
+    let summary = describe::summary(outline, &tasks, &entries::leaves(draft));
+    draft.selection = Some(summary.join("; "));
+    draft.task_list = summary.into_iter().next().unwrap_or_default();
     order::add(draft, &file.path, outline, &tasks, &names, &stated);
 }
 

@@ -102,8 +102,8 @@ impl PlanEntry {
 pub(super) struct RivalList {
     /// The value of `--tasks-at` that selects it.
     pub(super) line: u32,
-    /// A phrase such as `34 list items (lines 7-120)`.
-    pub(super) description: String,
+    /// The number of checkboxes that were taken as the tasks, if the list consists of the items above them.
+    pub(super) boxes_below: Option<usize>,
     /// True if the list deserves a warning even when it is about as much work as the chosen one.
     pub(super) is_close: bool,
 }
@@ -125,7 +125,9 @@ pub(super) struct Draft {
     pub(super) entries: Vec<PlanEntry>,
     /// Order that is assumed rather than stated, as (earlier, later) indices of entries. It has no cycle.
     pub(super) assumed: Vec<(usize, usize)>,
-    /// Describes which items were taken as tasks and which were left out, if the reader had to choose.
+    /// Describes the items that were taken as tasks, as in `34 list items (lines 7-120)`, if the reader had to choose.
+    pub(super) task_list: String,
+    /// Like `task_list`, followed by the items that were left out.
     pub(super) selection: Option<String>,
     /// The rule behind `assumed` under the default reading.
     pub(super) rule: Option<&'static str>,
@@ -159,6 +161,7 @@ impl Draft {
             sized_as: None,
             entries: Vec::new(),
             assumed: Vec::new(),
+            task_list: String::new(),
             selection: None,
             rule: None,
             states_stages: false,

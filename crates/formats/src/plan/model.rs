@@ -35,6 +35,8 @@ pub struct PlanTask {
 pub struct Plan {
     pub(super) path: String,
     pub(super) format: PlanFormat,
+    /// The start of `selection`, which describes only the tasks.
+    pub(super) task_list: String,
     pub(super) selection: Option<String>,
     pub(super) options: ReadOptions,
     pub(super) tasks: Vec<PlanTask>,

@@ -16,7 +16,8 @@ pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>)
     let mut first_close_rival = None;
     for rival in rivals {
         let Some(other) = read_at(rival.line) else { continue };
-        let RivalList { line, description, .. } = rival;
+        let line = rival.line;
+        let description = describe(rival, &other);
 
         let ratio = total_seconds(&other) / total_seconds(plan);
         if ratio.max(1.0 / ratio) > MATERIAL_RATIO {
@@ -28,7 +29,7 @@ pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>)
             let message =
                 format!("the tasks may be the {description}: with --tasks-at {line}, one agent needs {change}");
             // Only the first warnings are printed by default.
-            plan.warnings.insert(0, problem(&plan.path, *line, message, ""));
+            plan.warnings.insert(0, problem(&plan.path, line, message, ""));
             plan.other_tasks = Some(Box::new(other));
             return;
         }
@@ -36,24 +37,33 @@ pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>)
         let other_order = other.tasks.iter().map(|task| &task.depends_on);
         let is_same_graph = other_order.eq(plan.tasks.iter().map(|task| &task.depends_on));
         if rival.is_close && !is_same_graph {
-            first_close_rival = first_close_rival.or(Some(rival));
+            first_close_rival = first_close_rival.or(Some((line, description)));
         }
     }
 
-    if let Some(RivalList { line, description, .. }) = first_close_rival {
+    if let Some((line, description)) = first_close_rival {
         let message = format!("left out, but possibly tasks: {description}; --tasks-at {line} selects that list");
-        plan.warnings.insert(0, problem(&plan.path, *line, message, ""));
+        plan.warnings.insert(0, problem(&plan.path, line, message, ""));
     }
 }
 
 /// Adds a hint about the first rival that has work to the errors of a refused plan, such as a finished one.
 pub(super) fn with_hint(mut problems: Problems, path: &str, rivals: &[RivalList], read_at: ReadAt<'_>) -> Problems {
     if let Some((rival, other)) = rivals.iter().find_map(|rival| Some((rival, read_at(rival.line)?))) {
-        let RivalList { line, description, .. } = rival;
+        let line = rival.line;
+        let description = describe(rival, &other);
         let tasks = plural(other.tasks.len(), "task");
-        problems.push(problem(path, *line, format!("--tasks-at {line} takes the {description}: {tasks} to do"), ""));
+        problems.push(problem(path, line, format!("--tasks-at {line} takes the {description}: {tasks} to do"), ""));
     }
     problems
+}
+
+/// Describes a rival by the tasks of `other`, which is the plan that `--tasks-at` gives for it.
+fn describe(rival: &RivalList, other: &Plan) -> String {
+    match rival.boxes_below {
+        Some(boxes) => format!("{} in place of the {boxes} below them", other.task_list),
+        None => other.task_list.clone(),
+    }
 }
 
 /// Returns the seconds that one agent needs at the stated or default sizes.

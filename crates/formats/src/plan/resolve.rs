@@ -85,6 +85,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     Ok(Plan {
         path: path.to_owned(),
         format: draft.format,
+        task_list: draft.task_list.clone(),
         selection: draft.selection.clone(),
         options: draft.options,
         tasks,

@@ -37,10 +37,10 @@ pub(in crate::plan) fn report_possible_checks(draft: &mut Draft, file: &str, out
         return;
     }
 
-    let description = format!("{} in place of the {} below them", describe(outline, &outer_tasks), leaves.len());
     if draft.options.all || outer_tasks.iter().any(|&task| !status.is_finished(task)) {
-        draft.rivals.insert(0, RivalList { line, description, is_close: may_be_checks });
+        draft.rivals.insert(0, RivalList { line, boxes_below: Some(leaves.len()), is_close: may_be_checks });
     } else {
+        let description = format!("{} in place of the {} below them", describe(outline, &outer_tasks), leaves.len());
         draft.warn(file, line, format!("the tasks may be the {description}; then the plan is finished"));
     }
 }

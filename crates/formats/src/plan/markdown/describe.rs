@@ -6,13 +6,13 @@ use crate::problem::{one_line, plural};
 /// A quoted heading is cut after this many characters.
 const MAX_QUOTED: usize = 40;
 
-/// Describes which nodes are the tasks, and which checkboxes are not. `leaves` are the positions in `tasks` of the
-/// tasks that contain no others.
+/// Returns a phrase on the nodes that are the tasks, and up to two on the checkboxes that are not. `leaves` are the
+/// positions in `tasks` of the tasks that contain no others.
 ///
 /// ```text
 /// 6 headings (lines 9-80); 14 checkboxes within them not counted; 3 checkboxes under "Review" left out
 /// ```
-pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &[usize]) -> String {
+pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &[usize]) -> Vec<String> {
     // There are no leaves if the ids of the tasks contain each other; then all tasks are described.
     let leaf_nodes: Vec<usize> =
         if leaves.is_empty() { tasks.to_vec() } else { leaves.iter().map(|&leaf| tasks[leaf]).collect() };
@@ -33,7 +33,7 @@ pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &
         let boxes = count_with_noun(OutlineKind::Checkbox, left_out.len());
         parts.push(format!("{boxes}{}{elsewhere} left out", under_heading(outline, section)));
     }
-    parts.join("; ")
+    parts
 }
 
 /// Returns the ancestor that marks a node as not work, or else the node's section.

@@ -15,8 +15,6 @@ use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, status, words};
 const CLOSE_MARGIN: f64 = 0.5;
 /// A list within this distance is plausible, and is reported if it changes the work materially.
 const PLAUSIBLE_MARGIN: f64 = 1.5;
-/// The score added to rivals in a plan that is not in English, where brooks may not recognise a title such as "Tasks".
-const FOREIGN_ALLOWANCE: f64 = 1.5;
 /// With less evidence than this, a choice among several sets is reported as a guess.
 const WEAK_SCORE: f64 = 3.75;
 /// A list is a fragment if the chosen tasks outnumber it by more than this factor. It is a rival only if it nearly won.
@@ -56,13 +54,12 @@ pub(super) struct ListChoice<'c, 'a> {
 impl ListChoice<'_, '_> {
     /// Records the rivals in `draft`. Also warns if the evidence is weak, or if some tasks may be acceptance criteria.
     pub(super) fn report(&self, draft: &mut Draft, file: &str) {
-        let is_foreign = is_foreign(self.outline);
         let mut other_sets: Vec<&TaskSet> =
             self.sets.iter().filter(|set| set.score > 0.0 && self.is_apart_from_tasks(set)).collect();
         other_sets.order_by(|a, b| b.score.total_cmp(&a.score));
 
         self.add_structural_rivals(draft);
-        self.add_rivals_by_score(draft, &other_sets, is_foreign);
+        self.add_rivals_by_score(draft, &other_sets);
         draft.rivals.truncate(MAX_RIVALS);
 
         let has_close_rival = draft.rivals.iter().any(|rival| rival.is_close);
@@ -71,7 +68,7 @@ impl ListChoice<'_, '_> {
             draft.warn(file, self.outline.nodes[self.tasks[0]].line, message.to_owned());
         }
 
-        self.report_boxes_after_phases(draft, file, is_foreign);
+        self.report_boxes_after_phases(draft, file);
     }
 
     /// Adds the rivals that do not depend on scores: open checkboxes outside the tasks, a finer list within the tasks,
@@ -83,39 +80,34 @@ impl ListChoice<'_, '_> {
             && let Some(&open) =
                 stray.iter().find(|&&node| is_open_box(outline, node) && outline.below(node, &stray).is_empty())
         {
-            draft.rivals.push(self.rival(&stray, outline.nodes[open].line, Closeness::NearlyWon));
+            draft.rivals.extend(self.rival(&stray, outline.nodes[open].line, Closeness::NearlyWon));
         }
 
-        if let Some(list) = self.finer_list().filter(|list| reads_as_tasks(outline, &list.items)) {
+        if let Some(list) = self.finer_list() {
             let first = &outline.nodes[list.items[0]];
             let is_numbered_heading = first.is_heading() && first.label.is_some();
             let closeness = if is_numbered_heading { Closeness::NearlyWon } else { Closeness::Plausible };
-            draft.rivals.push(self.rival(&list.items, first.line, closeness));
+            draft.rivals.extend(self.rival(&list.items, first.line, closeness));
         }
 
-        if let Some(rows) = self.sized_table().filter(|rows| reads_as_tasks(outline, rows)) {
-            draft.rivals.push(self.rival(&rows, outline.nodes[rows[0]].line, Closeness::Plausible));
+        if let Some(rows) = self.sized_table() {
+            draft.rivals.extend(self.rival(&rows, outline.nodes[rows[0]].line, Closeness::Plausible));
         }
     }
 
     /// Adds the sets whose scores come near the best score. `other_sets` is sorted by descending score.
-    fn add_rivals_by_score(&self, draft: &mut Draft, other_sets: &[&TaskSet], is_foreign: bool) {
+    fn add_rivals_by_score(&self, draft: &mut Draft, other_sets: &[&TaskSet]) {
         let outline = self.outline;
-        let allowance = if is_foreign { FOREIGN_ALLOWANCE } else { 0.0 };
-        let mut added_count = 0;
-        for set in other_sets.iter().filter(|set| reads_as_tasks(outline, &set.nodes)) {
+        for set in other_sets {
+            if draft.rivals.len() >= MAX_RIVALS {
+                break;
+            }
             // A table under "Dependency matrix" refers to the tasks.
             if is_table(outline, set) && words::mentions("matrix", outline.nodes[set.first(outline).section].text) {
                 continue;
             }
-            let Some(closeness) = self.closeness(set, allowance) else { continue };
-            let line = set.first(outline).line;
-            let nodes = sets::at_line(outline, self.sets, line).unwrap_or_else(|| set.nodes.clone());
-            draft.rivals.push(self.rival(&nodes, line, closeness));
-
-            added_count += 1;
-            if added_count == MAX_RIVALS {
-                break;
+            if let Some(closeness) = self.closeness(set) {
+                draft.rivals.extend(self.rival(&set.nodes, set.first(outline).line, closeness));
             }
         }
     }
@@ -134,8 +126,16 @@ impl ListChoice<'_, '_> {
         self.best.score < WEAK_SCORE || (is_generic_table && has_other_table)
     }
 
-    fn rival(&self, nodes: &[usize], line: u32, closeness: Closeness) -> RivalList {
-        RivalList { line, description: describe(self.outline, nodes), is_close: closeness == Closeness::NearlyWon }
+    /// Returns the rival that `--tasks-at` selects on a line of `list`, if that selection could be the work. It cannot
+    /// if most of it are other items than those that suggested it.
+    fn rival(&self, list: &[usize], line: u32, closeness: Closeness) -> Option<RivalList> {
+        let selected = sets::at_line(self.outline, self.sets, line)?;
+        let items: Vec<usize> =
+            selected.iter().copied().filter(|&node| self.outline.below(node, &selected).is_empty()).collect();
+        let suggested = items.iter().filter(|item| list.binary_search(item).is_ok()).count();
+
+        let could_be_work = 2 * suggested >= items.len() && !items.is_empty() && reads_as_tasks(self.outline, &items);
+        could_be_work.then_some(RivalList { line, boxes_below: None, is_close: closeness == Closeness::NearlyWon })
     }
 
     /// Returns the checkboxes that are work, but neither tasks nor their steps.
@@ -151,15 +151,14 @@ impl ListChoice<'_, '_> {
         score >= MIN_SCORE.max(self.best.score - distance)
     }
 
-    /// Returns how near a set comes to the best set, or `None` if it is not a rival. `allowance` is added to the set's
-    /// score, unless the set is a fragment (see `FRAGMENT_RATIO`).
-    fn closeness(&self, set: &TaskSet, allowance: f64) -> Option<Closeness> {
+    /// Returns how near a set comes to the best set, or `None` if it is not a rival.
+    fn closeness(&self, set: &TaskSet) -> Option<Closeness> {
         let is_fragment = FRAGMENT_RATIO * set.nodes.len() < self.tasks.len();
         if is_fragment {
             return self.is_within(set.score, CLOSE_MARGIN).then_some(Closeness::NearlyWon);
         }
 
-        let score = set.score + allowance;
+        let score = set.score;
         let may_be_real_tasks = score >= MIN_SCORE && self.tasks_may_be_criteria_of(set);
         if may_be_real_tasks || self.is_within(score, CLOSE_MARGIN) {
             Some(Closeness::NearlyWon)
@@ -222,13 +221,13 @@ impl ListChoice<'_, '_> {
 
     /// Warns about open checkboxes that were taken as tasks although they come after the numbered phases, where
     /// acceptance criteria usually are.
-    fn report_boxes_after_phases(&self, draft: &mut Draft, file: &str, is_foreign: bool) {
+    fn report_boxes_after_phases(&self, draft: &mut Draft, file: &str) {
         let outline = self.outline;
         let Some(last) = self.tasks.iter().rposition(|&task| is_in_phase(outline, task)) else { return };
         let late_boxes: Vec<usize> =
             self.tasks[last + 1..].iter().copied().filter(|&task| may_be_criterion(outline, task)).collect();
 
-        let ratio = if is_foreign { LATE_BOXES_RATIO_FOREIGN } else { LATE_BOXES_RATIO };
+        let ratio = if is_foreign(outline) { LATE_BOXES_RATIO_FOREIGN } else { LATE_BOXES_RATIO };
         if late_boxes.len() > 1 && ratio * late_boxes.len() > self.tasks.len() {
             let message = format!(
                 "counted as tasks, but outside the phases: {}; if they are criteria, remove them from the list that \

@@ -156,15 +156,28 @@ fn nesting_depths(outline: &Outline<'_>, boxes: &[usize]) -> Vec<usize> {
     depths
 }
 
-/// Returns the outermost series of numbered headings above a node. Unnumbered headings count as phases only if there
-/// is no such series and the node is under a title such as "Tasks".
+/// Returns the outermost series of numbered headings above a node, except for the chapters of a document. Unnumbered
+/// headings count as phases only if there is no such series and the node is under a title such as "Tasks".
 fn enclosing_phases<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], node: usize) -> Option<&'s TaskSet> {
     let headings = outline.ancestors(node).filter(|&above| outline.nodes[above].is_heading());
     let series = headings.filter_map(|above| sets.iter().find(|set| set.contains(above)));
-    let (numbered, plain): (Vec<&TaskSet>, Vec<&TaskSet>) = series.partition(|set| set.first(outline).label.is_some());
+    let (mut numbered, plain): (Vec<&TaskSet>, Vec<&TaskSet>) =
+        series.partition(|set| set.first(outline).label.is_some());
+    while let [.., inner, outer] = numbered[..]
+        && are_chapters(outline, outer, inner)
+    {
+        numbered.pop();
+    }
 
     let is_under_tasks_title = words::names_tasks(outline.nodes[outline.nodes[node].parent].text);
     if numbered.is_empty() && is_under_tasks_title { plain.last().copied() } else { numbered.last().copied() }
+}
+
+/// Returns true if headings such as "6. Milestones" divide the document and not the work, because the series `inner`
+/// names the phases, or lies within one of them.
+fn are_chapters(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> bool {
+    let is_in_one = outer.nodes.iter().any(|&heading| outline.below(heading, &inner.nodes).len() == inner.nodes.len());
+    outer.first(outline).prefix().is_empty() && (is_in_one || words::is_phase_prefix(inner.first(outline).prefix()))
 }
 
 /// Returns true if a `list` across `phases` is a better choice than `set`. It must occur in at least two phases, and
