@@ -321,7 +321,7 @@ fn replay_side(
     let mut runs = Vec::new();
     let mut application_runs = ApplicationRuns::default();
     let mut architecture = String::new();
-    traces::each(console, recording, |trace| {
+    let intake = traces::each_without_notes(console, recording, &mut |trace| {
         if trace.has_workflow_lanes() {
             return Err(Failure::Usage(format!(
                 "{label} is the trace of a simulated workflow, which has lanes instead of agents, so its time cannot be \
@@ -333,6 +333,7 @@ fn replay_side(
         architecture = trace.header.architecture.clone().unwrap_or_default();
         Ok(())
     })?;
+    traces::print_intake(console, &intake, Some(&label));
     Ok((Side { results: SideRuns { label, architecture, runs }, team: None }, application_runs))
 }
 

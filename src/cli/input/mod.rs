@@ -162,7 +162,7 @@ impl Input {
             // architectures.
             let is_session = self.recording.as_ref().is_some_and(|recording| recording.scenario.session.is_some());
             let with_swept_axes = if is_session { changes.apply_axes(file.clone()).ok() } else { None };
-            self.describe(console, with_swept_axes.as_ref().unwrap_or(&file), &args.set);
+            self.describe(console, with_swept_axes.as_ref().unwrap_or(&file), &args.set, true);
         });
         Ok(file)
     }
@@ -238,20 +238,23 @@ impl Input {
         flag_values: &[changes::FlagValue<'_>],
     ) -> Result<ScenarioFile, Failure> {
         let file = with_settings(self.file.clone(), set, flag_values, console.seed)?;
-        self.print_notes_once.call_once(|| self.describe(console, &file, set));
+        self.print_notes_once.call_once(|| self.describe(console, &file, set, false));
         Ok(file)
     }
 
     /// Prints the notes on the plan, the settings, the recording and the prices.
-    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String]) {
+    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], is_sweep: bool) {
         describe_plan(console, file);
         let settings: Vec<_> = set.iter().filter_map(|setting| setting.split_once('=')).collect();
         for note in self.file.setting_notes(&settings) {
             console.tell(note);
         }
         match &self.recording {
-            Some(recording) => recording.print_notes_under(console, file),
-            None => traces::print_notes(console, &file.recording_notes()),
+            Some(recording) => {
+                recording.print_reading(console, None);
+                recording.print_scenario_notes(console, file, is_sweep);
+            }
+            None => traces::print_reading_of_scenario(console, file, None),
         }
         if let Some(note) = file.assumed_prices() {
             console.tell(note);

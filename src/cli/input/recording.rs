@@ -1,14 +1,16 @@
 //! Turns a recorded run into a scenario, so that it can take the place of one, as in `brooks sweep session.jsonl`.
 
-use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::args::{Format, PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
-use crate::report::recordings::reproduction::reproduction_note;
+use crate::report::recordings::read_summary::ReadingBlock;
+use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
+use crate::trace::ledger::ReadSummary;
 use crate::trace::read::ImportCaller;
 use crate::trace::{ReadingRules, Trace};
 
@@ -17,6 +19,10 @@ pub(in crate::cli) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
     pub(in crate::cli) scenario: what_if::Recording,
     import_notes: Vec<Note>,
+    /// How the files were read. `None` if the caller has read them, and reports that itself.
+    summary: Option<ReadSummary>,
+    /// Where to give a mapping, if the command has no `--columns`.
+    mapping_hint: Option<String>,
     /// A suggested value for `--columns`, if the importer found no tokens or no model in the calls.
     draft: Option<String>,
     billing: Billing,
@@ -49,6 +55,7 @@ impl Recording {
 
         recording.draft = intake.draft;
         recording.import_notes = intake.notes;
+        recording.summary = Some(intake.summary);
         Ok(recording)
     }
 
@@ -68,13 +75,14 @@ impl Recording {
         let user_prices = if prices.prices.is_some() { Some(&*billing.table) } else { None };
         let mut scenario = runs.recording(name, user_prices)?;
         scenario.file = scenario.file.with_more_files(files);
-        Ok(Recording { scenario, import_notes: Vec::new(), draft: None, billing })
+        Ok(Recording { scenario, import_notes: Vec::new(), summary: None, mapping_hint: None, draft: None, billing })
     }
 
     /// Adapts the hints in the notes to a command that lacks the options of `brooks import`.
     pub(in crate::cli) fn with_import_hints(mut self) -> Recording {
         self.import_notes =
             self.import_notes.into_iter().map(|note| ImportCaller::WithoutOptions.hint_note(note)).collect();
+        self.mapping_hint = Some(ImportCaller::WithoutOptions.hint("--columns"));
         self
     }
 
@@ -94,19 +102,40 @@ impl Recording {
     }
 
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
-        self.print_notes_under(console, &self.scenario.file);
+        self.print_reading(console, None);
+        self.print_scenario_notes(console, &self.scenario.file, false);
     }
 
-    /// Prints the notes. `changed_scenario` is the scenario with the user's changes. The note on how well the
-    /// simulation reproduces a recorded session refers to the architectures of that scenario.
-    pub(in crate::cli) fn print_notes_under(&self, console: &Console, changed_scenario: &ScenarioFile) {
-        traces::print_notes(console, &self.import_notes);
+    /// Prints how the files were read and billed. A command that may read several recordings gives a `name`.
+    pub(in crate::cli) fn print_reading(&self, console: &Console, name: Option<&str>) {
+        if let Some(summary) = &self.summary {
+            let mapping_hint = self.mapping_hint.clone();
+            traces::print_reading(console, &ReadingBlock { summary, notes: &self.import_notes, name, mapping_hint });
+        }
         if let Some(draft) = &self.draft {
             console.status(draft);
         }
         self.billing.print_notes(console);
+    }
+
+    /// Prints the notes on the simulation of `changed_scenario`, which is the scenario with the user's changes. If a
+    /// sweep only repeats a real run, its screen shows no simulation, and so omits how well that reproduces the run.
+    pub(in crate::cli) fn print_scenario_notes(
+        &self,
+        console: &Console,
+        changed_scenario: &ScenarioFile,
+        is_sweep: bool,
+    ) {
+        let real_run = self.scenario.session.as_ref().and_then(|session| session.real_run_in(changed_scenario));
+        let is_screen = console.format == Format::Table && !console.verbose;
+        let hides_simulation = is_sweep && is_screen && real_run.is_some_and(|run| run.is_repeated);
+
         for note in self.scenario_notes(changed_scenario) {
-            console.tell(note);
+            if hides_simulation && note.code() == REPRODUCTION {
+                console.record([note]);
+            } else {
+                console.tell(note);
+            }
         }
     }
 }

@@ -57,7 +57,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     }
 
     let Recordings { mut logs, cases, intake, method_hides_tools, .. } = recordings;
-    traces::print_intake(console, &intake);
+    traces::print_intake(console, &intake, None);
     if method_hides_tools {
         console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
     }

@@ -216,7 +216,8 @@ fn print_predictions(
         let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""))?;
         let job = prediction_job(console, options, &recording)?;
         let answer = on_threads(None, || job.sweep())??;
-        recording.print_notes(console);
+        recording.print_reading(console, None);
+        recording.print_scenario_notes(console, job.scenario(), true);
 
         if has_several_predictions && console.is_prose() {
             if index > 0 {

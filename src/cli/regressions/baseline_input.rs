@@ -241,8 +241,11 @@ impl Prepared {
             console.tell(Note::warning("pilot", text));
         }
         match &self.recording {
-            Some(recording) => recording.print_notes(console),
-            None => traces::print_notes(console, &self.file.recording_notes()),
+            Some(recording) => {
+                recording.print_reading(console, Some(self.file.name()));
+                recording.print_scenario_notes(console, &recording.scenario.file, false);
+            }
+            None => traces::print_reading_of_scenario(console, &self.file, Some(self.file.name())),
         }
     }
 }

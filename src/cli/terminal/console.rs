@@ -14,6 +14,7 @@ use std::ffi::OsString;
 use std::io::{Error, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::{Value, json};
 use terminal_size::{Height, Width, terminal_size_of};
@@ -141,6 +142,8 @@ pub(in crate::cli) struct Console {
     /// First error of stdout; nothing is printed after it.
     stdout_error: Mutex<Option<Error>>,
     notes: NoteLog,
+    /// True once the user has been told how a recording was read.
+    has_shown_reading: AtomicBool,
     /// Takes the place of stdout for a command that a lesson runs.
     captured: Option<Mutex<String>>,
 }
@@ -165,6 +168,7 @@ impl Console {
             progress: !global.no_progress && !global.quiet,
             stdout_error: Mutex::new(None),
             notes: NoteLog::default(),
+            has_shown_reading: AtomicBool::new(false),
             captured: None,
         }
     }
@@ -344,7 +348,8 @@ impl Console {
 
     /// Returns the level of detail for a printed document.
     pub(in crate::cli) fn detail(&self) -> Detail {
-        let on_terminal = Detail { columns: self.columns, ..Detail::terminal(self.width) };
+        let follows_reading = self.has_shown_reading.load(Ordering::Relaxed);
+        let on_terminal = Detail { columns: self.columns, follows_reading, ..Detail::terminal(self.width) };
         let detail = if self.format == Format::Markdown { Detail::MARKDOWN } else { on_terminal };
         detail.verbose(self.verbose)
     }
@@ -389,6 +394,12 @@ impl Console {
             let text = folded(&safe_output::for_terminal(text), columns_of(terminal_size_of(std::io::stderr())));
             let _ = writeln!(std::io::stderr(), "{text}");
         }
+    }
+
+    /// Like [`status`](Self::status), for the block that says how a recording was read. The answer then omits the rows.
+    pub(in crate::cli) fn show_reading(&self, block: &str) {
+        self.status(block);
+        self.has_shown_reading.store(!self.quiet, Ordering::Relaxed);
     }
 
     /// Prints a note to stderr, unless `--quiet`, and records it for the JSON, Markdown and pages that follow.

@@ -21,8 +21,8 @@ impl UnpredictedAdvice {
 }
 
 impl Report for UnpredictedAdvice {
-    fn document(&self, _: Detail) -> Document {
-        self.report().document()
+    fn document(&self, detail: Detail) -> Document {
+        self.report().document(detail)
     }
 
     fn json(&self) -> Value {

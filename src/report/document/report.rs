@@ -36,11 +36,18 @@ pub(crate) struct Detail {
     /// The columns of the user's terminal, to which that content is then fitted without any loss. It is `usize::MAX` if
     /// the text goes elsewhere.
     pub(crate) columns: usize,
+    /// True if the terminal already shows how the recording was read.
+    pub(crate) follows_reading: bool,
 }
 
 impl Detail {
-    pub(crate) const MARKDOWN: Detail =
-        Detail { medium: Medium::Markdown, is_verbose: false, width: usize::MAX, columns: usize::MAX };
+    pub(crate) const MARKDOWN: Detail = Detail {
+        medium: Medium::Markdown,
+        is_verbose: false,
+        width: usize::MAX,
+        columns: usize::MAX,
+        follows_reading: false,
+    };
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
 
     pub(crate) const fn terminal(width: usize) -> Detail {

@@ -3,7 +3,7 @@
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::range_of_real_run;
-use crate::report::document::{Document, TableFit};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -12,8 +12,19 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 const WHAT_WOULD_TELL: &str =
     "Recordings of the job at other team sizes can tell: pass their folder to brooks analyze or brooks fit.";
 /// What the paper's runs say about the curve of a team with listed, assigned tasks. See docs/accuracy.md.
-pub(super) const CURVE_EVIDENCE: &str =
-    "On the paper's runs of up to five agents, such curves were only a little better than assuming no change.";
+pub(super) const CURVE_EVIDENCE: &str = "On the paper's runs of up to five agents, such curves were about as far off as assuming no change, and always \
+     taking five agents did as well as the guess.";
+
+/// Says how much the time differs between two runs of the same team and job. See docs/accuracy.md.
+pub(super) fn describe_repeats(evidence: RunEvidence) -> &'static str {
+    if evidence == RunEvidence::Claimed {
+        "In the paper's runs with claimed tasks, two repeats typically differ in time by a factor of 1.3, and one pair \
+         in five by over 2."
+    } else {
+        "In the paper's runs with assigned tasks, two repeats typically differ in time by a factor of 1.3, and one \
+         pair in five by over 2.6."
+    }
+}
 
 /// States the factors by which the simulated figures were multiplied.
 pub(super) fn describe_scaling(anchor: &Anchor) -> String {
@@ -45,12 +56,23 @@ impl UnpredictedReport<'_> {
         lines
     }
 
-    pub(crate) fn document(&self) -> Document {
+    /// Builds the report. A screen has a sentence in place of the range, and no word on the simulation's scaling.
+    pub(crate) fn document(&self, detail: Detail) -> Document {
+        let shows_range = !detail.is_screen();
+        let mut headline = self.headline();
+        let mut table = self.table();
+        if !shows_range {
+            table.retain(|column, _| column.key != "range");
+            if self.is_finished() {
+                headline.insert(1, describe_repeats(self.run.evidence).to_owned());
+            }
+        }
+
         let mut document = Document::titled(self.answer.sweep().scenario.clone());
-        document.wrapped_headline(self.headline()).gap();
-        document.captioned_table("The recorded team:", self.table(), TableFit::Wrap);
-        document.table_note(self.table_note());
-        document.end_section().paragraphs(self.simulation_hint());
+        document.wrapped_headline(headline).gap();
+        document.captioned_table("The recorded team:", table, TableFit::Wrap);
+        document.table_note(self.table_note(shows_range));
+        document.end_section().paragraphs(self.simulation_hint(detail));
         document.footer(&footer(self.answer.sweep().seed, self.command));
         document
     }
@@ -59,17 +81,20 @@ impl UnpredictedReport<'_> {
         self.run.evidence != RunEvidence::Unfinished
     }
 
-    fn table_note(&self) -> &'static str {
-        if self.is_finished() {
+    fn table_note(&self, shows_range: bool) -> &'static str {
+        if !self.is_finished() {
+            "The time and the tokens are recorded, up to the point at which the run stopped."
+        } else if shows_range {
             "The time and the tokens are recorded. The range is for another run of the same job."
         } else {
-            "The time and the tokens are recorded, up to the point at which the run stopped."
+            "The time and the tokens are recorded."
         }
     }
 
-    fn simulation_hint(&self) -> Option<String> {
+    fn simulation_hint(&self, detail: Detail) -> Option<String> {
+        let hint = "With --set or --architecture, brooks simulates other teams.";
         let scaling = describe_scaling(self.anchor?);
-        Some(format!("With --set or --architecture, brooks simulates other teams. {scaling}"))
+        Some(if detail.is_screen() { hint.to_owned() } else { format!("{hint} {scaling}") })
     }
 
     fn table(&self) -> Table {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::experiment::advice::{Policy, RunEvidence, TimeMetric};
+use crate::experiment::advice::{Policy, RealRun, RunEvidence, TimeMetric};
 use crate::experiment::anchor::Anchor;
 use crate::experiment::doubts::sentences;
 use crate::experiment::sweep::Sweep;
@@ -18,9 +18,9 @@ use crate::problem::{Note, plural};
 use crate::report::answer::data;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
-use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_scaling};
+use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_repeats, describe_scaling};
 use crate::report::recordings::reproduction::mark_unreliable;
-use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport};
+use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport, real_run_ranges};
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -69,8 +69,8 @@ impl SessionReport<'_> {
     }
 
     /// Returns the line on the rows of the recording, if it needs one.
-    fn ledger_lines(&self) -> Vec<String> {
-        self.ledger.and_then(ledger::line).into_iter().collect()
+    fn ledger_lines(&self, detail: Detail) -> Vec<String> {
+        self.ledger.and_then(|rows| ledger::line(rows, detail)).into_iter().collect()
     }
 
     fn assumptions(&self) -> Vec<String> {
@@ -106,8 +106,42 @@ impl SessionReport<'_> {
         self.findings.doubts.clone()
     }
 
+    /// Returns the screen of a real run. It has no verdicts and findings, which describe the simulation and not the
+    /// team, and one sentence in place of the ranges.
+    fn screen_of_real_run(&self, run: RealRun, detail: Detail) -> Screen {
+        let teams = &self.teams;
+        let answer = self.answer();
+
+        let mut headline = answer.headline();
+        headline.truncate(1);
+        headline.push(describe_repeats(run.evidence).to_owned());
+        headline.extend(sentences(&self.doubts()));
+
+        let mut points = answer.points();
+        points.columns.retain(|column| column.key != "range");
+        let mut legend = points.legend("advised");
+        legend.push(teams.describe_runs(false));
+
+        let recording = format!("{} {}", teams.describe_recording(), teams.describe_architectures());
+        Screen {
+            title: teams.title(),
+            answer: headline,
+            job: [vec![recording], self.ledger_lines(detail)].concat(),
+            points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
+            legend,
+            warnings: self.scaling_lines(),
+            ..Screen::default()
+        }
+    }
+
     /// Returns the part of the screen above the assumptions.
     fn screen(&self, detail: Detail) -> Screen {
+        if let Some(anchor) = self.anchor
+            && detail.is_screen()
+        {
+            return self.screen_of_real_run(anchor.run, detail);
+        }
+
         let teams = &self.teams;
         let answer = self.answer();
 
@@ -120,13 +154,13 @@ impl SessionReport<'_> {
         points.columns.insert(1, FigureColumn::new("range", title, droppable, ranges));
 
         let mut legend = points.legend("advised");
-        legend.push(teams.describe_runs());
+        legend.push(teams.describe_runs(true));
         let (laws, findings) = answer.laws_and_findings(detail.is_verbose);
         let recording = format!("{} {}", teams.describe_recording(), teams.describe_architectures());
         Screen {
             title: teams.title(),
             answer: self.headline(),
-            job: [vec![recording], self.ledger_lines()].concat(),
+            job: [vec![recording], self.ledger_lines(detail)].concat(),
             points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
             legend,
             warnings: self.scaling_lines(),
@@ -156,6 +190,10 @@ impl SessionReport<'_> {
     /// Lists up to `MAX_ASSUMPTIONS` assumptions, and says how many more there are.
     fn add_first_assumptions(&self, document: &mut Document) {
         let mut assumptions = self.assumptions();
+        if self.anchor.is_some() {
+            // The screen of a real run has no ranges.
+            assumptions.retain(|assumption| *assumption != real_run_ranges());
+        }
         // This assumption explains a slow team and names a remedy, so it comes first.
         if assumptions.last().is_some_and(|last| last == LOST_CLAIMS_ASSUMPTION) {
             assumptions.rotate_right(1);
@@ -172,7 +210,7 @@ impl SessionReport<'_> {
 impl Report for SessionReport<'_> {
     fn document(&self, detail: Detail) -> Document {
         if let Some(report) = self.unpredicted() {
-            return report.document();
+            return report.document(detail);
         }
 
         let mut document = self.screen(detail).document(detail);

@@ -75,13 +75,14 @@ impl WhatIfReport<'_> {
     }
 
     /// States how many runs completed, what the brackets mean, and which baseline the speedups refer to.
-    pub(super) fn describe_runs(&self) -> String {
+    pub(super) fn describe_runs(&self, has_ranges: bool) -> String {
         let result = &self.answer.result;
         let completed = number::count(result.rows.iter().map(|row| row.completed).sum::<usize>() as u64);
         let runs = number::count(result.rows.iter().map(|row| row.runs).sum::<usize>() as u64);
         let run_count =
             if completed == runs { format!("{runs} runs") } else { format!("{completed} of {runs} runs completed") };
-        format!("{run_count}. Brackets are 95 % prediction ranges. Speedups are over {}.", result.baseline)
+        let ranges = if has_ranges { " Brackets are 95 % prediction ranges." } else { "" };
+        format!("{run_count}.{ranges} Speedups are over {}.", result.baseline)
     }
 
     /// Describes the recording and its work.
@@ -300,10 +301,7 @@ impl WhatIfReport<'_> {
         }
 
         if is_anchored {
-            let [claimed_sigma, usual_sigma] = REAL_RUN_LOG_SD;
-            assumptions.push(format!(
-                "another run differs by a lognormal factor with sigma {usual_sigma} ({claimed_sigma} if agents claim their tasks)"
-            ));
+            assumptions.push(real_run_ranges());
         } else {
             assumptions.extend(self.error_assumptions());
         }
@@ -421,6 +419,14 @@ impl WhatIfReport<'_> {
             "sigma_between_runs": BETWEEN_RUNS, "sigma_off": error_sigmas,
         })
     }
+}
+
+/// Returns the assumption behind the ranges of a real run.
+pub(super) fn real_run_ranges() -> String {
+    let [claimed_sigma, usual_sigma] = REAL_RUN_LOG_SD;
+    format!(
+        "another run differs by a lognormal factor with sigma {usual_sigma} ({claimed_sigma} if agents claim their tasks)"
+    )
 }
 
 /// Formats a time with its interval.

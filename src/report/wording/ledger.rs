@@ -3,33 +3,70 @@
 use serde_json::{Value, json};
 
 use crate::engine::Time;
-use crate::problem::plural;
+use crate::problem::{listed, one_line, plural};
+use crate::report::document::Detail;
 use crate::report::json_seconds;
 use crate::report::render::number;
 use crate::trace::ledger::{Ledger, Removal, RemovedGroup, Stamps};
 
-/// Says what became of each row, unless all is as a reader would expect. For example:
+/// What a command says about a log without requests, in place of a workflow.
+pub(crate) const WITHOUT_REQUESTS: [&str; 3] = [
+    "Nothing in this log ties its calls into requests, and most of its time is pauses, so it shows no workflow.",
+    "If a column names the request of each call, pass it with --columns run=NAME.",
+    "If the calls are independent, learn a profile for a sweep with: brooks calibrate LOG -o profile.yaml",
+];
+
+/// Says what became of each row, unless all is as a reader would expect, or the command has already said it.
 ///
 /// ```text
-/// 130 rows: 100 calls billed ($0.41; 8 failed, 2 untimed), 24 merged (stream frames), 6 left out (damaged)
+/// Read 130 rows as 92 calls and 8 failed calls, in 20 requests. 30 rows were merged (stream frames).
 /// ```
-pub(crate) fn line(ledger: &Ledger) -> Option<String> {
-    if !ledger.is_notable() {
+pub(crate) fn line(ledger: &Ledger, detail: Detail) -> Option<String> {
+    if !ledger.is_notable() || detail.follows_reading {
         return None;
     }
+    let is_table = false;
+    Some([vec![describe_steps(ledger, is_table, None)], describe_other_rows(ledger)].concat().join(" "))
+}
 
-    let mut parts = vec![describe_billed(ledger)];
-    let other_steps = ledger.billed_rows.saturating_sub(ledger.calls);
-    if other_steps > 0 {
-        parts.push(plural(other_steps, "other step"));
+/// Counts the calls and the other steps. Only tables and spans have rows: the log of an agent has several lines for
+/// one step.
+pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>) -> String {
+    let mut steps = vec![counted(ledger.calls - ledger.failed_calls, "call")];
+    if ledger.failed_calls > 0 {
+        steps.push(counted(ledger.failed_calls, "failed call"));
     }
-    parts.extend(describe_removed(&groups(ledger, Removal::is_merge), "merged"));
-    parts.extend(describe_removed(&groups(ledger, is_left_out), "left out"));
-    let rows = format!("{}: {}", plural(ledger.rows(), "row"), parts.join(", "));
-    match ledger.unanswered_calls {
-        0 => Some(rows),
-        calls => Some(format!("{rows}; other counts omit the {} without a reply", plural(calls, "call"))),
+    if ledger.billed_rows > ledger.calls {
+        steps.push(counted(ledger.billed_rows - ledger.calls, "other step"));
     }
+
+    let has_rows = is_table || ledger.requests > 0;
+    let rows = if has_rows { format!("{} as ", counted(ledger.rows(), "row")) } else { String::new() };
+    let runs = if ledger.lacks_requests() {
+        "without requests".to_owned()
+    } else {
+        format!("in {}", counted(ledger.runs, if ledger.requests == ledger.runs { "request" } else { "run" }))
+    };
+    let name = name.map(|name| format!(" ({})", one_line(name))).unwrap_or_default();
+    format!("Read {rows}{}, {runs}{name}.", listed(&steps))
+}
+
+/// Returns sentences on the rows that are merged or left out, and on the failed calls that also count as calls.
+pub(crate) fn describe_other_rows(ledger: &Ledger) -> Vec<String> {
+    let mut sentences = Vec::new();
+    sentences.extend(describe_removed(&groups(ledger, Removal::is_merge), "merged"));
+    sentences.extend(describe_removed(&groups(ledger, is_left_out), "left out"));
+
+    let answered_failures = ledger.failed_calls.saturating_sub(ledger.unanswered_calls);
+    if answered_failures > 0 {
+        sentences.push(format!("Other counts include the {} with a reply.", counted(answered_failures, "failed call")));
+    }
+    sentences
+}
+
+/// Returns a phrase such as `1,200 calls`.
+pub(crate) fn counted(count: usize, noun: &str) -> String {
+    plural(number::count(count as u64), noun)
 }
 
 fn is_left_out(reason: Removal) -> bool {
@@ -40,34 +77,19 @@ fn groups(ledger: &Ledger, has_reason: fn(Removal) -> bool) -> Vec<&RemovedGroup
     ledger.removed.groups().iter().filter(|group| has_reason(group.reason)).collect()
 }
 
-fn describe_billed(ledger: &Ledger) -> String {
-    let mut flaws = Vec::new();
-    for (calls, flaw) in [(ledger.failed_calls, "failed"), (ledger.untimed_calls, "untimed")] {
-        if calls > 0 {
-            flaws.push(format!("{} {flaw}", number::count(calls as u64)));
-        }
-    }
-
-    let mut details: Vec<String> = ledger.cost().map(number::money).into_iter().collect();
-    if !flaws.is_empty() {
-        details.push(flaws.join(", "));
-    }
-    let calls = plural(ledger.calls, "call");
-    if details.is_empty() { format!("{calls} billed") } else { format!("{calls} billed ({})", details.join("; ")) }
-}
-
 fn describe_removed(groups: &[&RemovedGroup], treatment: &str) -> Option<String> {
     let reasons = match groups {
         [] => return None,
         [only] => label(only.reason).to_owned(),
         _ => {
-            let counted =
+            let with_count =
                 |group: &&RemovedGroup| format!("{}: {}", label(group.reason), number::count(group.rows as u64));
-            groups.iter().map(counted).collect::<Vec<_>>().join(", ")
+            groups.iter().map(with_count).collect::<Vec<_>>().join(", ")
         }
     };
     let rows = groups.iter().map(|group| group.rows).fold(0, usize::saturating_add);
-    Some(format!("{} {treatment} ({reasons})", number::count(rows as u64)))
+    let verb = if rows == 1 { "was" } else { "were" };
+    Some(format!("{} {verb} {treatment} ({reasons}).", counted(rows, "row")))
 }
 
 fn label(reason: Removal) -> &'static str {

@@ -41,7 +41,8 @@ fn names_suggest_team_runs(names: &[ColumnName]) -> bool {
 /// Returns the column that shows that the rows are runs of teams. This is the team size, or else the wall time in a
 /// table that compares the outcomes of named teams.
 fn find_evidence_column<'a>(survey: &'a Survey, names: &[ColumnName]) -> Option<&'a SurveyedColumn> {
-    let wall_time = survey.columns.iter().find(|column| column.name.has("makespan wall"));
+    let columns = mostly_filled_columns(survey);
+    let wall_time = columns.iter().copied().find(|column| column.name.has("makespan wall"));
     let has_outcome = names.iter().any(|name| name.is_accuracy() || name.has("success passed resolved solved score"));
     // A column called `time` may hold durations instead of start times.
     let has_start = column_with_role(survey, ColumnRole::Start).is_some_and(|column| fold(&column.title) != "time");
@@ -51,13 +52,26 @@ fn find_evidence_column<'a>(survey: &'a Survey, names: &[ColumnName]) -> Option<
     if is_call_log {
         return None;
     }
-    if let Some(size_column) = survey.columns.iter().find(|column| is_team_size(column)) {
+    if let Some(size_column) = columns.iter().copied().find(|column| is_team_size(column)) {
         return Some(size_column);
     }
 
     let has_team_column = names.iter().any(|name| name.has("architecture topology team"));
     let compares_teams = has_outcome && has_team_column && !has_start;
     if compares_teams { wall_time } else { None }
+}
+
+/// Returns the columns with a value in at least half of the rows. The others may belong to a few rows that summarise
+/// the runs in a log of calls.
+fn mostly_filled_columns(survey: &Survey) -> Vec<&SurveyedColumn> {
+    let mut columns = Vec::new();
+    for (index, column) in survey.columns.iter().enumerate() {
+        let filled = survey.table.column(index).iter().filter(|cell| !cell.is_nothing()).count();
+        if 2 * filled >= survey.table.rows() {
+            columns.push(column);
+        }
+    }
+    columns
 }
 
 /// Returns the first column whose title is a known name for this role in a log of calls.

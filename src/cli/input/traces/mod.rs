@@ -14,12 +14,13 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::Note;
+use crate::report::recordings::read_summary::ReadingBlock;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, TraceInput};
 use crate::trace::{ReadingRules, Trace};
 
 pub(in crate::cli) use disk::Disk;
-pub(in crate::cli) use notes::print as print_notes;
+pub(in crate::cli) use notes::{print as print_notes, print_reading, print_reading_of_scenario};
 use selection::RunSelection;
 pub(in crate::cli) use selection::split;
 
@@ -151,7 +152,7 @@ fn read_files(
 
     let intake = collector.finish()?;
     if needs.prints_notes {
-        print_intake(console, &intake);
+        print_intake(console, &intake, None);
     }
     Ok(intake)
 }
@@ -172,8 +173,9 @@ fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs
     })
 }
 
-/// Prints the skipped files and the notes of an import.
-pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake) {
+/// Prints the skipped files, the reading and the notes of an import. A command that reads several recordings gives the
+/// `name` of this one.
+pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake, name: Option<&str>) {
     // The warning about skipped rows is replaced by a longer list of their problems.
     let (damage, notes): (Vec<Note>, Vec<Note>) =
         intake.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);
@@ -183,7 +185,7 @@ pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake) {
         let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
         console.status(&format!("skipped as invalid:\n{problems}"));
     }
-    notes::print(console, &notes);
+    print_reading(console, &ReadingBlock { summary: &intake.summary, notes: &notes, name, mapping_hint: None });
     if let Some(draft) = &intake.draft {
         console.status(draft);
     }

@@ -41,7 +41,7 @@ pub(super) fn with_lone_duration(files: &TraceArgs, intake: &Intake) -> Option<T
 /// Prints the notes of the import that bear on the times and tokens of single calls.
 pub(super) fn print_intake(console: &Console, mut intake: Intake) {
     intake.notes.retain(|note| !NOTES_ON_STRUCTURE.contains(&note.code()) && note.code() != UNTIMED_CALLS);
-    traces::print_intake(console, &intake);
+    traces::print_intake(console, &intake, None);
 }
 
 /// Learns a profile, writes it and reports on it.

@@ -3,6 +3,7 @@
 use crate::cli::terminal::console::Console;
 use crate::experiment::scenario_notes::Question;
 use crate::report::checks::result::CheckResult;
+use crate::report::document::Detail;
 use crate::report::wording::ledger;
 use crate::scenario::ScenarioFile;
 use crate::trace::ledger::Ledger;
@@ -21,7 +22,7 @@ pub(super) fn add(console: &Console, file: &ScenarioFile, result: &mut CheckResu
 /// Adds the ledger of the scenario's recording to the result, with its line if there is one.
 pub(super) fn add_ledger(rows: Option<Ledger>, result: &mut CheckResult) {
     result.ledger = rows;
-    if let Some(line) = result.ledger.as_ref().and_then(ledger::line) {
+    if let Some(line) = result.ledger.as_ref().and_then(|rows| ledger::line(rows, Detail::MARKDOWN)) {
         let note = format!("{}: {line}", result.scenario);
         result.notes.push(note);
     }

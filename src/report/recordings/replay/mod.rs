@@ -5,8 +5,8 @@
 //! - For *logs* of real agents, it shows where time and money went. A `Spending` holds these figures for one log.
 //! - For *workflows* (logs of a framework), it also shows the graph and the roles. The pictures merge all recorded
 //!   requests of a workflow into one *application*.
-//! - For simulated runs and *runs in rounds*, it leads with how closely the replay matches the recording. In a run in
-//!   rounds, a fixed team works in lockstep: each round ends when its slowest agent is done.
+//! - For simulated runs and *runs in rounds*, it leads with the time, beside any totals that the source states. In a
+//!   run in rounds, a fixed team works in lockstep: each round ends when its slowest agent is done.
 //!
 //! A `Bill` is the cost that brooks computes from tokens and prices. A "stated" cost is one that the log gives itself.
 //!
@@ -17,6 +17,7 @@ mod cost;
 mod pictures;
 mod run;
 mod spending;
+mod stated;
 mod streams;
 mod workflow;
 
@@ -24,14 +25,14 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::causes::{Diagnosis, SweepSource};
 use crate::problem::plural;
 use crate::record::{Log, Metrics};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer_without_seed;
 use crate::report::recordings::replay::run::{
-    ReplayedRun, contradictions_note, describe_bill, describe_checked_bill, fine_percent, priced_cost,
+    ReplayedRun, contradictions_note, describe_bill, describe_checked_bill, priced_cost,
 };
 use crate::report::render::html::by_width;
 use crate::report::render::number;
@@ -49,6 +50,7 @@ use crate::trace::{Bill, BillCheck, StatedRest, Trace};
 
 pub(crate) use pictures::log_timeline;
 use spending::{Spending, time_cell};
+use stated::StatedTotals;
 use workflow::WorkflowRun;
 
 /// The maximum number of rows of a table in a terminal.
@@ -86,6 +88,7 @@ impl ReplayReport {
             trace: trace.header.trace.clone(),
             agents: trace.header.agents.iter().map(|agent| agent.name.clone()).collect(),
             queues: trace.resources(),
+            stated_totals: StatedTotals::new(trace, &replay),
             replay,
             is_untimed,
             bill,
@@ -136,6 +139,9 @@ impl ReplayReport {
     /// Describes the graph and the failures of the workflows among the runs, and ranks the roles of a single run. The
     /// text is empty if no run is a workflow.
     fn describe_workflows(&self) -> String {
+        if self.ledger.lacks_requests() {
+            return ledger::WITHOUT_REQUESTS.join("\n") + "\n";
+        }
         let roles = match self.runs.as_slice() {
             [only] => only.ranked_roles().map(|line| line + "\n").unwrap_or_default(),
             _ => String::new(),
@@ -156,9 +162,9 @@ impl ReplayReport {
     }
 
     /// Describes where time and money went.
-    fn headline(&self, spendings: &[&Spending]) -> String {
+    fn headline(&self, spendings: &[&Spending], detail: Detail) -> String {
         let cost = self.cost_lines(spendings);
-        let rows = ledger::line(&self.ledger).map(|line| line + "\n").unwrap_or_default();
+        let rows = ledger::line(&self.ledger, detail).map(|line| line + "\n").unwrap_or_default();
         if self.is_untimed() {
             let calls = self.describe_call_count(spendings);
             let requests = plural(spendings.len(), "request");
@@ -201,23 +207,11 @@ impl ReplayReport {
         }
     }
 
-    /// Describes how well the replay reproduces the recordings.
-    fn describe_agreement(&self) -> String {
-        if let [run] = self.runs.as_slice() {
-            return run.describe_agreement();
-        }
-
-        let errors = self.length_errors();
-        let runs = number::count(self.runs.len() as u64);
-        let length = if errors.is_empty() {
-            "their times were not recorded".to_owned()
-        } else {
-            let [median, high, worst] = [0.5, 0.95, 1.0].map(|share| fine_percent(quantile(&errors, share)));
-            format!("the error of the time is {median} at the median, {high} at the 95th percentile, {worst} at worst")
-        };
-        let contradictions = contradictions_note(self.runs.iter().map(|run| run.replay.contradictions).sum());
-        let equal_runs = number::count(self.runs_with_equal_counts() as u64);
-        format!("{runs} runs replayed: {length}\ncounts equal in {equal_runs} of {runs} runs{contradictions}\n")
+    /// Compares the replays with the totals that their sources state, and counts the steps that are out of order.
+    fn describe_agreement(&self) -> Vec<String> {
+        let stated: Vec<&StatedTotals> = self.runs.iter().filter_map(|run| run.stated_totals.as_ref()).collect();
+        let contradictions = self.runs.iter().map(|run| run.replay.contradictions).sum();
+        stated::describe(&stated, self.runs.len()).into_iter().chain(contradictions_note(contradictions)).collect()
     }
 
     /// Builds a table of up to `max_rows` logged runs, ordered by descending billed cost and then by descending length.
@@ -287,7 +281,9 @@ impl ReplayReport {
         let of_workflows = workflow::as_application(&self.workflows(), |application| {
             (application.figures(), application.narrow_timeline())
         });
-        if let Some((graphs, narrow_timeline)) = of_workflows {
+        if let Some((graphs, narrow_timeline)) = of_workflows
+            && !self.ledger.lacks_requests()
+        {
             figures = graphs;
             timeline = timeline.map(|wide| by_width(&wide, &narrow_timeline));
         }
@@ -360,18 +356,30 @@ impl ReplayReport {
 
     /// Adds the report on several runs that are not all logs of real agents.
     fn add_replays(&self, document: &mut Document, max_rows: usize) {
+        let total: Time = self.runs.iter().map(|run| run.replay.replayed).sum();
         document
-            .headline([self.describe_agreement()])
+            .headline([format!("{} replayed, in {total} in all", ledger::counted(self.runs.len(), "run"))])
+            .headline(self.describe_agreement())
             .lines(self.ledger.total_bill().map(|bill| format!("total {}", describe_bill(&bill))));
-        document.gap().table(self.table(max_rows), TableFit::Whole);
-        document.lines(self.truncation_note(max_rows, "with the largest errors"));
+
+        // An error is shown only if it compares every run with its source, and not with its own import.
+        let are_all_stated = self.runs.iter().all(|run| run.stated_totals.is_some());
+        let mut table = self.table(max_rows);
+        table.retain(|column, _| match &column.key[..] {
+            "recorded_s" | "ape_percent" => are_all_stated,
+            "counts_equal" => false,
+            _ => true,
+        });
+        document.gap().table(table, TableFit::Whole);
+        document
+            .lines(self.truncation_note(max_rows, if are_all_stated { "with the largest errors" } else { "shown" }));
     }
 
     /// Adds the report on logs without durations, which has only tokens and costs.
-    fn add_untimed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize) {
+    fn add_untimed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, detail: Detail) {
         let workflows = self.workflows();
         let failures = workflow::errors(&workflows);
-        document.headline([self.headline(logs), failures]).gap();
+        document.headline([self.headline(logs, detail), failures]).gap();
         document.table(spending::model_table(logs), TableFit::Whole);
         if workflow::has_several_roles(&workflows) {
             document.gap().table(workflow::role_table(&workflows, max_rows), TableFit::Whole);
@@ -379,12 +387,13 @@ impl ReplayReport {
     }
 
     /// Adds the report on logs with durations. Its table lists roles, agents or runs, and a page has all that apply.
-    fn add_timed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, is_page: bool) {
+    fn add_timed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, detail: Detail) {
+        let is_page = detail.is_page();
         let workflows = self.workflows();
         // A page has a picture of the graph that many requests share, so it leaves out the graph in text.
-        let draws_graph = is_page && self.runs.len() > 1;
+        let draws_graph = is_page && self.runs.len() > 1 && !self.ledger.lacks_requests();
         let description = if draws_graph { workflow::errors(&workflows) } else { self.describe_workflows() };
-        document.headline([self.headline(logs), description]).gap();
+        document.headline([self.headline(logs, detail), description]).gap();
         if let [run] = self.runs.as_slice() {
             document.details([run.describe_counts()]).gap();
         }
@@ -406,7 +415,7 @@ impl ReplayReport {
             let assumption = if draws_graph { workflow::assumption(&workflows) } else { None };
             document.heading("Method").details(assumption.into_iter().chain([LOG_METHOD]));
         }
-        document.gap().line(self.describe_agreement());
+        document.gap().lines(self.describe_agreement());
     }
 }
 
@@ -418,9 +427,9 @@ impl Report for ReplayReport {
             document.line("no runs to replay");
         } else if let Some(logs) = self.spending_of_logs() {
             if self.is_untimed() {
-                self.add_untimed_logs(&mut document, &logs, max_rows);
+                self.add_untimed_logs(&mut document, &logs, max_rows, detail);
             } else {
-                self.add_timed_logs(&mut document, &logs, max_rows, detail.is_page());
+                self.add_timed_logs(&mut document, &logs, max_rows, detail);
             }
         } else if let [run] = self.runs.as_slice() {
             run.add_to(&mut document);
@@ -429,7 +438,7 @@ impl Report for ReplayReport {
         }
         // For logs, the ledger is part of the headline.
         if self.spending_of_logs().is_none() {
-            document.lines(ledger::line(&self.ledger));
+            document.lines(ledger::line(&self.ledger, detail));
         }
         document
     }

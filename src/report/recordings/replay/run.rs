@@ -11,11 +11,11 @@ use crate::report::document::{Document, TableFit};
 use crate::report::json_seconds;
 use crate::report::recordings::replay::cost;
 use crate::report::recordings::replay::spending::{ACTIVITIES, Spending, Times, time_cell};
+use crate::report::recordings::replay::stated::{StatedTotals, fine_percent};
 use crate::report::recordings::replay::workflow::WorkflowRun;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
-use crate::report::runs::run::title;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::causes;
 use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
@@ -34,6 +34,8 @@ pub(super) struct ReplayedRun {
     /// The names of the shared resources, each of which has a queue in which agents wait.
     pub(super) queues: Vec<String>,
     pub(super) replay: Replay,
+    /// The totals that the source states independently of its steps, if it does.
+    pub(super) stated_totals: Option<StatedTotals>,
     /// True if the log records no durations. It may still have a time stamp for each call.
     pub(super) is_untimed: bool,
     /// Bill, if prices are known.
@@ -185,36 +187,13 @@ impl ReplayedRun {
         causes
     }
 
-    /// Describes how well the replay reproduces the recorded length and counts of this run.
-    pub(super) fn describe_agreement(&self) -> String {
-        let replay = &self.replay;
-        let mut text = match (replay.recorded, replay.error_percent()) {
-            (Some(recorded), Some(error)) => {
-                format!("replayed in {}, recorded {recorded}: error {}", replay.replayed, fine_percent(error))
-            }
-            _ => format!("replayed in {}; the recording has no total time", replay.replayed),
-        };
-
-        let unequal: Vec<String> = replay
-            .counted
-            .iter()
-            .filter(|counted| counted.recorded != counted.replayed)
-            .map(|counted| format!("{} {} recorded, {} replayed", counted.what, counted.recorded, counted.replayed))
-            .collect();
-        if !unequal.is_empty() {
-            let _ = write!(text, "; counts differ: {}", unequal.join(", "));
-        } else if let [only] = replay.counted.as_slice() {
-            let _ = write!(text, "; the number of {} matches", title(only.what));
-        } else if !replay.counted.is_empty() {
-            let _ = write!(text, "; all {} counts match", replay.counted.len());
-        }
-        text.push_str(&contradictions_note(replay.contradictions));
-        text + "\n"
-    }
-
     /// Adds the report on a single simulated run or run in rounds.
     pub(super) fn add_to(&self, document: &mut Document) {
-        document.headline([self.describe_agreement()]);
+        let time = match &self.stated_totals {
+            Some(totals) => totals.describe(),
+            None => format!("replayed in {}", self.replay.replayed),
+        };
+        document.headline([time]).lines(contradictions_note(self.replay.contradictions));
         if let Some(shares) = &self.critical_path {
             let path = largest_shares(shares.iter().cloned());
             document.lines([format!("on the critical path: {path}")]);
@@ -382,24 +361,11 @@ pub(super) fn priced_cost(bill: &Bill) -> Option<f64> {
     (has_priced_calls || bill.has_only_embeddings()).then(|| bill.cost())
 }
 
-/// Returns a clause about steps that were recorded out of order, or an empty text if there are none.
-pub(super) fn contradictions_note(steps: usize) -> String {
+/// Returns a line about steps that were recorded out of order, if there are any.
+pub(super) fn contradictions_note(steps: usize) -> Option<String> {
     match steps {
-        0 => String::new(),
-        1 => "; one step is recorded after another that ended later".to_owned(),
-        steps => format!("; {} steps are recorded after others that ended later", number::count(steps as u64)),
-    }
-}
-
-/// Formats a percentage with four decimals, so that small errors stay visible.
-pub(super) fn fine_percent(percent: f64) -> String {
-    if !percent.is_finite() {
-        number::NONE.to_owned()
-    } else if percent == 0.0 {
-        "0 %".to_owned()
-    } else if percent < 0.0001 {
-        "<0.0001 %".to_owned()
-    } else {
-        number::fixed(percent, 4) + " %"
+        0 => None,
+        1 => Some("one step is recorded after another that ended later".to_owned()),
+        steps => Some(format!("{} steps are recorded after others that ended later", number::count(steps as u64))),
     }
 }

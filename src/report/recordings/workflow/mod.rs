@@ -50,6 +50,7 @@ use crate::report::wording::assumptions;
 use crate::report::wording::causes;
 use crate::report::wording::findings::ToldFinding;
 use crate::report::wording::ledger;
+use crate::trace::ledger::Ledger;
 
 /// The maximum number of steps, and of changes to try, on a screen.
 const MAX_ROWS: usize = 6;
@@ -148,7 +149,7 @@ impl WorkflowReport {
         let answer = &self.answer;
         let mut lines = Vec::new();
         lines.extend(notes::describe_recording(answer));
-        lines.extend(answer.ledger.as_ref().and_then(ledger::line));
+        lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, Detail::MARKDOWN)));
         lines.extend(notes::basis(answer).into_lines());
         lines.extend(notes::list_roles(answer));
         lines
@@ -243,6 +244,10 @@ impl WorkflowReport {
     /// Builds the report for a terminal, Markdown or a page. A screen shows only the tables that add to the headline.
     pub(crate) fn document(&self, sweep: &SweepAnswer<'_>, detail: Detail) -> Document {
         let answer = &self.answer;
+        if let Some(rows) = answer.ledger.as_ref().filter(|rows| rows.lacks_requests()) {
+            return self.document_without_requests(rows, detail);
+        }
+
         let basis = notes::basis(answer);
         let mut document = self.screen(sweep, detail, basis.lines).document(detail);
 
@@ -258,6 +263,16 @@ impl WorkflowReport {
         document
     }
 
+    /// Builds the report on a log whose calls are not tied to requests. Its simulation is not shown.
+    fn document_without_requests(&self, rows: &Ledger, detail: Detail) -> Document {
+        let [cause, ways_on @ ..] = ledger::WITHOUT_REQUESTS;
+        let mut document = Document::titled(self.answer.result.scenario.clone());
+        document.wrapped_headline([format!("No advice. {cause}")]).gap();
+        document.paragraphs(ledger::line(rows, detail)).lines(ways_on).end_section();
+        document.footer(&footer(self.answer.result.seed, &self.command));
+        document
+    }
+
     /// Collects the main part of the document: the headline, the tables, the findings and the `closing` lines.
     fn screen(&self, sweep: &SweepAnswer<'_>, detail: Detail, closing: Vec<String>) -> Screen {
         let answer = &self.answer;
@@ -267,7 +282,7 @@ impl WorkflowReport {
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
         let (laws, findings) = sweep.laws_and_findings(detail.is_verbose);
-        job_lines.extend(answer.ledger.as_ref().and_then(ledger::line));
+        job_lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, detail)));
         let mut screen = Screen {
             title: answer.result.scenario.clone(),
             answer: headline.opening,

@@ -131,6 +131,8 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         format!("One agent is faster than the best team tried. That team is {summary}")
     } else if let Some(proviso) = &view.proviso {
         format!("{proviso}, the best is {summary}")
+    } else if view.findings.focus.subject.real_run().is_some() {
+        format!("The best guess from one run is {summary}")
     } else {
         format!("Use {summary}")
     };

@@ -2,25 +2,36 @@
 //!
 //! A *row* is a data line of a table, or a span. In any other format, each step counts as a row.
 
+mod reading;
 mod removed;
 mod stamps;
 
+#[doc(hidden)]
+pub use reading::{EstimatedOutput, ReadSummary, TableColumns};
 #[doc(hidden)]
 pub use removed::{Removal, RemovedGroup, RemovedRows};
 pub(in crate::trace) use stamps::JITTER;
 #[doc(hidden)]
 pub use stamps::Stamps;
 
+use serde_json::Value;
+
 use crate::trace::bill::Bill;
-use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::model::{Header, Operation, Trace, TraceStep};
 use crate::trace::stated::StatedRest;
 use crate::trace::summary::API_ERROR;
 use crate::trace::workflow::is_of_application;
+
+/// Header key that marks a run whose calls have no id of a request, and that consists mostly of pauses.
+const UNGROUPED: &str = "x.ungrouped";
 
 /// The rows of some runs, with the tokens and the cost of those that are billed.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
 pub struct Ledger {
+    pub runs: usize,
+    /// The runs that are requests of an application.
+    pub requests: usize,
     /// The rows that became steps, including tools and agents.
     pub billed_rows: usize,
     /// Model calls, including failed and untimed ones.
@@ -40,6 +51,8 @@ pub struct Ledger {
     pub stamps: Option<Stamps>,
     /// The calls of the runs that have no bill, or a bill without calls.
     calls_without_bill: usize,
+    /// The calls that only the pauses between them have grouped into requests.
+    ungrouped_calls: usize,
     /// True if a request of an application has a failed call, or a call whose duration is estimated.
     has_imperfect_calls: bool,
 }
@@ -52,7 +65,13 @@ impl Ledger {
             self.stamps = Some(self.stamps.unwrap_or_default().combined_with(stamps));
         }
 
+        let earlier_calls = self.calls;
         self.add_steps(trace);
+        self.runs += 1;
+        self.requests += usize::from(is_of_application(trace));
+        if trace.header.is_ungrouped() {
+            self.ungrouped_calls += self.calls - earlier_calls;
+        }
 
         if let Some(bill) = bill {
             self.bill.get_or_insert_default().add(bill);
@@ -115,10 +134,25 @@ impl Ledger {
         self.stated.total_with(self.total_bill().as_ref())
     }
 
+    /// Returns true if most calls are not tied to a request, so that a workflow made of them would be invented.
+    pub fn lacks_requests(&self) -> bool {
+        2 * self.ungrouped_calls > self.calls
+    }
+
     /// Returns true if reports should show the ledger: a row is merged, damaged, failed or untimed.
     pub fn is_notable(&self) -> bool {
         let mut reasons = self.removed.groups().iter().map(|group| group.reason);
         self.has_imperfect_calls || reasons.any(|reason| reason.is_merge() || reason == Removal::Damaged)
+    }
+}
+
+impl Header {
+    fn is_ungrouped(&self) -> bool {
+        self.extra.get(UNGROUPED) == Some(&Value::Bool(true))
+    }
+
+    pub(in crate::trace) fn set_ungrouped(&mut self) {
+        self.extra.set(UNGROUPED, true);
     }
 }
 

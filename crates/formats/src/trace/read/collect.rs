@@ -6,7 +6,7 @@
 use crate::engine::{SortedSet, Time};
 use crate::problem::{Note, Problems, plural};
 use crate::trace::import::copies::SeenCalls;
-use crate::trace::ledger::{Removal, RemovedRows};
+use crate::trace::ledger::{ReadSummary, Removal, RemovedRows};
 use crate::trace::model::Trace;
 use crate::trace::read::discover::TraceInputs;
 use crate::trace::read::error::{ReadError, Refusal};
@@ -21,7 +21,10 @@ pub const STORED_WARNING: &str = "trace-warning";
 /// The code of the warning about what `--skip-bad` has skipped.
 #[doc(hidden)]
 pub const DAMAGED_ROWS: &str = "damaged-rows";
-/// That warning lists the problems in at most this many lines, which are then joined into one.
+/// The code of the note on output tokens that an importer has estimated.
+#[doc(hidden)]
+pub const ESTIMATED_OUTPUT: &str = "estimated-output";
+/// The warning about skipped rows lists the problems in at most this many lines, which are then joined.
 const MAX_PROBLEM_LINES: usize = 3;
 
 /// Report of the files that were read.
@@ -40,6 +43,7 @@ pub struct Intake {
     pub draft: Option<String>,
     /// The removed rows that no trace lists, because no valid run came after them.
     pub removed: RemovedRows,
+    pub summary: ReadSummary,
 }
 
 /// The properties by which a run that occurs twice is recognized.
@@ -84,7 +88,7 @@ impl Collector {
     }
 
     /// Returns the valid runs of files that were imported together, without the calls that earlier runs contain.
-    pub fn admit_imported(&mut self, Imported { traces, context, removed, draft }: Imported) -> Vec<Trace> {
+    pub fn admit_imported(&mut self, Imported { traces, context, removed, tables, draft }: Imported) -> Vec<Trace> {
         self.intake.notes.extend(context.note_values("import"));
 
         let has_problems = !context.problems.is_empty();
@@ -98,6 +102,7 @@ impl Collector {
             self.intake.draft = draft;
         }
 
+        self.intake.summary.tables.extend(tables);
         self.damaged_rows += removed.count(Removal::Damaged);
         self.intake.removed.add_all(&removed);
 
@@ -108,10 +113,11 @@ impl Collector {
                 Err(problems) => self.skip(problems),
             }
         }
+        self.intake.removed.move_to(&mut admitted);
         for trace in &admitted {
             self.split_requests.add(trace);
+            self.intake.summary.add(trace);
         }
-        self.intake.removed.move_to(&mut admitted);
         admitted
     }
 
@@ -135,6 +141,7 @@ impl Collector {
                 let mut admitted = [self.register(trace)];
                 self.intake.removed.move_to(&mut admitted);
                 let [trace] = admitted;
+                self.intake.summary.add(&trace);
                 return Some(trace);
             }
             Err(problems) => problems,
@@ -173,7 +180,15 @@ impl Collector {
     /// skipped.
     pub fn finish(self) -> Result<Intake, ReadError> {
         let mut intake = self.intake;
+        intake.summary.finish(&intake.removed);
         intake.notes.extend(self.split_requests.warning());
+        let estimated_calls = intake.summary.estimated_output.calls;
+        if estimated_calls > 0 {
+            let calls = plural(estimated_calls, "call");
+            let text = format!("the output tokens of {calls} are estimated, because the log has no final count");
+            intake.notes.push(Note::new(ESTIMATED_OUTPUT, text));
+        }
+
         let mut known = SortedSet::new();
         intake.notes.retain(|note| known.insert(note.line()));
 

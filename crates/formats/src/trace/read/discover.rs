@@ -390,8 +390,14 @@ impl Search<'_> {
 
     /// Refuses a file that no importer reads, with the draft of a mapping if its rows may be calls.
     fn refusal(&self, name: &str, ends: &FileEnds) -> Refusal {
-        let refusal = self.explain_unknown_format(name, ends);
         let subject = ends.row_subject(name);
+        if (subject.is_some() || has_table_extension(name))
+            && let Some(fault) = ends.unfit_header(name)
+        {
+            return Refusal::new(name, fault);
+        }
+
+        let refusal = self.explain_unknown_format(name, ends);
         let lists_traces = subject.as_ref().is_some_and(RowSubject::is_trace_list);
         // Rows that are whole traces or whole runs of a team are not calls, so they get no draft.
         if lists_traces || ends.team_runs_hint(name).is_some() {

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::engine::SortedSet;
 use crate::table::encoding::ByteOrder;
 use crate::table::json::MAX_LINE;
-use crate::table::{Head, RowSubject, SourceFile, TableFormat, names_of, team_runs};
+use crate::table::{self, Head, ImportContext, RowSubject, SourceFile, TableFormat, names_of, team_runs};
 use crate::trace::export::chrome;
 use crate::trace::hints;
 use crate::trace::import::{IMPORTERS, Importer};
@@ -140,6 +140,26 @@ impl FileEnds {
             }
         }
         RowSubject::of(&keys.into_iter().map(str::to_owned).collect::<Vec<_>>())
+    }
+
+    /// Describes the fault of a CSV file whose header does not fit most rows, although those are equally long.
+    pub(super) fn unfit_header(&self, name: &str) -> Option<String> {
+        if !self.is_delimited() || self.lacks_header() {
+            return None;
+        }
+
+        let mut context = ImportContext::default();
+        let rows = table::read(&SourceFile { path: name.to_owned(), bytes: self.start.clone() }, &[], &mut context);
+        let problems = context.problems.list();
+        let first = problems.first().filter(|problem| problem.line > 0)?;
+        let alike = problems.iter().filter(|problem| problem.message == first.message).count();
+        let are_most_alike = alike > 1 && 2 * alike > problems.len();
+        (are_most_alike && context.problem_count() > rows.rows()).then(|| {
+            format!(
+                "the header does not fit the rows: line {} has {}; give each column a name in the first line",
+                first.line, first.message
+            )
+        })
     }
 
     /// Returns advice on what to do instead, if the file has a row for each run of a team.

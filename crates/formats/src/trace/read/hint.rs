@@ -22,7 +22,7 @@ pub enum ImportCaller {
 
 impl ImportCaller {
     /// Returns a sentence that tells this caller's user where to give `option`.
-    pub(super) fn hint(self, option: &str) -> String {
+    pub fn hint(self, option: &str) -> String {
         match (self, option) {
             (ImportCaller::Scenario, COLUMNS) => "in a scenario, workload.columns takes the value of --columns".into(),
             (ImportCaller::Python, COLUMNS) => "in Python, columns= takes the value of --columns".into(),

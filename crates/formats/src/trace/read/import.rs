@@ -13,7 +13,7 @@ use crate::table::{ColumnMap, ImportContext, SourceFile, TableFormat, json};
 use crate::trace::import::{
     Draft, ImportUnit, Importer, Mapping, READ_AS_SPANS, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
 };
-use crate::trace::ledger::{Removal, RemovedRows};
+use crate::trace::ledger::{Removal, RemovedRows, TableColumns};
 use crate::trace::model::Trace;
 use crate::trace::read::error::ReadError;
 use crate::trace::read::source::Source;
@@ -54,6 +54,7 @@ pub struct Imported {
     pub(super) context: ImportContext,
     /// The rows that are in none of the valid traces.
     pub(super) removed: RemovedRows,
+    pub(super) tables: Vec<TableColumns>,
     /// The draft of a mapping, if the files are refused or their calls are incomplete.
     pub(super) draft: Option<String>,
 }
@@ -122,7 +123,7 @@ pub fn import(
             context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
             let mut removed = RemovedRows::default();
             removed.add_problems(&context, 0);
-            return Ok(Imported { traces: Vec::new(), context, removed, draft: None });
+            return Ok(Imported { traces: Vec::new(), context, removed, tables: Vec::new(), draft: None });
         }
 
         if let Some(checksum) = options.checksum {
@@ -141,6 +142,7 @@ pub fn import(
 
     let (mut traces, draft) = read_files(importer, &files, options, &mut context);
     let mut removed = removed_rows(importer, &files, &mut traces, &context);
+    let tables = traces.iter_mut().filter_map(TableColumns::take_from).collect();
     drop(files);
 
     let mut checked = Vec::with_capacity(traces.len());
@@ -153,7 +155,7 @@ pub fn import(
         }
         checked.push(outcome);
     }
-    Ok(Imported { traces: checked, context, removed, draft })
+    Ok(Imported { traces: checked, context, removed, tables, draft })
 }
 
 /// Returns the rows of some files that did not become steps, and takes their list out of the traces.

@@ -32,7 +32,7 @@ mod split_requests;
 use std::path::PathBuf;
 
 #[doc(hidden)]
-pub use collect::{Collector, DAMAGED_ROWS, Intake, STORED_WARNING};
+pub use collect::{Collector, DAMAGED_ROWS, ESTIMATED_OUTPUT, Intake, STORED_WARNING};
 #[doc(hidden)]
 pub use columns::{columns, mapping_file};
 #[doc(hidden)]
@@ -57,6 +57,7 @@ pub use source::CallerFiles;
 pub use source::{Entry, Memory, Source};
 
 use crate::problem::{Note, Problems};
+use crate::trace::ledger::ReadSummary;
 use crate::trace::model::Trace;
 use crate::trace::rules::ReadingRules;
 
@@ -67,6 +68,7 @@ pub struct Runs {
     pub notes: Vec<Note>,
     /// The draft of a mapping, if the calls lack their times, tokens or model.
     pub draft: Option<String>,
+    pub summary: ReadSummary,
 }
 
 /// Reads all runs of the file or folder `name`, with the default options.
@@ -132,7 +134,7 @@ fn collect_runs(
         }
     }
 
-    let Intake { notes, draft, mut removed, .. } = collector.finish()?;
+    let Intake { notes, draft, mut removed, summary, .. } = collector.finish()?;
     removed.move_to(&mut traces);
-    Ok(Runs { traces, notes: notes.into_iter().map(|note| caller.hint_note(note)).collect(), draft })
+    Ok(Runs { traces, notes: notes.into_iter().map(|note| caller.hint_note(note)).collect(), draft, summary })
 }

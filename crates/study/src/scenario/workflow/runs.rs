@@ -13,7 +13,7 @@ use crate::scenario::library::Files;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
-use crate::trace::ledger::Ledger;
+use crate::trace::ledger::{Ledger, ReadSummary};
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{Handovers, OrderReading, Workflow, WorkflowStep};
 use crate::trace::{BilledCalls, ReadingRules, Trace};
@@ -44,6 +44,8 @@ pub struct RecordedRuns {
     pub(crate) sharing: RecordedSharing,
     /// The notes from importing the file. `None` if the caller imported the file and passed its traces.
     pub(in crate::scenario) notes: Option<Vec<Note>>,
+    /// How the file was read. `None` if the caller imported the file.
+    pub summary: Option<ReadSummary>,
     /// The billed calls and embeddings of all traces.
     pub(in crate::scenario) billed: BilledCalls,
     /// All runs as they were read, including those without calls.
@@ -140,7 +142,7 @@ impl RecordedRuns {
         rules: ReadingRules,
     ) -> Result<Option<RecordedRuns>, Problems> {
         let columns = columns(root);
-        let read::Runs { traces, notes, draft } =
+        let read::Runs { traces, notes, draft, summary } =
             read::runs_of_scenario(&CallerFiles::new(&**files), name, columns, rules)?;
         // If the calls lack their times, the error shows the draft of a column mapping for the user to complete.
         read::require_durations(name, &traces).map_err(|problems| {
@@ -148,7 +150,12 @@ impl RecordedRuns {
         })?;
 
         let columns = columns.map(str::to_owned);
-        Ok(RecordedRuns::new(name, traces.into()).map(|runs| RecordedRuns { columns, notes: Some(notes), ..runs }))
+        Ok(RecordedRuns::new(name, traces.into()).map(|runs| RecordedRuns {
+            columns,
+            notes: Some(notes),
+            summary: Some(summary),
+            ..runs
+        }))
     }
 
     /// Returns true if these runs were read from the recording `name`, with the `workload.columns` that `root` states.
@@ -183,6 +190,7 @@ impl RecordedRuns {
             without_calls,
             sharing,
             notes: None,
+            summary: None,
             billed,
             traces,
             other_rows: Ledger::default(),

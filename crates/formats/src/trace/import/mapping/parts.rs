@@ -200,6 +200,20 @@ impl Mapping {
         paths
     }
 
+    /// Returns the parts that are not about fields, as the user would write them.
+    pub(in crate::trace::import) fn written_row_parts(&self) -> Vec<String> {
+        let mut parts = Vec::new();
+        let keys = [("rows", &self.rows), ("unique", &self.unique), ("pair", &self.pair), ("counter", &self.counter)];
+        for (keyword, key) in keys {
+            parts.extend(key.as_ref().map(|key| format!("{keyword}={key}")));
+        }
+        parts.extend(self.conditions().map(Condition::written));
+        if self.is_team {
+            parts.push("as=team".to_owned());
+        }
+        parts
+    }
+
     pub(in crate::trace::import) fn conditions(&self) -> impl Iterator<Item = &Condition> {
         self.keep.iter().chain(&self.drop).chain(&self.first)
     }

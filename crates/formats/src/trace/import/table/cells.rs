@@ -48,6 +48,13 @@ pub(super) struct Clock {
     pub(super) since_1970: bool,
 }
 
+impl Clock {
+    /// Returns the unit of the numbers in a field, if it is a mapped time.
+    pub(super) fn unit(&self, field: StepField) -> Option<TimeNotation> {
+        self.units.get(&field).copied()
+    }
+}
+
 /// The fault of a cell, in the words of an error message.
 struct CellFault {
     field: StepField,
@@ -378,12 +385,21 @@ impl MappedTable<'_> {
         self.is_repaired() && self.cell(row, StepField::Duration).number() == Some(-1.0)
     }
 
-    /// Returns the only stamp of a row as its start and its end, if the row has something to bill.
+    /// Returns the only stamp of a row as its start and its end, if the row has something to bill or has failed.
     fn untimed_call(&self, row: usize, times: RowTimes) -> Option<(Time, Time)> {
-        let amounts = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
-        let has_amount = amounts.into_iter().any(|field| is_filled(self.cell(row, field)));
+        let counts = self.has_amount(row) || self.is_bare_failure(row);
         let stamp = times.start.or(times.end)?;
-        (self.is_repaired() && has_amount && times.duration.is_none()).then_some((stamp, stamp))
+        (self.is_repaired() && counts && times.duration.is_none()).then_some((stamp, stamp))
+    }
+
+    fn has_amount(&self, row: usize) -> bool {
+        let amounts = [StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens, StepField::Cost];
+        amounts.into_iter().any(|field| is_filled(self.cell(row, field)))
+    }
+
+    /// Returns true for a row with an error and nothing to bill. Older baselines leave it out unless it took time.
+    pub(super) fn is_bare_failure(&self, row: usize) -> bool {
+        self.rules.is_current() && !self.has_amount(row) && self.error(row).is_some()
     }
 
     /// Explains why the times of a row do not give a start and an end.

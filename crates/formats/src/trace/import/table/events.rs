@@ -156,6 +156,8 @@ struct EventLog<'a> {
     has_named_calls: bool,
     /// True if any row names a model.
     has_models: bool,
+    /// The event names of the rows that have a model and tokens.
+    names_of_calls: SortedSet<String>,
     /// True if several rows have the same id, as the start and the end of a step do.
     are_ids_shared: bool,
 }
@@ -186,11 +188,14 @@ impl<'a> EventLog<'a> {
             names: event_names(source),
             has_named_calls: false,
             has_models: false,
+            names_of_calls: SortedSet::new(),
             are_ids_shared: false,
         };
         let rows = 0..source.table.rows();
         log.has_named_calls = rows.clone().any(|row| log.is_named_call(row));
         log.has_models = rows.clone().any(|row| log.has_value(row, StepField::Model));
+        let calls = rows.clone().filter(|&row| log.has_tokens(row) && !log.lacks_model(row));
+        log.names_of_calls = calls.filter_map(|row| source.text(row, StepField::Kind)).collect();
 
         let distinct_ids: SortedSet<String> = rows.clone().filter_map(|row| source.text(row, StepField::Id)).collect();
         let rows_with_id = rows.filter(|&row| log.has_value(row, StepField::Id)).count();
@@ -223,9 +228,31 @@ impl<'a> EventLog<'a> {
         self.source.error(row).is_some()
     }
 
+    /// Returns true for a call that failed without tokens or a duration, as opposed to another event with an error.
+    fn is_rejected_call(&self, row: usize) -> bool {
+        let name = self.names[row];
+        if !self.source.is_bare_failure(row) || name.marks_start || self.has_nonzero_duration(row) {
+            return false;
+        }
+        let stamps = [StepField::Start, StepField::End];
+        if stamps.iter().any(|field| self.source.has(*field)) && !self.states_any(row, &stamps) {
+            return false;
+        }
+
+        match self.source.text(row, StepField::Kind) {
+            Some(text) => (name.is_generic && name.kind == Some(RowKind::Call)) || self.names_of_calls.contains(&text),
+            None => self.states_any(row, &[StepField::Model, StepField::Agent, StepField::InputTokens]),
+        }
+    }
+
+    /// Returns true if a row has a value in any of some fields, even zero.
+    fn states_any(&self, row: usize, fields: &[StepField]) -> bool {
+        fields.iter().any(|field| !self.source.cell(row, *field).is_nothing())
+    }
+
     /// Returns true if a row has an end or a duration, even one of zero.
     fn states_duration(&self, row: usize) -> bool {
-        self.duration_fields().iter().any(|field| !self.source.cell(row, *field).is_nothing())
+        self.states_any(row, self.duration_fields())
     }
 
     /// Returns true if a row has an end or a duration other than zero.
@@ -309,7 +336,7 @@ impl<'a> EventLog<'a> {
     /// Returns true if the event name, the tokens or the model of a row show a model call. The caller has ruled out
     /// embeddings and tools.
     fn has_sign_of_call(&self, row: usize) -> bool {
-        if self.names[row].states_step_kind() || self.has_tokens(row) {
+        if self.names[row].states_step_kind() || self.has_tokens(row) || self.is_rejected_call(row) {
             return true;
         }
         // An event such as `config_loaded` may name a model too. So in a log with event names, a model is not enough
@@ -362,7 +389,7 @@ impl<'a> EventLog<'a> {
 
     /// Decides how the row of an event is used.
     fn choose_use(&self, event: Event) -> RowUse {
-        if self.is_complete(&event) {
+        if self.is_complete(&event) || (event.kind == RowKind::Call && self.is_rejected_call(event.row)) {
             RowUse::Step(event)
         } else if self.opens_step(event.row) {
             RowUse::OpenStart
@@ -488,10 +515,11 @@ fn choose_steps(source: &MappedTable<'_>) -> FoundSteps {
     if calls.is_empty() { found } else { FoundSteps { events: calls, ..FoundSteps::default() } }
 }
 
-/// Keeps the events that have tokens and are not tools. If some of them are ends, the starts are dropped, because a
-/// start would repeat the tokens of its end.
+/// Keeps the events that have tokens or were rejected, and are not tools. If some of them are ends, the starts are
+/// dropped, because a start would repeat the tokens of its end.
 fn calls_by_tokens(log: &EventLog<'_>, mut events: Vec<Event>) -> Vec<Event> {
-    events.retain(|event| log.has_tokens(event.row) && event.kind != RowKind::Tool);
+    events
+        .retain(|event| (log.has_tokens(event.row) || log.is_rejected_call(event.row)) && event.kind != RowKind::Tool);
     if events.iter().any(|event| event.is_end) {
         events.retain(|event| !log.names[event.row].marks_start);
     }

@@ -139,6 +139,13 @@ impl Guesses {
         }
     }
 
+    /// Removes the ends that match only because folding joins their words: `t_send` is folded like `ts_end`.
+    pub(super) fn exclude_false_ends(&mut self) {
+        if let Some(ends) = self.0.get_mut(&StepField::End) {
+            ends.retain(|column| !has_any(&words(column.name.rsplit('.').next().unwrap_or_default()), "send"));
+        }
+    }
+
     /// Returns the candidates for a field, the likeliest first.
     pub(super) fn of(&self, field: StepField) -> &[MappedColumn] {
         self.0.get(&field).map_or(&[], Vec::as_slice)

@@ -39,6 +39,8 @@ pub(super) struct Layout {
     pub(super) is_team: bool,
     /// The rows that have left `table`.
     pub(super) removed: RemovedRows,
+    /// The columns whose values were copied into a mapped column.
+    pub(super) merged: Vec<String>,
     guesses: Guesses,
 }
 
@@ -66,8 +68,16 @@ impl Layout {
         wanted.dedup();
 
         let table = table::read(rows.file, &wanted, context);
-        let mut layout =
-            Layout { map, wanted, table, preset, is_team: false, removed: RemovedRows::default(), guesses };
+        let mut layout = Layout {
+            map,
+            wanted,
+            table,
+            preset,
+            is_team: false,
+            removed: RemovedRows::default(),
+            merged: Vec::new(),
+            guesses,
+        };
         if rows.rules.repairs_recordings() {
             layout.drop_repeated_headers(&rows.file.path, context);
         }
@@ -187,10 +197,11 @@ impl Layout {
 
     /// Merges the columns that hold the same field.
     fn merge_columns(&mut self, file: &str, context: &mut ImportContext) {
-        let Layout { map, wanted, table, guesses, .. } = self;
-        merging::qualify_requests(guesses, map, wanted, table);
-        for note in merging::fill_gaps(guesses, map, wanted, table) {
-            context.remark("columns-merged", format!("{file}: {note}"));
+        let Layout { map, wanted, table, guesses, merged, .. } = self;
+        merged.extend(merging::qualify_requests(guesses, map, wanted, table));
+        for (other, main) in merging::fill_gaps(guesses, map, wanted, table) {
+            context.remark("columns-merged", format!("{file}: {other} is used in rows without {main}"));
+            merged.push(other);
         }
     }
 
@@ -310,6 +321,9 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
     let is_fixed = preset.is_some() || mapping.is_team;
     let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
+    if rows.rules.is_current() {
+        guesses.exclude_false_ends();
+    }
 
     for part in &mapping.fields {
         let Some((field, unit)) = map::field_of(part) else { continue };

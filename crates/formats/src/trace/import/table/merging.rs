@@ -29,19 +29,25 @@ fn convert_unit(cell: &CellValue, from: TimeNotation, to: TimeNotation) -> CellV
 }
 
 /// Fills the gaps in a column from other columns that have values only in those gaps, as when two providers name
-/// their tokens differently. Returns a note for each column that was used. `names` holds the sorted column names.
-pub(super) fn fill_gaps(guesses: &Guesses, map: &Map, names: &[String], table: &mut DataTable) -> Vec<String> {
-    let mut notes = Vec::new();
+/// their tokens differently. Returns each column that was used, with the column that it filled.
+/// `names` holds the sorted column names.
+pub(super) fn fill_gaps(
+    guesses: &Guesses,
+    map: &Map,
+    names: &[String],
+    table: &mut DataTable,
+) -> Vec<(String, String)> {
+    let mut used = Vec::new();
     for field in [StepField::Duration, StepField::InputTokens, StepField::OutputTokens, StepField::Model] {
         let Some(main) = map.get(&field) else { continue };
         for other in guesses.of(field) {
-            let is_mapped = map.values().any(|used| used.name == other.name);
+            let is_mapped = map.values().any(|mapped| mapped.name == other.name);
             if !is_mapped && fill_from_column(field, main, other, names, table) {
-                notes.push(format!("{} is used in rows without {}", other.name, main.name));
+                used.push((other.name.clone(), main.name.clone()));
             }
         }
     }
-    notes
+    used
 }
 
 /// Copies the values of `other` into `main`, the column of `field`, if they all fit into its gaps. Returns true if any
@@ -74,11 +80,17 @@ fn fill_from_column(
 }
 
 /// Prefixes each request id with its session if an id occurs in several sessions, as the number of a turn does.
-pub(super) fn qualify_requests(guesses: &Guesses, map: &Map, names: &[String], table: &mut DataTable) {
+/// Returns the column of sessions if it was used.
+pub(super) fn qualify_requests(
+    guesses: &Guesses,
+    map: &Map,
+    names: &[String],
+    table: &mut DataTable,
+) -> Option<String> {
     let request = map.get(&StepField::Run).filter(|column| is_reusable(column));
     let session = guesses.of(StepField::Run).iter().find(|column| is_session(column));
-    let Some(request) = request.and_then(|column| column_index(names, column)) else { return };
-    let Some(session) = session.and_then(|column| column_index(names, column)) else { return };
+    let request = column_index(names, request?)?;
+    let session = column_index(names, session?)?;
 
     // The session and the request id of each row that has both.
     let pairs: Vec<_> =
@@ -86,7 +98,7 @@ pub(super) fn qualify_requests(guesses: &Guesses, map: &Map, names: &[String], t
     let distinct_pairs: SortedSet<_> = pairs.iter().flatten().collect();
     let distinct_ids: SortedSet<_> = distinct_pairs.iter().map(|(_, id)| id).collect();
     if distinct_pairs.len() == distinct_ids.len() {
-        return;
+        return None;
     }
 
     for (row, pair) in pairs.iter().enumerate() {
@@ -94,4 +106,5 @@ pub(super) fn qualify_requests(guesses: &Guesses, map: &Map, names: &[String], t
             table.set(row, request, CellValue::from_text(&format!("{session} {id}")));
         }
     }
+    names.get(session).cloned()
 }

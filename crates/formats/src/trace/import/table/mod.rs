@@ -16,6 +16,7 @@
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
+//! - `final_columns` writes down the reading that was used.
 
 mod call_ids;
 mod cells;
@@ -25,6 +26,7 @@ mod draft;
 mod durations;
 mod events;
 mod evidence;
+mod final_columns;
 mod guesses;
 mod kv_cache;
 mod layout;
@@ -302,6 +304,11 @@ fn read_table(
     let FlatRows { file: source_file, names, .. } = *flat;
     let file = source_file.path.as_str();
     let mapping = reading.mapping;
+    // If every row was refused, the columns only seem to be missing.
+    let has_lost_all_rows = layout.table.rows() == 0 && context.problem_count() > reading.earlier_problems;
+    if has_lost_all_rows {
+        return Vec::new();
+    }
     if !prepare_columns(file, names, &mut layout, mapping, context) || !check_has_rows(file, &layout.table, context) {
         return Vec::new();
     }
@@ -331,7 +338,12 @@ fn read_table(
         rules: reading.rules,
         removed: RefCell::default(),
     };
-    let traces = rows::read(&source, context);
+    let (mut traces, times) = rows::read(&source, context);
+    if preset.is_none()
+        && let Some(first) = traces.first_mut()
+    {
+        final_columns::describe(&source, &times, mapping, &layout.merged).store_in(first);
+    }
 
     let removed = source.removed.into_inner();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();

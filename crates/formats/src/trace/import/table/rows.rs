@@ -50,10 +50,19 @@ struct TableRequest {
     name: String,
     rows: Vec<TimedRow>,
     stamps: Option<Stamps>,
+    /// True if nothing ties the steps together, and the time between them is mostly pauses.
+    is_ungrouped: bool,
+}
+
+/// How the times of a table were read.
+pub(super) struct SettledTimes {
+    pub(super) clock: Clock,
+    /// True if the column of starts holds ends.
+    pub(super) has_only_ends: bool,
 }
 
 /// Returns the traces of a table, one per run, in order of their first rows.
-pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Vec<Trace>, SettledTimes) {
     let clock = source.clock(context);
     let file = source.file;
     let earlier_problems = context.problems.list().len();
@@ -86,7 +95,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> Vec
 
     // The times of all rows were checked before the other cells, so the problems are out of order.
     context.problems.order_by_line(earlier_problems);
-    traces
+    (traces, SettledTimes { clock, has_only_ends })
 }
 
 impl MappedTable<'_> {
@@ -122,17 +131,25 @@ impl MappedTable<'_> {
         let mut requests = Vec::new();
         for (id, rows) in steps.ids.into_iter().zip(steps.groups) {
             let parts = self.split_run(id.is_some(), &rows, context);
+            let is_ungrouped = id.is_none() && self.is_ungrouped(&rows);
             let name = id.unwrap_or_else(|| naming::stem(self.file));
             if parts.len() <= 1 {
-                requests.push(TableRequest { name, rows, stamps: None });
+                requests.push(TableRequest { name, rows, stamps: None, is_ungrouped });
                 continue;
             }
             for (number, part) in (1..).zip(parts) {
                 let name = if number == 1 { name.clone() } else { format!("{name} {number}") };
-                requests.push(TableRequest { name, rows: rows[part].to_vec(), stamps: None });
+                requests.push(TableRequest { name, rows: rows[part].to_vec(), stamps: None, is_ungrouped });
             }
         }
         requests
+    }
+
+    /// Returns true if steps without a run id have no parents either, and are mostly pauses.
+    fn is_ungrouped(&self, rows: &[TimedRow]) -> bool {
+        let has_parents = rows.iter().any(|row| !self.cell(row.event.row, StepField::Parent).is_nothing());
+        let has_durations = rows.iter().any(|row| row.start < row.end);
+        self.is_application && !has_parents && has_durations && requests::cut_at_pauses(rows).is_mostly_idle
     }
 
     /// Returns true if the steps have time stamps, and some have a duration.
@@ -175,6 +192,9 @@ impl MappedTable<'_> {
             let mut run = self.begin_run(&request.name);
             if is_stamped_at_end {
                 run.builder.quality("start_us", Quality::Inferred);
+            }
+            if request.is_ungrouped {
+                run.builder.header().set_ungrouped();
             }
             if let Some(stamps) = request.stamps {
                 run.builder.header().set_stamps(stamps);
@@ -318,12 +338,14 @@ impl MappedTable<'_> {
         let has_duration = start < end || (has(StepField::Duration) && !self.has_unknown_duration(event.row));
         let lacks_duration = !has_duration && (!has(StepField::Start) || !has(StepField::End));
         let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.is_repaired();
+        // A call that failed without tokens has nothing from which to estimate a time, and takes none.
+        let needs_estimate = lacks_duration && !self.is_bare_failure(event.row);
         Some(TimedRow {
             event,
             start,
             end,
             is_stamped_at_end: is_single_row && has(StepField::End) && !has(StepField::Start),
-            is_untimed: is_single_row && lacks_duration && is_call_in_timed_log,
+            is_untimed: is_single_row && needs_estimate && is_call_in_timed_log,
             first_frame: None,
         })
     }

@@ -1,0 +1,117 @@
+//! What the user needs in order to check how a recording was read: the counts, the columns and the estimates.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Ledger, RemovedRows};
+use crate::engine::Time;
+use crate::trace::model::{Trace, TraceStep};
+use crate::trace::workflow::is_of_application;
+
+/// Header key that carries the `TableColumns` from the importer of tables to `read::import`, which removes it.
+const TABLE_COLUMNS: &str = "x.table_columns";
+/// The total in which an importer keeps the log's own count of output tokens, if it estimates some of them.
+const STATED_OUTPUT: &str = "x.recorded_output_tokens";
+
+/// The final reading of a home-made table.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct TableColumns {
+    pub file: String,
+    /// The reading as a value of `--columns`, with the units of the times.
+    pub mapping: String,
+    /// The columns that hold no field.
+    pub unused: Vec<String>,
+    /// True if a column that was matched to the start is read as the end.
+    pub has_swapped_stamps: bool,
+}
+
+impl TableColumns {
+    pub(in crate::trace) fn store_in(&self, trace: &mut Trace) {
+        trace.header.extra.set(TABLE_COLUMNS, serde_json::to_value(self).unwrap_or_default());
+    }
+
+    pub(in crate::trace) fn take_from(trace: &mut Trace) -> Option<TableColumns> {
+        let columns = TableColumns::deserialize(trace.header.extra.get(TABLE_COLUMNS)?).ok();
+        trace.header.extra.remove(TABLE_COLUMNS);
+        columns
+    }
+}
+
+/// The output tokens of the runs in which some are estimated.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct EstimatedOutput {
+    /// The calls whose output is estimated.
+    pub calls: usize,
+    /// The tokens of those calls.
+    pub tokens: u64,
+    /// The tokens that the estimates add to the log's own counts, as far as those are known.
+    pub added: u64,
+}
+
+/// A summary of all runs of a recording, as they were read.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct ReadSummary {
+    /// The rows, without their cost.
+    pub ledger: Ledger,
+    /// The median duration of the successful calls whose duration is recorded.
+    pub typical_call: Option<Time>,
+    /// One entry for each home-made table.
+    pub tables: Vec<TableColumns>,
+    pub estimated_output: EstimatedOutput,
+    /// The steps in the logs of agents whose start or end is estimated.
+    pub estimated_times: usize,
+    /// The durations from which `finish` takes the median.
+    durations: Vec<Time>,
+}
+
+impl ReadSummary {
+    pub(in crate::trace) fn add(&mut self, trace: &Trace) {
+        self.ledger.add(trace, None);
+        self.add_estimates(trace);
+
+        if trace.steps.iter().any(|step| step.end > step.start) {
+            let calls = trace.steps.iter().filter(|step| is_timed_reply(step));
+            self.durations.extend(calls.map(|call| call.end - call.start));
+        }
+    }
+
+    fn add_estimates(&mut self, trace: &Trace) {
+        // Spans also mark their times as estimates if these only lack a zone. The ledger counts their real estimates.
+        let marks_estimated_times = !is_of_application(trace);
+        let mut output = 0;
+        for step in &trace.steps {
+            let tokens = u64::from(step.usage.output.unwrap_or(0));
+            output += tokens;
+            if is_estimated(trace, step, "gen_ai.usage.output_tokens") {
+                self.estimated_output.calls += 1;
+                self.estimated_output.tokens += tokens;
+            }
+            if marks_estimated_times && (is_estimated(trace, step, "start_us") || is_estimated(trace, step, "end_us")) {
+                self.estimated_times += 1;
+            }
+        }
+
+        if let Some(stated) = trace.total(STATED_OUTPUT) {
+            self.estimated_output.added += output.saturating_sub(stated as u64);
+        }
+    }
+
+    /// Completes the summary. `unlisted` are the removed rows that no run lists.
+    pub(in crate::trace) fn finish(&mut self, unlisted: &RemovedRows) {
+        self.ledger.removed.add_all(unlisted);
+
+        let mut durations = std::mem::take(&mut self.durations);
+        durations.sort_unstable();
+        self.typical_call = durations.get(durations.len() / 2).copied();
+    }
+}
+
+fn is_timed_reply(step: &TraceStep) -> bool {
+    step.is_call() && step.more().error.is_none() && !step.is_untimed() && !step.is_side_call()
+}
+
+fn is_estimated(trace: &Trace, step: &TraceStep, key: &str) -> bool {
+    step.more().est.iter().any(|&name| trace.name(name) == key)
+}
