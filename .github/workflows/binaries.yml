@@ -57,6 +57,8 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
-      - run: gh release create "$GITHUB_REF_NAME" --draft --repo "$GITHUB_REPOSITORY" brooks-*.tar.gz
+      # The action in .github/actions/check verifies its download with this file.
+      - run: sha256sum brooks-*.tar.gz >SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --draft --repo "$GITHUB_REPOSITORY" brooks-*.tar.gz SHA256SUMS
         env:
           GH_TOKEN: ${{ github.token }}

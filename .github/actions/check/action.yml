@@ -24,9 +24,17 @@ inputs:
 runs:
   using: composite
   steps:
+    - name: Download the released binary
+      id: release
+      shell: bash
+      env:
+        ACTION_REPOSITORY: ${{ github.action_repository }}
+        ACTION_REF: ${{ github.action_ref }}
+      run: bash "$GITHUB_ACTION_PATH/download.sh"
     # hashFiles sees only the workspace, and the action is unpacked outside it.
     - name: Fingerprint the sources
       id: sources
+      if: steps.release.outputs.downloaded != 'true'
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH/../../.."
@@ -35,19 +43,20 @@ runs:
         echo "key=brooks-$RUNNER_OS-$RUNNER_ARCH-${ImageOS:-self-hosted}-$hash" >>"$GITHUB_OUTPUT"
     - name: Restore brooks
       id: cache
+      if: steps.release.outputs.downloaded != 'true'
       uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
     - name: Build brooks
-      if: steps.cache.outputs.cache-hit != 'true'
+      if: steps.release.outputs.downloaded != 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
       run: |
         rustup toolchain install 1.95 --profile minimal
         cargo +1.95 install --locked --path "$GITHUB_ACTION_PATH/../../.." --root "$RUNNER_TEMP/brooks"
     # Saved before the check, so that a job that fails fills the cache too.
     - name: Save brooks
-      if: steps.cache.outputs.cache-hit != 'true'
+      if: steps.release.outputs.downloaded != 'true' && steps.cache.outputs.cache-hit != 'true'
       uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/brooks

@@ -3,6 +3,8 @@
 mod agent_flags;
 mod blocks;
 mod check;
+#[cfg(unix)]
+mod check_action;
 mod check_contract;
 mod check_edited_sweeps;
 mod check_edited_workflows;
