@@ -12,6 +12,7 @@ mod check_files;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;
+mod check_reviews;
 mod check_summary;
 mod check_undecided;
 mod check_upgrades;

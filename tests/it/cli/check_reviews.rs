@@ -1,0 +1,159 @@
+//! What a reviewer reads after an edit: the lines below the verdict, the table along the swept axis, the annotation, and
+//! the parts of the sweep that were not checked.
+
+use std::fs;
+
+use tempfile::TempDir;
+
+use super::check_edited_sweeps::{recorded, write};
+use crate::support::binary::run_outside_ci as run;
+
+const JOB: &str = "\
+name: job
+workload: { amdahl: { tasks: 16, parallel_fraction: 1 } }
+team: { profile: { latency: 20s } }
+replications: 10
+diagnosis: { runs: 0 }
+sweep: { agents: [1, 2, 4, 8] }
+";
+const CAP: &str = "resources: { api: { capacity: 2 } }\n";
+
+/// A request arrives every 2 s, so 5 workers are busy 90 % of the time.
+const POOL: &str = "\
+name: job
+workload:
+  workflow:
+    - { role: answer, time: 9s }
+  requests: { count: 20, interarrival: 2s, slots: 12 }
+sweep: { requests.slots: [5, 8, 12] }
+";
+
+/// Checks an edit that fails. Returns the screen with the annotations, and the summary.
+fn failed_check(before: &str, now: &str) -> (String, String) {
+    let folder = recorded(before);
+    write(&folder, now);
+    let screen = run(&folder, "check -t 1 --github --markdown m.md").exits(1).stdout;
+    (screen, fs::read_to_string(folder.path().join("m.md")).unwrap())
+}
+
+fn annotations(screen: &str) -> Vec<&str> {
+    screen.lines().filter(|line| line.starts_with("::")).collect()
+}
+
+/// Returns the first cell of each row of the summary's first table, with its title.
+fn first_column(summary: &str) -> Vec<&str> {
+    let rows = summary.lines().skip_while(|line| !line.starts_with('|')).take_while(|line| line.starts_with('|'));
+    rows.map(|row| row.split('|').nth(1).unwrap().trim()).filter(|cell| !cell.starts_with("--")).collect()
+}
+
+#[test]
+fn failed_check_gives_the_advice_and_the_shape_in_one_annotation_on_the_edited_line() {
+    let (screen, summary) = failed_check(JOB, &format!("{JOB}{CAP}"));
+
+    // 16 tasks of 20 s take 2 rounds with 8 agents, and 8 rounds under the cap.
+    let lines: Vec<&str> = screen.lines().map(str::trim).collect();
+    assert_eq!(lines[1], "the best team went from 8 agents to 2, and the time from 40.0 s to 2m 40s");
+    assert!(lines[2].contains("levels off at size 2") && lines[2].ends_with("from 8.0x to 2.0x"), "{screen}");
+    assert!(!screen.contains("makespan") && !summary.contains("makespan"), "{screen}{summary}");
+
+    let [annotation] = annotations(&screen)[..] else { panic!("{screen}") };
+    assert!(annotation.starts_with("::error file=job.yaml,line=7,"), "{annotation}");
+    assert!(annotation.contains(lines[1]) && annotation.contains("resources.api.capacity"), "{annotation}");
+}
+
+#[test]
+fn annotation_points_at_an_inserted_step_or_the_section_of_a_removed_setting() {
+    let workflow = "\
+name: job
+workload:
+  workflow:
+    - { role: plan, time: 5s }
+    - role: write
+      items: 2
+      time: 5s
+";
+    let inserted = workflow.replace("    - role", "    - { role: search, time: 5s }\n    - role");
+    let removed = workflow.replace("      items: 2\n", "");
+
+    for edited in [inserted, removed] {
+        let (screen, _) = failed_check(workflow, &edited);
+        assert!(annotations(&screen)[0].contains(",line=5,"), "{screen}");
+    }
+}
+
+#[test]
+fn edit_of_a_load_gives_the_capacity_and_lists_points_by_value() {
+    let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "13s"));
+
+    // 5 workers serve 5 * 60 / 9 requests a minute before, and 5 * 60 / 13 now.
+    assert!(screen.contains("23.1 requests a minute (was 33.3)") && screen.contains("pool of workers"), "{screen}");
+    let positions = ["\n  slots 5 ", "\n  slots 8 ", "\n  slots 12 "].map(|row| screen.find(row).unwrap());
+    assert!(positions.is_sorted(), "{screen}");
+    assert_eq!(first_column(&summary), ["slots", "5", "8", "12"]);
+    assert!(summary.contains("keeps up | overloaded"), "{summary}");
+}
+
+#[test]
+fn check_says_when_no_point_can_be_advised_any_more() {
+    let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "30s"));
+
+    let advice = screen.lines().nth(1).unwrap();
+    assert!(advice.contains("was 5 workers") && advice.contains("none"), "{screen}");
+    assert!(summary.contains("x-axis \"slots\" [\"5\", \"8\", \"12\"]"), "{summary}");
+}
+
+#[test]
+fn summary_has_one_table_along_an_axis_of_names() {
+    let job = JOB.replace("agents: [1, 2, 4, 8]", "agents: [2], architecture: [preassigned, self_claim]");
+
+    let (_, summary) = failed_check(&job, &job.replace("20s", "30s"));
+
+    assert_eq!(first_column(&summary), ["architecture", "preassigned", "self_claim"]);
+}
+
+#[test]
+fn record_and_check_name_the_sizes_that_the_baseline_lacks() {
+    let folder = TempDir::new().unwrap();
+    write(&folder, JOB);
+    let record = run(&folder, "baseline record job.yaml -n 1,2").done();
+    assert!(record.contains("too few for a curve") && record.contains("4 and 8 agents"), "{record}");
+    assert!(annotations(&run(&folder, "check --github").done()).is_empty());
+
+    // The cap affects only the sizes that were not recorded.
+    write(&folder, &format!("{JOB}{CAP}"));
+    let screen = run(&folder, "check --github").done();
+    let json = run(&folder, "check --format json").json();
+
+    assert!(screen.lines().next().unwrap().contains("not checked: 4 and 8 agents"), "{screen}");
+    assert!(annotations(&screen)[0].starts_with("::warning file=job.yaml,line=7,"), "{screen}");
+    let skipped = json["scenarios"][0]["not_checked"].as_array().unwrap();
+    assert_eq!(skipped.iter().map(|item| &item["name"]).collect::<Vec<_>>(), ["4 agents", "8 agents"]);
+
+    assert!(!run(&folder, "baseline record job.yaml").done().contains("too few"));
+    assert!(!run(&folder, "check").done().contains("not checked"));
+}
+
+#[test]
+fn quality_and_tokens_of_a_loop_are_compared_exactly() {
+    let before = "\
+name: job
+workload:
+  workflow:
+    - repeats: { probability: 0.3, most: 3 }
+      steps: [{ role: draft, time: 10s, input: 900, output: 300 }]
+check: { tolerance: { makespan_s: 0.3, cost: 0.3, request_p95_s: 0.6 } }
+";
+    let folder = recorded(before);
+    write(&folder, &before.replace("probability: 0.3", "probability: 0.2"));
+
+    let json = run(&folder, "check -t 1 --format json").json();
+
+    // A request fails with the chance p^3, and has 1 + p + p^2 rounds.
+    let metrics = json["points"][0]["metrics"].as_array().unwrap();
+    for (name, expected) in [("quality", [0.973, 0.992]), ("input_tokens", [900.0 * 1.39, 900.0 * 1.24])] {
+        let metric = metrics.iter().find(|metric| metric["metric"] == name).unwrap();
+        for (side, value) in ["recorded", "now"].into_iter().zip(expected) {
+            assert!((metric[side].as_f64().unwrap() / value - 1.0).abs() < 1e-9, "{metric}");
+        }
+    }
+}
