@@ -3,6 +3,8 @@
 mod agent_flags;
 mod blocks;
 mod check;
+#[cfg(unix)]
+mod check_action;
 mod check_contract;
 mod check_edited_sweeps;
 mod check_edited_workflows;
@@ -10,6 +12,7 @@ mod check_files;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;
+mod check_reviews;
 mod check_summary;
 mod check_undecided;
 mod check_upgrades;
