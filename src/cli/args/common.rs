@@ -76,7 +76,7 @@ impl From<DecimalChoice> for DecimalMark {
 /// Scenario and the changes to it.
 #[derive(Clone, Debug, Args)]
 pub struct ScenarioArgs {
-    /// `-` reads stdin
+    /// `-` reads stdin, which cannot be a recording
     pub scenario: String,
     /// Team size, such as 4; some commands also accept a range (1..8) or a list (1,2,4)
     #[arg(short = 'n', long)]

@@ -79,7 +79,10 @@ fn follow_block(block: &str, folder: &Path) -> String {
             let (line, quoted) = text.split_once('\n').expect("a command and its output");
             let ran = run_in(folder, line.strip_prefix("$ brooks ").expect("a brooks command"));
             let code = i32::from(ran.stdout.starts_with("fail:"));
-            return format!("console\n{line}\n{}", excerpt(&ran.exits(code).stdout, quoted));
+            let Ran { stdout, stderr, .. } = ran.exits(code);
+            // Before its answer, `replay` says on stderr how it has read the file.
+            let screen = if line.starts_with("$ brooks replay") { stderr + &stdout } else { stdout };
+            return format!("console\n{line}\n{}", excerpt(&screen, quoted));
         }
         "sh" => {
             for command in text.lines().filter_map(|line| line.strip_prefix("brooks ")) {
