@@ -262,10 +262,10 @@ pub(super) fn decode(path: &str, bytes: &[u8]) -> PlanSource {
         text = text.replace("\r\n", "\n").replace('\r', "\n");
     }
     // Text that is pasted from a web page or a word processor has no-break spaces.
-    if text.contains(NO_BREAK_SPACES) {
+    if NO_BREAK_SPACES.iter().any(|&space| text.contains(space)) {
         text = text.replace(NO_BREAK_SPACES, " ");
     }
-    if text.contains(COLOUR_START) {
+    if text.contains('\x1b') {
         text = without_colours(&text);
     }
 

@@ -116,11 +116,9 @@ fn time_units() -> &'static str {
 
 /// Returns true if `word` is in `list`, or is the plural of a listed word with more than two letters.
 fn is_in(word: &str, list: &str) -> bool {
-    list.split(' ').any(|known| match word.strip_prefix(known) {
-        Some("") => true,
-        Some("s" | "es") => known.len() > 2,
-        _ => false,
-    })
+    let is_plural =
+        |ending: &str| word.strip_suffix(ending).is_some_and(|stem| stem.len() > 2 && is_listed(stem, list));
+    is_listed(word, list) || is_plural("s") || is_plural("es")
 }
 
 fn is_in_any(word: &str, lists: &[&str]) -> bool {

@@ -194,7 +194,7 @@ pub fn value_of(text: &[u8]) -> Result<Value, serde_json::Error> {
 /// them.
 pub fn without_nan(text: &[u8]) -> Option<Vec<u8>> {
     const WORDS: [&[u8]; 3] = [b"NaN", b"Infinity", b"-Infinity"];
-    if !text.windows(3).any(|window| window == b"NaN") && !text.windows(8).any(|window| window == b"Infinity") {
+    if memmem::find(text, b"NaN").is_none() && memmem::find(text, b"Infinity").is_none() {
         return None;
     }
 

@@ -25,10 +25,24 @@ pub(crate) fn words(name: &str) -> Vec<String> {
 
 /// Returns true if a word is in a list.
 pub(crate) fn is_listed(word: &str, list: &str) -> bool {
-    list.split_ascii_whitespace().any(|listed| listed == word)
+    // Every column is looked up in dozens of lists. In the development build, `split` would take most of the time to
+    // read a small table.
+    let (word, list) = (word.as_bytes(), list.as_bytes());
+    let mut start = 0;
+    let mut end = 0;
+    while end <= list.len() {
+        if end == list.len() || list[end] <= b' ' {
+            if end > start && end - start == word.len() && list[start] == word[0] && list[start..end] == *word {
+                return true;
+            }
+            start = end + 1;
+        }
+        end += 1;
+    }
+    false
 }
 
 /// Returns true if one of the words is in a list.
 pub(crate) fn has_any(words: &[String], list: &str) -> bool {
-    list.split_ascii_whitespace().any(|listed| words.iter().any(|word| word == listed))
+    words.iter().any(|word| is_listed(word, list))
 }

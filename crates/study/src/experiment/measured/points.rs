@@ -1,6 +1,7 @@
 //! Reads a table of measurements, matches its rows to the points of a sweep, and averages the rows at each point.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
 
 use serde::{Deserialize, Serialize};
 
@@ -71,12 +72,21 @@ pub(super) struct SetupMeans {
     pub(super) points: Vec<PointMeans>,
 }
 
+/// Reads the table of this name. The built-in table of the paper is read only once.
+fn read_table(file: &ScenarioFile, name: &str) -> Result<Arc<ResultTable>, Problems> {
+    static PAPER_TABLE: OnceLock<Result<Arc<ResultTable>, Problems>> = OnceLock::new();
+    let read = || -> Result<Arc<ResultTable>, Problems> {
+        let source = recordings::table_named(file, name)?;
+        ResultTable::read(&source, file.measured_decimal, figures::is_named).map(Arc::new)
+    };
+    if name == PAPER && file.measured_decimal.is_none() { PAPER_TABLE.get_or_init(read).clone() } else { read() }
+}
+
 impl MeasuredPoints {
     /// Reads the measurements of a scenario, if it names any.
     pub fn read(file: &ScenarioFile) -> Result<Option<MeasuredPoints>, Problems> {
         let Some(name) = file.measured_name() else { return Ok(None) };
-        let source = recordings::table_named(file, name)?;
-        let table = ResultTable::read(&source, file.measured_decimal, figures::is_named)?;
+        let table = read_table(file, name)?;
         let mut roles = ColumnRoles::new(&table, file);
         check_table(name, &table, &roles)?;
 

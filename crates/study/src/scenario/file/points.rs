@@ -127,11 +127,7 @@ impl ScenarioFile {
     fn split_settings<'a>(&self, point: &[(&str, &'a Node)]) -> PointSettings<'a> {
         // An organisation brings settings of its own, so the document must be resolved again to switch to or from one.
         let file_has_organisation = self.root.key(ARCHITECTURE).and_then(organisation::of).is_some();
-        let can_swap_in = |value: &Node| {
-            !file_has_organisation
-                && organisation::of(value).is_none()
-                && architecture::known(value, &self.registry).is_some()
-        };
+        let can_swap_in = |value: &Node| !file_has_organisation && organisation::of(value).is_none();
 
         let mut agents = None;
         let mut protocol = None;
@@ -142,7 +138,10 @@ impl ScenarioFile {
                 TEAM_SIZE if team::size_of(value).is_some() => agents = team::size_of(value),
                 // The point also sets parameters of this architecture, so the architecture must be applied first.
                 ARCHITECTURE if architecture::is_refined(value, point) => other_settings.insert(0, (path, value)),
-                ARCHITECTURE if can_swap_in(value) => protocol = architecture::known(value, &self.registry),
+                ARCHITECTURE if can_swap_in(value) => match architecture::known(value, &self.registry) {
+                    Some(known) => protocol = Some(known),
+                    None => other_settings.push((path, value)),
+                },
                 _ => other_settings.push((path, value)),
             }
         }

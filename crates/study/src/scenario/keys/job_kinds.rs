@@ -3,6 +3,10 @@
 //! A job consists of tasks that take one call each, of the steps of a workflow, or of tasks for coding agents, which
 //! make many calls for each task. A workflow is "under load" if `workload.requests` runs it many times.
 
+use std::sync::LazyLock;
+
+use crate::scenario::syntax::node::is_within;
+
 const AS_DESCRIBED: &str = "as described";
 const REFUSED: &str = "refused";
 const NEVER_ANSWERED: &str = "ends only calls that are never answered, not slow ones";
@@ -92,14 +96,13 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
 /// in [`all`](crate::scenario::keys::all).
 #[doc(hidden)]
 pub fn meanings_by_job(path: &str) -> Option<[(&'static str, &'static str); 3]> {
-    let matching_rows = MEANINGS.iter().filter_map(|(paths, meanings)| Some((longest_match(paths, path)?, meanings)));
-    let (_, meanings) = matching_rows.max_by_key(|(length, _)| *length)?;
+    static BY_PATH: LazyLock<Vec<(&str, [&str; 3])>> = LazyLock::new(|| {
+        MEANINGS
+            .iter()
+            .flat_map(|&(paths, meanings)| paths.split_whitespace().map(move |path| (path, meanings)))
+            .collect()
+    });
+    let covering = BY_PATH.iter().filter(|(listed, _)| is_within(path, listed));
+    let (_, meanings) = covering.max_by_key(|(listed, _)| listed.len())?;
     Some(std::array::from_fn(|kind| (KINDS[kind], meanings[kind])))
-}
-
-/// Returns the length of the longest of the `listed_paths` that is `path` itself or a section that contains `path`.
-fn longest_match(listed_paths: &str, path: &str) -> Option<usize> {
-    let covers_path =
-        |listed: &&str| path.strip_prefix(*listed).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']));
-    listed_paths.split_whitespace().filter(covers_path).map(str::len).max()
 }

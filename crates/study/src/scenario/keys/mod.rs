@@ -25,6 +25,8 @@ pub use job_kinds::meanings_by_job;
 pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 pub(super) use workflow::{ENTRY, GROUPS, MOST_NESTED_GROUPS, NESTED_ENTRY, unnested};
 
+use std::sync::LazyLock;
+
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::check::{ASSERT, CHECK};
 use crate::scenario::keys::key::AGENTS;
@@ -348,9 +350,12 @@ pub(super) fn below(expects: &Expects, step: PathStep<'_>) -> Option<&'static Ex
 /// Returns every key with its path in the order of the table, such as `workload.amdahl.tasks`, `team.members[].count`
 /// or `resources.*.capacity`. The keys of a profile are listed once, under `team.profile`.
 pub fn all() -> Vec<(String, &'static Key)> {
-    let mut list = Vec::new();
-    gather("", &SCENARIO, &mut list);
-    list
+    static ALL: LazyLock<Vec<(String, &Key)>> = LazyLock::new(|| {
+        let mut list = Vec::new();
+        gather("", &SCENARIO, &mut list);
+        list
+    });
+    ALL.clone()
 }
 
 /// Paths whose keys are those of another section.

@@ -47,7 +47,7 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
         return Some("the type of a subagent");
     }
 
-    let has = |key: &[u8]| head.start.windows(key.len()).any(|window| window == key);
+    let has = |key: &[u8]| memchr::memmem::find(head.start, key).is_some();
     let is_session = head.start.trim_ascii_start().starts_with(b"{")
         && has(b"\"sessionId\"")
         && (has(b"\"isSidechain\"") || has(b"\"parentUuid\""));

@@ -51,7 +51,7 @@ fn first_line<'a>(head: &Head<'a>) -> &'a [u8] {
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let line = first_line(head);
-    let has = |key: &[u8]| line.windows(key.len()).any(|window| window == key);
+    let has = |key: &[u8]| memchr::memmem::find(line, key).is_some();
     let is_meta = line.starts_with(b"{") && has(b"\"session_meta\"") && has(b"\"payload\"");
     is_meta.then_some("a first line of type session_meta with a payload")
 }

@@ -36,7 +36,7 @@ pub(super) static ROW: Importer = Importer {
 };
 
 fn contains(bytes: &[u8], mark: &[u8]) -> bool {
-    bytes.windows(mark.len()).any(|window| window == mark)
+    memchr::memmem::find(bytes, mark).is_some()
 }
 
 /// Returns true if the start or the end of a zip file names the entries of an Inspect log.

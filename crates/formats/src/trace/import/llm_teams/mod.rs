@@ -40,7 +40,7 @@ const EVENTS: &str = "events.parquet";
 const LOG: &str = "events.jsonl";
 
 fn contains_text(bytes: &[u8], text: &str) -> bool {
-    bytes.windows(text.len()).any(|window| window == text.as_bytes())
+    memchr::memmem::find(bytes, text.as_bytes()).is_some()
 }
 
 /// Returns the evidence that a file belongs to the harness, or `None` if there is none.
