@@ -316,7 +316,9 @@ fn documented_parameters_match_accepted_parameters() {
 #[test]
 fn teaching_protocols_finish_with_any_team_size() {
     for architecture in ["atomic_commit", "replicated_log", "cached_board"] {
-        let line = format!("brooks sweep lessons/network -a {architecture} -n 1,2,3,4,9 -r 5 --format json");
+        let line = format!(
+            "brooks sweep lessons/network -a {architecture} -n 1,2,3,4,9 -r 5 --set diagnosis.runs=0 --format json"
+        );
         let sweep = command(&line).run().json();
 
         let completed: Vec<_> = sweep["rows"].as_array().expect("rows").iter().map(|row| &row["completed"]).collect();

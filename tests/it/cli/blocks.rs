@@ -17,6 +17,7 @@ name: job
 workload: { amdahl: { tasks: 2, parallel_fraction: 1 } }
 team: { profile: { latency: 'exponential(mean=10s)' } }
 sweep: { architecture: [self_claim, merge_queue], agents: 1..2 }
+diagnosis: { runs: 0 }
 ";
 /// The smallest block has 512 runs, which is one point here.
 const BLOCKS_OF_ONE_POINT: &str = "--reps 512 --save-every 0.000001s";

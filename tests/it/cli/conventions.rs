@@ -22,11 +22,11 @@ fn repeat(output: &str) -> &str {
 #[test]
 fn slow_every_command_supports_every_format() {
     let results = [
-        "run hello",
-        "sweep hello --reps 2",
+        "run hello --set diagnosis.runs=2",
+        "sweep hello --reps 2 -n 1..3",
         "sweep hello --dry-run",
-        "compare hello --reps 2",
-        "optimal hello --agents 2,3",
+        "compare hello --reps 2 --set diagnosis.runs=2",
+        "optimal hello --agents 2,3 --set diagnosis.runs=2",
         "plan hello",
         "explore forgotten-claim",
         "check hello",
@@ -111,7 +111,7 @@ fn json_output_has_stable_keys() {
     let whole = run["agents"].as_f64().zip(run["metrics"]["makespan_s"].as_f64()).map(|(n, time)| n * time);
     assert!((budget - whole.expect("numbers")).abs() < 1e-3, "the time budget balances");
 
-    let sweep = json("sweep paper --set team.profile=sonnet-like --reps 3 --format json");
+    let sweep = json("sweep paper --set team.profile=sonnet-like --reps 3 --set diagnosis.runs=0 --format json");
     let rows = sweep["rows"].as_array().expect("rows");
     assert_eq!(rows.len(), 3 * 2 * 5);
     for row in rows {
@@ -338,7 +338,7 @@ fn sweep_output_is_identical_across_thread_counts() {
     let sweep = |folder: &TempDir, threads: u32| {
         let folder = folder.path().display();
         said(&format!(
-            "sweep paper --set team.profile=sonnet-like --reps 70 --threads {threads} --format csv -o {folder}"
+            "sweep paper --set team.profile=sonnet-like --reps 70 --set diagnosis.runs=0 --threads {threads} --format csv -o {folder}"
         ))
     };
     let out = [sweep(&folders[0], 1), sweep(&folders[1], 2), sweep(&folders[2], 2)];
@@ -375,15 +375,17 @@ fn sweep_output_is_identical_across_thread_counts() {
     );
     let parts = names(&folders[0].path().join("parts"));
     assert!(parts.iter().all(|name| !name.contains(".tmp-")), "{parts:?}");
-    let verified = brooks("sweep hello --reps 5 --verify --quiet --threads 2").run();
+    let verified = brooks("sweep hello --reps 5 --set diagnosis.runs=0 --verify --quiet --threads 2").run();
     assert_eq!(verified.code, 0);
-    assert!(brooks("sweep hello --reps 5 --verify").run().stderr.contains("verified: 24 points"));
+    assert!(
+        brooks("sweep hello --reps 5 --set diagnosis.runs=0 --verify").run().stderr.contains("verified: 24 points")
+    );
 }
 
 #[test]
 fn command_line_flags_set_sweep_axes() {
     let sizes = |line: &str| -> Vec<u64> {
-        let document = json(&format!("{line} --format json --reps 2"));
+        let document = json(&format!("{line} --format json --reps 2 --set diagnosis.runs=0"));
         document["rows"].as_array().expect("rows").iter().map(|row| row["agents"].as_u64().expect("a size")).collect()
     };
     assert_eq!(sizes("sweep bench -n 1..3"), [1, 2, 3]);

@@ -1,6 +1,6 @@
 //! Names, files and surroundings that nobody means well with: outputs stay sound, and every refusal names its limit.
 
-use std::io::{Read, Write};
+use std::io::Read;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -182,7 +182,7 @@ fn stdout_on_full_disk_is_an_error() {
 fn slow_a_sweep_finishes_when_the_reader_closes_the_pipe_early() {
     let folder = TempDir::new().expect("a folder");
     let scenario = folder.path().join("a.yaml");
-    let text = "workload: { chain: { tasks: 2 } }\nsweep: { team.profile.error_rate: 0..0.2 by 0.0002 }";
+    let text = "workload: { chain: { tasks: 2 } }\nsweep: { team.profile.error_rate: 0..0.2 by 0.002 }\ndiagnosis: { runs: 0 }";
     std::fs::write(&scenario, text).expect("a scenario");
     let until_first_line = |line: &str| {
         let mut child = brooks(line).within(folder.path()).spawn();
@@ -194,7 +194,8 @@ fn slow_a_sweep_finishes_when_the_reader_closes_the_pipe_early() {
     until_first_line("sweep a.yaml -n 1..2 --reps 1 --format csv --no-progress");
     until_first_line("sweep a.yaml -n 1..2 --reps 1 --format csv --no-progress -o out");
     let rows = std::fs::read_to_string(folder.path().join("out/sweep.csv")).expect("the promised file");
-    assert_eq!(rows.lines().count(), 1 + 2 * 1001);
+    assert_eq!(rows.lines().count(), 1 + 2 * 101);
+    assert!(rows.len() > 2 << 16, "the rows fit into the buffer of a pipe");
 }
 
 #[cfg(unix)]
@@ -256,7 +257,7 @@ fn merge_refuses_to_overwrite_input_folder() {
 fn merge_identifies_sweep_part_files_by_content() {
     let folder = TempDir::new().expect("a folder");
     let run = |line: &str| brooks(line).within(folder.path()).run();
-    let sweep = "sweep hello -n 1..4 --reps 2 --no-progress --save-every 0s -o out --shard 1/1";
+    let sweep = "sweep hello -n 1..4 --reps 2 --set diagnosis.runs=0 --no-progress --save-every 0s -o out --shard 1/1";
     run(sweep).done();
     let parts = folder.path().join("out/shard-0001-of-0001/parts");
     let entries = std::fs::read_dir(&parts).expect("parts").map(|entry| entry.expect("an entry").path());
@@ -267,9 +268,8 @@ fn merge_identifies_sweep_part_files_by_content() {
     // Neither zeros nor zeros that are packed are a part. Two gigabytes take no time, as nobody unpacks them.
     let bytes = std::fs::read(&renamed).expect("a part");
     let zeros = vec![0; 1 << 20];
-    let mut packer = zstd::Encoder::new(bytes[..8].to_vec(), 1).expect("an encoder");
-    (0..2048).for_each(|_| packer.write_all(&zeros).expect("packed"));
-    let packed = packer.finish().expect("packed");
+    let frame = zstd::encode_all(zeros.as_slice(), 1).expect("packed");
+    let packed = [bytes[..8].to_vec(), frame.repeat(2048)].concat();
     for wrong in [zeros, packed, Vec::new()] {
         std::fs::write(&renamed, wrong).expect("it is written");
         for line in ["merge out -o merged", "report out"] {

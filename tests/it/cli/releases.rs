@@ -478,7 +478,8 @@ fn traces_and_profiles_of_old_releases_still_load() {
         let folder = fixtures(release);
         let replay = brooks("replay run.steps.jsonl --format json").within(&folder).run().json();
         assert_eq!(replay["runs"][0]["ape_percent"].as_f64(), Some(0.0));
-        let line = "run mine.yaml --set team.profile=profile.yaml --set diagnosis.runs=0 --format json";
+        let line =
+            "run mine.yaml --set team.profile=profile.yaml --set diagnosis.runs=0 --set replications=2 --format json";
         let run = brooks(line).within(&folder).run().json();
         assert!(run["metrics"]["llm_calls"].as_f64().unwrap() > 0.0);
     }
@@ -600,7 +601,7 @@ fn merge_keeps_the_results_of_a_sweep_that_an_old_release_stored() {
 fn run_omits_the_mean_speedup_if_the_single_agent_baseline_does_not_finish() {
     // With this learned profile, one agent forgets a claim and then only looks at the board.
     let folder = fixtures("63aad375");
-    let line = "run mine.yaml -a preassigned --set team.profile=profile.yaml --set replications=100 --format json";
+    let line = "run mine.yaml -a preassigned --set team.profile=profile.yaml --set replications=100 --set diagnosis.runs=0 --format json";
 
     let run = brooks(line).within(&folder).run().json();
 

@@ -68,7 +68,10 @@ fn report_page_is_identical_across_threads_and_shards() {
 fn report_prints_verdict_in_every_format() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
-    done(at, "sweep paper --set team.profile=sonnet-like -n 1,2 --reps 5 --no-progress -q -o out");
+    done(
+        at,
+        "sweep paper --set team.profile=sonnet-like -n 1,2 --reps 5 --set diagnosis.runs=0 --no-progress -q -o out",
+    );
     let said = done(at, "report out");
     assert!(said.starts_with("The best team depends on the parallel fraction: use "), "{said}");
     assert!(said.matches("s *").count() == 3 && said.contains("repeat: brooks report out"), "{said}");
@@ -87,7 +90,7 @@ fn report_shows_missing_points_of_unfinished_sweep() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
     for shard in [2, 5] {
-        done(at, &format!("{SWEEP} -o out --shard {shard}/6"));
+        done(at, &format!("{SWEEP} --set diagnosis.runs=0 -o out --shard {shard}/6"));
     }
     fails(at, "report out", 3, "points are missing");
     let page = read(at.join("out/report.html"));
@@ -101,7 +104,7 @@ fn report_shows_missing_points_of_unfinished_sweep() {
     // A shard alone is as much a part as all of those that are there.
     fails(at, "report out/shard-0002-of-0006", 3, "points are missing");
     // The rest, without its last part.
-    done(at, &format!("{SWEEP} -o whole"));
+    done(at, &format!("{SWEEP} --set diagnosis.runs=0 -o whole"));
     let plan = at.join("whole/plan.json");
     std::fs::write(&plan, read(&plan).replace("\"complete\": true", "\"complete\": false")).expect("written");
     done(at, "report whole -o whole.html");
@@ -121,7 +124,7 @@ fn report_shows_missing_points_of_unfinished_sweep() {
     }
     fails(at, "report whole", 3, "none of 12 points is finished");
     // Shards of two sweeps make no page.
-    done(at, &format!("{SWEEP} -o other --seed 7 --shard 3/6"));
+    done(at, &format!("{SWEEP} --set diagnosis.runs=0 -o other --seed 7 --shard 3/6"));
     std::fs::rename(at.join("other/shard-0003-of-0006"), at.join("out/shard-0003-of-0006")).expect("moved");
     fails(at, "report out", 2, "belong to different sweeps: seed 7 there, 42 here");
 }
@@ -130,7 +133,7 @@ fn report_shows_missing_points_of_unfinished_sweep() {
 fn report_rejects_wrong_or_damaged_folders() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
-    done(at, &format!("{SWEEP} -o out"));
+    done(at, &format!("{SWEEP} --set diagnosis.runs=0 -o out"));
     fails(at, "report nowhere", 2, "nowhere: no such folder; expected the folder of brooks sweep");
     fails(at, "report out/sweep.csv", 2, "a file, not a folder");
     fails(at, "report out/parts", 2, "no plan.json");

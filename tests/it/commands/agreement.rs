@@ -175,7 +175,7 @@ fn stream_advice_uses_response_time_regardless_of_metric() {
 
 #[test]
 fn slow_the_commands_agree_on_the_advice_for_a_plan() {
-    let case = Case::written("plan.md", PLAN, "1,2");
+    let case = Case { settings: &NO_CAUSES, ..Case::written("plan.md", PLAN, "1,2") };
     case.assert_sweeps_advise(1);
     case.assert_library_advises(1);
     case.assert_advises("optimal", &["/advised/agents"], Some(1));

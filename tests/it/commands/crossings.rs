@@ -399,14 +399,14 @@ fn fit_finds_gustafsons_law_in_a_sweep_whose_work_grows() {
 fn slow_the_outputs_of_a_sweep_are_read_as_what_they_are() {
     let folder = project(&[("job.yaml", AMDAHL)]);
     let run = |line: &str| brooks(line).within(&folder).run();
-    run("sweep job.yaml --error-rate 0,0.3 -o out").done();
+    run("sweep job.yaml --error-rate 0,0.3 --set diagnosis.runs=0 -o out").done();
 
     let fit = run("fit out/points.csv --resamples 20");
     assert!(!fit.stderr.contains("warning"), "{}", fit.stderr);
     let screen = fit.done();
     assert!(screen.contains("error_rate") && !screen.contains("requests failed"), "{screen}");
 
-    assert!(run("sweep job.yaml --error-rate 0,0.3 --measured out").done().contains("measured"));
+    assert!(run("sweep job.yaml --error-rate 0,0.3 --set diagnosis.runs=0 --measured out").done().contains("measured"));
     fs::write(folder.path().join("stacks.csv"), "law,agents,law_speedup\na,1,1\na,2,1.6\na,4,2.5\n").unwrap();
     run("fit stacks.csv").fails(2, "the sweep's folder");
 

@@ -9,8 +9,13 @@ use brooks::trace::import::{self};
 use brooks::trace::replay::replay;
 use serde_json::Value;
 
-/// The runs, or none without the data.
+/// Returns the paper's runs, which are imported once for all tests.
 pub(crate) fn traces() -> Vec<Trace> {
+    static TRACES: std::sync::LazyLock<Vec<Trace>> = std::sync::LazyLock::new(import_traces);
+    TRACES.clone()
+}
+
+fn import_traces() -> Vec<Trace> {
     let folder = crate::data("paper");
     let file = |name: &str| SourceFile {
         path: name.to_owned(),

@@ -35,12 +35,16 @@ fn world(p: &str, architecture: &str, agents: u32, seed: u64) -> Scenario {
 
 /// A simulated run as somebody would have recorded it, and its figures as brooks has them.
 fn record(p: &str, architecture: &str, agents: u32, replication: u64) -> (Trace, Stats) {
-    let scenario = world(p, architecture, agents, 42);
+    record_in(&world(p, architecture, agents, 42), p, architecture, replication)
+}
+
+fn record_in(scenario: &Scenario, p: &str, architecture: &str, replication: u64) -> (Trace, Stats) {
+    let agents = scenario.team.len();
     let mut log = Log::default();
     let mut stats = Stats::new(scenario.team_prices());
     let mut both = (&mut log, &mut stats);
-    Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut both);
-    let mut facts = RunFacts::of(&scenario, replication, &log);
+    Simulator::new(scenario).run(&*scenario.architecture, replication, &mut both);
+    let mut facts = RunFacts::of(scenario, replication, &log);
     facts.trace = format!("{p}-{architecture}-{agents}-{replication}");
     facts.labels.push(("model".to_owned(), "known".to_owned()));
     facts.labels.push(("p".to_owned(), p.to_owned()));
@@ -54,7 +58,9 @@ fn corpus(sizes: std::ops::RangeInclusive<u32>, runs: u64) -> Vec<Trace> {
             for agents in sizes.clone() {
                 // No two cells share their random numbers.
                 let first = ((suite * 2 + place) as u64 * 10 + u64::from(agents)) * 1_000;
-                traces.extend((first..first + runs).map(|replication| record(p, architecture, agents, replication).0));
+                let world = world(p, architecture, agents, 42);
+                traces
+                    .extend((first..first + runs).map(|replication| record_in(&world, p, architecture, replication).0));
             }
         }
     }
@@ -263,7 +269,7 @@ fn folder() -> TempDir {
 fn slow_the_validate_command_scores_simulated_recordings() {
     let folder = folder();
     let at = folder.path();
-    let found = json(at, &["validate", "one.yaml", "runs", "-r", "40", "--html", "page.html"]);
+    let found = json(at, &["validate", "one.yaml", "runs", "-r", "40", "--splits", "20", "--html", "page.html"]);
     let figures = found["figures"].as_array().expect("figures");
     assert_eq!(figures.len(), 2 * validation::FIGURES.len());
     for key in ["figure", "architecture", "value", "noise_floor", "amdahl", "usl", "no_change", "cells"] {
@@ -286,8 +292,9 @@ fn slow_the_validate_command_scores_simulated_recordings() {
     assert!(said.starts_with("preassigned: the median error is "), "{said}");
     assert!(said.trim_end().ends_with("brooks validate one.yaml runs -r 40 --no-progress --seed 1"), "{said}");
     // The same on any number of threads.
-    let one = json(at, &["validate", "one.yaml", "runs", "-r", "530", "--splits", "20", "-t", "1"]);
-    let three = json(at, &["validate", "one.yaml", "runs", "-r", "530", "--splits", "20", "-t", "3"]);
+    let [one, three] = ["1", "3"].map(|threads| {
+        json(at, &["validate", "one.yaml", "twos.steps.jsonl", "-r", "530", "--splits", "20", "-t", threads])
+    });
     assert_eq!((&one["figures"], &one["cells"]), (&three["figures"], &three["cells"]));
     for part in ["p", "n", "runs", "model", "architecture"] {
         let found = json(at, &["validate", "--holdout", part, "runs", "-r", "20", "--splits", "20"]);

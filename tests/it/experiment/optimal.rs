@@ -20,7 +20,10 @@ fn json(line: &str, code: i32) -> Value {
 #[test]
 fn slow_the_optimal_and_compare_commands_are_independent_of_thread_count() {
     for (line, formats) in [
-        ("optimal paper", &["table", "json", "csv", "markdown"][..]),
+        (
+            "optimal paper",
+            crate::support::worlds::sample(&["table", "json"][..], &["table", "json", "csv", "markdown"]),
+        ),
         ("optimal hello --objective quality --deadline 9m --agents 4,7,8", &["json"]),
         ("compare hello --precision 5%", &["json"]),
     ] {
@@ -32,7 +35,9 @@ fn slow_the_optimal_and_compare_commands_are_independent_of_thread_count() {
             assert_eq!(at(1), at(3), "{line}");
         }
     }
-    let seed = |seed: u32| json(&format!("optimal paper --seed {seed}"), 0)["best"]["makespan_s"]["mean"].clone();
+    let seed = |seed: u32| {
+        json(&format!("optimal paper --seed {seed} --set diagnosis.runs=0"), 0)["best"]["makespan_s"]["mean"].clone()
+    };
     assert_ne!(seed(1), seed(2));
 }
 
@@ -111,17 +116,20 @@ fn value_of_time_affects_advised_team() {
 
 #[test]
 fn slow_excludes_teams_that_miss_the_deadline_or_exceed_the_budget() {
-    let answer = json("optimal hello --deadline 9m", 0);
+    let answer = json("optimal hello --deadline 9m --set diagnosis.runs=0", 0);
     let teams = answer["teams"].as_array().expect("a list");
     for team in teams.iter().filter(|team| team["standing"] != "twin") {
         let is_inside = number(&team["on_time"]["ci95"][0]) >= 0.95;
         assert_eq!(team["standing"] == "late", !is_inside, "{team}");
     }
-    assert!(ends("optimal hello --deadline 9m", 0).contains("within 9m 00s in at least 95 % of runs: "));
+    assert!(
+        ends("optimal hello --deadline 9m --set diagnosis.runs=0", 0)
+            .contains("within 9m 00s in at least 95 % of runs: ")
+    );
 
-    let answer = json("optimal paper --budget $0.11 -a preassigned", 0);
+    let answer = json("optimal paper --budget $0.11 -a preassigned --set diagnosis.runs=0", 0);
     assert!(number(&answer["best"]["cost"]["ci95"][1]) <= 0.11 && answer["best"]["agents"] == 2, "{}", answer["best"]);
-    let text = ends("optimal paper --budget 0.11usd -a preassigned", 0);
+    let text = ends("optimal paper --budget 0.11usd -a preassigned --set diagnosis.runs=0", 0);
     assert!(text.contains("the largest preassigned with 2 agents"), "{text}");
 
     // Nothing fits: a finding, with what comes closest.
@@ -129,14 +137,14 @@ fn slow_excludes_teams_that_miss_the_deadline_or_exceed_the_budget() {
         ("--deadline 3m", "95 % of whose runs take up to"),
         ("--budget 0.1", "closest is preassigned (deal: round_robin) with 1 agent"),
     ] {
-        let text = ends(&format!("optimal hello -a preassigned,lead_dynamic {limit}"), 1);
+        let text = ends(&format!("optimal hello -a preassigned,lead_dynamic {limit} --set diagnosis.runs=0"), 1);
         assert!(text.starts_with("no team meets the") && text.contains(closest), "{text}");
-        assert_eq!(json(&format!("optimal hello {limit}"), 1)["best"], Value::Null);
+        assert_eq!(json(&format!("optimal hello {limit} --set diagnosis.runs=0"), 1)["best"], Value::Null);
     }
     // Where nothing has a price a run costs tokens, and that is what a budget is of.
-    let answer = json("optimal specialists --objective cost", 0);
+    let answer = json("optimal specialists --objective cost --set diagnosis.runs=0", 0);
     assert_eq!(answer["cost_unit"], "tokens");
-    assert!(ends("optimal specialists --budget 500ktokens", 0).contains("tokens"));
+    assert!(ends("optimal specialists --budget 500ktokens --set diagnosis.runs=0", 0).contains("tokens"));
 }
 
 #[test]
@@ -243,7 +251,7 @@ fn optimal_command_reports_errors_and_inconclusive_searches() {
 #[test]
 fn slow_the_compare_command_stops_at_the_requested_precision() {
     let known = |line: &str| {
-        let answer = json(line, 0);
+        let answer = json(&format!("{line} --set diagnosis.runs=0"), 0);
         let list = answer["comparisons"][0]["architectures"].as_array().expect("a list").clone();
         let share = |entry: &Value| {
             let time = &entry["makespan_s"];
@@ -265,7 +273,7 @@ fn slow_the_compare_command_stops_at_the_requested_precision() {
 #[test]
 fn sweep_stops_each_point_at_requested_precision() {
     let rows = |line: &str| {
-        let mut rows = json(line, 0)["rows"].as_array().expect("rows").clone();
+        let mut rows = json(&format!("{line} --set diagnosis.runs=0"), 0)["rows"].as_array().expect("rows").clone();
         for row in &mut rows {
             // These columns depend on the other rows of the curve.
             for key in ["ceiling", "gunther_predicted", "gunther_fitted"] {

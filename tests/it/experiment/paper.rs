@@ -106,8 +106,9 @@ fn paper_sweep_drops_model_axis_when_profile_is_overridden() {
         "--axis team.profile=gpt-like,gemini-like",
         "--set team.profile=gpt-5.2 --set error_rate=0.1",
     ] {
-        let [now, before] = ["paper", "paper-0.6"]
-            .map(|it| brooks(&format!("sweep {it} -n 2 -r 2 --format csv {options}")).run().done());
+        let [now, before] = ["paper", "paper-0.6"].map(|it| {
+            brooks(&format!("sweep {it} -n 2 -r 2 --set diagnosis.runs=0 --format csv {options}")).run().done()
+        });
         assert_eq!(now, before, "{options}");
     }
     let named = sweep("paper -n 2 --axis team.model=gpt-5.2,gemini-3-flash --axis error_rate=0,0.1");

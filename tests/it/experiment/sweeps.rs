@@ -10,12 +10,14 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks, done, fails};
 use crate::support::worlds::sample;
 
-/// A sweep of `hello` with an error rate as a third axis, as a file in this folder.
+/// A sweep of `hello` with an error rate as a third axis, as a file in this folder. Only the full sample searches for
+/// causes.
 fn scenario(folder: &TempDir, rates: &str) -> String {
     let path = folder.path().join("scenario.yaml");
     let text = include_str!("../../../scenarios/hello.yaml");
     let axis = format!("  agents: 1..8\n  team.profile.error_rate: {rates}\n");
-    std::fs::write(&path, text.replace("  agents: 1..8\n", &axis)).expect("a scenario");
+    let causes = sample("diagnosis: { runs: 0 }\n", "");
+    std::fs::write(&path, text.replace("  agents: 1..8\n", &axis) + causes).expect("a scenario");
     path.display().to_string()
 }
 
@@ -50,7 +52,7 @@ fn slow_the_sweep_output_is_identical_across_threads_and_shards() {
     let (two, at) = place(&folder, "two");
     done(&format!("{sweep} -o {at} --threads 2 --save-every 3ms"));
     assert_same(&whole, &two, "two threads");
-    for shards in [1, 3, 7] {
+    for &shards in sample(&[3][..], &[1, 3, 7]) {
         let (merged, at) = place(&folder, &format!("of-{shards}"));
         for shard in (1..=shards).rev() {
             done(&format!("{sweep} -o {at} --shard {shard}/{shards} --threads {}", 1 + shard % 2));
@@ -93,7 +95,7 @@ fn random_workload_output_is_identical_across_threads_and_shards() {
 fn merge_reports_missing_shards_and_damaged_parts() {
     let folder = TempDir::new().expect("a folder");
     let (path, at) = place(&folder, "out");
-    let small = "sweep hello -n 1..2 --reps 2 --no-progress";
+    let small = "sweep hello -n 1..2 --reps 2 --no-progress --set diagnosis.runs=0";
     for shard in [1, 2, 4, 5, 6, 10, 11, 12] {
         done(&format!("{small} -o {at} --shard {shard}/12"));
     }
@@ -151,7 +153,7 @@ fn random(state: &mut u64, bound: u64) -> u64 {
 #[expect(clippy::disallowed_types, reason = "kills have to come while it runs")]
 fn slow_a_killed_sweep_resumes_with_identical_output() {
     let folder = TempDir::new().expect("a folder");
-    let sweep = small(&folder) + sample(" --set diagnosis.runs=0", "");
+    let sweep = small(&folder);
     let (whole, at) = place(&folder, "whole");
     let started = std::time::Instant::now();
     // Explaining the rows takes longer than simulating them, so kills are timed by the rows.
@@ -204,7 +206,7 @@ fn slow_a_sweep_with_sampling_or_a_precision_target_is_identical_across_threads_
         let (two, at) = place(&folder, &format!("two-{number}"));
         done(&format!("{sweep} -o {at} --threads 2 --save-every 3ms"));
         assert_same(&whole, &two, &format!("{rule}: two threads"));
-        for shards in [3, 7] {
+        for &shards in sample(&[3][..], &[3, 7]) {
             let (merged, at) = place(&folder, &format!("{number}-of-{shards}"));
             for shard in 1..=shards {
                 done(&format!("{sweep} -o {at} --shard {shard}/{shards} --threads {}", 1 + shard % 2));

@@ -81,7 +81,7 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     let folder = folder();
     let at = folder.path();
     done(at, &["calibrate", "ones", "-o", "p.yaml"]);
-    let four = ["run", "paper", "--agents", "4", "--set", "team.profile=p.yaml"];
+    let four = ["run", "paper", "--agents", "4", "--set", "team.profile=p.yaml", "--set", "diagnosis.runs=0"];
     let (_, talk) = done(at, &four);
     let note = talk.lines().find(|line| line.starts_with("note: ")).expect("four are more than one");
     assert!(note.contains("p was calibrated with 1 agent on 20 tasks with p = "), "{note}");
@@ -100,10 +100,10 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     assert_eq!(parse(at, "p.yaml").accuracy.len(), 2);
     let (_, talk) = done(at, &four);
     assert!(talk.contains("time errors in validations on teams: "), "{talk}");
-    let (_, talk) = done(at, &["sweep", "paper", "--agents", "1..3", "-r", "5", "--set", "team.profile=p.yaml"]);
+    let (_, talk) = done(at, &[&["sweep", "paper", "--agents", "1..3", "-r", "5"][..], &four[4..]].concat());
     assert_eq!(talk.lines().filter(|line| line.starts_with("note: p was calibrated")).count(), 1, "{talk}");
     assert!(talk.contains("outside of this range: up to 3 agents"), "{talk}");
-    let (_, talk) = done(at, &["run", "paper", "--agents", "1", "--set", "team.profile=p.yaml"]);
+    let (_, talk) = done(at, &[&["run", "paper", "--agents", "1"][..], &four[4..]].concat());
     assert!(!talk.contains("was calibrated"), "{talk}");
     let refused = run(at, &["validate", "--holdout", "runs", "ones", "--update-profile", "p.yaml"]);
     assert_eq!(refused.code, 2);

@@ -49,7 +49,7 @@ fn python_example_in_the_manual_draws_the_figure_from_the_paper() {
     let page = include_str!("../../../docs/book/sweeps.md");
     let recipe = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     let folder = tempfile::tempdir().unwrap();
-    brooks("sweep paper -r 4 -o out").within(&folder).run().done();
+    brooks("sweep paper -r 4 --set diagnosis.runs=0 -o out").within(&folder).run().done();
     let check = "assert [len(panel.lines) for panel in panels] == [3, 3, 3]\n\
                  assert abs(panels[2].lines[-1].get_ydata()[-1] - 1 / (0.1 + 0.9 / 5)) < 1e-9\n";
     let mut python = Command::new(std::env::var_os("BROOKS_PYTHON").expect("a Python with pandas and matplotlib"));
@@ -113,7 +113,7 @@ fn sensitivity_ranking_treats_single_value_axis_as_fixed() {
 
 #[test]
 fn stream_output_files_mark_overloaded_teams() {
-    let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n";
+    let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\ndiagnosis: { runs: 0 }\n";
     let folder = tempfile::tempdir().unwrap();
     brooks("sweep - -t 1 -r 2 -n 2..4 -o out").stdin(stream.as_bytes()).within(&folder).run().done();
     let read = |name: &str| fs::read_to_string(folder.path().join("out").join(name)).unwrap();

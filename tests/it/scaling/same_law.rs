@@ -19,7 +19,11 @@ fn fit_command_finds_the_same_law_as_the_sweep_that_produced_its_data() {
     ] {
         let folder = TempDir::new().unwrap();
         let sweep = |options: &str| {
-            brooks(&format!("sweep - {options} --format json")).stdin(scenario.as_bytes()).within(&folder).run().json()
+            brooks(&format!("sweep - {options} --set diagnosis.runs=0 --format json"))
+                .stdin(scenario.as_bytes())
+                .within(&folder)
+                .run()
+                .json()
         };
         assert_eq!(sweep(&format!("{options} -o out"))["fits"][0]["verdict"]["law"], law, "{options}");
         let fit = brooks("fit out/sweep.csv --predict 128 --resamples 100 --format json").within(&folder).run().json();
@@ -42,7 +46,7 @@ fn sweep_fit_and_baseline_commands_agree_on_the_scaling_law() {
         let rest = format!("architecture: {architecture}\nsweep: {{agents: [1, 2, 3, 4, 6, 12]}}\nreplications: 10");
         std::fs::write(folder.path().join("job.yaml"), format!("name: job\n{scenario}\n{rest}")).unwrap();
         let run = |line: &str| brooks(line).within(&folder).run();
-        let sweep = run("sweep job.yaml -o out --format json").json();
+        let sweep = run("sweep job.yaml -o out --set diagnosis.runs=0 --format json").json();
         let fit = run("fit out/sweep.csv --resamples 100 --format json").json();
         run("baseline record job.yaml").done();
         let baseline = std::fs::read_to_string(folder.path().join("baselines/job.json")).unwrap();

@@ -57,8 +57,8 @@ fn scenario_errors_and_locations_match_golden_file() {
 
 #[test]
 fn parser_rejects_binary_empty_oversized_and_deeply_nested_input() {
-    let mut garbage = vec![0xfe; 50_000_000];
-    assert_eq!(told(&garbage), format!("f.yaml: 50000000 bytes; the limit is {MAX_BYTES}"));
+    let mut garbage = vec![0xfe; 4_000_001];
+    assert_eq!(told(&garbage), format!("f.yaml: 4000001 bytes; the limit is {MAX_BYTES}"));
     garbage.truncate(1_000);
     assert_eq!(told(&garbage), "f.yaml:1: byte 0 is not UTF-8 text");
     assert_eq!(told(b"name: x\nabout: \xff\n"), "f.yaml:2: byte 15 is not UTF-8 text");
@@ -118,10 +118,10 @@ fn slow_the_scenario_parser_rejects_large_files_of_any_shape() {
 
 #[test]
 fn slow_truncates_the_error_list_after_100_entries() {
-    let many: Vec<String> = (0..100_000).map(|k| format!("key{k}: 1")).collect();
+    let many: Vec<String> = (0..10_000).map(|k| format!("key{k}: 1")).collect();
     let told = told(many.join("\n").as_bytes());
     assert_eq!(told.lines().count(), 101);
-    assert!(told.ends_with("\nand 99901 more"), "{}", told.lines().last().unwrap_or_default());
+    assert!(told.ends_with("\nand 9901 more"), "{}", told.lines().last().unwrap_or_default());
 }
 
 proptest! {

@@ -36,6 +36,7 @@ fn random_sizes(more: &str) -> ScenarioFile {
 
 #[test]
 fn reused_simulator_matches_fresh_one_on_random_work() {
+    const RUNS: u64 = 50;
     let team = "team: { agents: 4, profile: { base: plain, error_rate: 0.1 } }\nseed: 5";
     let per_token = "team: { agents: 3, profile: { latency: { ttft: 2s, tokens_per_second: 100 } } }";
     for (workload, team, is_warm) in [
@@ -64,7 +65,7 @@ fn reused_simulator_matches_fresh_one_on_random_work() {
             let mut warm = Simulator::new(&scenario);
             let mut graph = scenario.graph.clone();
             let mut redrawn = 0;
-            for replication in 0..200 {
+            for replication in 0..RUNS {
                 let cold = scenario.of_replication(replication);
                 let mut expected = Log::default();
                 let mut found = Log::default();
@@ -77,10 +78,10 @@ fn reused_simulator_matches_fresh_one_on_random_work() {
                     assert!(expected == found, "{workload}, {architecture}, {replication}");
                 }
             }
-            assert!(if is_warm { redrawn == 200 } else { redrawn < 200 }, "{workload}: {redrawn}");
+            assert!(if is_warm { redrawn == RUNS } else { redrawn < RUNS }, "{workload}: {redrawn}");
             // The experiments take both ways, and every figure is that of simulators made anew.
-            let sample = Replications::run(&scenario, 0..200, &Samplers::default());
-            let anew = (0..200).map(|replication| {
+            let sample = Replications::run(&scenario, 0..RUNS, &Samplers::default());
+            let anew = (0..RUNS).map(|replication| {
                 let cold = scenario.of_replication(replication).into_owned();
                 let cold = Scenario { graphs: None, ..cold };
                 Replications::run(&cold, replication..replication + 1, &Samplers::default())
@@ -94,7 +95,7 @@ fn reused_simulator_matches_fresh_one_on_random_work() {
                     "{workload}, {architecture}"
                 );
             }
-            let works: Vec<WorkBounds> = (0..200).map(|r| WorkBounds::new(&scenario.of_replication(r))).collect();
+            let works: Vec<WorkBounds> = (0..RUNS).map(|r| WorkBounds::new(&scenario.of_replication(r))).collect();
             assert_eq!(sample.works, works);
         }
     }

@@ -212,7 +212,7 @@ fn mechanisms_with_neutral_settings_leave_the_run_unchanged() {
                     let mut world = plain.clone();
                     change(&mut world, &mut with);
                     world.team = worlds::team(3, &with);
-                    for replication in 0..3 {
+                    for replication in 0..worlds::sample(1, 3) {
                         let one = apart(&log_of(&plain, replication));
                         let other = apart(&log_of(&world, replication));
                         let differing = one.0.iter().zip(&other.0).find(|(a, b)| a != b);

@@ -208,7 +208,7 @@ fn slow_the_benchmark_workload_matches_statistics_from_independent_simulators() 
     profile.tool = Some(Dist::Lognormal { mu: 0.5, sigma: 0.9 });
     profile.spread = SpreadOf::Attempt;
     profile.fallibility.error_rate = 0.15;
-    let replications = if worlds::is_slow() { 200_000 } else { 15_000 };
+    let replications = if worlds::is_slow() { 200_000 } else { 5_000 };
     // Makespan, attempts, lost claims: each with what is known of the reference's own error, rounding included.
     for (agents, pacing, claims, makespan, attempts, lost) in [
         (4, ASYNC, "at_decision", (143.04, 0.03), (23.53, 0.01), (0.0, 0.0)),

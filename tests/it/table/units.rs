@@ -91,6 +91,8 @@ fn common_spellings_of_units_mean_the_same_to_every_reader() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(crate::support::worlds::sample(64, 256)))]
+
     #[test]
     fn any_spelling_in_a_title_or_a_cell_means_the_same_to_every_reader(
         unit in 0..UNITS.len(),

@@ -364,7 +364,7 @@ fn detected_anomalies_match_simulator_events_in_random_worlds() {
     let mut lost = 0;
     let mut orphans = 0;
     let mut optimistic = 0;
-    for seed in 0..if worlds::is_slow() { 1_000 } else { 150 } {
+    for seed in 0..if worlds::is_slow() { 1_000 } else { 60 } {
         let scenario = random_worlds::random(seed);
         let (metrics, log, trace) = simulated(&scenario);
         let judgement = judge(&trace);

@@ -252,6 +252,8 @@ fn cut_off() -> impl Strategy<Value = Vec<u8>> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(crate::support::worlds::sample(64, 256)))]
+
     #[test]
     fn every_importer_survives_arbitrary_input(
         contents in vec(prop_oneof![vec(any::<u8>(), 0..200), json_lines(), csv(), cut_off()], 1..3),

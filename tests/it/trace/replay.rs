@@ -10,8 +10,10 @@ use brooks::trace::replay::{Replay, replay};
 use brooks::trace::{Trace, native, work_of};
 use serde_json::{Value, json};
 
-/// How many random recordings of a kind.
-const TRACES: u64 = 300;
+/// Returns the seeds of the random recordings of a kind.
+fn seeds() -> std::ops::Range<u64> {
+    0..crate::support::worlds::sample(60, 300)
+}
 
 /// The draws of a recording.
 fn dice(seed: u64) -> Stream {
@@ -152,7 +154,7 @@ fn in_rounds(seed: u64, k: u64) -> Trace {
 }
 
 fn each(check: impl Fn(&str, &Trace)) {
-    for seed in 0..TRACES {
+    for seed in seeds() {
         check(&format!("seed {seed} without rounds"), &without_rounds(seed, 1000));
         check(&format!("seed {seed} in rounds"), &in_rounds(seed, 1000));
     }
@@ -207,7 +209,7 @@ fn slow_multiplying_recorded_times_multiplies_replayed_times_by_the_same_factor(
         let by = |time: Time| Time::from_us(time.as_us() * k);
         times.iter().map(|&(agent, start, end)| (agent, by(start), by(end))).collect()
     };
-    for seed in 0..TRACES {
+    for seed in seeds() {
         for of in [without_rounds, in_rounds] {
             let (one, times) = replayed(&of(seed, 1));
             let (seven, slow) = replayed(&of(seed, 7));
@@ -219,7 +221,7 @@ fn slow_multiplying_recorded_times_multiplies_replayed_times_by_the_same_factor(
 
 #[test]
 fn replay_keeps_rounds_and_agent_steps_in_order() {
-    for seed in 0..TRACES {
+    for seed in seeds() {
         let trace = in_rounds(seed, 1000);
         let mut log = Log::default();
         let replay = replay(&trace, &mut log);
@@ -276,7 +278,7 @@ impl Observer for Clock {
 
 #[test]
 fn slow_a_replay_sends_events_to_observers_in_time_order() {
-    for seed in 0..TRACES {
+    for seed in seeds() {
         // Of tests that a step runs, one after the other, the landing is told of as a whole.
         for (name, mut trace) in [("without", without_rounds(seed, 1000)), ("in", in_rounds(seed, 1000))] {
             for step in &mut trace.steps {

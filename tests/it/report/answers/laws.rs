@@ -235,7 +235,9 @@ fn commands_accept_terminology_from_the_paper() {
     ] {
         assert!(brooks(&["explain", word]).run().done().contains(expected), "{word}");
     }
-    let rows = |names: &str| brooks(&format!("sweep paper -n 1,2 -r 2 -a {names} --format csv")).run().done();
+    let rows = |names: &str| {
+        brooks(&format!("sweep paper -n 1,2 -r 2 -a {names} --set diagnosis.runs=0 --format csv")).run().done()
+    };
     assert_eq!(rows("centralized,decentralized"), rows("preassigned,self_claim"));
     assert_eq!(brooks("run hello -a centralized --format json").run().json()["architecture"], "preassigned");
     assert!(brooks("compare hello -n 2 -r 2 -a centralized,decentralized").run().done().contains("preassigned"));

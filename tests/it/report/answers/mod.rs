@@ -10,6 +10,7 @@ mod summary;
 mod verdicts;
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -22,14 +23,17 @@ use crate::support::json::{finding, number};
 fn sweep_optimal_and_report_advise_the_same_team() {
     let folder = TempDir::new().expect("a folder");
     for scenario in ["hello", "specialists", "lead-bottleneck"] {
-        let sweep = brooks(&format!("sweep {scenario} --format json")).run().json();
+        let sweep = brooks(&format!("sweep {scenario} --set diagnosis.runs=0 --format json")).run().json();
         let advice = &sweep["advice"][0];
-        let optimal = brooks(&format!("optimal {scenario} --format json")).run().json();
+        let optimal = brooks(&format!("optimal {scenario} --set diagnosis.runs=0 --format json")).run().json();
         let advised = &optimal["advised"];
         let range = number(&advice["agents_least"])..=number(&advice["agents"]);
         assert!(range.contains(&number(&advised["agents"])), "{scenario}: {advice} and {advised}");
         assert_eq!(advice["architecture"].as_str().map(first_word), advised["architecture"].as_str().map(first_word));
-        let text = brooks(&format!("sweep {scenario} -o {scenario}")).within(folder.path()).run().done();
+        let text = brooks(&format!("sweep {scenario} --set diagnosis.runs=0 -o {scenario}"))
+            .within(folder.path())
+            .run()
+            .done();
         let report = brooks(&format!("report {scenario}")).within(folder.path()).run().done();
         assert_eq!(text.lines().next(), report.lines().next(), "{scenario}");
         assert!(text.starts_with("Use "), "{text}");
@@ -46,7 +50,7 @@ fn commands_agree_on_speedup() {
     for (scenario, architecture, agents) in
         [("hello", "self_claim", 4), ("paper", "self_claim", 3), ("paper", "preassigned", 4)]
     {
-        let line = format!("{scenario} -n {agents} -a {architecture} --format json");
+        let line = format!("{scenario} -n {agents} -a {architecture} --set diagnosis.runs=0 --format json");
         let run = brooks(&format!("run {line}")).run().json();
         let compared = brooks(&format!("compare {line}")).run().json();
         let swept = brooks(&format!(
@@ -119,7 +123,7 @@ fn run_suggests_another_architecture_when_fixed_assignment_is_the_bottleneck() {
 fn naming_an_architecture_keeps_the_parameters_that_the_scenario_gives_it() {
     let variant = "self_claim (claims: at_commit, announce: everybody)";
     for command in ["run", "sweep", "compare"] {
-        let text = brooks(&format!("{command} paper -a self_claim -n 3 -v")).run().done();
+        let text = brooks(&format!("{command} paper -a self_claim -n 3 -v --set diagnosis.runs=0")).run().done();
         assert!(text.contains(variant), "{command}: {text}");
     }
     let stated = brooks(&["run", "paper", "-n", "3", "-a", "{ self_claim: { claims: at_decision } }"]).run().done();
@@ -161,19 +165,20 @@ const READ: [&str; 16] = [
     "sweep hello --sensitivity morris:8 -r 5 --of cost",
     "infer-p --t1 45m --tn 19m --n 3",
 ];
+/// What the commands of `READ` print.
+static SCREENS: LazyLock<[String; 16]> = LazyLock::new(|| READ.map(|command| brooks(command).run().stdout));
 
 #[test]
 fn explain_command_covers_every_term_used_in_tables() {
     let mut words: BTreeMap<String, &str> = BTreeMap::new();
-    for command in READ {
-        let text = brooks(command).run().stdout;
+    for (command, text) in READ.into_iter().zip(SCREENS.iter()) {
         assert!(
             !text.split([' ', '[', ',', ']']).any(|word| ["NaN", "inf", "-inf"].contains(&word)),
             "{command}: {text}"
         );
         // Some screens define a title themselves.
         let is_defined = |word: &String| text.contains(&format!("\"{}\" is ", word.trim_end_matches(" [95 %]")));
-        for word in printed(&text).into_iter().filter(|word| !is_defined(word)) {
+        for word in printed(text).into_iter().filter(|word| !is_defined(word)) {
             words.entry(word).or_insert(command);
         }
     }
@@ -222,8 +227,9 @@ fn name(cell: &str) -> Option<String> {
 
 #[test]
 fn tables_fit_the_terminal_unless_the_wide_flag_asks_for_all_columns() {
-    for command in READ.iter().chain(&["list scenarios", "list anomalies", "list metrics"]) {
-        let text = brooks(*command).run().stdout;
+    let lists =
+        ["list scenarios", "list anomalies", "list metrics"].map(|command| (command, brooks(command).run().stdout));
+    for (command, text) in READ.into_iter().zip(SCREENS.iter().cloned()).chain(lists) {
         let widest = text.lines().filter(|line| line.starts_with("  ")).map(|line| line.chars().count()).max();
         assert!(widest.unwrap_or(0) <= 110, "{command}: {widest:?}\n{text}");
     }

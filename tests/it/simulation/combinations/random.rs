@@ -193,6 +193,7 @@ fn check_cases_of(
     count: u64,
     check: impl Fn(&Case, &(Metrics, Log), &Samplers) -> Option<String>,
 ) {
+    let count = crate::support::worlds::sample(count / 2, count);
     let count = std::env::var("BROOKS_CASES").map_or(count, |text| text.parse().expect("a number of cases"));
     let samplers = Samplers::default();
     let mut accepted = 0;

@@ -409,7 +409,7 @@ fn mutated(text: &str, changes: &[(usize, Value, Option<usize>)]) -> String {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: crate::support::worlds::sample(100, 400), ..ProptestConfig::default() })]
 
     #[test]
     fn slow_importing_corrupted_span_files_never_yields_an_invalid_trace(

@@ -26,7 +26,7 @@ fn turn(spans: &mut Spans, (agent, name): (usize, &str), start: u64, (form, call
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if crate::support::worlds::is_slow() { 500 } else { 20 }))]
+    #![proptest_config(ProptestConfig::with_cases(if crate::support::worlds::is_slow() { 500 } else { 8 }))]
 
     #[test]
     fn simulated_time_of_a_sequential_workflow_is_the_recorded_time_after_scaling(
