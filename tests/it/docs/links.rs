@@ -58,6 +58,19 @@ fn links_lead_to_existing_files_and_headings() {
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
+/// mdBook publishes only the folder docs, and not SUMMARY.md, so other files are named by their paths.
+#[test]
+fn manual_links_only_to_files_that_are_published_with_it() {
+    let docs = root().join("docs").canonicalize().expect("the manual");
+
+    for page in pages_of(&prose(&docs.join("SUMMARY.md"))) {
+        for (path, _) in links(&prose(&page)) {
+            let target = page.parent().expect("a folder").join(path).canonicalize().expect("a file");
+            assert!(target.starts_with(&docs) && !target.ends_with("SUMMARY.md"), "{}: {path}", page.display());
+        }
+    }
+}
+
 #[test]
 fn guide_links_to_the_annex_only_in_closing_sections() {
     let annex = pages_of(&part_of_contents("Annex"));
