@@ -225,7 +225,12 @@ fn chart(points: &[&PointOutcome], along: Along<'_>, metric: &str) -> Option<Str
     );
     text += &chart_line(means.iter().map(|means| means.before / unit_size));
     text += &chart_line(means.iter().map(|means| means.now / unit_size));
-    Some(text + "```\n\n")
+    text += "```\n\n";
+    if means.len() < points.len() {
+        let missing = plural(points.len() - means.len(), "point");
+        let _ = writeln!(text, "The chart leaves out {missing} without a comparable {}.\n", figure_name(metric));
+    }
+    Some(text)
 }
 
 fn chart_title(metric: &str) -> String {

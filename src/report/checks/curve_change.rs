@@ -70,26 +70,23 @@ fn describe_advice(result: &CheckResult) -> Option<String> {
     }
 
     let size = change.format_size(team);
-    let verb = if change.is_workflow { "is" } else { "has" };
-    match team.is_advised {
+    // A team has a size, but a concurrency or an advice is one.
+    let [former, present, unchanged] =
+        if change.is_workflow { ["was", "is now", "is still"] } else { ["had", "now has", "still has"] };
+    Some(match team.is_advised {
         [true, false] => {
-            let verb = if change.is_workflow { "was" } else { "had" };
-            Some(format!("{subject}{scope} {verb} {size}, and now none of the compared points can be advised"))
+            format!("{subject}{scope} {former} {size}, and now none of the compared points can be advised")
         }
-        [false, true] => {
-            Some(format!("{subject}{scope} now {verb} {size}; none of the points could be advised before"))
-        }
-        _ if change.study.teams.len() > 1 || !team.condition.is_empty() => {
-            Some(format!("{subject} is the same under each condition"))
-        }
+        [false, true] => format!("{subject}{scope} {present} {size}; none of the points could be advised before"),
         _ => {
             let changed = team.now.most_moved().filter(|metric| metric.verdict.is_change());
             let values = changed.and_then(|metric| format_values(metric, metric));
             let effect = values.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
-            let still = if change.is_workflow { "is still" } else { "still has" };
-            Some(format!("{subject} {still} {size}{effect}"))
+            // A team that has moved would have come first.
+            let others = if change.study.teams.len() > 1 { "; it has not moved under any condition" } else { "" };
+            format!("{subject}{scope} {unchanged} {size}{effect}{others}")
         }
-    }
+    })
 }
 
 /// Returns the name of a figure, and `from 10 s to 12 s` with the recorded value of `before` and the present one of

@@ -130,7 +130,7 @@ fn short_list(mut names: Vec<String>) -> String {
 /// Returns the most important statement about the comparison. In order of priority, that is the leading finding (see
 /// `leading_finding`), a gap in the data, any other suspicion, or the bounds on a possible regression.
 fn main_finding(comparison: &RequestComparison) -> String {
-    if let Some(text) = leading_finding(comparison) {
+    if let Some(text) = describe_leading_finding(comparison) {
         return text;
     }
     // A role that has token counts in only one recording may hide any change of its cost.
@@ -214,21 +214,31 @@ fn describe_pass(comparison: &RequestComparison, provider_slowdown: Option<Strin
     format!("no regression found in {requests}{scope}: at most {}", listed(&rises))
 }
 
-/// Describes the first clear worsening, or else a suspected cut-off or runaway loop, or else the first clear
-/// improvement.
-fn leading_finding(comparison: &RequestComparison) -> Option<String> {
-    let clear: Vec<&StepFinding> =
-        comparison.findings.iter().filter(|finding| finding.certainty == Certainty::Clear).collect();
-    let first_worsening = clear.iter().copied().find(|finding| finding.is_worse());
+fn clear_findings(comparison: &RequestComparison) -> impl Iterator<Item = &StepFinding> {
+    comparison.findings.iter().filter(|finding| finding.certainty == Certainty::Clear)
+}
+
+/// Returns the first clear worsening, or else a suspected cut-off or runaway loop, or else the first clear improvement.
+fn leading_finding(comparison: &RequestComparison) -> Option<&StepFinding> {
+    let first_worsening = clear_findings(comparison).find(|finding| finding.is_worse());
     // Replies that are cut off are shorter, which must not be reported as a saving.
     let suspected_fault =
         comparison.suspicions().find(|finding| matches!(finding.figure, StepFigure::CutOff | StepFigure::Runaway(_)));
-    let leading = first_worsening.or(suspected_fault).or(clear.first().copied())?;
+    first_worsening.or(suspected_fault).or_else(|| clear_findings(comparison).next())
+}
+
+/// Returns the clear findings that the headline does not state.
+pub(super) fn further_findings(comparison: &RequestComparison) -> impl Iterator<Item = &StepFinding> {
+    let leading = leading_finding(comparison);
+    clear_findings(comparison).filter(move |finding| leading.is_none_or(|leading| !std::ptr::eq(*finding, leading)))
+}
+
+fn describe_leading_finding(comparison: &RequestComparison) -> Option<String> {
+    let leading = leading_finding(comparison)?;
 
     // A change in a total is not counted as a change of its own.
-    let is_further_change =
-        |finding: &StepFinding| !std::ptr::eq(finding, leading) && !matches!(finding.figure, StepFigure::Total(_));
-    let further_changes = clear.iter().filter(|finding| is_further_change(finding)).count();
+    let further_changes =
+        further_findings(comparison).filter(|finding| !matches!(finding.figure, StepFigure::Total(_))).count();
     let more =
         if further_changes > 0 { format!(" (and {})", plural(further_changes, "more change")) } else { String::new() };
     Some(describe_finding(comparison, leading) + &more + &main_step_of_finding(comparison, leading).unwrap_or_default())

@@ -4,6 +4,7 @@
 use crate::experiment::baseline::{ClaimStatus, Overall};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::{first_few, one_line};
+use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{CheckedScenario, claim_found_with, claim_name};
 
@@ -57,10 +58,9 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
     let mut lines = vec![if has_failed { outcome } else { format!("{}: {outcome}", entry.verdict_word(strict)) }];
     lines.extend(entry.explanation());
 
-    // The headline states only the first finding on the steps of a recording.
-    let cases = entry.step_cases(strict);
-    if cases.len() > 1 {
-        lines.extend(first_few(cases.into_iter().skip(1).map(|case| case.text), MAX_LISTED));
+    if let Some(steps) = &entry.steps {
+        let further = findings::further_findings(steps).map(|finding| findings::describe_finding(steps, finding));
+        lines.extend(first_few(further, MAX_LISTED));
     }
     let open_claims = entry.claims.iter().filter(|claim| claim.status != ClaimStatus::Satisfied).map(|claim| {
         format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found_with(claim, entry.names))

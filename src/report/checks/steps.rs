@@ -313,18 +313,9 @@ pub(crate) fn diff(
 
 /// Returns the first lines of `diff`: the headline, further findings, the time of a request, and any advice.
 fn diff_verdict(comparison: &RequestComparison) -> Vec<String> {
-    let headline = findings::headline(comparison);
-    let further_findings = comparison
-        .findings
-        .iter()
-        .filter(|finding| finding.certainty == Certainty::Clear && finding.step.is_some())
-        .map(|finding| findings::describe_finding(comparison, finding))
-        // The headline already states one of the findings.
-        .filter(|sentence| !headline.starts_with(sentence));
-
-    let mut lines = vec![headline.clone()];
-    for sentence in further_findings.take(MORE_FINDINGS) {
-        lines.push(format!("  {sentence}"));
+    let mut lines = vec![findings::headline(comparison)];
+    for finding in findings::further_findings(comparison).filter(|finding| finding.step.is_some()).take(MORE_FINDINGS) {
+        lines.push(format!("  {}", findings::describe_finding(comparison, finding)));
     }
     if let Some(line) = request_time_line(comparison) {
         lines.push(format!("  {line}"));
