@@ -115,13 +115,16 @@ impl AgentFlag {
         if !has_several_values(value) {
             Ok(format!("--{SET}={key}={value}"))
         } else if has_option(command, AXIS) {
-            // A range goes in steps of 1 by default, so `0..0.3` would be only 0.
-            let step = missing_step(value).map(|step| format!(" by {step}")).unwrap_or_default();
-            Ok(format!("--{AXIS}={key}={value}{step}"))
+            Ok(format!("--{AXIS}={key}={}", with_step(value)))
         } else {
             Err(format!("--{name} takes one value here; brooks sweep takes a list or a range"))
         }
     }
+}
+
+/// Adds a step to a range that needs one. A range goes in steps of 1 by default, so `0..0.3` would be only 0.
+fn with_step(value: &str) -> String {
+    missing_step(value).map_or_else(|| value.to_owned(), |step| format!("{value} by {step}"))
 }
 
 /// Returns the flags that were given, each with its value.
@@ -172,9 +175,9 @@ fn typed() -> &'static [(&'static AgentFlag, String)] {
     TYPED.get().map_or(&[], Vec::as_slice)
 }
 
-/// Returns a value of `--set` as the user typed it, such as `--latency 60s`, if it came from a flag.
+/// Returns a value of `--set` or `--axis` as the user typed it, such as `--latency 60s`, if it came from a flag.
 pub(in crate::cli) fn as_typed(setting: &str) -> Option<String> {
-    let (flag, value) = typed().iter().find(|(flag, value)| setting == format!("{}={value}", flag.key))?;
+    let (flag, value) = typed().iter().find(|(flag, value)| setting == format!("{}={}", flag.key, with_step(value)))?;
     Some(format!("--{} {value}", flag.name))
 }
 

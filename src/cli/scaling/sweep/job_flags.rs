@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use crate::cli::args::SweepArgs;
+use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::problem::{one_line, quantity};
 use crate::scenario::{ScenarioFile, argument_values};
@@ -46,6 +47,12 @@ impl JobFlags {
         let tasks = parse_values("--tasks", tasks, parse_task_count)?;
         let serial_shares = parse_values("--serial", self.serial.as_deref().unwrap_or("0"), quantity::fraction)?;
         Ok(EqualTasks { tasks, serial_shares })
+    }
+
+    /// Returns the flags that were given, each with the key that it sets.
+    pub(super) fn typed(&self) -> Vec<TypedOption> {
+        let tasks = self.tasks.iter().map(|value| TypedOption::new("--tasks", value, TASKS_KEY));
+        tasks.chain(self.serial.iter().map(|value| TypedOption::new("--serial", value, PARALLEL_KEY))).collect()
     }
 
     /// Refuses the flags beside a scenario, and names the key of that scenario to set instead.

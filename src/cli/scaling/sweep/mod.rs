@@ -11,6 +11,7 @@ mod in_memory;
 mod job_flags;
 mod job_script;
 mod measured;
+mod overridden;
 mod pilot;
 mod prepare;
 mod profile_flag;
@@ -25,6 +26,7 @@ use crate::cli::input::idle_settings;
 use crate::cli::input::traces::pilot::asks_for_votes;
 use crate::cli::input::{Input, InputFlags, InputOptions};
 use crate::cli::scaling::sweep::job_flags::JobFlags;
+use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::scaling::sweep::stream::SweepJob;
 use crate::cli::stored::totals;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
@@ -32,6 +34,7 @@ use crate::commands::Job;
 use crate::experiment::Sweep;
 use crate::experiment::scenario_notes::{NO_EFFECT, Question};
 use crate::problem::Note;
+use crate::scenario::ScenarioFile;
 
 pub(in crate::cli) use answer::{PAGE, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
@@ -73,6 +76,12 @@ impl SweepCommand {
         }
         Ok(args)
     }
+
+    fn notes_on_overridden_options(&self, file: &ScenarioFile) -> Vec<Note> {
+        let mut flags = self.job_flags.typed();
+        flags.extend(self.profile.iter().map(|value| TypedOption::new("--profile", value, profile_flag::KEY)));
+        overridden::notes(file, &self.args, flags)
+    }
 }
 
 /// Lets `--tasks` take the place of the scenario. The released arguments require one, so it defaults to an empty name.
@@ -110,7 +119,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
 
     let job = prepare::with_axes(&base_job, args)?;
     let job = measured::with_table(console, job, command.measured.as_deref(), &command.prices)?;
-    for note in job.scenario().axis_notes() {
+    for note in job.scenario().axis_notes().into_iter().chain(command.notes_on_overridden_options(job.scenario())) {
         console.tell(note);
     }
     let is_answered = pilot::answer(console, args, &job)?;
@@ -212,9 +221,12 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
     };
     let mut notes = idle_settings::notes(&args.scenario, &build_question, None);
 
-    // Without a scenario, the flags describe the agents instead of changing them, so `--error-rate 0` is no mistake.
-    if job_flags::replace_scenario(args) {
-        notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(agent_flags::is_typed));
-    }
+    // Without a scenario, the flags describe the agents instead of changing them, so `--error-rate 0` is no mistake. A
+    // flag that loses to an axis has a note that says so.
+    let needs_no_note = |key: &str| {
+        agent_flags::is_typed(key)
+            && (job_flags::replace_scenario(args) || overridden::has_axis(&input.file, args, key))
+    };
+    notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(needs_no_note));
     notes
 }

@@ -11,7 +11,7 @@ use crate::report::render::number;
 use crate::scenario::library::{self, PROFILES};
 use crate::scenario::{DEFAULT_TASK_SIZE, ScenarioFile};
 
-const KEY: &str = "team.profile";
+pub(super) const KEY: &str = "team.profile";
 
 /// Adds the setting that `--profile` stands for, or the axis if `value` lists several profiles.
 pub(super) fn expand(value: &str, args: &mut SweepArgs) -> CommandResult {
