@@ -81,11 +81,15 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
 
     let adaptive_note = (file.is_adaptive() && question.runs.is_none()).then_some(ADAPTIVE_NOTE);
     let law_chart = curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow));
-    // The stack of a single curve is the main chart. Several curves are compared first.
-    let is_about_speed = law_chart.is_some() && curves.as_ref().is_some_and(SweepAnswer::is_about_speed);
-    let main_stack = if is_about_speed { law_chart.as_ref() } else { None };
-    let stack =
-        if is_about_speed { None } else { curves.as_ref().and_then(|curves| curves.stack_chart(question.is_narrow)) };
+    // The figure of the laws is the main chart, unless the scenario asks about something other than speed.
+    let [first_panel, other_panels] =
+        curves.as_ref().map(|curves| curves.figure_in_parts(question.is_narrow)).unwrap_or_default();
+    let is_about_speed = first_panel.is_some() && curves.as_ref().is_some_and(SweepAnswer::is_about_speed);
+    let (chart, stack) = if is_about_speed {
+        (first_panel, other_panels)
+    } else {
+        (outline.pictures.first().map(|(_, chart)| chart.clone()), first_panel)
+    };
     let laws = curves.as_ref().map(SweepAnswer::finding_texts).unwrap_or_default();
 
     // The paper's answer has no curves beside the laws, but its points are those of any sweep.
@@ -117,7 +121,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "laws": laws,
         "notes": notes,
         "warnings": warnings,
-        "chart": main_stack.or(outline.pictures.first().map(|(_, chart)| chart)),
+        "chart": chart,
         "table": outline.tables.first().map(|(_, results)| table(results)),
         "pictures": (question.details && has_points).then(|| report.pictures()),
         "points": points_table,

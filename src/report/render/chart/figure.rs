@@ -37,7 +37,7 @@ const CAPTION_LINE_HEIGHT: f64 = 15.0;
 const TITLE_CHARACTER_WIDTH: f64 = 9.0;
 const CAPTION_CHARACTER_WIDTH: f64 = 6.3;
 const MAX_TITLE_LINES: usize = 4;
-const MAX_CAPTION_LINES: usize = 10;
+const MAX_CAPTION_LINES: usize = 16;
 /// The x axis is logarithmic if its largest value is more than this multiple of its smallest.
 const LOG_AXIS_RATIO: f64 = 64.0;
 /// A logarithmic x axis extends beyond its values by this factor at both ends.
@@ -230,6 +230,11 @@ impl FigurePanel {
         }
         for line in &self.lines {
             line.draw(svg, &plot);
+            if let Some(exit) = line.marks.last().filter(|_| line.leaves_plot) {
+                // A leader along the top edge would look like a plateau, so the label stands where the line leaves.
+                let x = plot.x.at(exit.x).min(left + panel_width - width(&line.label) - MARGIN);
+                svg.text("small", x, plot.y.to - 3.0, &line.label);
+            }
         }
 
         let mut margin_labels = labels::draw_beside_marks(svg, &plot, &self.lines);
@@ -265,7 +270,7 @@ impl FigurePanel {
     }
 
     /// Returns the fixed range of the y axis, or else a range from zero that includes all lines and bands.
-    fn y_range(&self) -> AxisRange {
+    pub(super) fn y_range(&self) -> AxisRange {
         if let Some(range) = self.y.range {
             return range;
         }
@@ -327,7 +332,7 @@ impl FigurePanel {
     /// Returns the labels of the lines and bands, without the empty ones.
     fn labels(&self, plot: &PlotArea) -> Vec<MarginLabel> {
         let mut labels = Vec::new();
-        for line in &self.lines {
+        for line in self.lines.iter().filter(|line| !line.leaves_plot) {
             if let Some(last) = line.drawn_marks().last() {
                 labels.push(MarginLabel {
                     text: line.label.clone(),

@@ -107,7 +107,7 @@ impl TextBox {
     /// Returns true if the text would hide a part of the line.
     fn hides(&self, plot: &PlotArea, line: &FigureLine) -> bool {
         let pixels: Vec<(f64, f64)> = line.drawn_marks().map(|mark| plot.at(mark.point())).collect();
-        if line.stroke == Stroke::Dots {
+        if matches!(line.stroke, Stroke::Dots | Stroke::Diamonds) {
             pixels.into_iter().any(|pixel| self.covers(pixel))
         } else {
             pixels.windows(2).any(|ends| self.is_crossed_by(ends[0], ends[1]))

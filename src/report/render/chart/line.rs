@@ -23,8 +23,10 @@ pub(crate) struct FigureLine {
     pub(crate) stroke: Stroke,
     /// The values, ascending if a stroke joins them.
     pub(crate) marks: Vec<ChartMark>,
-    /// The `curve_id` of a sweep's curve that the line shows.
-    pub(crate) curve: Option<usize>,
+    /// The `curve_id` of each curve of a sweep that the line shows.
+    pub(crate) curves: Vec<usize>,
+    /// True if the line ends at the top of the plot, where its label then stands.
+    pub(crate) leaves_plot: bool,
 }
 
 /// A value, in the units of the axes.
@@ -57,7 +59,8 @@ pub(crate) enum Stroke {
     Thin,
     Dashed,
     Dots,
-    HollowDots,
+    /// Hollow diamonds, for predictions.
+    Diamonds,
 }
 
 impl ChartMark {
@@ -107,9 +110,10 @@ impl FigureLine {
         }
 
         let shape = self.style.map_or(String::new(), |style| style::shape_classes(style) + " ");
-        let hollow = if self.stroke == Stroke::HollowDots { " hollow" } else { "" };
-        let curve = self.curve.map_or(String::new(), |id| format!(" data-curve=\"{id}\""));
-        svg.push(&format!("<g class=\"{shape}c{}{hollow}\"{curve}>", self.colour.unwrap_or(GREY)));
+        svg.push(&format!("<g class=\"{shape}c{}\">", self.colour.unwrap_or(GREY)));
+        for id in &self.curves {
+            svg.push(&format!("<g data-curve=\"{id}\">"));
+        }
 
         let path = plot.path(self.drawn_marks().map(ChartMark::point));
         match self.stroke {
@@ -117,17 +121,18 @@ impl FigureLine {
             Stroke::Thin => svg.path("whisker", &path),
             Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
             Stroke::Dashed => svg.path("guide dashed", &path),
-            Stroke::Dots | Stroke::HollowDots => {}
+            Stroke::Dots | Stroke::Diamonds => {}
         }
 
         self.draw_whiskers(svg, plot);
         match (self.stroke, self.style) {
             (Stroke::Line | Stroke::Fitted | Stroke::Thin | Stroke::Dashed, _) => {}
+            (Stroke::Diamonds, _) => self.draw_diamonds(svg, plot),
             (_, Some(style)) => self.draw_symbols(svg, plot, style),
             (Stroke::Solid, None) if self.marks.len() > MAX_DOTS => {}
             (_, None) => self.draw_dots(svg, plot),
         }
-        svg.push("</g>");
+        svg.push(&"</g>".repeat(1 + self.curves.len()));
     }
 
     fn draw_whiskers(&self, svg: &mut Svg, plot: &PlotArea) {
@@ -142,10 +147,15 @@ impl FigureLine {
     }
 
     fn draw_dots(&self, svg: &mut Svg, plot: &PlotArea) {
-        // A hollow dot is larger and transparent, so that it does not hide a filled dot in the same place.
-        let size = if self.stroke == Stroke::HollowDots { "r=\"5.5\" fill-opacity=\"0\"" } else { "r=\"3.5\"" };
         for (x, y) in self.drawn_marks().map(|mark| plot.at(mark.point())) {
-            svg.push(&format!("<circle class=\"mark\" cx=\"{x:.1}\" cy=\"{y:.1}\" {size}/>"));
+            svg.push(&format!("<circle class=\"mark\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\"/>"));
+        }
+    }
+
+    /// A diamond is large and hollow, so that it does not hide a dot in the same place.
+    fn draw_diamonds(&self, svg: &mut Svg, plot: &PlotArea) {
+        for (x, y) in self.drawn_marks().map(|mark| plot.at(mark.point())) {
+            svg.path("ink", &format!("M{x:.1} {:.1}l7 7-7 7-7-7z", y - 7.0));
         }
     }
 

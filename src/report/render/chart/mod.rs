@@ -10,6 +10,7 @@ pub(crate) mod figure;
 pub(crate) mod heat_map;
 mod labels;
 mod line;
+mod scaling;
 pub(crate) mod shares;
 pub(crate) mod style;
 pub(crate) mod svg;

@@ -232,22 +232,27 @@ impl<'a> SweepAnswer<'a> {
         effect::among_largest(&self.view)
     }
 
-    /// Draws the speedup stack, but only if the sweep is a single curve that can be compared with a scaling law. The
-    /// SVG is for a page with the style sheet of sweeps.
+    /// Draws the first panel of the sweep's figure with its title and caption, but only if the sweep is a single curve
+    /// that can be compared with a scaling law. The SVG is for a page with the style sheet of sweeps.
     pub fn law_chart(&self, is_narrow: bool) -> Option<String> {
-        if self.is_one_curve() && self.summary().law_rows().next().is_some() {
-            self.stack_chart(is_narrow)
-        } else {
-            None
+        if !self.is_one_curve() || self.summary().law_rows().next().is_none() {
+            return None;
         }
+        let [first, _] = self.figure_in_parts(is_narrow);
+        first
     }
 
-    /// Draws the speedup stack of the advised kind of team, for a page with the style sheet of sweeps.
+    /// Draws the figure of the laws for a page with the style sheet of sweeps: its first panel with the title and the
+    /// caption, and then its other panels.
     #[doc(hidden)]
-    pub fn stack_chart(&self, is_narrow: bool) -> Option<String> {
+    pub fn figure_in_parts(&self, is_narrow: bool) -> [Option<String>; 2] {
+        let measured_speedup = |row| self.measured_speedup(row);
+        let Some([first, others]) = sweep_summary::split_law_figure(self.summary(), &measured_speedup) else {
+            return [None, None];
+        };
         let column_count = if is_narrow { 1 } else { 2 };
         let is_file = false;
-        sweep_summary::stack_figure(self.summary())?.to_svg(column_count, is_file)
+        [self.with_proviso(first), Some(others)].map(|figure| figure?.to_svg(column_count, is_file))
     }
 
     /// Returns what the screen says about the laws, and its findings, each with its remedies.
@@ -272,10 +277,16 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds a chart with a panel for each law and a panel for cost. The caller renders the chart.
     pub(crate) fn law_figure(&self) -> Option<Figure> {
-        let basis = self.findings().verdict_basis()?;
-        let measured_speedup = |row| self.findings().measured.as_ref()?.value(row, "speedup");
-        let mut figure = sweep_summary::law_figure(self.summary(), &measured_speedup)?;
-        if basis == VerdictBasis::Contradicted {
+        self.with_proviso(sweep_summary::law_figure(self.summary(), &|row| self.measured_speedup(row))?)
+    }
+
+    fn measured_speedup(&self, row: usize) -> Option<f64> {
+        self.findings().measured.as_ref()?.value(row, "speedup")
+    }
+
+    /// Adds a warning to the title of a figure that measurements contradict. Returns `None` if the laws must not be shown.
+    fn with_proviso(&self, mut figure: Figure) -> Option<Figure> {
+        if self.findings().verdict_basis()? == VerdictBasis::Contradicted {
             figure.title.push_str(" (simulated; the measurements contradict it)");
         }
         Some(figure)

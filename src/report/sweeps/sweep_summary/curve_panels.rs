@@ -8,16 +8,14 @@ use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::{BoundKind, JudgedTeam, LawVerdict};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
-use crate::report::render::chart::style::{STYLES, colour_of, for_architectures};
+use crate::report::render::chart::style::{STYLES, colour_of, for_architecture, for_architectures};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::sentences::serial_law;
+use crate::report::wording::findings::laws::{bound_line_name, bounding_law};
 use crate::report::wording::findings::times;
 use crate::report::wording::{causes, conditions};
 
 /// More curves than this would only form a grey band.
 const MOST_CURVES: usize = 60;
-/// A panel has at most this many lines of its law, one for each serial share.
-const MOST_LAWS: usize = 3;
 /// The palette indices of the curves of a panel: the typical curve, the best curve, and others.
 pub(super) const CURVE_COLOURS: [usize; 6] = [0, 2, 7, 15, 9, 8];
 /// An interval is drawn if its half-width is at least this share of the largest team's bound. That bound is the lower
@@ -27,13 +25,13 @@ const VISIBLE_INTERVAL: f64 = 0.025;
 /// Gives the measured speedup of a row, if there is one.
 pub(crate) type MeasuredSpeedups<'a> = &'a dyn Fn(usize) -> Option<f64>;
 
-pub(super) fn has_panel_of_all_curves(summary: &SweepSummary) -> bool {
+fn has_panel_of_all_curves(summary: &SweepSummary) -> bool {
     let curves: usize = summary.highlights.laws.iter().map(|law| law.curves).sum();
     curves > summary.highlights.laws.len() && curves <= MOST_CURVES
 }
 
 /// Returns the colour that the charts of a page give to the curve of a row; `None` if they do not draw single curves.
-pub(super) fn page_colour(summary: &SweepSummary, row: usize) -> Option<usize> {
+fn page_colour(summary: &SweepSummary, row: usize) -> Option<usize> {
     let mut curves: Vec<&LawVerdict> = summary.verdicts.curves.iter().collect();
     if summary.needs_overview || curves.len() > STYLES {
         return None;
@@ -55,27 +53,47 @@ pub(super) fn all_curves(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
     laws_with_curves(summary).map(|law| curves_of_work(summary, law, measured)).collect()
 }
 
+/// Draws the speedups, with their law if all curves have the same. Speedups over different baselines cannot be compared,
+/// so such curves are drawn as times.
 fn curves_of_work(summary: &SweepSummary, law: &LawCurves, measured: MeasuredSpeedups<'_>) -> FigurePanel {
     let is_scaled = law.typical.is_scaled;
+    let verdicts: Vec<&LawVerdict> = summary.verdicts.judged().filter(|curve| curve.is_scaled == is_scaled).collect();
+    let is_measured = verdicts.iter().flat_map(|curve| &curve.teams).any(|team| measured(team.point).is_some());
+    let shows_times = !is_scaled && !is_measured && summary.has_different_baselines();
+    let height =
+        |point: usize, speedup: f64| if shows_times { summary.baseline_seconds(point) / speedup } else { speedup };
+
     let title = if is_scaled { "Speedup on a job that grows with the team" } else { "Speedup by size" };
     let mut panel = empty_panel(summary, &law.typical, title, String::new());
-    let verdicts: Vec<&LawVerdict> = summary.verdicts.judged().filter(|curve| curve.is_scaled == is_scaled).collect();
-    panel.lines.extend(law_lines(&verdicts));
+    if shows_times {
+        "Time by size".clone_into(&mut panel.title);
+        panel.y = ChartAxis::time("mean time");
+    } else if law.other_fractions.is_empty() {
+        panel.lines.push(law_line(summary, &law.typical));
+    }
 
     let mut named = Vec::new();
-    for (curve, colour) in coloured(summary, &law.compared) {
-        let Some(verdict) = summary.verdicts.of_row(curve.largest().point) else { continue };
-        named.push(FigureLine { curve: Some(verdict.id), ..simulated_line(curve, label(summary, law, curve), colour) });
-        named.extend(prediction_dots(verdict, colour));
-        let points = by_size(verdict, |team| measured(team.point));
+    for curve in law.compared.iter().take(CURVE_COLOURS.len()) {
+        let mut line = simulated_line(summary, law, curve, label(summary, law, curve));
+        for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
+            mark.is_ringed = team.is_advised;
+            if shows_times {
+                *mark = ChartMark { y: height(team.point, mark.y), interval: None, ..mark.clone() };
+            }
+        }
+        named.push(line);
+        let points = points_by_size(curve, |team| measured(team.point));
         if !points.is_empty() {
             named.push(FigureLine::new("measured", Stroke::Dots, points));
         }
     }
 
     // The other curves are drawn first, so that they lie behind the named ones.
-    let others = verdicts.iter().filter(|verdict| named.iter().all(|line| line.curve != Some(verdict.id)));
-    let grey_lines: Vec<FigureLine> = others.map(|verdict| grey_line(verdict)).collect();
+    let mut grey_lines = Vec::new();
+    for verdict in verdicts.iter().filter(|verdict| named.iter().all(|line| !line.curves.contains(&verdict.id))) {
+        let points = by_size(verdict, |team| Some(height(team.point, team.speedup.estimate)));
+        grey_lines.push(FigureLine { curves: vec![verdict.id], ..FigureLine::new("", Stroke::Thin, points) });
+    }
     if !grey_lines.is_empty() {
         panel.subtitle = format!("Grey: the other {} of {} curves", grey_lines.len(), verdicts.len());
     }
@@ -83,41 +101,15 @@ fn curves_of_work(summary: &SweepSummary, law: &LawCurves, measured: MeasuredSpe
     panel
 }
 
-fn by_size(verdict: &LawVerdict, value: impl Fn(&JudgedTeam) -> Option<f64>) -> Vec<(f64, f64)> {
+pub(super) fn by_size(verdict: &LawVerdict, value: impl Fn(&JudgedTeam) -> Option<f64>) -> Vec<(f64, f64)> {
     verdict.teams.iter().filter_map(|team| Some((f64::from(team.agents), value(team)?))).collect()
 }
 
-fn grey_line(verdict: &LawVerdict) -> FigureLine {
-    let points = by_size(verdict, |team| Some(team.speedup.estimate));
-    FigureLine { curve: Some(verdict.id), ..FigureLine::new("", Stroke::Thin, points) }
-}
-
-/// Returns a dashed line for each distinct prediction of Amdahl's or Gustafson's law. A lead lowers the prediction a
-/// little, which is drawn only if all teams have one.
-fn law_lines(verdicts: &[&LawVerdict]) -> Vec<FigureLine> {
-    let all_have_leads = verdicts.iter().all(|verdict| verdict.has_lead);
-    let mut curves: Vec<&LawVerdict> =
-        verdicts.iter().copied().filter(|curve| all_have_leads || !curve.has_lead).collect();
-    // The longest curve of each serial share stands for the others.
-    curves.sort_by_key(|curve| std::cmp::Reverse(curve.teams.len()));
-
-    let mut shares = Vec::new();
-    let mut lines = Vec::new();
-    for curve in curves {
-        let share = curve.serial_share.map(number::whole_percent);
-        let points = by_size(curve, |team| team.law);
-        if let Some(&(_, law)) = points.last().filter(|_| !shares.contains(&share) && lines.len() < MOST_LAWS) {
-            lines.push(dashed_line(format!("{}'s law {}", serial_law(curve.is_scaled), times(law, law)), points));
-            shares.push(share);
-        }
-    }
-    lines
-}
-
-pub(super) fn prediction_dots(verdict: &LawVerdict, colour: usize) -> Option<FigureLine> {
-    let prediction = verdict.quoted_prediction()?;
-    let points = by_size(verdict, |team| prediction.speedup(team.agents));
-    Some(FigureLine::new("", Stroke::HollowDots, points).coloured(colour))
+/// Returns the dashed line of Amdahl's or Gustafson's law for a curve.
+pub(super) fn law_line(summary: &SweepSummary, curve: &ShownCurve) -> FigureLine {
+    let largest = curve.largest();
+    let name = summary.verdicts.of_row(largest.point).map_or(bounding_law(curve.is_scaled), bound_line_name);
+    dashed_line(format!("{name} {}", times(largest.law, largest.law)), points_by_size(curve, |team| Some(team.law)))
 }
 
 /// Returns the line of the limit that a shared capacity sets, once a team approaches it.
@@ -134,7 +126,8 @@ pub(super) fn finished_shares(summary: &SweepSummary, law: &LawCurves) -> Option
     let subtitle = "The speedups count only these runs".to_owned();
     let mut panel = empty_panel(summary, &law.typical, "How many runs finish", subtitle);
     panel.y = ChartAxis::new("finished runs in %", |share| format!("{:.0}", 100.0 * share));
-    for (curve, colour) in coloured(summary, &law.compared) {
+    for curve in law.compared.iter().take(CURVE_COLOURS.len()) {
+        let colour = colour(summary, law, curve);
         let rows = &summary.verdicts.of_row(curve.largest().point)?.points;
         let points = rows.iter().map(|&row| (summary.agents(row).into(), summary.finished_share(row))).collect();
         panel.lines.push(FigureLine::new(label(summary, law, curve), Stroke::Solid, points).coloured(colour));
@@ -171,13 +164,27 @@ pub(super) fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve)
     conditions::chart_label(&settings)
 }
 
-/// Pairs the first few curves with their colours, which are those of the page's other charts if it draws these curves.
-pub(super) fn coloured<'a>(
-    summary: &'a SweepSummary,
-    curves: &'a [Arc<ShownCurve>],
-) -> impl Iterator<Item = (&'a Arc<ShownCurve>, usize)> {
-    let with_spare_colours = curves.iter().zip(CURVE_COLOURS);
-    with_spare_colours.map(|(curve, spare)| (curve, page_colour(summary, curve.largest().point).unwrap_or(spare)))
+/// Returns the colour of a curve in every panel. It is the colour of the page's other charts if they draw the curve, and
+/// otherwise that of its architecture, unless an earlier one of the compared curves has taken that.
+pub(super) fn colour(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> usize {
+    if let Some(colour) = page_colour(summary, curve.largest().point) {
+        return colour;
+    }
+
+    let mut taken = Vec::new();
+    let mut next_colour = |curve: &ShownCurve| {
+        let own = colour_of(for_architecture(&curve.architecture));
+        let colour = [own].into_iter().chain(CURVE_COLOURS).find(|colour| !taken.contains(colour)).unwrap_or(own);
+        taken.push(colour);
+        colour
+    };
+    let is_same = |other: &ShownCurve| other.largest().point == curve.largest().point;
+    let place = law.compared.iter().position(|other| is_same(other)).unwrap_or(0);
+    // Each panel has its own group of curves.
+    for earlier in &law.compared[place - place % CURVE_COLOURS.len()..place] {
+        next_colour(earlier);
+    }
+    next_colour(curve)
 }
 
 pub(super) fn points_by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> Option<f64>) -> Vec<(f64, f64)> {
@@ -185,14 +192,15 @@ pub(super) fn points_by_size(curve: &ShownCurve, value: impl Fn(&ShownTeam) -> O
 }
 
 /// Builds the line of a curve's simulated speedups, with whiskers on the intervals that are wide enough to see.
-pub(super) fn simulated_line(curve: &ShownCurve, label: String, colour: usize) -> FigureLine {
+pub(super) fn simulated_line(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve, label: String) -> FigureLine {
     let highest_bound = curve.largest().law.min(curve.largest().work_span);
     let marks = curve.teams.iter().map(|team| {
         let is_visible = team.has_interval && team.speedup.half_width >= VISIBLE_INTERVAL * highest_bound;
         let interval = is_visible.then(|| (team.speedup.low(), team.speedup.high()));
         ChartMark { interval, ..ChartMark::at((team.agents.into(), team.speedup.estimate)) }
     });
-    FigureLine { label, colour: Some(colour), marks: marks.collect(), ..FigureLine::default() }
+    let curves = Vec::from_iter(summary.verdicts.of_row(curve.largest().point).map(|verdict| verdict.id));
+    FigureLine { label, marks: marks.collect(), curves, ..FigureLine::default() }.coloured(colour(summary, law, curve))
 }
 
 pub(super) fn dashed_line(label: String, points: Vec<(f64, f64)>) -> FigureLine {

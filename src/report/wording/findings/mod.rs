@@ -20,7 +20,7 @@ use crate::problem::one_line;
 use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, grounds};
-pub(crate) use laws::{at_most, gain_reason, law_name, times};
+pub(crate) use laws::{gain_reason, law_name, times};
 pub(crate) use names::{FindingWords, under};
 
 /// A screen shows at most this many findings besides the laws and the bottleneck.
