@@ -2,6 +2,7 @@
 
 mod advice;
 mod degenerate;
+mod explorer;
 mod full_tables;
 mod laws;
 mod one_value;
