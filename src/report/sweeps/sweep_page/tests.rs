@@ -10,6 +10,8 @@ use crate::scenario::ScenarioFile;
 use crate::scenario::library;
 use crate::scenario::library::SCENARIOS;
 
+const DATA: &str = "<script type=\"application/json\" id=\"sweep\">";
+
 fn report(sweep: &SweepResult) -> SweepReport<'_> {
     let command = Some("brooks sweep 'a <b>' --seed 7".to_owned());
     let origin = Provenance {
@@ -23,16 +25,20 @@ fn report(sweep: &SweepResult) -> SweepReport<'_> {
     SweepReport { sweep, origin }
 }
 
-/// Renders the page, and checks the properties that every page must have.
+/// Renders the page, and checks the properties that every page must have. Returns it without its style sheet and its
+/// script, but with the data of the explorer.
 #[track_caller]
 fn page(report: &SweepReport<'_>) -> String {
-    let page = report.to_html();
-    assert!(page == report.to_html(), "the same bytes every time");
+    let whole = report.to_html();
+    assert!(whole == report.to_html(), "the same bytes every time");
+    let page =
+        without_element(&without_element(&whole, "<style>", "</style>"), "<script type=\"module\">", "</script>");
     assert_well_formed(&page);
 
-    // The page loads nothing and has no scripts.
+    // The page loads nothing, and has no other script.
+    let markup = without_element(&page, DATA, "</script>");
     for outside in ["http:", "https:", "<script", "<link", "<img", "@import", "url(h", "src="] {
-        assert!(!page.split("<body>").nth(1).unwrap_or_default().contains(outside), "{outside}");
+        assert!(!markup.split("<body>").nth(1).unwrap_or_default().contains(outside), "{outside}");
     }
     for svg in page.split("<svg").skip(1).filter(|svg| svg.contains("role=\"img\"")) {
         let svg = format!("<svg{}</svg>", svg.split("</svg>").next().unwrap_or_default());
@@ -50,8 +56,26 @@ fn page(report: &SweepReport<'_>) -> String {
     page
 }
 
-/// Counts the rows of the table of points.
+fn without_element(page: &str, start: &str, end: &str) -> String {
+    let Some((before, rest)) = page.split_once(start) else { return page.to_owned() };
+    [before, rest.split_once(end).expect("the element ends").1].concat()
+}
+
+fn explorer(page: &str) -> Option<Value> {
+    let (json, _) = page.split_once(DATA)?.1.split_once("</script>")?;
+    Some(serde_json::from_str(json).expect("JSON"))
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().expect("a list")
+}
+
+/// Counts the points of the explorer, or else the rows of the table of points.
 fn rows(page: &str) -> usize {
+    if let Some(data) = explorer(page) {
+        let curves = items(&data["conditions"]).iter().flat_map(|condition| items(&condition["curves"]));
+        return curves.flat_map(|curve| items(&curve["rows"])).filter(|cells| !items(cells).is_empty()).count();
+    }
     let table = page.split("<h2>Points</h2>").nth(1).and_then(|rest| rest.split("</tbody>").next());
     table.map_or(0, |table| table.matches("<tr>").count() - 1)
 }
@@ -65,14 +89,11 @@ fn page_starts_with_the_verdict_and_lists_every_point() {
     let order = [
         "<h1>try &lt;it&gt;</h1>",
         "Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.",
-        "mean time by agents",
+        "<section id=\"explorer\"",
+        "<figure>",
         "* advised",
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
-        "<h2>Details</h2>",
-        "speedup by agents",
-        "Where the time of self_claim goes.",
-        "<h2>Points</h2>",
         "<h2>What was assumed</h2>",
         ">brooks sweep 'a &lt;b&gt;' --seed 7 -o DIR\n",
     ];
@@ -94,9 +115,7 @@ fn every_built_in_scenario_has_a_page() {
         assert_eq!(rows(&whole), sweep.rows.len(), "{}", scenario.name);
         let debates = sweep.rows.iter().any(|row| sweep.architecture(row) == "debate");
         assert_eq!(whole.contains("debate: only its cost is modelled"), debates, "{}", scenario.name);
-        for row in &sweep.rows {
-            assert!(whole.contains(&row.digest.to_string()), "{}: {:?}", scenario.name, row.axes);
-        }
+        assert!(whole.contains(&report(&sweep).digest().to_string()), "{}", scenario.name);
 
         // A sweep that is read back from its CSV table has the same page.
         let head = SweepResult { rows: Vec::new(), ..sweep.clone() };
@@ -182,7 +201,7 @@ fn page_gives_no_advice_by_condition_when_every_point_has_its_own() {
         row.axes[2] = format!("0.{place:02}");
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("no choice is settled") && !page.contains("The advice by"));
+    assert!(page.contains("no choice is settled") && explorer(&page).is_none());
     assert_eq!(rows(&page), 18);
 }
 
@@ -200,14 +219,14 @@ fn many(copies: usize) -> SweepResult {
 }
 
 #[test]
-fn page_has_a_section_per_condition_up_to_four_and_an_overview_beyond() {
+fn page_has_every_condition_under_one_headline() {
     for copies in [2, 4, 5, 166] {
         let sweep = many(copies);
         let page = page(&report(&sweep));
         assert_eq!(rows(&page), 6 * copies);
-        assert_eq!(page.matches("<h3>kind").count(), if copies <= 4 { copies } else { 0 });
-        assert_eq!(page.contains("<h2>Which team?</h2>"), copies > 4);
-        let prose: String = page.split("<svg").filter_map(|part| part.rsplit("</svg>").next()).collect();
+        assert_eq!(items(&explorer(&page).expect("an explorer")["conditions"]).len(), copies);
+        let markup = without_element(&page, DATA, "</script>");
+        let prose: String = markup.split("<svg").filter_map(|part| part.rsplit("</svg>").next()).collect();
         assert_eq!(prose.matches("up front (preassigned)").count(), 1, "one headline covers all");
         assert_eq!(report(&sweep).table().rows().len(), copies);
     }
@@ -217,11 +236,22 @@ fn page_has_a_section_per_condition_up_to_four_and_an_overview_beyond() {
 fn page_of_fifty_thousand_points_stays_small() {
     let sweep = many(8_400);
     let page = page(&report(&sweep));
-    assert!(page.len() < 1_500_000, "{} bytes", page.len());
-    assert_eq!(rows(&page), points::FASTEST);
-    for said in ["The 250 fastest of 50,400 points", "in all 8,400 conditions"] {
+    assert!(page.len() < 5_000_000, "{} bytes", page.len());
+    assert_eq!(rows(&page), 9_996);
+    for said in ["The explorer holds 9,996 of 50,400 points", "in all 8,400 conditions"] {
         assert!(page.contains(said), "{said}");
     }
+}
+
+#[test]
+fn large_unfinished_sweep_lists_its_fastest_points() {
+    let sweep = many(170);
+    let mut report = report(&sweep);
+    report.origin.points += 1;
+
+    let page = page(&report);
+    assert_eq!(rows(&page), points::FASTEST);
+    assert!(page.contains("The 250 fastest of 1,020 points"));
 }
 
 #[test]
@@ -244,11 +274,11 @@ fn markup_in_names_is_escaped_on_the_page() {
     report.origin.brooks = bad.to_owned();
 
     let page = page(&report);
-    assert!(!page.contains("<script") && !page.contains('\u{0}'));
+    assert!(explorer(&page).is_some() && !page.contains("<script>") && !page.contains('\u{0}'));
 }
 
 #[test]
-fn page_draws_only_the_first_twelve_architectures() {
+fn explorer_has_all_of_twenty_architectures() {
     let mut sweep = sweep();
     let row = sweep.rows[0].clone();
     sweep.rows.clear();
@@ -260,6 +290,6 @@ fn page_draws_only_the_first_twelve_architectures() {
         sweep.rows.push(row);
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("12 of 20 curves"));
+    assert_eq!(items(&explorer(&page).expect("an explorer")["teams"]).len(), 20);
     assert_eq!(rows(&page), 40);
 }
