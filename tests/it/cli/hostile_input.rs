@@ -58,7 +58,7 @@ fn slow_a_hostile_name_cannot_inject_content_into_the_output() {
     for picture in ["run.svg", "out/curve.svg", "out/report.html"] {
         let text = std::fs::read_to_string(folder.path().join(picture)).expect("a picture");
         assert_harmless(&text, picture);
-        assert!(!text.contains("<script"), "{picture}");
+        assert_eq!(text.matches("<script").count(), 2 * text.matches("id=\"explorer\"").count(), "{picture}");
     }
     // Errors are told with the names that are wrong.
     run(&format!("run {scenario} --set workload.tasks[2].depends_on=[\"\\e[2J\\n::error::x\"]")).exits(2);

@@ -40,7 +40,9 @@ fn html_page_shows_answer_and_is_self_contained() {
         let first = said.stdout.lines().find(|line| !line.trim().is_empty()).expect("an answer");
         assert!(text.contains(first.trim()), "{command}: {first}\n{}", &text[..text.len().min(3_000)]);
         assert_eq!(body.contains("role=\"img\""), has_picture, "{command}");
-        for outside in ["https:", "<script", "<link", "<img", "@import", "src=", "NaN"] {
+        // Only the explorer of a sweep has scripts: its data and its code.
+        assert_eq!(body.matches("<script").count(), 2 * body.matches("id=\"explorer\"").count(), "{command}");
+        for outside in ["https:", "<link", "<img", "@import", "src=", "NaN"] {
             assert!(!body.contains(outside), "{command}: {outside}");
         }
     }

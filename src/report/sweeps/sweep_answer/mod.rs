@@ -384,11 +384,13 @@ impl<'a> SweepAnswer<'a> {
         grounds::tested(self.summary())
     }
 
-    /// Draws the causes of lost time: the ranking of the diagnosed team's curve, or else that team's own diagnosis.
+    /// Draws the causes of lost time: the ranking of a curve, or else the diagnosed team's own diagnosis.
     pub(crate) fn lost_time_chart(&self) -> Document {
         let mut page = Document::default();
         let Some((row, diagnosis)) = self.findings().diagnosis() else { return page };
         let ranking = self.summary().verdicts.of_row(row).and_then(|curve| curve.ranking());
+        // Among many curves, only the typical one has a ranking, and the rest of the page quotes it.
+        let ranking = ranking.or_else(|| self.summary().typical_verdict()?.ranking());
         let (row, diagnosis) = ranking.map_or((row, diagnosis), |ranking| (ranking.row, &ranking.diagnosis));
 
         if let Some(chart) = causes::picture(diagnosis) {

@@ -146,6 +146,7 @@ impl SweepReport<'_> {
         if is_summarised {
             screen.legend = Vec::from_iter(sweep_summary::largest_team(answer.summary()));
         }
+        screen.title.clone_from(&self.sweep.scenario);
         // The hints on seeing more are for a terminal.
         screen.closing.clear();
 

@@ -219,7 +219,7 @@ fn charts_draw_one_law_per_parallel_fraction() {
         brooks(&line).within(&folder).run().done();
         let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("a file");
         assert!(labels.iter().all(|label| read("out/curve.svg").contains(label)), "{}", read("out/curve.svg"));
-        assert!(read("page.html").contains("curve by curve"));
+        assert!(labels.iter().all(|label| read("page.html").contains(label)));
         assert_eq!(read("out/laws.csv").lines().count(), if more.is_empty() { 3 } else { 9 });
     }
 }

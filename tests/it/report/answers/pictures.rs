@@ -13,7 +13,7 @@ fn page(line: &str, stdin: &str) -> String {
 #[test]
 fn main_chart_shows_the_relevant_metric() {
     for (line, title) in [
-        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one (self_claim); Amdahl's law gives 1.60x"),
+        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one (self_claim)"),
         ("hello -n 1,2 -r 3 --set metric=cost", "cost by agents"),
         ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "mean time by latency"),
         ("published/chen-votes -r 2", "quality by agreement.of"),
@@ -29,7 +29,8 @@ fn main_chart_shows_the_relevant_metric() {
 
 #[test]
 fn details_have_a_chart_for_each_metric_and_bars_for_each_team() {
-    let page = page("sweep hello -n 1,2 -r 2 -a self_claim,preassigned --set diagnosis.runs=0", "");
+    // The page of a sweep has the explorer instead.
+    let page = page("compare hello -n 1,2 -r 2 -a self_claim,preassigned --set diagnosis.runs=0", "");
 
     let (_, details) = page.split_once("<h2>Details</h2>").expect("a section");
     for metric in ["mean time", "speedup", "token use", "cost", "call count"] {

@@ -109,7 +109,11 @@ fn slow_a_sweep_of_over_10000_points_still_gets_a_summary_and_an_html_page() {
         text.starts_with("Use ") && text.contains("10,004 combinations") && text.contains("8 of 2,501 values"),
         "{text}"
     );
-    assert!(std::fs::read_to_string(folder.path().join("page.html")).expect("a page").contains("Which team?"));
+    assert!(
+        std::fs::read_to_string(folder.path().join("page.html"))
+            .expect("a page")
+            .contains("holds 10,000 of 10,004 points")
+    );
 }
 
 #[test]

@@ -196,7 +196,7 @@ impl Builder<'_> {
         for ((text, _), row) in tiles.iter_mut().zip(rows) {
             if row.is_some_and(|row| !self.is_settled(row)) {
                 text.push('?');
-                doubt = " More runs could change a choice that is marked with a question mark.";
+                doubt = " A question mark means that more runs could change it.";
             }
         }
         let note = format!("Each tile gives the size of the advised team.{doubt}");
@@ -206,7 +206,7 @@ impl Builder<'_> {
     fn spark_note(&self) -> String {
         let figure = self.figures.measures[self.first_measure()].label.to_lowercase();
         let dot = if self.shows_advice() { ", with a dot at the advised size" } else { "" };
-        format!("Its line is the {figure} by {}{dot}.", self.axis_name(self.grid.steps.axes[0]))
+        format!("The line is the {figure} by {}{dot}.", self.axis_name(self.grid.steps.axes[0]))
     }
 
     /// Returns the small curve of each tile. All tiles with the same kind of work share their scale.
