@@ -26,7 +26,7 @@ use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::measured::{advice, errors, figure};
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page::{Provenance, SweepReport};
+use crate::report::sweeps::sweep_page::Provenance;
 use crate::report::wording::assumptions;
 
 /// Makes `Findings::study` explain the gap to the scaling laws at every team size.
@@ -302,10 +302,8 @@ impl<'a> Answer<'a> {
 
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         self.study_for_text();
-        let mut page = match self.advice.answer_for_sweep_page() {
-            Some(answer) => SweepReport { sweep: answer.sweep(), origin: origin.clone() }.page_of(&answer),
-            None => self.advice.page(origin, is_verbose),
-        };
+        let with_explorer = self.advice.explored().and_then(|answer| answer.page(origin));
+        let mut page = with_explorer.unwrap_or_else(|| self.advice.page(origin, is_verbose));
         if let Some((sweep, measured)) = self.comparison_to_add() {
             page.open_sections_with(figure::section(sweep, measured));
         }

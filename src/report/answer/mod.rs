@@ -13,8 +13,9 @@ mod workflow;
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
+use crate::report::recordings::workflow::WorkflowReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page::{Provenance, missing};
+use crate::report::sweeps::sweep_page::{Provenance, SweepReport, missing};
 
 pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
@@ -30,6 +31,31 @@ pub(crate) enum Audience {
     People,
     Json,
     Csv,
+}
+
+/// An answer whose page can have the explorer.
+///
+/// That page is not built by a method of [`Advice`], because all of those are linked into the playground's module,
+/// which does not use the explorer.
+pub(crate) enum Explored<'a> {
+    Teams(SweepAnswer<'a>),
+    Workflow(&'a WorkflowReport, SweepAnswer<'a>),
+}
+
+impl Explored<'_> {
+    /// Returns `None` if the answer's ordinary page is to be shown.
+    pub(crate) fn page(&self, origin: &Provenance) -> Option<Document> {
+        match self {
+            Explored::Teams(answer) => {
+                Some(SweepReport { sweep: answer.sweep(), origin: origin.clone() }.page_of(answer))
+            }
+            // Only a sweep has planned its points, and only a finished one has all of them.
+            Explored::Workflow(report, answer) if origin.points == answer.sweep().rows.len() => {
+                report.explorer_page(answer, origin.command.as_deref())
+            }
+            Explored::Workflow(..) => None,
+        }
+    }
 }
 
 /// A report that advises.
@@ -91,9 +117,8 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
-    /// Returns the answer for the page of a sweep, if that takes the place of [`Advice::page`]. The caller builds that
-    /// page, because every trait method is linked into the playground, which does not use the explorer.
-    fn answer_for_sweep_page(&self) -> Option<SweepAnswer<'_>> {
+    /// Returns what a page with the explorer is built from, if this kind of answer can have one.
+    fn explored(&self) -> Option<Explored<'_>> {
         None
     }
 

@@ -8,7 +8,7 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, data};
+use crate::report::answer::{Advice, Explored, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
@@ -88,13 +88,13 @@ impl Advice for TeamsAdvice {
         answer.speedup_chart()
     }
 
-    fn answer_for_sweep_page(&self) -> Option<SweepAnswer<'_>> {
-        let answer = self.answer();
+    fn explored(&self) -> Option<Explored<'_>> {
+        let mut answer = self.answer();
         let measured = MeasuredHeadline::new(&self.result, &self.findings);
-        if measured.is_empty() {
-            return Some(answer);
+        if !measured.is_empty() {
+            let headline = measured.around(answer.headline());
+            answer = answer.with_headline(headline);
         }
-        let headline = measured.around(answer.headline());
-        Some(answer.with_headline(headline))
+        Some(Explored::Teams(answer))
     }
 }

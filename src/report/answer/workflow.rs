@@ -8,7 +8,7 @@ use crate::experiment::advice::Contest;
 use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience, data};
+use crate::report::answer::{Advice, Audience, Explored, data};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::workflow::{CapacityReport, WorkflowReport};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -102,6 +102,10 @@ impl Advice for WorkflowAdvice {
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
+    }
+
+    fn explored(&self) -> Option<Explored<'_>> {
+        Some(Explored::Workflow(&self.report, self.answer()))
     }
 
     fn stream_warning(&self) -> Option<Note> {

@@ -46,6 +46,7 @@ use crate::report::render::number;
 use crate::report::render::table::Table;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_answer::explorer::Explorer;
 use crate::report::wording::assumptions;
 use crate::report::wording::causes;
 use crate::report::wording::findings::ToldFinding;
@@ -250,17 +251,37 @@ impl WorkflowReport {
 
         let basis = notes::basis(answer);
         let mut document = self.screen(sweep, detail, basis.lines).document(detail);
+        self.add_closing(&mut document, basis.assumed, detail);
+        document
+    }
 
+    /// Builds the page of a sweep around its explorer; `None` if it gets none. `command` repeats the sweep.
+    pub(crate) fn explorer_page(&self, sweep: &SweepAnswer<'_>, command: Option<&str>) -> Option<Document> {
+        let answer = &self.answer;
+        if answer.ledger.as_ref().is_some_and(|rows| rows.lacks_requests()) {
+            return None;
+        }
+        let columns = table::points(answer, sweep.findings()).columns;
+        let explorer = Explorer::for_workflow(sweep, columns, &|curve, advised| self.advice(curve, advised), command)?;
+
+        let basis = notes::basis(answer);
+        let screen = self.screen(sweep, Detail::PAGE, basis.lines);
+        let mut page = explorer.page(answer.result.question.as_deref(), screen, Document::default());
+        self.add_closing(&mut page, basis.assumed, Detail::PAGE);
+        Some(page)
+    }
+
+    /// Adds what follows the screen: what was `assumed`, a hint, the pictures of a page, and the footer.
+    fn add_closing(&self, document: &mut Document, assumed: Option<String>, detail: Detail) {
         // The `assumptions` module finds this list by its label, and adds the defaults that affect the answer.
-        if let Some(assumed) = basis.assumed {
+        if let Some(assumed) = assumed {
             document.list(assumptions::LABEL, &[assumed]);
         }
-        self.add_hint_on_changes(&mut document, detail);
+        self.add_hint_on_changes(document, detail);
         if detail.is_page() {
-            self.add_figures(&mut document);
+            self.add_figures(document);
         }
-        document.footer(&footer(answer.result.seed, &self.command));
-        document
+        document.footer(&footer(self.answer.result.seed, &self.command));
     }
 
     /// Builds the report on a log whose calls are not tied to requests. Its simulation is not shown.

@@ -93,6 +93,15 @@ fn constant_team_size_puts_another_numeric_axis_along_the_chart() {
 }
 
 #[test]
+fn workflow_has_its_own_columns_and_advice() {
+    let data = data(&page("sweep map-reduce -n 1,2,4 --axis workload.items=2,4 -r 2"));
+    let condition = &data["conditions"][0];
+    assert_eq!(data["x"]["label"], "Concurrency");
+    assert!(condition["advice"].as_str().expect("a text").starts_with("Use a concurrency of 2"), "{condition}");
+    assert_eq!(condition["scales"][0]["title"], "Speedup over a concurrency of 1");
+}
+
+#[test]
 fn sweeps_without_curves_of_jobs_get_a_table_of_points_instead() {
     for command in [
         "sweep load-balancing -r 1",

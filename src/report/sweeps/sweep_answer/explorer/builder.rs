@@ -1,6 +1,6 @@
 //! Builds the data of the explorer from the answer to a sweep, and names its axes, teams and metrics.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
@@ -8,6 +8,8 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::chart::style::{colour_of, for_architectures};
+use crate::report::sweeps::point_grid::FigureColumn;
+use crate::report::sweeps::sweep_answer::explorer::CurveAdvice;
 use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
@@ -29,6 +31,7 @@ pub(super) struct Builder<'a> {
     pub(super) figures: Figures,
     /// `None` if the verdicts on the curves must not be shown.
     pub(super) basis: Option<VerdictBasis>,
+    pub(super) workflow_advice: Option<CurveAdvice<'a>>,
     /// The advised rows, each with true if more runs cannot change the choice.
     advised: BTreeMap<usize, bool>,
     /// For an axis of conditions and a value on it, the short name of that value.
@@ -37,7 +40,11 @@ pub(super) struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     /// Returns `None` if the sweep has no curves of whole jobs on a grid, or if no run finished.
-    pub(super) fn new(answer: &'a SweepAnswer<'a>) -> Option<Builder<'a>> {
+    pub(super) fn new(
+        answer: &'a SweepAnswer<'a>,
+        columns: Vec<FigureColumn>,
+        workflow_advice: Option<CurveAdvice<'a>>,
+    ) -> Option<Builder<'a>> {
         let view = &answer.view;
         let findings = answer.findings();
         let summary = answer.summary();
@@ -49,16 +56,15 @@ impl<'a> Builder<'a> {
         let mut value_names = BTreeMap::new();
         for levels in grid.axes.iter().chain([&grid.steps]) {
             let axis = levels.axes[0];
-            for &row in &levels.examples {
-                let name = conditions::value(view.axis_name(axis), &conditions::value_name(view.sweep, row, axis));
-                value_names.insert((axis, view.sweep.rows[row].axes[axis].as_str()), name);
-            }
+            let values = levels.examples.iter().map(|&row| view.sweep.rows[row].axes[axis].as_str());
+            value_names.extend(values.map(|value| (axis, value)).zip(distinct_names(view, levels)));
         }
 
         Some(Builder {
             answer,
             grid,
-            figures: Figures::new(view),
+            figures: Figures::new(view, columns),
+            workflow_advice,
             basis: findings.verdict_basis(),
             advised: findings.decision.advised.iter().map(|advice| (advice.row, advice.is_settled)).collect(),
             value_names,
@@ -174,7 +180,9 @@ impl<'a> Builder<'a> {
     pub(super) fn team_name(&self, team: usize) -> String {
         let view = self.view();
         let row = self.grid.teams.examples[team];
-        if self.grid.teams.axes.is_empty() {
+        if self.grid.teams.axes.is_empty() && view.terms().is_workflow {
+            "the workflow".to_owned()
+        } else if self.grid.teams.axes.is_empty() {
             one_line(team_names::short_name(view.sweep.architecture(&view.sweep.rows[row]), &[])).into_owned()
         } else {
             view.label(row, &self.grid.teams.axes)
@@ -242,5 +250,17 @@ impl<'a> Builder<'a> {
             Some(verdict) => self.grid.condition_of(verdict.last_point()),
             None => self.grid.axes.iter().map(|axis| axis.count() / 2).collect(),
         }
+    }
+}
+
+/// Names the values of an axis. Probabilities become percentages, unless two of them would then read the same.
+fn distinct_names(view: &SweepView<'_>, levels: &Levels) -> Vec<String> {
+    let axis = levels.axes[0];
+    let exact: Vec<String> = levels.examples.iter().map(|&row| conditions::value_name(view.sweep, row, axis)).collect();
+    let rounded: Vec<String> = exact.iter().map(|value| conditions::value(view.axis_name(axis), value)).collect();
+    if rounded.iter().collect::<BTreeSet<_>>().len() == rounded.len() {
+        rounded
+    } else {
+        exact.iter().map(|value| one_line(value).into_owned()).collect()
     }
 }

@@ -68,11 +68,16 @@ impl Builder<'_> {
         if self.grid.axes.is_empty() || view.advice.choices.is_empty() {
             return Vec::new();
         }
+        let advised = self.advised(condition);
+        if let Some(word_advice) = self.workflow_advice {
+            let is_one_curve = view.is_along_agents() && condition.curves.len() == 1;
+            let rows: Vec<usize> = condition.curves[0].iter().flatten().copied().collect();
+            return Vec::from_iter(is_one_curve.then(|| word_advice(&rows, advised.first().copied())));
+        }
         if let Some(line) = advice::of_policy(&view.findings.decision.policy, view.terms()) {
             return vec![line];
         }
 
-        let advised = self.advised(condition);
         let is_one_contest = self.grid.steps.axes.iter().all(|axis| view.advice.choices.contains(axis));
         let mut lines = match advised[..] {
             _ if is_one_contest && !self.is_scaled(condition) => {
@@ -105,7 +110,10 @@ impl Builder<'_> {
 
     fn scale(&self, measure: &Measure, top: f64, is_scaled: bool) -> Scale {
         let view = self.view();
-        let baseline = if view.sweep.rows.iter().any(|row| row.over_one_agent) {
+        let is_workflow = view.terms().is_workflow;
+        let baseline = if is_workflow {
+            "a concurrency of 1"
+        } else if view.sweep.rows.iter().any(|row| row.over_one_agent) {
             unusual_baseline(self.answer.summary()).unwrap_or("one agent")
         } else {
             "the baseline"
@@ -114,6 +122,11 @@ impl Builder<'_> {
         let title = match measure.key {
             SPEEDUP if is_scaled => format!("Work per hour, relative to {baseline}"),
             SPEEDUP => format!("Speedup over {baseline}"),
+            TIME if is_workflow => match self.figures.columns[measure.column].title.as_str() {
+                TIME => "Time of a request".to_owned(),
+                figure => format!("Time of a request ({figure})"),
+            },
+            key if is_workflow && SPENDING.contains(&key) => format!("{} of a request", measure.label),
             key if key == TIME || SPENDING.contains(&key) => format!("{} of a run{growth}", measure.label),
             _ => measure.label.clone(),
         };
@@ -195,7 +208,7 @@ impl Builder<'_> {
         }
 
         let share = format!("Share of {}'s speedup", serial_law(self.is_scaled(condition)));
-        vec!["Largest team".to_owned(), share, "Error of Gunther's prediction".to_owned()]
+        vec!["Largest size".to_owned(), share, "Error of Gunther's prediction".to_owned()]
     }
 
     fn verdict_cells(&self, verdict: Option<&LawVerdict>) -> Vec<String> {

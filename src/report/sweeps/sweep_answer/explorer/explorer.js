@@ -22,6 +22,7 @@ const LABEL_GAP = 17;
 const CHARACTER = 7;
 /** A control with more options is a list. */
 const MOST_BUTTONS = 6;
+const FEW_TILES = 12;
 /** With more curves, only the chosen one has a colour and a label. */
 const MOST_LABELLED = 12;
 /** With more steps, only the points with unfinished runs have a mark. */
@@ -182,6 +183,7 @@ function buildOverview(/** @type {Overview} */ { columns, rows, isDense, isWrapp
   put('layer-note', layer.note);
   byId('map').classList.toggle('dense', isDense);
   byId('map').classList.toggle('wrapped', isWrapped);
+  byId('map').style.setProperty('--columns', String(across.length));
 
   const innerValues = (/** @type {number[]} */ axes) => item(data.axes, item(axes, -1)).values;
   /** @type {(axes: number[], values: number[]) => string} */
@@ -195,7 +197,6 @@ function buildOverview(/** @type {Overview} */ { columns, rows, isDense, isWrapp
   const height = innerValues(rows).length;
   const longestTick = Math.max(...innerValues(rows).map((value) => value.tick.length));
   byId('map').style.setProperty('--side', `${Math.min(longestTick + 0.5, 14)}ch`);
-  byId('map').style.setProperty('--columns', String(across.length));
 
   const outerValues = (/** @type {number[]} */ axes) => item(data.axes, item(axes, 0)).values;
   /** @type {(head: string, blocks: Element[]) => Element} */
@@ -504,6 +505,8 @@ function copyCommand() {
 function start() {
   byId('explorer').hidden = false;
   byId('explorer').classList.toggle('single', !data.overview);
+  // A few tiles leave room for the laws below them.
+  byId('explorer').classList.toggle('few', data.conditions.length > 1 && data.conditions.length <= FEW_TILES);
   byId('over').hidden = !data.overview;
   byId('again').hidden = !data.rerun;
   put('over-title', data.overview?.title);

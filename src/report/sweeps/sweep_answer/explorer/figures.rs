@@ -3,7 +3,6 @@
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::number;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, speedup_format};
-use crate::report::sweeps::sweep_answer::columns;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::capitalised;
 
@@ -42,7 +41,8 @@ impl Measure {
         let mut margins = Vec::new();
         for (row, outcome) in view.sweep.rows.iter().zip(&view.advice.outcomes) {
             let interval = match column.key {
-                TIME => outcome.map(|team| team.time.interval()),
+                // The time of a workflow may be a percentile of its requests, which has no such interval.
+                TIME if !view.terms().is_workflow => outcome.map(|team| team.time.interval()),
                 SPEEDUP => row.speedup,
                 _ => None,
             };
@@ -50,7 +50,7 @@ impl Measure {
             margins.push(interval.map(|mean| mean.half_width / mean.estimate).filter(|margin| margin.is_normal()));
         }
 
-        let label = if column.key == SPEEDUP { "Speedup".to_owned() } else { capitalised(&column.title) };
+        let label = capitalised(if matches!(column.key, SPEEDUP | TIME) { column.key } else { &column.title });
         let means = column.cells.iter().map(|cell| cell.raw.parse().ok()).collect();
         Some(Measure { key: column.key, label, column: index, axis, means, margins })
     }
@@ -77,9 +77,7 @@ pub(super) struct Figures {
 }
 
 impl Figures {
-    pub(super) fn new(view: &SweepView<'_>) -> Figures {
-        let is_detailed = false;
-        let mut columns = columns::point_figures(view, is_detailed).columns;
+    pub(super) fn new(view: &SweepView<'_>, mut columns: Vec<FigureColumn>) -> Figures {
         // The screen has one column of a law for all curves, whereas each curve here gets its own.
         columns.retain(|column| column.role != ColumnRole::Law && column.cells.iter().any(|cell| !cell.raw.is_empty()));
         columns.sort_by_key(|column| column.key == SPEEDUP);

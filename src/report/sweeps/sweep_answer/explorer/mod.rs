@@ -16,6 +16,7 @@ mod tiles;
 
 use crate::report::document::{Detail, Document};
 use crate::report::render::script::PageScript;
+use crate::report::sweeps::point_grid::FigureColumn;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use builder::Builder;
@@ -25,6 +26,9 @@ pub(crate) use thinning::ThinnedSweep;
 const MARKUP: &str = include_str!("explorer.html");
 const STYLE: &str = include_str!("explorer.css");
 const SCRIPT: &str = include_str!("explorer.js");
+
+/// Words the advice on the rows of one curve of a workflow, given the advised row.
+pub(crate) type CurveAdvice<'a> = &'a dyn Fn(&[usize], Option<usize>) -> String;
 
 pub(crate) struct Explorer {
     /// The data for the script, as JSON.
@@ -44,8 +48,25 @@ impl Explorer {
         }
     }
 
+    /// Like `new`, for a workflow, which has its own `columns` and words its own `advice`. It is never thinned.
+    pub(crate) fn for_workflow(
+        answer: &SweepAnswer<'_>,
+        columns: Vec<FigureColumn>,
+        advice: CurveAdvice<'_>,
+        command: Option<&str>,
+    ) -> Option<Explorer> {
+        if answer.sweep().rows.len() > MOST_POINTS {
+            return None;
+        }
+        Explorer::build(&Builder::new(answer, columns, Some(advice))?, command, "")
+    }
+
     fn with_omission(answer: &SweepAnswer<'_>, command: Option<&str>, omission: &str) -> Option<Explorer> {
-        let data = Builder::new(answer)?.data(command, !omission.is_empty());
+        Explorer::build(&Builder::new(answer, answer.points().columns, None)?, command, omission)
+    }
+
+    fn build(builder: &Builder<'_>, command: Option<&str>, omission: &str) -> Option<Explorer> {
+        let data = builder.data(command, !omission.is_empty());
         Some(Explorer { data: serde_json::to_string(&data).ok()?, omission: omission.to_owned() })
     }
 

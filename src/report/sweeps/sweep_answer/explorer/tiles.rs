@@ -14,6 +14,7 @@ use crate::report::sweeps::sweep_answer::explorer::data::{Condition, ConditionAx
 use crate::report::sweeps::sweep_answer::explorer::figures::{SPEEDUP, SPENDING, TIME};
 use crate::report::sweeps::sweep_answer::explorer::grid::ConditionRows;
 use crate::report::sweeps::sweep_summary::serial_law;
+use crate::report::wording::conditions::capitalised;
 
 /// Up to this many columns and rows, each tile has a text and a curve.
 const MOST_COLUMNS: usize = 12;
@@ -166,7 +167,7 @@ impl Builder<'_> {
 
         let last_step = self.grid.steps.examples[self.grid.steps.count() - 1];
         let scope = if self.shows_advice() {
-            "of the advised team".to_owned()
+            format!("with the advised {}", self.size_name())
         } else {
             format!("with {}", view.label(last_step, &self.grid.steps.axes))
         };
@@ -187,6 +188,10 @@ impl Builder<'_> {
         layers
     }
 
+    fn size_name(&self) -> &'static str {
+        if self.view().terms().is_workflow { "concurrency" } else { "team size" }
+    }
+
     fn size_layer(&self, rows: &[Option<usize>]) -> (Layer, Vec<Tile>) {
         let sizes = rows.iter().map(|row| row.map(|row| self.view().sweep.rows[row].agents));
         let values: Vec<_> = sizes.map(|size| size.map(|size| (f64::from(size), size.to_string()))).collect();
@@ -199,8 +204,8 @@ impl Builder<'_> {
                 doubt = " A question mark means that more runs could change it.";
             }
         }
-        let note = format!("Each tile gives the size of the advised team.{doubt}");
-        (Layer { id: "size", label: "Team size".to_owned(), shades, note }, tiles)
+        let note = format!("Each tile gives the advised {}.{doubt}", self.size_name());
+        (Layer { id: "size", label: capitalised(self.size_name()), shades, note }, tiles)
     }
 
     fn spark_note(&self) -> String {
@@ -247,7 +252,7 @@ fn share_layer(verdicts: &[Option<&LawVerdict>]) -> Option<(Layer, Vec<Tile>)> {
     let occurs = |is_scaled: &bool| verdicts.iter().flatten().any(|verdict| verdict.is_scaled == *is_scaled);
     let laws: Vec<&str> = [false, true].into_iter().filter(occurs).map(serial_law).collect();
     let (tiles, shades) = shaded(&values);
-    let note = "Each tile gives the share of the law's speedup that the largest team of the advised kind reaches.";
+    let note = "Each tile gives the share of the law's speedup that its curve reaches at the largest size.";
     Some((Layer { id: "law", label: laws.join(", "), shades, note: note.to_owned() }, tiles))
 }
 
@@ -274,7 +279,7 @@ fn prediction_layer(verdicts: &[Option<&LawVerdict>]) -> Option<(Layer, Vec<Tile
         tiles.push((number::whole_percent(test.error().abs()), shade));
     }
 
-    let note = "Each tile gives the error of Gunther's prediction for the advised kind of team. There is none for a \
+    let note = "Each tile gives the error of Gunther's prediction for its curve. There is none for a \
                 growing job, or for a curve that follows Amdahl's law or ends at a hard limit.";
     Some((Layer { id: "gunther", label: "Gunther".to_owned(), shades, note: note.to_owned() }, tiles))
 }
