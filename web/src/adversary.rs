@@ -25,7 +25,9 @@ pub(crate) fn answer(
     events: &[String],
 ) -> Result<Value, Failure> {
     let mut bounds = ExplorationBounds { states: MAX_STATES, ..ExplorationBounds::of(scenario) };
-    bounds.faults.early_time_outs |= u32::from(scenario.architecture.spec().handlers.is_some());
+    let is_protocol = scenario.architecture.spec().handlers.is_some();
+    let usual_time_outs = bounds.faults.early_time_outs.max(u32::from(is_protocol));
+    bounds.faults.early_time_outs = question.time_outs.unwrap_or(usual_time_outs);
 
     let mut events = events.to_vec();
     let mut search = Value::Null;

@@ -34,8 +34,5 @@ fn preset_json(group: &str, scenario: &BuiltIn) -> Value {
 }
 
 fn version_json(version: &LessonVersion) -> Value {
-    json!({
-        "kind": version.kind, "label": version.label, "command": version.command,
-        "preset": version.scenario(), "settings": version.settings(), "axes": version.axes(),
-    })
+    json!({ "kind": version.kind, "label": version.label, "command": version.command })
 }

@@ -125,4 +125,6 @@ pub(crate) struct RunQuestion {
     /// True to replace those events with the shortest counterexample, if there is one.
     #[serde(default)]
     pub(crate) search: bool,
+    /// The time-outs that a search may fire early; `None` to allow one in any protocol.
+    pub(crate) time_outs: Option<u32>,
 }
