@@ -27,12 +27,16 @@ def explain(tmp_path, monkeypatch, capsys):
         assert main(["grade", assignment, "mine.py", "--diagram", "why.svg"]) == 1
 
         _, story, ending, _ = capsys.readouterr().out.split("\n\n")
-        assert "Agent 1 is index 0" in story
+        assert "Agents are numbered from 0" in story
+        assert max(map(len, f"{story}\n{ending}".splitlines())) <= 100
+        # Join the lines that continue an event, the verdict or a state.
+        story = re.sub(r"\n {16,}(?!now | )", " ", story)
+        ending = re.sub(r"\n {4,}", " ", ending)
         assert ("The mistake that led to them may come earlier" in story) == bool(re.match("Event.*: rule", ending))
         assert float(ElementTree.parse("why.svg").getroot().get("width")) < 1200
 
         verdict, *states = ending.splitlines()
-        assert [line.split()[1] for line in states] == [str(agent + 1) for agent in range(referee.checks[0].agents)]
+        assert [line.split()[1] for line in states] == [str(agent) for agent in range(referee.checks[0].agents)]
         assert verdict in "".join(ElementTree.parse("why.svg").getroot().itertext())
         return re.findall(r"^[> ] *\d+  agent .*", story, re.MULTILINE), verdict, states
 
@@ -45,10 +49,10 @@ def test_figure_8_shows_the_faulty_commit_and_the_one_that_contradicts_it(explai
 
     assert len(events) <= 25
     commit, last = [event for event in events if event.startswith(">")]
-    assert "agent 1" in commit and commit.endswith("applies claim 0")
+    assert "agent 0" in commit and commit.endswith("applies claim 0")
     assert last == events[-1] and "applies claim 1" in last
     assert verdict.startswith(f"Events {events.index(commit) + 1} and {len(events)}: rule 2")
-    assert "the applied claims are" in verdict and "[0] at agent 1" in verdict
+    assert "the applied claims are" in verdict and "[0] at agent 0" in verdict
     assert "log: [(1, 0)]" in states[0] and states[0].endswith("applied claims: [0]")
 
 
@@ -99,7 +103,7 @@ def test_stall_names_the_connected_agents_and_blames_no_event(explain):
     both = "log[0] >= recency(self.log)[0] and log[1] >= len(self.log)"
     events, verdict, _ = explain("log", "long log meets recent log", "log >= recency(self.log)", both)
 
-    assert verdict == "In the end: rule 4: agents 1, 2 are connected and time out in turn, but nobody takes the lead"
+    assert verdict == "In the end: rule 4: agents 0, 1 are connected and time out in turn, but nobody takes the lead"
     assert not any(event.startswith(">") for event in events)
 
 

@@ -18,8 +18,12 @@ from brooks.assignments._replay import Played, Replay
 _SHOWN_EVENTS = 60
 _EVENTS_AT_EACH_END = 15
 
-_KEY = "Agent 1 is index 0 in the code, in messages and in states. 'now' lists only what has changed."
+_KEY = "Agents are numbered from 0, like ctx.me. 'now' lists only what has changed."
 _KEY_OF_MARKS = "The marked events (>) break the rule. The mistake that led to them may come earlier."
+
+# The most characters in a line of the text, or in a label of the diagram.
+_COLUMNS = 100
+_INDENT = "    "
 
 # The diagram's measures, in pixels.
 _LANE = 64
@@ -27,9 +31,6 @@ _MARGIN = 6
 _NUMBERS = 50
 _LINE = 15
 _CHARACTER = 7.3
-# The most characters in a line of the diagram.
-_COLUMNS = 100
-_INDENT = "    "
 
 
 class _Label(NamedTuple):
@@ -56,17 +57,22 @@ def tell(replay: Replay, failure: str) -> Story:
 
     marked = [str(row.number) for row in rows if row.is_marked]
     where = f"{'Events' if len(marked) > 1 else 'Event'} {' and '.join(marked)}" if marked else "In the end"
-    ending = [f"{where}: {failure}", *(f"  agent {agent + 1}  {_join(state)}" for agent, state in enumerate(states))]
+    ending = [f"{where}: {failure}", *(f"  agent {agent}  {_join(state)}" for agent, state in enumerate(states))]
 
     key = [_KEY, _KEY_OF_MARKS] if marked and isinstance(replay.error, BrokenRule) else [_KEY]
     lines = list(key)
     for row, gap in _with_gaps(shown):
         if gap:
             lines.append(f"       {gap}")
-        lines.append(f"{'>' if row.is_marked else ' '}{row.number:4}  agent {row.agent + 1}  {row.text}")
+        margin = f"{'>' if row.is_marked else ' '}{row.number:4}  agent {row.agent}  "
+        lines += _beside(margin, row.text)
         if row.changes:
-            lines.append(f"{'':16}now {row.changes}")
-    text = "\n".join([*lines, "", *ending])
+            lines += _beside(" " * len(margin) + "now ", row.changes)
+
+    lines += ["", *_wrap(ending[0], _COLUMNS, _INDENT)]
+    for agent, state in enumerate(states):
+        lines += _beside(f"  agent {agent}  ", _join(state))
+    text = "\n".join(lines)
     return Story(printable(text), _draw(shown, len(states), key, ending), failure, replay.error is not None)
 
 
@@ -135,7 +141,7 @@ def _trigger(referee: Referee, played: Played, sent_in: int | None, is_repeat: b
     match played.event.call.handler, played.arguments:
         case "on_message", (sender, message):
             again = " again" if is_repeat else ""
-            return f"gets {_message(referee, message)} from agent {sender + 1}{again} (sent in {sent_in})"
+            return f"gets {_message(referee, message)} from agent {sender}{again} (sent in {sent_in})"
         case "on_timer", (payload,):
             return "its timer fires" if payload is None else f"its timer {_show(payload)} fires"
         case "on_done", (task,):
@@ -153,9 +159,9 @@ def _trigger(referee: Referee, played: Played, sent_in: int | None, is_repeat: b
 def _effect(referee: Referee, effect: Effect) -> str:
     match effect.kind:
         case "send":
-            return f"sends {_message(referee, effect.payload)} to agent {int(effect.number) + 1}"
+            return f"sends {_message(referee, effect.payload)} to agent {int(effect.number)}"
         case "broadcast":
-            return f"sends {_show(effect.payload)} to all"
+            return f"sends {_message(referee, effect.payload)} to all"
         case "timer":
             return "sets a timer"
         case "lead":
@@ -196,7 +202,7 @@ def _draw(rows: Sequence[_Row], agents: int, key: Sequence[str], ending: Sequenc
     for line in key:
         y = _write(labels, _MARGIN, y, line, "dimgray")
     top = y + _LINE
-    labels += [_Label(_LANE * agent + _MARGIN, top, f"agent {agent + 1}", "black") for agent in range(agents)]
+    labels += [_Label(_LANE * agent + _MARGIN, top, f"agent {agent}", "black") for agent in range(agents)]
 
     y = top + 2 * _LINE
     for row, gap in _with_gaps(rows):
@@ -211,7 +217,7 @@ def _draw(rows: Sequence[_Row], agents: int, key: Sequence[str], ending: Sequenc
             shapes.append(f'<path d="M{start_x} {start_y}L{x} {centre}" stroke="steelblue" marker-end="url(#head)"/>')
 
         labels.append(_Label(left, y, f"{'>' if row.is_marked else ' '}{row.number:4}", colour))
-        y = _write(labels, left + _NUMBERS, y, f"agent {row.agent + 1} {row.text}", colour)
+        y = _write(labels, left + _NUMBERS, y, f"agent {row.agent} {row.text}", colour)
         if row.changes:
             y = _write(labels, left + _NUMBERS, y, f"now {row.changes}", "dimgray")
         y += _MARGIN
@@ -244,18 +250,24 @@ def _draw(rows: Sequence[_Row], agents: int, key: Sequence[str], ending: Sequenc
 
 def _write(labels: list[_Label], x: int, y: int, text: str, colour: str) -> int:
     """Adds a text in lines of a readable length. Returns the position of the next line."""
-    for line in _wrap(text):
+    for line in _wrap(text, _COLUMNS, _INDENT):
         labels.append(_Label(x, y, line, colour))
         y += _LINE
     return y
 
 
-def _wrap(text: str) -> list[str]:
+def _beside(margin: str, text: str) -> list[str]:
+    """Returns the lines of a text in a column to the right of `margin`."""
+    first, *rest = _wrap(text, _COLUMNS - len(margin), "") or [""]
+    return [margin + first, *(" " * len(margin) + line for line in rest)]
+
+
+def _wrap(text: str, width: int, indent: str) -> list[str]:
     """Breaks a text after semicolons, and inside a message or value only if that is longer than a line."""
     lines: list[str] = []
     for part in re.split("(?<=;) ", text):
-        if lines and len(lines[-1]) + len(part) < _COLUMNS:
+        if lines and len(lines[-1]) + len(part) < width:
             lines[-1] += f" {part}"
         else:
-            lines += textwrap.wrap(part, _COLUMNS, initial_indent=_INDENT if lines else "", subsequent_indent=_INDENT)
+            lines += textwrap.wrap(part, width, initial_indent=indent if lines else "", subsequent_indent=_INDENT)
     return lines

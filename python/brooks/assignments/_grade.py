@@ -162,11 +162,13 @@ def _faults(check: Check) -> str:
 
 def _scenario(assignment: str, referee: type[Referee], check: Check) -> brooks.Scenario:
     seconds = [check.task_seconds * (10 if agent == check.slow_agent else 1) for agent in range(check.agents)]
+    # The simulator counts agents from 1, but a solution's messages and states hold their indexes.
+    members = [{"name": f"agent {agent}", "profile": {"latency": f"{each}s"}} for agent, each in enumerate(seconds)]
     return brooks.load(
         {
             "name": assignment,
             "workload": {"tasks": [{"id": f"task {task}", "size": "100 tokens"} for task in range(check.tasks)]},
-            "team": {"members": [{"profile": {"latency": f"{each}s"}} for each in seconds]},
+            "team": {"members": members},
             "architecture": {referee: check.referee},
             "network": {
                 "delay": "lognormal(mean=1s, cv=0.3)",

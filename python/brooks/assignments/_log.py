@@ -1,8 +1,14 @@
-"""The grader of `log`. It decides when agents time out, and compares the claims that they apply."""
+"""The grader of `log`. It decides when agents time out, and compares the claims that they apply.
+
+It also attaches to each message who has heard of which claim, as far as the sender can know. An agent that applies a
+claim too early then fails at once, even if this run never goes on to lose the claim.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import reduce
+from operator import or_
 from typing import Any
 
 from brooks import Context
@@ -47,12 +53,18 @@ class Log(Referee):
         """Whether the agent has taken the lead since it last timed out."""
         self.offered: list[int] = []
         self.applied: list[int] = []
+        self.heard: tuple[int, ...] = ()
+        """For each agent, the claims that this agent can know to have reached it, as a set of bits."""
 
     def work_numbers(self, ctx: Context) -> range:
         return range(_MAX_CLAIMS)
 
     def remarks(self, me: int) -> dict[str, str]:
         return {"applied claims": str(self.applied)}
+
+    def visible(self, message: Any) -> tuple[Any, str]:
+        content, _ = message
+        return content, ""
 
     def on_start(self, ctx: Context) -> None:
         """In the simulator, a run has random events, and a search gives each new lead one claim."""
@@ -88,13 +100,23 @@ class Log(Referee):
         ctx.effects[start:] = [effect for effect in ctx.effects[start:] if effect.kind != "work"]
 
     def step(self, ctx: Context, handler: str, *arguments: Any) -> None:
-        if handler == "on_election_timeout":
+        if handler == "on_start" and not self.budget.is_search:
+            # A search goes without this record, which would multiply its states.
+            self.heard = (0,) * ctx.agents
+        elif handler == "on_election_timeout":
             self.has_won = False
         elif handler == "on_claim":
             self.offered.append(arguments[0])
+            self._hear(ctx.me, 1 << arguments[0])
+        elif handler == "on_message":
+            sender, (content, heard) = arguments
+            arguments = (sender, content)
+            self.heard = tuple(own | other for own, other in zip(self.heard, heard, strict=True))
+            self._hear(ctx.me, reduce(or_, heard, 0))
 
         start = len(ctx.effects)
         super().step(ctx, handler, *arguments)
+        ctx.effects[start:] = map(self._with_record, ctx.effects[start:])
         for kind, number, _ in ctx.effects[start:]:
             require(kind != "timer", "the grader keeps the time; use on_election_timeout and on_heartbeat")
             if kind == "lead":
@@ -104,6 +126,22 @@ class Log(Referee):
             elif kind == "work":
                 require_rule(number not in self.applied, 3, f"claim {number} was applied twice")
                 self.applied.append(int(number))
+                self._require_witnesses(ctx, int(number))
+
+    def _with_record(self, effect: Effect) -> Effect:
+        is_message = effect.kind in ("send", "broadcast")
+        return effect._replace(payload=(effect.payload, self.heard)) if is_message else effect
+
+    def _hear(self, me: int, claims: int) -> None:
+        self.heard = tuple(known | claims if agent == me else known for agent, known in enumerate(self.heard))
+
+    def _require_witnesses(self, ctx: Context, claim: int) -> None:
+        """Checks that no majority can have missed the claim. By rule 4 it would go on, and apply other claims first."""
+        unaware = [str(agent) for agent, known in enumerate(self.heard) if not known >> claim & 1]
+        # A claim that nobody has heard of was never offered, which breaks rule 3.
+        is_too_early = ctx.agents // 2 < len(unaware) < ctx.agents
+        problem = f"agent {ctx.me} applies claim {claim}, which a majority ({', '.join(unaware)}) may never have got"
+        require_rule(not is_too_early, 2, problem)
 
     def _schedule_random_action(self, ctx: Context) -> None:
         ctx.set_timer(ctx.random.uniform(0, 2), ctx.random.choice(_RANDOM_ACTIONS))
@@ -127,7 +165,7 @@ class Log(Referee):
             if board != longest[: len(board)]:
                 ahead = boards.index(longest)
                 first, second = next(pair for pair in zip(longest, board, strict=False) if pair[0] != pair[1])
-                problem = f"the applied claims are {longest} at agent {ahead + 1}, but {board} at agent {agent + 1}"
+                problem = f"the applied claims are {longest} at agent {ahead}, but {board} at agent {agent}"
                 raise BrokenRule(2, problem, [(ahead, Effect("work", first)), (agent, Effect("work", second))])
 
         for claim in set(longest).difference(*(agent.offered for agent in agents)):

@@ -46,6 +46,10 @@ def shorten_script(original: Replay, script: Script) -> Replay:
     return shortest
 
 
+def _majority(agents: int) -> int:
+    return agents // 2 + 1
+
+
 class _Player:
     def __init__(self, setting: Setting) -> None:
         self.replay = Replay(setting)
@@ -100,28 +104,54 @@ class _Player:
         candidates = deque(survivors)
         for agent in survivors:
             candidates.rotate(-1)
-            self._elect(agent)
+            self._elect(agent, is_busy=True)
             if self._is_applied_in_time(agent, self._offer(agent)):
                 break
-        self._require_progress(candidates)
 
-    def _require_progress(self, candidates: Iterable[int]) -> None:
-        connected = f"agents {', '.join(str(agent + 1) for agent in sorted(self.group))} are connected"
+        lead = self._require_progress(candidates)
+        if lead is not None and len(survivors) > _majority(len(self.agents)):
+            self._require_catching_up(lead)
+            self._require_progress_despite_rival(lead)
+
+    def _require_progress(self, candidates: Iterable[int]) -> int | None:
+        """Returns the first candidate that wins."""
         winner = next((agent for agent in candidates if self._elect(agent)), None)
         if winner is None:
-            self._fail(f"{connected} and time out in turn, but nobody takes the lead")
-            return
+            self._fail("and time out in turn, but nobody takes the lead")
+            return None
 
         for _ in range(_CLOSING_CLAIMS):
-            claim = self._offer(winner)
-            if not self._is_applied_in_time(winner, claim):
-                late = min(agent for agent in self.group if claim not in self.agents[agent].applied)
-                problem = f"agent {late + 1} has not applied claim {claim} after {_HEARTBEATS} heartbeats"
-                self._fail(f"{connected} and agent {winner + 1} has won, but {problem}")
-                return
+            self._require_applied(winner, self._offer(winner))
+        return winner
+
+    def _require_catching_up(self, lead: int) -> None:
+        """A follower misses a claim, and must get it without a new election."""
+        follower = min(self.group - {lead})
+        self.holding.add(follower)
+        claim = self._offer(lead)
+        self._call(lead, "on_heartbeat")
+        self.holding.clear()
+        self._require_applied(lead, claim)
+
+    def _require_progress_despite_rival(self, lead: int) -> None:
+        """Two followers stand at once. All logs are equal by now, so the winner of the latest term cannot be deposed."""
+        rivals = sorted(self.group - {lead})[:2]
+        self._settle([message for agent in rivals for message in self._play(Call(agent, "on_election_timeout"))])
+
+        winners = [agent for agent in rivals if self.agents[agent].has_won]
+        if winners:
+            winner = max(winners, key=lambda agent: self.agents[agent].terms)
+            self._require_applied(winner, self._offer(winner))
+
+    def _require_applied(self, lead: int, claim: int) -> None:
+        if not self._is_applied_in_time(lead, claim):
+            late = min(agent for agent in self.group if claim not in self.agents[agent].applied)
+            problem = f"agent {late} has not applied claim {claim} after {_HEARTBEATS} heartbeats"
+            self._fail(f"and agent {lead} has won, but {problem}")
 
     def _fail(self, problem: str) -> None:
-        self.replay.error = self.replay.error or ProgressFailure(f"rule 4: {problem}")
+        connected = f"agents {', '.join(map(str, sorted(self.group)))} are connected"
+        self.replay.error = self.replay.error or ProgressFailure(f"rule 4: {connected} {problem}")
 
     def _is_applied_in_time(self, lead: int, claim: int) -> bool:
         for _ in range(_HEARTBEATS):
@@ -130,16 +160,28 @@ class _Player:
                 return True
         return False
 
-    def _elect(self, agent: int) -> bool:
+    def _elect(self, agent: int, is_busy: bool = False) -> bool:
+        """A busy winner gets a heartbeat and a claim at once, so the replies to its first messages are out of date."""
         for _ in range(_ELECTION_ATTEMPTS):
-            self._call(agent, "on_election_timeout")
-            if self.agents[agent].has_won:
+            messages = deque(self._play(Call(agent, "on_election_timeout")))
+            while messages and not self.agents[agent].has_won:
+                messages.extend(self._pass_on(messages.popleft()))
+
+            has_won = self.agents[agent].has_won
+            if has_won and is_busy:
+                messages.extend(self._play(Call(agent, "on_heartbeat")))
+                messages.extend(self._play(Call(agent, "on_claim", (self._new_claim(),))))
+            self._settle(messages)
+            if has_won:
                 return True
         return False
 
-    def _offer(self, agent: int) -> int:
-        claim = self.claims
+    def _new_claim(self) -> int:
         self.claims += 1
+        return self.claims - 1
+
+    def _offer(self, agent: int) -> int:
+        claim = self._new_claim()
         self._call(agent, "on_claim", claim)
         return claim
 
@@ -147,16 +189,19 @@ class _Player:
         self._settle(self._play(Call(agent, handler, arguments)))
 
     def _settle(self, messages: Iterable[Cause]) -> None:
-        """Delivers these messages and all that follow from them, or delays those that cannot arrive now."""
+        """Passes on these messages and all that follow from them."""
         queue = deque(messages)
         while queue:
-            message = queue.popleft()
-            is_cut_off = (self._sender(message) in self.group) != (message.agent in self.group)
-            if is_cut_off or message.agent in self.holding:
-                self.delayed.append(message)
-            else:
-                self.delivered_once.append(message)
-                queue.extend(self._deliver(message))
+            queue.extend(self._pass_on(queue.popleft()))
+
+    def _pass_on(self, message: Cause) -> list[Cause]:
+        """Delivers a message and returns the replies, or delays it if it cannot arrive now."""
+        is_cut_off = (self._sender(message) in self.group) != (message.agent in self.group)
+        if is_cut_off or message.agent in self.holding:
+            self.delayed.append(message)
+            return []
+        self.delivered_once.append(message)
+        return self._deliver(message)
 
     def _sender(self, message: Cause) -> int:
         return int(self.replay.causes[message][0])

@@ -251,6 +251,7 @@ SCRIPTS = {
     "old vote arrives": _old_vote_arrives(),
     "long log meets recent log": _long_log_meets_recent_log(),
     "follower has a later entry": _follower_has_later_entry(),
+    "follower has a longer log": Script(3).elect(0).connect(0).claim(0, 3).close(1, 2, 0),
     "follower catches up": Script(3).connect(0, 1).elect(0).claim(0, 3).beat(0).close(lead=0),
     "old lead is refused": _old_lead_is_refused(),
     "refusals pile up": _refusals_pile_up(),

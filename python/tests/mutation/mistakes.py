@@ -81,6 +81,16 @@ MISTAKES = {
             "ctx.lead(self.term)",
             "ctx.lead(self.term)\n                self.commit(ctx, len(self.log))",
         ),
+        "ignores the winner of its own term": (
+            "        if term < self.term or before",
+            '        if self.role == "candidate":\n            return\n        if term < self.term or before',
+        ),
+        "acknowledges its own length": (
+            _COPIED,
+            '("copied", self.term, len(self.log))',
+            "            self.sent[sender] = self.stored",
+            "            length = min(length, len(self.log))\n            self.sent[sender] = self.stored",
+        ),
         "stands only as a follower": (
             "        self.term += 1\n",
             '        if self.role == "candidate":\n            return\n        self.term += 1\n',

@@ -16,7 +16,6 @@ Rules
   3. Otherwise nobody does: the silent agents may be electing their own behind a partition.
 
 Keep all state in attributes of self, and use no clock. Derive different timeouts from ctx.me or ctx.random.uniform.
-Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade election election.py
 """

@@ -17,7 +17,6 @@ Rules
   3. Only a draft written under the task's latest lease may be merged.
 
 Keep all state in attributes of self, and use no clock. Take random numbers from ctx.random.
-Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade leases leases.py
 """

@@ -17,15 +17,17 @@ others looks like a crash. They keep their state. A claim that nobody has applie
 
 Rules
   1. No term has two leads.
-  2. All agents apply the same claims in the same order, though some may lag behind.
+  2. All agents apply the same claims in the same order, though some may lag behind. So an agent may apply a claim only
+     once it knows that every majority includes an agent that has got it.
   3. An agent applies a claim at most once, and only if it was offered.
   4. If a majority is connected and its agents time out in turn, one of them wins. They all apply each claim that it
-     then gets within 20 heartbeats.
+     then gets within 20 heartbeats, without another election. That includes a rival that lost, and an agent that
+     missed some messages.
 
 Figure 2 of the Raft paper (Ongaro and Ousterhout 2014) is a solution. Sending the whole log in each message is fine,
 and simpler. Do not send when there is nothing new, except in on_heartbeat.
 
-Keep all state in attributes of self, and use no clock. Counterexamples call index 0 "agent 1".
+Keep all state in attributes of self, and use no clock.
 
 Grade it: python -m brooks.assignments grade log log.py
 """

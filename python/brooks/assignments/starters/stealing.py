@@ -16,7 +16,6 @@ Rules
   5. One of four agents may be ten times slower. If it was dealt any of 16 tasks, it ends up doing at most two.
 
 Keep all state in attributes of self, and use no clock. Take random numbers from ctx.random.
-Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade stealing stealing.py
 """
