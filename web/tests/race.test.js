@@ -178,7 +178,9 @@ test('the page opens on the guided path, which names both reasons', async (t) =>
     await finished(page);
     assert.equal(await page.locator('#guide [aria-current] span').textContent(), name);
   };
+  const timeOfA = async () => /^A wins this run: (.*) against/.exec(await text(page, 'race-sentence'))[1];
   let alone;
+  let unchanged;
 
   await t.test('the space bar pauses and plays, and nothing gives away the end', async () => {
     await page.keyboard.press('Space');
@@ -209,7 +211,7 @@ test('the page opens on the guided path, which names both reasons', async (t) =>
     await explained(page);
     const [first, team] = await factors();
     assert(first === alone && team > 1.2 * alone);
-    assert.match(await text(page, 'race-reason'), /a second reason/);
+    assert.match(await text(page, 'race-reason'), /about 2 times .* about 3\.5 times .* a second reason/);
     await assertAccessible(page);
   });
 
@@ -222,7 +224,7 @@ test('the page opens on the guided path, which names both reasons', async (t) =>
 
     await page.click('#race-continue');
     await page.locator('#race-note.outcome').waitFor();
-    assert.match(await text(page, 'race-sentence'), /^A wins/);
+    unchanged = await timeOfA();
     assert.match(await text(page, 'reasons'), /As a team: B’s agents duplicate/);
     assert.equal((await counts(page, 'b'))[0], '20 of 20');
     assert.match(await text(page, 'luck'), /^No\. A was faster in/);
@@ -233,6 +235,7 @@ test('the page opens on the guided path, which names both reasons', async (t) =>
     await explained(page);
     const [a, b] = await calls();
     const [first, team] = await factors();
+    assert.equal(await timeOfA(), unchanged);
     assert(b > a && team > 1.5 && team < 1.1 * first);
     assert.doesNotMatch((await legend()).join(), /another agent/);
     assert.doesNotMatch(await text(page, 'reasons'), /duplicate/);

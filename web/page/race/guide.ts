@@ -28,7 +28,10 @@ export function show(number: number | undefined): void {
 }
 
 function open(session: Session, number: number): void {
-  session.go(linkOfStep(number));
+  // A run that the reader has picked stays for as long as the teams keep their size.
+  const { step, run } = session.state.race;
+  const isSameJob = stepOf(step)?.agents === stepOf(number)?.agents;
+  session.go(linkOfStep(number, isSameJob ? run : undefined));
   links[number - 1]!.focus({ preventScroll: true });
 }
 

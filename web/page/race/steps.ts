@@ -4,7 +4,7 @@ import { percent } from '../format';
 import type { Gap } from './answers';
 import type { Snapshot } from './history';
 import type { CountName } from './panel';
-import { CAUSES, MEASURING, times } from './reasons';
+import { CAUSES, MEASURING } from './reasons';
 
 /** What a step's conclusion may cite: the final states of A and B, and the reruns once they are measured. */
 export interface Evidence {
@@ -19,7 +19,7 @@ export interface Step {
   headline: string;
   introduction: string;
   agents?: number;
-  /** The settings of team B. */
+  /** The settings of team B. The step plays the run that is typical without them, so that nothing else changes. */
   remedy?: Pair[];
   /** True if both teams are the recordings that ship with brooks. */
   isRecorded?: boolean;
@@ -34,6 +34,9 @@ export interface Step {
 
 const MORE_CALLS = CAUSES.batching!('B');
 const DUPLICATES = CAUSES.late_claims!('B');
+
+/** Rounds a factor to halves, because its first decimal varies with the seed. */
+const roughly = (factor: number) => `about ${Math.round(2 * factor) / 2} times`;
 
 export const STEPS: Step[] = [
   {
@@ -62,7 +65,7 @@ export const STEPS: Step[] = [
       if (gap === undefined) return MEASURING;
       if (!gap?.alone) return '';
       return (
-        `On average, B took ${times(gap.alone.factor)} as long as A with one agent, and takes ${times(gap.factor)} as long with four. ` +
+        `On average, B took ${roughly(gap.alone.factor)} as long as A with one agent, and takes ${roughly(gap.factor)} as long with four. ` +
         'So a team adds a second reason. It is in B’s orange bars.'
       );
     },
@@ -83,7 +86,7 @@ export const STEPS: Step[] = [
     headline: 'The remedy: claim a task before working on it',
     introduction:
       'Now each of B’s agents marks its task as taken before it starts. Does B catch up? ' +
-      'A is unchanged, but this is another of its runs, so its time differs.',
+      'This is the same run as before, with the same luck, so A’s time stays as it was.',
     agents: 4,
     remedy: [['architecture.self_claim.claims', 'at_decision']],
     counts: ['done', 'calls'],
@@ -110,4 +113,4 @@ export const STEPS: Step[] = [
 /** Returns the step with this number, counted from 1. */
 export const stepOf = (number: number | undefined): Step | undefined => STEPS[(number ?? 0) - 1];
 
-export const linkOfStep = (number: number): string => `#view=race&step=${number}`;
+export const linkOfStep = (number: number, run?: number): string => `#view=race&step=${number}${run === undefined ? '' : `&run=${run}`}`;

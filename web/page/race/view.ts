@@ -112,6 +112,9 @@ export class RaceView implements View {
 
     void this.session.run(async (isCurrent) => {
       const question = this.question();
+      if (this.step?.remedy) question.replication ??= await this.typicalRunBeforeRemedy(question);
+      if (!isCurrent()) return;
+
       const files = this.recordings.flat().map(({ bytes }) => bytes);
       const race = await simulator.ask<Race>({ ask: 'race', ...question }, false, files);
       if (!race || !isCurrent()) return;
@@ -123,6 +126,12 @@ export class RaceView implements View {
 
       this.show(race, question, before);
     });
+  }
+
+  private async typicalRunBeforeRemedy(question: RaceQuestion): Promise<number | undefined> {
+    const sides = question.sides.map((side, index) => (index === 1 ? { ...side, settings: [] } : side));
+    const race = await this.session.simulator.ask<Race>({ ask: 'race', ...question, sides });
+    return race && !race.errors ? race.typical : undefined;
   }
 
   private question(): RaceQuestion {
@@ -227,8 +236,9 @@ export class RaceView implements View {
 
   private showRuns({ race, histories, verdict: { faster } }: Shown): void {
     const runs = Math.max(...race.teams.map((team) => team.runs.length));
-    const isTypical = race.replication === race.typical;
-    const rule = isTypical ? ', a typical one: it is near both teams’ median time and waste' : '';
+    const isKept = this.step?.remedy !== undefined && this.session.state.race.run === undefined;
+    const isTypical = isKept || race.replication === race.typical;
+    const rule = isKept ? ', the same as before the remedy' : isTypical ? ', a typical one: it is near both teams’ median time and waste' : '';
     const hasUnfinished = race.teams.some((team) => team.runs.some(({ completed }) => !completed));
     const why = this.step ? 'an agent took a task and then forgot it, so nobody ever did it' : 'the team got stuck or reached a limit';
     const unfinished = hasUnfinished ? ` In an unfinished run, ${why}.` : '';
