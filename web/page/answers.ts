@@ -25,7 +25,7 @@ export type Question =
   | { ask: 'stated'; setup: Setup; paths: string[] }
   | { ask: 'forecast'; files: [string, number][]; options: Record<string, string> }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
-  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean } & RunChoice & Setup);
+  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number } & RunChoice & Setup);
 
 export interface RaceQuestion {
   setup: Setup;
@@ -69,11 +69,20 @@ export interface Lesson {
 }
 
 /** One side of a lesson's switch. */
-export interface Version extends Pick<Setup, 'preset' | 'settings' | 'axes'> {
+export interface Version {
   kind: 'broken' | 'correct' | 'blocked' | 'version';
   label: string;
   /** Its command in the manual. */
   command: string;
+}
+
+/** A command of a lesson that the page can run. */
+export interface Experiment extends Pick<Setup, 'preset' | 'settings' | 'axes' | 'seed'> {
+  command: string;
+  verb: 'run' | 'sweep' | 'explore';
+  runs?: number;
+  /** The time-outs that a search may fire early. */
+  timeOuts?: number;
 }
 
 export interface Table {

@@ -2,6 +2,7 @@ import type { Catalogue } from './answers';
 import { byId } from './dom';
 import { ForecastView } from './forecast/view';
 import * as header from './header';
+import { Figures } from './lesson/figures';
 import * as lesson from './lesson/page';
 import { Overrides } from './overrides';
 import * as guide from './race/guide';
@@ -28,6 +29,12 @@ async function copy(text: string, otherwise: string): Promise<void> {
   byId('copied').textContent = (await header.copy(text)) ? 'Copied.' : otherwise;
 }
 
+function faultOfLink({ state, lesson, experiment }: Session): string | undefined {
+  if (state.lesson !== undefined && !lesson) return `There is no lesson "${state.lesson}". Choose one from the list at the top.`;
+  if (state.command !== undefined && !experiment) return `This page cannot run "${state.command}". Try it in a terminal.`;
+  return undefined;
+}
+
 async function start(): Promise<void> {
   const simulator = new Simulator();
   const catalogue = (await simulator.ask<Catalogue>({ ask: 'catalogue' })) as Catalogue;
@@ -40,18 +47,19 @@ async function start(): Promise<void> {
   };
   const view = () => views[session.state.view];
   const overrides = new Overrides(session);
+  const figures = new Figures(simulator.sibling());
   const open = () => {
     view().close?.();
-    session.state = fromLink(location.hash, catalogue.lessons);
+    session.state = fromLink(location.hash, catalogue);
     showView(session.state.view);
     guide.show(session.state.race.step);
     results.clear('How many agents should work on this?');
     scenario.show(session);
     overrides.reset();
     view().open?.();
-    if (!lesson.show(session, () => view().refresh())) return void session.run(async () => {});
-    if (session.state.lesson === undefined || session.lesson) return view().refresh();
-    const text = `There is no lesson "${session.state.lesson}". Choose one from the list at the top.`;
+    if (!lesson.show(session, figures, () => view().refresh())) return void session.run(async () => {});
+    const text = faultOfLink(session);
+    if (!text) return view().refresh();
     void session.run(async () => results.showErrors([{ line: null, text }]));
   };
   results.connect(catalogue);

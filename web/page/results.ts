@@ -6,8 +6,9 @@ import { byId, list, make } from './dom';
 const MORE_STYLE = `
   :host { display: block } h2 { display: none }
   :host > svg:not(.defs) { display: block; margin: auto }
+  :host(.chart) > svg { width: 100%; max-height: 24em }
   :host(#chart) > svg { width: 100%; max-height: 32em }
-  :host(#chart) ul.key { justify-content: center; margin: 0; font-size: 0.85em }
+  :host(:is(#chart, .chart)) ul.key { justify-content: center; margin: 0; font-size: 0.85em }
   .wide:focus-visible { outline: 2px solid var(--accent) }
 `;
 
@@ -23,7 +24,10 @@ export function connect({ style }: Catalogue): void {
 
 /** Shows HTML or SVG of the simulator, whose style sheet must not reach the rest of the page. */
 export function showPicture(id: string, html: string | null): void {
-  const host = byId(id);
+  drawPicture(byId(id), html);
+}
+
+export function drawPicture(host: HTMLElement, html: string | null): void {
   const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
   root.adoptedStyleSheets = [sheet];
   root.innerHTML = html ?? '';
@@ -63,7 +67,7 @@ export function clear(question: string): void {
   changed = null;
 }
 
-function drawTable({ columns, rows }: Table): HTMLElement {
+export function drawTable({ columns, rows }: Table): HTMLElement {
   const cells = (tag: 'th' | 'td', texts: string[]) =>
     texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
   const titles = columns.map(({ title }) => title);

@@ -1,6 +1,7 @@
 // What the views share: the state with its link, and the simulator.
-import type { Catalogue, Lesson, Version } from './answers';
+import type { Catalogue, Experiment, Lesson, Version } from './answers';
 import { byId } from './dom';
+import { parse } from './lesson/command';
 import type { Simulator } from './simulator';
 import { type State, fresh, toLink } from './state';
 
@@ -33,8 +34,14 @@ export class Session {
     return this.catalogue.lessons.find(({ name }) => name === this.state.lesson);
   }
 
+  /** The side of the lesson's switch that is open. There is none while another of its experiments is. */
   get version(): Version | undefined {
-    return this.lesson?.versions[this.state.version ?? 0];
+    return this.state.command === undefined ? this.lesson?.versions[this.state.version ?? 0] : undefined;
+  }
+
+  /** The lesson's command that is open, without the reader's changes. */
+  get experiment(): Experiment | undefined {
+    return parse(this.state.command ?? this.version?.command ?? '', this.catalogue.presets);
   }
 
   /** Runs a job in place of the previous one. A job must show nothing once `isCurrent` is false. */

@@ -1,6 +1,7 @@
-import type { Interval, Lesson, Pair, RunChoice, Setup } from './answers';
-import { commandOf, firstVersion } from './lesson/text';
-import { type Pairing, pairingOf, sizeOf } from './race/lessons';
+import type { Catalogue, Interval, Pair, RunChoice, Setup } from './answers';
+import { parse } from './lesson/command';
+import { firstVersion } from './lesson/text';
+import { type Pairing, pairingOf } from './race/lessons';
 import { type Step, linkOfStep, stepOf } from './race/steps';
 
 export const VIEWS = ['race', 'forecast', 'watch', 'sweep'] as const;
@@ -29,6 +30,8 @@ export interface State extends Setup {
   /** The index of the lesson's version, and the letter that the reader has guessed. */
   version?: number;
   guess?: string;
+  /** A command of the lesson's text, which is open in place of a version. */
+  command?: string;
   /** The events that the user has chosen as the adversary; none for a run on the clock. */
   events?: string[];
   /** True if the events come from another version, and are played as far as they are possible. */
@@ -43,7 +46,7 @@ export interface State extends Setup {
 }
 
 /** Keys of a link that are no controls. */
-const KEYS = 'view lesson version guess events try scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t a b rival step'.split(' ');
+const KEYS = 'view lesson version guess command events try scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t a b rival step'.split(' ');
 
 /** What Watch opens with: messages that are slow enough to see, and a team that survives a crash. */
 const DEMO: Pair[] = [
@@ -71,26 +74,26 @@ function fault(text: string): Fault {
 }
 
 /** A link that names only a lesson opens its race, if it has one. Any other key belongs to the lesson's other views. */
-function isRace(link: URLSearchParams, lesson: Lesson | undefined): boolean {
+function isRace(link: URLSearchParams, pairing: Pairing | undefined): boolean {
   if (link.has('view')) return link.get('view') === 'race';
-  return pairingOf(lesson) !== undefined && [...link.keys()].every((key) => key === 'lesson' || key === 'guess');
+  return pairing !== undefined && [...link.keys()].every((key) => key === 'lesson' || key === 'guess');
 }
 
 /** Completes the state of a link that opens a race. */
-function raceState(state: State, link: URLSearchParams, lesson: Lesson | undefined, run: number | undefined): State {
+function raceState(state: State, link: URLSearchParams, pairing: Pairing, run: number | undefined): State {
   const hasScenario = link.has('scenario') || link.has('yaml');
-  const pairing = pairingOf(lesson) ?? OPENING;
   const given = (key: string) => link.getAll(key).filter(Boolean).map(pair);
   const rival = link.get('rival') || undefined;
   const sides: [Pair[], Pair[]] = link.has('a') || link.has('b') || rival ? [given('a'), given('b')] : structuredClone(pairing.sides);
   return {
     ...state,
     version: undefined,
+    command: undefined,
     events: undefined,
     preset: hasScenario ? state.preset : pairing.preset,
     settings: link.getAll('set').map(pair),
     axes: [],
-    run: { ...state.run, agents: state.run.agents ?? (hasScenario ? undefined : sizeOf(lesson)) },
+    run: { ...state.run, agents: state.run.agents ?? (hasScenario ? undefined : pairing.agents) },
     race: { sides, rival, run },
   };
 }
@@ -107,7 +110,7 @@ function isGuided(link: URLSearchParams): boolean {
 }
 
 /** Reads the part of a link after `#`. A link without a scenario gets the setup of its lesson. */
-export function fromLink(hash: string, lessons: Lesson[]): State {
+export function fromLink(hash: string, { lessons, presets }: Catalogue): State {
   const link = new URLSearchParams(hash.replace(/^#/, '') || linkOfStep(1).slice(1));
   const number = (key: string, isValid = Number.isSafeInteger) => {
     const value = Number(link.get(key) ?? NaN);
@@ -118,10 +121,11 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
 
   const hasScenario = link.has('scenario') || link.has('yaml');
   const named = lessons.find(({ name }) => name === link.get('lesson'));
-  const version = named && Math.min(number('version') ?? firstVersion(named), named.versions.length - 1);
-  const lesson = hasScenario ? undefined : named?.versions[version!];
-  const lessonView = lesson && (commandOf(lesson) === 'sweep' ? 'sweep' : 'watch');
-  const events = link.get('events') ?? link.get('try') ?? (commandOf(lesson) === 'explore' ? '' : undefined);
+  const command = link.get('command') ?? undefined;
+  const version = named && !command ? Math.min(number('version') ?? firstVersion(named), named.versions.length - 1) : undefined;
+  const lesson = hasScenario ? undefined : parse(command ?? named?.versions[version!]?.command ?? '', presets);
+  const lessonView = lesson && (lesson.verb === 'sweep' ? 'sweep' : 'watch');
+  const events = link.get('events') ?? link.get('try') ?? (lesson?.verb === 'explore' ? '' : undefined);
   const view = VIEWS.find((name) => name === link.get('view')) ?? lessonView ?? 'sweep';
   const isDemo = view === 'watch' && !hasScenario && !lesson;
   const state: State = {
@@ -129,6 +133,7 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
     lesson: link.get('lesson') ?? undefined,
     version,
     guess: link.get('guess') ?? undefined,
+    command,
     events: events?.split(',').filter(Boolean),
     isTried: link.has('try'),
     preset: link.get('scenario') ?? lesson?.preset ?? 'hello',
@@ -137,8 +142,8 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
     axes: [...(lesson?.axes ?? []), ...link.getAll('axis').map(pair)],
     controls: Object.fromEntries([...link].filter(([key]) => !KEYS.includes(key))),
     architectures: link.getAll('compare'),
-    seed: link.get('seed') ?? undefined,
-    runs: number('runs') || Number(/ -r (\d+)/.exec(lesson?.command ?? '')?.[1]) || undefined,
+    seed: link.get('seed') ?? lesson?.seed,
+    runs: number('runs') || lesson?.runs,
     run: {
       agents: number('run-agents') ?? (isDemo ? 5 : undefined),
       architecture: link.get('run-architecture') ?? (isDemo ? 'lead_dynamic' : undefined),
@@ -148,7 +153,8 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
     faults: [...link.getAll('crash'), ...link.getAll('cut')].map(fault),
     time: number('t', Number.isFinite),
   };
-  return isRace(link, named) ? raceState({ ...state, view: 'race' }, link, named, number('run')) : state;
+  const pairing = pairingOf(named, presets);
+  return isRace(link, pairing) ? raceState({ ...state, view: 'race' }, link, pairing ?? OPENING, number('run')) : state;
 }
 
 type Entry = (string | number | undefined)[];
@@ -175,6 +181,7 @@ export function toLink(state: State): string {
     ['lesson', state.lesson],
     ['version', state.version],
     ['guess', state.guess],
+    ['command', state.command],
     ['scenario', state.preset],
     ...state.settings.map((setting) => ['set', setting.join('=')]),
     ...state.axes.map((axis) => ['axis', axis.join('=')]),

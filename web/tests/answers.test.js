@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 
 import { ask, instantiate } from '../page/boundary.js';
+import { parse } from '../page/lesson/command.js';
 
 let exports;
 const answer = (question, parts) => JSON.parse(new TextDecoder().decode(ask(exports, question, parts)));
@@ -56,10 +57,11 @@ test('the starters are presets, and their commands first write the file', () => 
 });
 
 test('every version of a lesson has its curve or its animation, and only broken ones have a counterexample', () => {
-  const { lessons } = answer({ ask: 'catalogue' });
+  const { lessons, presets } = answer({ ask: 'catalogue' });
   assert(lessons.length >= 20);
   for (const { name, versions } of lessons) {
-    for (const { kind, command, preset, settings, axes } of versions) {
+    for (const { kind, command } of versions) {
+      const { preset, settings, axes } = parse(command, presets);
       if (command.startsWith('brooks sweep')) {
         const { chart, finding, advice, errors } = curve({ preset, settings, axes, runs: 2 });
         // The paper's sweep has many curves, so its lesson shows the comparison with the recorded runs.

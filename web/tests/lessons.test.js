@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
 
-import { finished, launch, open, repeat, screenshot, serve, text } from './browser.js';
+import { finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 let server;
@@ -44,6 +44,14 @@ async function assertReproduced(page, fault, count) {
   const again = await open(browser, page.url());
   for (const id of ['advice', 'story', 'states', 'command', 'reply']) assert.equal(await text(again.page, id), await text(page, id), id);
   await again.page.close();
+}
+
+/** Scrolls to a live figure of the explanation, and returns it once it is drawn. */
+async function figure(page, index) {
+  const found = page.locator('#explanation figure').nth(index);
+  await found.scrollIntoViewIfNeeded();
+  await found.and(page.locator('[aria-busy=false]')).waitFor();
+  return found;
 }
 
 /** Returns the pairs of labels on the stage that cover each other. */
@@ -104,7 +112,8 @@ test('consensus: "Show me" plays the shortest counterexample of `explore`', asyn
   const { page, faults } = await open(browser, `${server.address}#lesson=consensus`);
   await click(page, '#guess-b');
   await click(page, '#show-me');
-  const shortest = Number(/disagreement after (\d+) events/.exec(await text(page, 'explanation'))[1]);
+  const lesson = readFileSync(new URL('../../docs/book/lessons/consensus.md', import.meta.url), 'utf8');
+  const shortest = Number(/disagreement after (\d+) events/.exec(lesson)[1]);
   await assertReproduced(page, /agent \d decided on value \d, but agent \d on value \d/, shortest);
   await page.click('#back');
   assert.equal(await text(page, 'clock'), `event ${shortest - 1} of ${shortest}`);
@@ -255,6 +264,64 @@ test('a scaling lesson compares its speedup with the law', async () => {
   assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
   await click(page, '#version-2');
   assert.match(await text(page, 'advice'), /^Gustafson's law: Every team is within \d+ % of the speedup that the law allows/);
+  await page.close();
+});
+
+test('"Try" runs its experiment in the page, or says that it needs a terminal', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=peak&guess=b`);
+  const follow = (index = 0) => click(page, `#explanation p:has(> b:text-is("Try:")) a >> nth=${index}`);
+
+  await follow();
+  assert.match(await text(page, 'command'), /^brooks sweep lessons\/peak --set team.profile.conflict_probability=0 /);
+  assert.match(await text(page, 'exercise'), /does the limit alone make a peak/);
+  assert(await page.locator('#chart svg').first().isVisible());
+
+  await visit(page, '#lesson=replicated-log&guess=c');
+  assert.match(await text(page, 'explanation'), /start log \(needs a terminal\)/);
+  await follow();
+  assert.match(await text(page, 'command'), /raft_blind_votes/);
+  assert.equal(await text(page, 'question'), 'Invariant broken after 7 events');
+
+  // The second link adds a setting to the first.
+  await visit(page, '#lesson=atomic-commit&guess=c');
+  await follow(1);
+  assert.match(await text(page, 'command'), /on_silence=merge --set architecture.atomic_commit.failing=3/);
+  assert.match(await text(page, 'question'), /^Invariant broken/);
+
+  // This broken protocol passes only because the exercise allows no early time-out.
+  await visit(page, '#lesson=consensus&guess=b');
+  await follow();
+  assert.match(await text(page, 'advice'), /^no violation in all .*no faults injected/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('an explanation draws its evidence live, with the figures that the answer quotes', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=peak&guess=b`);
+  const rows = await (await figure(page, 0)).locator('table').textContent();
+  const quoted = (await text(page, 'reply')).match(/\d\.\dx/g);
+  assert(quoted.length === 2 && quoted.every((speedup) => rows.includes(speedup)), rows);
+  assert.equal(await page.locator('#explanation pre').count(), 0);
+
+  await visit(page, '#lesson=fencing&guess=c');
+  assert.match(await (await figure(page, 0)).locator('svg').last().textContent(), /write, token 1/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('Raft: Play needs no scrolling, every message has its label, and the log grows to four entries', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=replicated-log&guess=c`, { viewport: { width: 1280, height: 720 } });
+  const { y, height } = await page.locator('#play').boundingBox();
+  assert(y + height < 720);
+
+  await click(page, '#versions button:has-text("A longer log")');
+  for (let step = 0; step < 45; step++) {
+    await page.locator('#forward').dispatchEvent('click');
+    assert.equal(await page.locator('.messages .tie').count(), await page.locator('.messages g').count(), await text(page, 'clock'));
+  }
+  await page.fill('#scrub', '1000');
+  assert.equal(await page.locator('#log-grid tbody tr').last().locator('.committed').count(), 4);
+  assert.deepEqual(faults, []);
   await page.close();
 });
 

@@ -4,13 +4,16 @@ import { byId, make } from '../dom';
 import { capitalised } from '../format';
 import { raceButton } from '../race/lessons';
 import type { Session } from '../session';
-import { inline, render } from './markdown';
-import { type LessonText, commandOf, read } from './text';
+import { parse } from './command';
+import { explanation, openExercise } from './explanation';
+import type { Figures } from './figures';
+import { block, inline, paragraphs } from './markdown';
+import { type LessonText, read } from './text';
 
 const KINDS = ['version', 'broken', 'correct', 'blocked'];
 
 /** Shows the lesson of the current state, if any. Returns false while the view would give away the answer. */
-export function show(session: Session, reveal: () => void): boolean {
+export function show(session: Session, figures: Figures, reveal: () => void): boolean {
   const { lesson, state } = session;
   const isAsking = lesson !== undefined && state.guess === undefined;
   byId('lesson').hidden = byId('explanation-part').hidden = !lesson;
@@ -18,13 +21,15 @@ export function show(session: Session, reveal: () => void): boolean {
   byId('versions').replaceChildren(...(lesson ? [...raceButton(session, lesson), ...versions(session, lesson)] : []));
   byId('versions').hidden = byId('versions').childElementCount < 2;
   document.title = lesson ? `${lesson.title} · brooks` : 'brooks: how many agents?';
+  byId('exercise').replaceChildren();
+  figures.clear();
   if (!lesson) return true;
   const text = read(lesson);
   const guess = (letter: string) => {
     const isFirst = session.state.guess === undefined;
     session.state.guess = letter;
     session.saveLink();
-    show(session, reveal);
+    show(session, figures, reveal);
     byId('reply').focus({ preventScroll: true });
     if (isFirst) reveal();
   };
@@ -32,9 +37,10 @@ export function show(session: Session, reveal: () => void): boolean {
   const [index, next] = [lessons.indexOf(lesson), lessons[lessons.indexOf(lesson) + 1]];
   byId('lesson-number').textContent = `Lesson ${index + 1} of ${lessons.length}`;
   byId('lesson-title').textContent = lesson.title;
-  byId('lesson-setup').replaceChildren(...render(text.setup));
+  byId('lesson-setup').replaceChildren(...paragraphs(text.setup).map((paragraph) => block(paragraph)));
   showGuess(text, state.guess, guess);
-  byId('explanation').replaceChildren(...render(text.explanation));
+  byId('explanation').replaceChildren(...explanation(session, figures, text.explanation));
+  byId('exercise').replaceChildren(...openExercise(session, text.explanation));
   byId('next-lesson').replaceChildren(...(next ? ['Next: ', make('a', { href: `#lesson=${next.name}`, onclick: () => scrollTo(0, 0) }, next.title)] : []));
   return !isAsking;
 }
@@ -61,7 +67,7 @@ function versions(session: Session, lesson: Lesson): HTMLElement[] {
       const { guess = 'none', events } = session.state;
       const link = new URLSearchParams({ lesson: lesson.name, version: String(index), guess });
       // The adversary tries the same events on the other version.
-      if (events && commandOf(version) === 'explore') link.set('try', events.join());
+      if (events && parse(version.command, session.catalogue.presets)?.verb === 'explore') link.set('try', events.join());
       session.go(`#${link}`, true);
       byId(`version-${index}`).focus({ preventScroll: true });
     };

@@ -1,5 +1,5 @@
 // The parts of a lesson's page in the manual.
-import type { Lesson, Version } from '../answers';
+import type { Lesson } from '../answers';
 import { paragraphs } from './markdown';
 
 interface Option {
@@ -33,6 +33,3 @@ export function read({ parts }: Lesson): LessonText {
 
 /** Returns the index of the version that a lesson opens with: the first that does not give the fix away. */
 export const firstVersion = ({ versions }: Lesson): number => Math.max(0, versions.findIndex(({ kind }) => kind !== 'correct'));
-
-/** Returns `run`, `sweep` or `explore`. */
-export const commandOf = (version: Version | undefined): string | undefined => version?.command.split(' ')[1];

@@ -1,7 +1,7 @@
 // The headline of a run: the state of a lesson's invariant, or else the verdict of the simulator.
 import type { Run } from '../answers';
 import { plural } from '../format';
-import { commandOf, read } from '../lesson/text';
+import { read } from '../lesson/text';
 import type { Session } from '../session';
 
 export interface Headline {
@@ -24,17 +24,20 @@ function guided({ fault, completed, scene, guided: run }: Run, invariant = 'No v
   return { question: `Invariant holds ${after}${completed ? ending : ''}`, advice: [invariant], notes: [], verdict: 'holds' };
 }
 
-export function headline(run: Run, { lesson, version, state }: Session): Headline {
+export function headline(run: Run, { lesson, version, experiment, state }: Session): Headline {
   const invariant = lesson && read(lesson).invariant;
   if (run.guided?.property === 'deadlock' && version?.kind === 'blocked') {
     const question = `Safe, but stuck after ${plural(run.guided.events.length, 'event')}`;
     return { question, advice: [run.fault ?? '', 'That is a failure of progress, not of safety.'], notes: [] };
   }
+  if (run.guided?.search && !run.guided.search.found && state.command) {
+    return { question: 'The search finds no counterexample', advice: [run.guided.search.verdict], notes: [] };
+  }
   if (run.guided) return guided(run, invariant);
   const [verdict = '', ...notes] = run.advice;
   // A single task has no speedup to speak of.
   const ending = run.scene?.tasks.length === 1 ? verdict.split(': in this run')[0]! : verdict;
-  const isRepeated = invariant && commandOf(version) === 'run' && run.repeated;
+  const isRepeated = invariant && experiment?.verb === 'run' && run.repeated;
   const fault =
     run.fault ??
     (invariant && run.overwritten ? `${plural(run.overwritten, 'finished edit')} overwritten` : undefined) ??

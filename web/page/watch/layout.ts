@@ -47,7 +47,7 @@ export class Layout {
     this.todo = { x: 0, y: 0, ...tray };
     this.done = { x: width - tray.width, y: 0, ...tray };
     this.hasCaptions = agents <= (isWide ? 10 : 6);
-    const across = isWide ? Math.min(460, width - (hasTrays ? 2 * tray.width : 0) - 130) : width - 104;
+    const across = isWide ? Math.min(hasTrays ? 460 : 620, width - (hasTrays ? 2 * tray.width : 0) - 130) : width - 104;
     this.ring = { x: width / 2, y: isWide ? 214 : 232 - saved, width: across, height: isWide ? 280 : 192 };
     if (isWide && isSmall) this.ring = { ...this.ring, y: 174, height: 204 };
     this.radius = Math.min(isWide ? 24 : 19, (1.2 * this.ring.height) / agents);

@@ -29,7 +29,8 @@ type OnLink = Point & { turn: string; aside: Point };
 /** Seconds of playback for which even an instant message is visible. */
 const MIN_FLIGHT = 0.35;
 const MAX_FLIGHTS = 200;
-const MAX_LABELS = 8;
+const MAX_LABELS = 16;
+const MAX_LABEL_LENGTH = 34;
 
 function onTheClock(all: Flight[], clock: Clock): (time: number) => Moving[] {
   const flights = all.map((flight) => {
@@ -70,9 +71,24 @@ function onLink(layout: Layout, from: number, to: number, share: number): OnLink
   return { x: x + 7 * aside.x, y: y + 7 * aside.y, turn, aside };
 }
 
-function label({ labels }: Stage, near: OnLink, text: string): SVGElement[] {
-  const centre = text ? labels.place(near, near.aside, text) : undefined;
-  return centre ? [svg('text', { class: 'caption', x: centre.x, y: centre.y + 4 }, text)] : [];
+/** Cuts a long text in its middle, because the messages of a growing log differ at their ends. */
+function abridged(text: string, length: number): string {
+  const start = Math.floor(length / 3);
+  return text.length > length ? `${text.slice(0, start)}…${text.slice(start + 1 - length)}` : text;
+}
+
+/** Draws a text in a box that is tied to its arrow. */
+function label({ labels }: Stage, arrow: OnLink, text: string): SVGElement[] {
+  const box = text ? labels.place(arrow, arrow.aside, text) : undefined;
+  if (!box) return [];
+
+  const { x, y, width, height } = box;
+  const nearestX = Math.max(x - width / 2, Math.min(x + width / 2, arrow.x));
+  return [
+    svg('path', { class: 'tie', d: `M${arrow.x} ${arrow.y}L${nearestX} ${y}` }),
+    svg('rect', { x: x - width / 2, y: y - height / 2, width, height, rx: 4 }),
+    svg('text', { class: 'caption', x, y: y + 4 }, text),
+  ];
 }
 
 export function messages(stage: Stage): Draw {
@@ -92,7 +108,7 @@ export function messages(stage: Stage): Draw {
     for (const { at } of moving) labels.reserve(at, 14, 14);
     const drawn = moving.map(({ from, to, at, isLost, label: text }, index) => {
       const arrow = svg('path', { d: 'M8 0-6 6-3 0-6-6z', transform: `${translate(at)} ${at.turn}` });
-      const words = index < MAX_LABELS ? label(stage, at, shorten(isLost ? `lost: ${text}` : text, 32)) : [];
+      const words = index < MAX_LABELS ? label(stage, at, abridged(isLost ? `lost: ${text}` : text, MAX_LABEL_LENGTH)) : [];
       const group = svg('g', { class: isLost ? 'down' : 'talk' }, svg('title', {}, text), arrow, ...words);
       group.onclick = () => pick([from, to], text);
       return group;

@@ -33,6 +33,8 @@ export class WatchView implements View {
   private scene: Scene | null = null;
   /** True if the next answer is another run, rather than this one with other faults. */
   private isNew = true;
+  /** True until the search of a lesson's command has started. A version waits for the reader to play the adversary. */
+  private opensWithSearch = false;
 
   constructor(private readonly session: Session) {
     this.player = new Player(
@@ -74,11 +76,12 @@ export class WatchView implements View {
   }
 
   open(): void {
-    const { lesson, version } = this.session;
+    const { lesson, experiment, state } = this.session;
     this.isNew = true;
+    this.opensWithSearch = state.command !== undefined && state.events?.length === 0;
     this.moves.delayed.clear();
     clocks.checked = lesson?.parts.join().includes('--clocks') ?? false;
-    byId<HTMLDetailsElement>('diagram-part').open = version?.command.startsWith('brooks explore') ?? false;
+    byId<HTMLDetailsElement>('diagram-part').open = experiment?.verb === 'explore' || Boolean(experiment?.command.includes('--diagram') && state.command);
     this.showMode();
   }
 
@@ -87,8 +90,9 @@ export class WatchView implements View {
     byId('adversary').hidden = true;
   }
 
-  refresh(search?: Search): void {
+  refresh(search: Search | undefined = this.opensWithSearch ? 'counterexample' : undefined): void {
     const { state } = this.session;
+    this.opensWithSearch = false;
     void this.session.run(async (isCurrent) => {
       const run = await this.ask(search);
       if (!run || !isCurrent()) return;
@@ -114,9 +118,9 @@ export class WatchView implements View {
   }
 
   private async ask(search?: Search): Promise<Answer<Run> | undefined> {
-    const { state, simulator } = this.session;
+    const { state, simulator, experiment } = this.session;
     const choice = { ...state.run, ...toYaml(state.faults), clocks: clocks.checked, find_failure: false, search: search === 'counterexample' };
-    const question = { ask: 'run' as const, ...state, ...choice };
+    const question = { ask: 'run' as const, ...state, ...choice, time_outs: experiment?.timeOuts };
     const failing = search === 'failure' && { find_failure: true, replication: state.run.replication + 1 };
     const run = await simulator.ask<Run>({ ...question, ...failing });
     if (!run?.errors) return run;
