@@ -134,7 +134,7 @@ class _Player:
         self._require_applied(lead, claim)
 
     def _require_progress_despite_rival(self, lead: int) -> None:
-        """Two followers stand at once. All logs are equal by now, so the winner of the latest term cannot be deposed."""
+        """Two followers stand at once. The logs are equal by now, so nobody can depose the latest winner."""
         rivals = sorted(self.group - {lead})[:2]
         self._settle([message for agent in rivals for message in self._play(Call(agent, "on_election_timeout"))])
 
