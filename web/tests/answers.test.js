@@ -78,6 +78,23 @@ test('every version of a lesson has its curve or its animation, and only broken 
   }
 });
 
+test('the page runs every simulation of an exercise, and leaves other commands to a terminal', () => {
+  const { lessons, presets } = answer({ ask: 'catalogue' });
+  const exercises = lessons.map(({ parts }) => parts[2].split('**Try:**')[1].replaceAll('\n', ' '));
+  const commands = exercises.flatMap((exercise) => [...exercise.matchAll(/`(brooks [^`]+)`/g)].map(([, command]) => command));
+
+  for (const command of commands) {
+    const experiment = parse(command, presets);
+    assert.equal(experiment !== undefined, /^brooks (run|sweep|explore) /.test(command), command);
+    if (!experiment) continue;
+
+    const { verb, preset, settings, axes, seed } = experiment;
+    const question = verb === 'sweep' ? { ask: 'curve', runs: 1, is_first: true } : { ask: 'run', events: verb === 'explore' ? [] : undefined };
+    assert.equal(answer({ ...question, preset, settings, axes, seed }).errors, undefined, command);
+  }
+  assert(commands.length > 20);
+});
+
 test('a scripted fault leaves the past unchanged', () => {
   const setups = ['self_claim', 'lead_dynamic', 'work_stealing', 'debate'].flatMap((architecture) =>
     ['0s', 'exponential(mean=2s)'].map((delay) => ({ architecture, settings: [['network.delay', delay]] })),

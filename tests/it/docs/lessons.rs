@@ -84,6 +84,15 @@ fn every_figure_in_the_answer_of_a_lesson_appears_in_its_transcripts() {
 }
 
 #[test]
+fn guide_on_teaching_quotes_its_first_lesson_and_the_number_of_lessons() {
+    let guide = fs::read_to_string(folder().join("../teaching.md")).expect("the guide");
+    let table = guide.split("```").find_map(|block| block.strip_prefix("text")).expect("a table");
+
+    assert!(Lesson::find("amdahl").expect("a lesson").markdown().contains(table), "{table}");
+    assert!(guide.contains(&format!(" {} lessons ", Lesson::all().len())));
+}
+
+#[test]
 fn lesson_simulates_with_the_given_seed() {
     let usual = brooks("lesson stragglers").run().done();
     let seeded = brooks("lesson stragglers --seed 7 --format markdown").run().done();
