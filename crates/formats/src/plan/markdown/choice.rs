@@ -49,7 +49,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
     let outermost = outermost_phases(outline, &sets, best);
     let mut tasks = descend_to_tasks(outline, &sets, outermost);
     drop_repeated(outline, &mut tasks);
-    drop_recap(draft, file, outline, &mut tasks);
+    drop_recap(draft, file, outline, &sets, &mut tasks);
 
     let choice = ListChoice { outline, sets: &sets, best, tasks: &tasks };
     let other_checkboxes = choice.stray_checkboxes();
@@ -348,7 +348,7 @@ fn has_summary_heading(outline: &Outline<'_>, task: usize, seen_texts: &SortedSe
 
 /// Drops the checkboxes of a recap: a closing section, such as "Next steps" or "Roadmap", that repeats the plan. The
 /// section is kept if it has at least as many open tasks as the rest, because it then holds the actual work.
-fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, tasks: &mut Vec<usize>) {
+fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, sets: &[TaskSet], tasks: &mut Vec<usize>) {
     let recap_len = tasks.iter().rev().take_while(|&&task| is_in_recap(outline, task, tasks[0])).count();
     let kept_len = tasks.len() - recap_len;
     if recap_len == 0 || count_open(outline, &tasks[..kept_len]) <= count_open(outline, &tasks[kept_len..]) {
@@ -358,8 +358,11 @@ fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, tasks: &mut 
     let recap = tasks.split_off(kept_len);
     if let Some(first) = recap.iter().map(|&task| &outline.nodes[task]).find(|node| is_open(node)) {
         let line = first.line;
-        let recap = describe(outline, &recap);
-        draft.warn(file, line, format!("left out as a repetition: {recap}; --tasks-at {line} includes them"));
+        // The flag takes checkboxes of one depth, which may lose nested tasks.
+        let selected = sets::at_line(outline, sets, line).unwrap_or_default();
+        let keeps_tasks = tasks.iter().all(|task| selected.binary_search(task).is_ok());
+        let hint = if keeps_tasks { format!("; --tasks-at {line} includes them") } else { String::new() };
+        draft.warn(file, line, format!("left out as a repetition: {}{hint}", describe(outline, &recap)));
     }
 }
 
