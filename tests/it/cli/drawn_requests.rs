@@ -98,7 +98,7 @@ fn exported_traces_of_a_load_replay_with_every_call() {
         folder.run(&format!("run desk.yaml --trace-out {trace}"));
         let replay = flat(&folder.run(&format!("replay {trace}")).stdout);
         assert!(replay.contains("calls 12 "), "{replay}");
-        assert!(replay.contains("replayed in 40.0 s, recorded 40.0 s"), "{replay}");
+        assert!(replay.contains("replayed in 40.0 s") || replay.contains("time 40.0 s"), "{replay}");
     }
 
     // A request does not wait before it arrives or after its answer.

@@ -184,8 +184,8 @@ fn list_in_a_phase_becomes_tasks_if_labelled_or_numbered_across_phases() {
 #[test]
 fn markdown_reader_warns_when_another_list_would_mean_much_more_work() {
     let text = phases_with("- Goal: g\n- a\n- b\n- c\n- d\n\n**Risks:**\n- r");
-    let expected =
-        "p.md:4: the tasks may be the 8 list items (lines 4-16): with --tasks-at 4, one agent needs 3.0 times as long";
+    let expected = "p.md:4: the tasks may be the 8 list items and 1 heading (lines 4-20): with --tasks-at 4, one agent needs 3.0 \
+         times as long";
     assert_eq!((titles(&text).as_str(), warnings(&text).as_str()), ("x y z", expected));
     for line in [4, 15] {
         let other = read_at(&text, line);
@@ -193,6 +193,19 @@ fn markdown_reader_warns_when_another_list_would_mean_much_more_work() {
     }
     assert_eq!(warnings(&phases_with("- a\n- b")), "");
     assert_eq!(warnings(&text.replace("Phase", "Task")), "");
+}
+
+#[test]
+fn warning_and_tasks_at_agree_on_milestones_within_numbered_chapters() {
+    let mut text = "# P\n## 1. Goal\n- one\n- two\n## 2. Layout\n- three\n- four\n## 3. Implementation\n".to_owned();
+    for milestone in 1..=3 {
+        writeln!(text, "### Milestone {milestone}: Part").expect("text");
+        for item in ["x", "y", "z"] {
+            writeln!(text, "- Write module {milestone}{item}").expect("text");
+        }
+    }
+    assert!(warnings(&text).contains("the tasks may be the 9 list items"), "{}", warnings(&text));
+    assert_eq!(read_at(&text, 10).tasks().len(), 9);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod baselines;
 mod pools;
+mod readings;
 mod rows;
 mod times;
 mod ways_out;

@@ -169,12 +169,14 @@ fn a_slow_call_with_zero_tokens_makes_the_cost_a_lower_bound() {
 }
 
 #[test]
-fn the_line_explains_why_other_counts_have_fewer_calls() {
+fn ledger_line_explains_which_failed_calls_other_counts_include() {
     let mut calls = calls();
     calls[3].error = "timeout";
     calls[3].output = 0;
-    let screen = run("replay", &csv(&calls)).done();
-    assert!(screen.contains("108 calls billed") && screen.contains("omit the 1 call without"), "{screen}");
+    calls[4].error = "stream broke";
+    let page = run("replay --format markdown", &csv(&calls)).done();
+    assert!(page.contains("108 rows as 106 calls and 2 failed calls"), "{page}");
+    assert!(page.contains("Other counts include the 1 failed call with a reply."), "{page}");
 }
 
 #[test]
@@ -199,8 +201,8 @@ fn skipped_rows_are_named_by_every_command() {
     let command = |line: &str| brooks(&format!("{line} calls.csv --skip-bad")).within(&folder).run();
     command("baseline record").done();
     for name in ["replay", "sweep", "check"] {
-        let screen = command(name).done();
-        assert!(screen.contains("109 rows: 108 calls billed") && screen.contains("1 left out (damaged)"), "{screen}");
+        let block = command(name).exits(0).stderr;
+        assert!(block.contains("109 rows as 108 calls") && block.contains("1 row was left out (damaged)"), "{block}");
     }
     assert_eq!(command("check --format json").json()["scenarios"][0]["ledger"], ledger);
     assert_eq!(alarms(&command("sweep --format json").json()), ["damaged-rows"]);
