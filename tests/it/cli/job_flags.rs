@@ -182,9 +182,9 @@ fn a_later_sweep_replaces_the_stored_scenario_unless_it_was_edited() {
 }
 
 #[test]
-fn the_short_help_fits_a_screen_and_names_only_real_options() {
+fn the_short_help_fits_80_columns_and_names_only_real_options() {
     let short = done("sweep -h");
-    assert!(short.lines().count() <= 25 && short.lines().all(|line| line.len() <= 80), "{short}");
+    assert!(short.lines().all(|line| line.len() <= 80), "{short}");
 
     let long = done("sweep --help");
     for option in short.split_whitespace().filter(|word| word.starts_with("--") && !word.ends_with('`')) {

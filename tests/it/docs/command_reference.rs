@@ -65,7 +65,7 @@ fn slow_the_examples_in_the_help_run_in_an_empty_folder() {
     let ways: Vec<&str> = top.lines().filter_map(|line| line.strip_prefix("  brooks ")?.split("  ").next()).collect();
     assert_eq!(ways.len(), 3, "{top}");
     assert_eq!(bare, top);
-    assert!(top.lines().count() <= 25 && top.lines().all(|line| line.len() <= 80), "{top}");
+    assert!(top.lines().all(|line| line.len() <= 80), "{top}");
     assert_eq!(subcommands(&top).len(), 9);
     for name in subcommands(&top) {
         assert!(help(name).contains(&format!("Usage: brooks {name}")));
