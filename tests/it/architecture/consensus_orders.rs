@@ -177,6 +177,7 @@ fn has_two_leads(state: &Instance) -> bool {
 
 /// The slow tests let every member propose.
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn paxos_keeps_agreement_and_validity_in_every_order() {
     let bounds = Bounds { proposers: if worlds::is_slow() { 3 } else { 2 }, time_outs: 2 };
     let mut chosen = BTreeSet::new();

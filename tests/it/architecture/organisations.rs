@@ -103,6 +103,7 @@ fn review_organisations_violate_no_property_in_any_order_of_events() {
 
 /// A lead that crashes or is suspected wrongly is replaced, and the work goes on in every order.
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn lead_failover_violates_no_property_in_any_order_of_events() {
     for name in ["lead_dynamic", "lead_assigned", "preassigned_lead"] {
         let failure = "failure: { detector: { heartbeat: 10s, timeout: 30s }, reassign: true, failover: true }";

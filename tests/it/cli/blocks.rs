@@ -51,6 +51,7 @@ fn streamed_csv_does_not_depend_on_the_size_of_blocks() {
 }
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn slow_saved_files_do_not_depend_on_the_size_of_blocks() {
     for per_run in ["csv", "jsonl", "parquet"] {
         let options = format!("-o out --per-run {per_run} --format csv");

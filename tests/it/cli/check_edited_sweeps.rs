@@ -100,6 +100,7 @@ fn random_sweep(seed: &str, percent: u32) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_no_random_edit_of_the_axes_hides_a_slowdown() {
     let mut failed = 0;
     for baseline in 0..10 {
@@ -136,6 +137,7 @@ fn random_terms(seed: &str, percent: u32) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_slowdown_never_passes_unmentioned_despite_overrides_or_wider_tolerances() {
     let mut remarked = [0, 0];
     for baseline in 0..16 {

@@ -64,6 +64,7 @@ fn metric<'a>(answer: &'a Value, name: &str) -> &'a Value {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn inserting_a_step_and_reordering_routes_keep_all_other_draws() {
     // Errors and their retries make every figure sampled.
     let errors = "api_errors: { rate: 0.2 }\nretry: { attempts: 9 }\n";

@@ -221,6 +221,7 @@ fn assert_worse(finding: &Value, step: &str, expected: &Value) {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_the_check_and_diff_commands_blame_the_same_step_for_a_regression() {
     let folder = recorded(BASE);
     for (new, step, expected) in [
@@ -330,6 +331,7 @@ fn cost_tolerance_decides_whether_longer_prompt_fails_check() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn calls_without_a_price_are_compared_by_their_tokens() {
     let own = App { requests: 20, router_model: Some("own-model"), ..BASE };
     let folder = recorded(own);
@@ -363,6 +365,7 @@ fn calls_without_a_price_are_compared_by_their_tokens() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_reports_price_changes_without_failing() {
     let folder = recorded(BASE);
     let write_prices = |input: u32| {
@@ -431,6 +434,7 @@ fn accepted_recording_becomes_the_baseline() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_notices_scenario_edit_made_along_with_new_recording() {
     let folder = recorded(BASE);
     let write = |factor: u32| {
@@ -448,6 +452,7 @@ fn check_notices_scenario_edit_made_along_with_new_recording() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_a_slower_provider_passes_the_check_with_a_note_in_the_headline() {
     for old in [BASE, App { has_fixed_replies: true, ..BASE }] {
         let folder = recorded(old);
@@ -466,6 +471,7 @@ fn slow_a_slower_provider_passes_the_check_with_a_note_in_the_headline() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_swapping_the_recordings_reverses_the_verdict_of_diff() {
     let folder = TempDir::new().unwrap();
     BASE.write(&folder, "old.jsonl");
@@ -488,6 +494,7 @@ fn slow_swapping_the_recordings_reverses_the_verdict_of_diff() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_reports_the_cost_of_lost_cache_hits_and_of_larger_embeddings() {
     let old = App { cached: 900, embedded: 5000, ..BASE };
     let folder = recorded(old);
@@ -511,6 +518,7 @@ fn write_edited(folder: &TempDir, new: App, edits: &[(&str, &str)]) {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_counts_cost_of_failed_requests() {
     let old = App { failures: 8, retries: 1, ..BASE };
     let folder = recorded(old);
@@ -523,6 +531,7 @@ fn check_counts_cost_of_failed_requests() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_the_diff_command_counts_the_whole_delay_of_a_parallel_tool_that_stalls() {
     let folder = TempDir::new().unwrap();
     let old = App { requests: 160, ..BASE };
@@ -534,6 +543,7 @@ fn slow_the_diff_command_counts_the_whole_delay_of_a_parallel_tool_that_stalls()
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn renamed_steps_are_matched_to_baseline_steps() {
     let folder = recorded(BASE);
     let names = [("\"writer\"", "\"author\""), ("\"search\"", "\"lookup\"")];
@@ -545,6 +555,7 @@ fn renamed_steps_are_matched_to_baseline_steps() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn missing_durations_make_check_inconclusive() {
     for untimed in [App { provider_delay: -1.0, ..BASE }, App { writer_delay: -1.0, ..BASE }] {
         let text = check(&recorded(BASE), untimed, "--allow-better").exits(4).stdout;
@@ -574,6 +585,7 @@ fn check_warns_when_new_recording_lacks_requests() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_csv_and_annotations_agree_with_the_verdict() {
     let folder = recorded(App { longer_prompt: 500, ..BASE });
     let csv = check(&folder, App { longer_prompt: 500, ..AGAIN }, "--format csv").done();
@@ -646,6 +658,7 @@ fn assert_verdict(folder: &TempDir, code: i32, expected: &str) {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_is_inconclusive_when_unpaired_requests_could_hide_regression() {
     let folder = recorded(BASE);
     let other = App { first_input: 100, ..AGAIN };
@@ -704,6 +717,7 @@ fn replay_bills_one_hour_cache_writes_at_higher_price() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_a_change_in_routing_fails_the_check_only_if_the_inputs_are_the_same() {
     let folder = TempDir::new().unwrap();
     let write = |app: App, is_deep: fn(u64) -> bool| {
@@ -756,6 +770,7 @@ fn check_detects_changes_to_unpriced_model_in_mock_recording() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn slow_checking_a_new_recording_notices_overload_or_lower_concurrency() {
     let folder = TempDir::new().unwrap();
     let write = |agents: u32| {
@@ -824,6 +839,7 @@ fn first_finding(ran: &Ran) -> Value {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_tolerates_warmer_cache_but_not_longer_prompt() {
     let mock = App { seed: 0, requests: 5, ..BASE };
     for (old, new) in [(BASE, AGAIN), (mock, mock)] {
@@ -848,6 +864,7 @@ fn check_reports_runaway_loops_and_truncated_replies() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_ignores_truncation_if_baseline_lacks_finish_reasons() {
     let limited = App { token_limit: 250.0, ..BASE };
     let folder = recorded(limited);
@@ -861,6 +878,7 @@ fn check_ignores_truncation_if_baseline_lacks_finish_reasons() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn summary_draws_no_curve_when_calls_became_sequential() {
     for [old, new] in [[1, 2], [0, 0]] {
         let folder = recorded(App { seed: old, ..BASE });

@@ -179,6 +179,7 @@ fn reformatted(value: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn baseline_checksum_allows_reformatting_but_not_edits() {
     use brooks::experiment::baseline::file::read;
     let folder = recorded(JOB);

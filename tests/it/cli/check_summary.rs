@@ -39,6 +39,7 @@ fn typo_in_one_scenario_does_not_hide_other_regressions() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_the_summary_of_checking_a_large_sweep_fits_in_a_github_comment() {
     let prompts: Vec<String> = (1..=120).map(|step| (step * 100).to_string()).collect();
     let axes = format!("sweep: {{ profile.tokens.system: [{}],", prompts.join(", "));

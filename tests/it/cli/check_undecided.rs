@@ -68,6 +68,7 @@ fn inconclusive_check_exits_with_4_unless_baseline_is_old() {
 }
 
 #[test]
+#[ignore = "left to CI: an older release"]
 fn an_old_baseline_of_the_teams_scenario_is_checked_against_its_former_version() {
     let folder = TempDir::new().unwrap();
     run(&folder, "baseline record teams-0.4 -n 2 --reps 2 -o baselines/teams.json").done();

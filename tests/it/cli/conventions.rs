@@ -20,6 +20,7 @@ fn repeat(output: &str) -> &str {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_every_command_supports_every_format() {
     let results = [
         "run hello --set diagnosis.runs=2",
@@ -333,6 +334,7 @@ fn closed_stdout_pipe_is_not_an_error() {
 }
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn sweep_output_is_identical_across_thread_counts() {
     let folders = [(); 3].map(|()| TempDir::new().expect("a folder"));
     let sweep = |folder: &TempDir, threads: u32| {

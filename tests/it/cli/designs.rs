@@ -108,6 +108,7 @@ fn compare_command_reports_that_the_cheaper_design_has_a_higher_p95() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn sweep_with_random_paths_warns_of_imprecise_means() {
     // The mean of steps that overlap is sampled, while that of a chain is exact. Here most of the work is in the small
     // steps, so the exact work says little about the time.

@@ -107,6 +107,7 @@ fn exported_traces_of_a_load_replay_with_every_call() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn exported_traces_state_the_cost_of_each_call() {
     let folder = Folder::new();
     let scenario = "

@@ -298,6 +298,7 @@ fn fit_predicts_values_with_intervals() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_fit_command_rejects_malformed_tables_with_advice() {
     refused("", "", &["there is nothing in it"]);
     refused("\n\n", "", &["there is nothing in it"]);

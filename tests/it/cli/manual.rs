@@ -140,6 +140,7 @@ fn guide_explains_the_lines_of_its_first_screen() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
@@ -180,6 +181,7 @@ fn reference_pages_show_real_output() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_book_shows_the_real_output_of_its_commands() {
     assert!(check_folder("docs/book") >= 3, "the book has transcripts");
 }

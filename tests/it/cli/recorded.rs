@@ -133,6 +133,7 @@ fn commands_that_read_recordings_print_one_csv_row_per_run() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_commands_that_read_recordings_are_deterministic() {
     let folder = TempDir::new().expect("a folder");
     for args in [

@@ -40,6 +40,7 @@ fn sweep_of_recording_slows_down_with_higher_error_rate() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn saved_scenario_gives_the_same_sweep_as_its_recording() {
     let folder = recorded_team();
     let board = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/board.steps.jsonl");

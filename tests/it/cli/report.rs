@@ -26,6 +26,7 @@ fn read(path: impl AsRef<Path>) -> String {
 const SWEEP: &str = "sweep hello -n 1..4 --reps 6 --no-progress -q";
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn report_page_is_identical_across_threads_and_shards() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
@@ -202,6 +203,7 @@ fn report_rejects_wrong_or_damaged_folders() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn report_works_for_a_single_point_and_for_runs_that_never_complete() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();

@@ -15,6 +15,7 @@ fn rows(starter: &str, options: &str) -> Value {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn starter_templates_need_no_hidden_defaults() {
     let listed = brooks("new --format json").run().json();
     let starters = listed["starters"].as_array().unwrap();

@@ -25,6 +25,7 @@ fn count(text: &str, word: &str) -> usize {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn narrow_terminal_shows_every_word_of_the_piped_output() {
     for line in ["sweep hello -r 5 -q", "compare hello -r 5 -q", "run paper -q", "list scenarios", "--help"] {
         let piped = brooks(line).run().done();

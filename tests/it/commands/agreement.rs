@@ -151,6 +151,7 @@ fn commands_agree_on_advice_for_scenario() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn commands_agree_on_advice_for_stream() {
     let case = Case::written("desk.yaml", STREAM, "1,2,4,8");
     case.assert_sweeps_advise(4);
@@ -174,6 +175,7 @@ fn stream_advice_uses_response_time_regardless_of_metric() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_commands_agree_on_the_advice_for_a_plan() {
     let case = Case { settings: &NO_CAUSES, ..Case::written("plan.md", PLAN, "1,2") };
     case.assert_sweeps_advise(1);
@@ -183,6 +185,7 @@ fn slow_the_commands_agree_on_the_advice_for_a_plan() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_commands_agree_on_the_advice_for_a_session() {
     let case = Case { settings: &NO_CAUSES, ..Case::shipped("docs/book/session", "1,2") };
     let size = size_in(&case.ask("sweep", &[]).done()).expect("advice");
@@ -193,6 +196,7 @@ fn slow_the_commands_agree_on_the_advice_for_a_session() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn commands_agree_on_advice_for_workflow() {
     // The rule for teams would advise 1 here, but the recorded concurrency of 2 is faster.
     const SLOW_WRITER: [&str; 4] = ["--set", "roles.writer.time_factor=200", "--set", "diagnosis.runs=0"];
@@ -207,6 +211,7 @@ fn commands_agree_on_advice_for_workflow() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_only_the_optimal_command_withholds_advice_for_a_workflow_that_often_fails() {
     let case = Case { settings: &FAILURES, ..Case::shipped("traces/research.steps.jsonl", "1,8") };
     case.assert_sweeps_advise(8);
@@ -229,6 +234,7 @@ fn sweep_and_library_agree_on_advice_for_pilot() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_output_for_a_workflow_avoids_agent_terminology() {
     let case = Case::shipped("traces/research.steps.jsonl", "");
     let between = "roles.writer.time_factor=0.5,roles.writer.time_factor=1";

@@ -91,6 +91,7 @@ diagnosis: { runs: 0 }
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
     let swept = ask(SHORT_STREAM, "sweep - --format json").json();
     let warning = swept["answer"]["stream_warning"].as_str().expect("a warning");

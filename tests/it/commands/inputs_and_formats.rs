@@ -35,6 +35,7 @@ fn letters(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_markdown_and_html_reports_contain_the_same_headline_as_the_terminal() {
     let folder = folder();
     done(folder.path(), "sweep hello -r 2 -o swept");

@@ -133,6 +133,7 @@ fn by_itself(traces: &[Trace]) -> Validation {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_a_perfect_model_validates_with_an_error_near_the_noise_floor() {
     let found = by_itself(&corpus(1..=3, 40));
     for architecture in ["preassigned", "self_claim"] {
@@ -190,6 +191,7 @@ fn slow_detects_a_model_that_is_four_times_too_slow() {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn slow_excludes_held_out_runs_from_the_calibration_that_predicts_them() {
     let all: Vec<Case> = corpus(1..=5, 4).iter().map(Case::from_trace).collect();
     for word in ["p", "n", "runs", "architecture"] {
@@ -266,6 +268,7 @@ fn folder() -> TempDir {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn slow_the_validate_command_scores_simulated_recordings() {
     let folder = folder();
     let at = folder.path();
@@ -313,6 +316,7 @@ fn slow_the_validate_command_scores_simulated_recordings() {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn slow_the_validate_command_reports_errors_with_exit_codes() {
     let folder = folder();
     let at = folder.path();

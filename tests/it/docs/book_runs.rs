@@ -50,6 +50,7 @@ fn board() -> String {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn book_recordings_are_reproducible() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/runs");
     for (name, sizes, replications) in [("alone", &[1][..], 8), ("teams", &[2, 4], 5)] {

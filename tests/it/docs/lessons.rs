@@ -102,6 +102,7 @@ fn explorer_lesson_notes_that_seed_has_no_effect() {
 }
 
 #[test]
+#[ignore = "left to CI: runs every lesson"]
 fn slow_the_lesson_pictures_are_up_to_date() {
     let mut count = 0;
     for picture in Lesson::all().iter().flat_map(|lesson| lesson.markdown().split("](pictures/").skip(1)) {
@@ -118,6 +119,7 @@ fn slow_the_lesson_pictures_are_up_to_date() {
 }
 
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn slow_the_explorer_finds_a_violation_once_a_lesson_loses_its_safeguard() {
     for (safe, breakage, fault) in [
         ("lost-update --set consistency=optimistic", "consistency=last_writer_wins", "lost update"),
@@ -141,6 +143,7 @@ fn slow_the_explorer_finds_a_violation_once_a_lesson_loses_its_safeguard() {
 }
 
 #[test]
+#[ignore = "left to CI: runs every lesson"]
 fn slow_every_lesson_is_well_formed_for_the_terminal() {
     for lesson in Lesson::all() {
         let text = brooks(&["lesson", lesson.name()]).run().done();

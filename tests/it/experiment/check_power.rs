@@ -63,6 +63,7 @@ const HELLO: (&str, &str) =
     ("team.profile.latency", r#"{ task: "lognormal(mean=30.9s, cv=0.5)", idle: "lognormal(mean=6s, cv=0.5)" }"#);
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_an_unchanged_simulator_rarely_fails_the_baseline_check() {
     for name in if is_thorough() { &["hello", "stragglers", "conflicts"][..] } else { &["stragglers"] } {
         let told = told(name, None, &[], 100, true, seeds());
@@ -72,6 +73,7 @@ fn slow_an_unchanged_simulator_rarely_fails_the_baseline_check() {
 
 /// Enough recorded runs, and a fresh seed passes.
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_an_unchanged_simulator_passes_the_baseline_check_with_a_new_seed() {
     let told = told("hello", Some("[1, 4, 8]"), &[], if is_thorough() { 4_000 } else { 1_500 }, true, seeds());
     assert!(f64::from(told.pass) >= 0.95 * seeds() as f64 && f64::from(told.fail) <= 0.05 * seeds() as f64, "{told:?}");

@@ -30,6 +30,7 @@ fn list(value: &Value) -> &[Value] {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_detects_tie_between_architectures_despite_noise() {
     for seed in 1..=3 {
         let found = sweep_json(TIE, &format!("--seed {seed}"));
@@ -93,6 +94,7 @@ team: {profile: {latency: {task: 30s, idle: 1s}, variation: {call: 0.6}, tokens:
 }
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn adaptive_sweep_is_identical_across_shards_and_threads() {
     let folder = TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("s.yaml"), format!("{CLOSE}adaptive: true\n")).expect("written");
@@ -192,6 +194,7 @@ failure: {detector: {timeout: 30m, run_by: agents}, reassign: true}";
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_an_agent_with_a_learned_profile_redoes_rejected_tasks() {
     let line = "sweep paper -n 1,3 --axis workload.amdahl.parallel_fraction=0.9 --set team.profile=gemini-3-flash \
                 --set team.profile.error_rate=0.2 --set limits.rounds=300 --reps 10 --format json";

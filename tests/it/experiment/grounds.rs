@@ -89,6 +89,7 @@ fn sweep_omits_robustness_and_causes_when_diagnosis_runs_is_zero() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_sweep_explains_why_more_agents_are_slower() {
     let talk = ["architecture={debate: {rounds: 2}}", "team.profile.input_tokens_per_second=1000"];
     for (settings, causes) in [

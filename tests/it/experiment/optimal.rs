@@ -18,6 +18,7 @@ fn json(line: &str, code: i32) -> Value {
 }
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn slow_the_optimal_and_compare_commands_are_independent_of_thread_count() {
     for (line, formats) in [
         (
@@ -115,6 +116,7 @@ fn value_of_time_affects_advised_team() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_excludes_teams_that_miss_the_deadline_or_exceed_the_budget() {
     let answer = json("optimal hello --deadline 9m --set diagnosis.runs=0", 0);
     let teams = answer["teams"].as_array().expect("a list");
@@ -249,6 +251,7 @@ fn optimal_command_reports_errors_and_inconclusive_searches() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_compare_command_stops_at_the_requested_precision() {
     let known = |line: &str| {
         let answer = json(&format!("{line} --set diagnosis.runs=0"), 0);
@@ -271,6 +274,7 @@ fn slow_the_compare_command_stops_at_the_requested_precision() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_stops_each_point_at_requested_precision() {
     let rows = |line: &str| {
         let mut rows = json(&format!("{line} --set diagnosis.runs=0"), 0)["rows"].as_array().expect("rows").clone();
@@ -317,6 +321,7 @@ fn optimal_command_draws_the_pareto_front_as_svg() {
 
 /// With the same seed a team has the same runs, whoever else is compared; only how many differs.
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn team_results_are_independent_of_other_candidates() {
     let best = |line: &str| {
         let answer = json(line, 0);
@@ -411,6 +416,7 @@ fn advice_to_use_one_agent_names_the_architecture_only_if_it_matters() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn optimal_command_advises_the_fastest_team_when_costs_are_equal() {
     let text = ends("optimal load-balancing -n 8 -a dispatcher,self_claim -v --set metric=makespan_s", 0);
     assert!(text.contains("  alike") && text.contains("It is the fastest"), "{text}");

@@ -31,6 +31,7 @@ fn paper_findings_report_recorded_and_simulated_means() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn headline_figures_match_the_paper() {
     let document = sweep("paper");
     assert_eq!(document["measured"]["runs"], 1413);
@@ -83,6 +84,7 @@ fn published_paper_runs_match_the_built_in_means() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn paper_sweep_summarises_all_recorded_runs() {
     let folder = TempDir::new().unwrap();
     let ran = brooks("sweep paper -r 5 -o out").within(&folder).run().exits(0);
@@ -99,6 +101,7 @@ fn paper_sweep_summarises_all_recorded_runs() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn paper_sweep_drops_model_axis_when_profile_is_overridden() {
     for options in [
         "--set error_rate=0.1",
@@ -116,12 +119,14 @@ fn paper_sweep_drops_model_axis_when_profile_is_overridden() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn paper_sweep_of_one_model_gives_the_same_findings_as_the_full_sweep() {
     let [all, one] = ["paper", "paper --set team.profile=gpt-5.2"].map(|options| sweep(options)["findings"].take());
     assert_eq!(all.as_array().unwrap()[28..], one.as_array().unwrap()[..]);
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn modified_paper_sweep_reports_no_findings() {
     let changed = sweep("paper --set team.profile=gpt-5.2 --set limits.rounds=30");
     assert_eq!(changed["measured"]["changed_settings"][0], "limits.rounds");
@@ -138,6 +143,7 @@ fn check_command_accepts_the_paper_baseline_stored_by_release_ad496efb() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_committed_paper_figure_is_up_to_date() {
     let folder = TempDir::new().unwrap();
     brooks("sweep paper -o out").within(&folder).run().done();
@@ -146,6 +152,7 @@ fn slow_the_committed_paper_figure_is_up_to_date() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_table_in_the_paper_tutorial_is_up_to_date() {
     const JOB: &str = "paper --set team.profile=claude-sonnet-4.6 --set parallel_fraction=0.5";
     let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/paper.md")).unwrap();

@@ -93,6 +93,7 @@ fn means_follow_from_the_probabilities() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn exact_means_agree_with_simulated_runs_under_every_history() {
     let pairs = [
         ("request_mean_s", "makespan_s"),
@@ -138,6 +139,7 @@ fn a_workflow_and_a_stream_match_the_theory_of_a_queue() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_intervals_of_a_percentile_in_a_queue_cover_the_truth() {
     let truth = 2.0 * 20_f64.ln();
     let covers = |seed: &u32| {
@@ -171,6 +173,7 @@ fn the_rarest_step_sets_the_runs_and_is_named_if_they_are_too_few() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn streams_and_workflows_share_a_table_without_times_of_overloaded_points() {
     for (scenario, axis) in [(QUEUE, "requests.interarrival.mean"), (STREAM, "interarrival.mean")] {
         let screen = ask(scenario, &format!("sweep - --axis {axis}=2s,0.8s")).done();
@@ -199,6 +202,7 @@ fn streams_and_workflows_share_their_headline_and_the_warning_of_an_overload() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn files_and_compare_have_the_figures_of_json() {
     let folder = TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("queue.yaml"), QUEUE).expect("a file");
@@ -223,6 +227,7 @@ fn files_and_compare_have_the_figures_of_json() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn assertions_bound_the_figures_of_all_requests() {
     let cases = [
         (RARE_WAIT, "request_p99: { at_most: 30s }", 1),

@@ -37,6 +37,7 @@ fn slow_the_sensitivity_analysis_is_the_same_on_any_number_of_threads() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_sensitivity_analysis_finds_that_prices_affect_cost_but_not_time() {
     let line = format!("{RATES} --axis prices.output=5..50 --sensitivity sobol:64");
     let total = |document: &Value, name: &str| {
@@ -127,6 +128,7 @@ fn slow_a_crossover_is_undecided_when_runs_are_cut_off() {
 
 /// No setting is ignored silently, and one that matters has no note.
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn every_command_warns_about_a_setting_that_has_no_effect() {
     for command in [
         "run hello -n 2",

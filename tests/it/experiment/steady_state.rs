@@ -105,6 +105,7 @@ fn overloaded_points_get_no_long_runs_and_no_warning_of_unsettled_times() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_times_close_to_a_full_load_are_marked_as_unsettled() {
     // The overloaded points get no long runs, but they leave the first point only a small share of the budget.
     let overloaded: Vec<String> = (700..900).map(|millis| format!("{millis}ms")).collect();

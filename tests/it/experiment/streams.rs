@@ -46,6 +46,7 @@ fn slow_a_sweep_of_a_stream_detects_overload_from_any_bottleneck() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_an_overloaded_team_is_never_advised() {
     let answer = &run("sweep", "-n 2,3,4 --format json").json()["answer"];
     assert_eq!(answer["advised"], json!([]));

@@ -71,6 +71,7 @@ fn slow_the_sweep_output_is_identical_across_threads_and_shards() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn random_workload_output_is_identical_across_threads_and_shards() {
     let folder = TempDir::new().expect("a folder");
     let (file, scenario) = place(&folder, "scenario.yaml");
@@ -128,6 +129,7 @@ fn merge_reports_missing_shards_and_damaged_parts() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_sweep_refuses_to_overwrite_unfinished_output() {
     let folder = TempDir::new().expect("a folder");
     let sweep = small(&folder);
@@ -150,6 +152,7 @@ fn random(state: &mut u64, bound: u64) -> u64 {
 }
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 #[expect(clippy::disallowed_types, reason = "kills have to come while it runs")]
 fn slow_a_killed_sweep_resumes_with_identical_output() {
     let folder = TempDir::new().expect("a folder");
@@ -196,6 +199,7 @@ const RULES: [&str; 4] = [
 ];
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn slow_a_sweep_with_sampling_or_a_precision_target_is_identical_across_threads_and_shards() {
     let folder = TempDir::new().expect("a folder");
     let scenario = scenario(&folder, "[0, 0.2]");

@@ -77,6 +77,7 @@ fn diff_divides_nothing_if_lone_agents_take_equally_long() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_reruns_put_the_papers_gap_with_one_agent_down_to_tasks_per_call() {
     let document = brooks("sweep paper --set team.profile=claude-sonnet-4.6 -r 50 --format json").run().json();
     let gap = &document["team_gaps"][0];

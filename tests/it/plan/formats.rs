@@ -272,6 +272,7 @@ fn plan_reader_uses_only_time_estimates_meant_for_agents() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_rejects_plans_that_exceed_a_size_limit() {
     let stages = lines(1000, |n| format!("t{n},{},", if n < 500 { "a" } else { "b" }));
     for (path, text, limit) in [
@@ -299,6 +300,7 @@ fn plan_command_detects_format_of_plan_on_stdin() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_a_large_plan_on_stdin_is_not_truncated() {
     let text = format!("id,notes\n{}", lines(50, |n| format!("t{n},{}", "x".repeat(100_000))));
     assert_eq!(brooks("plan - --format json").stdin(text.as_bytes()).run().json()["work"]["tasks"], 50);

@@ -35,6 +35,7 @@ fn parse(folder: &Path, file: &str) -> LearnedProfile {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn calibrated_profile_stores_its_origin_and_its_prediction_error() {
     let folder = folder();
     let at = folder.path();
@@ -77,6 +78,7 @@ fn profile_date_comes_from_recordings_or_source_date_epoch() {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     let folder = folder();
     let at = folder.path();

@@ -210,6 +210,7 @@ fn assumed_variation_between_runs_matches_that_of_the_recorded_runs() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn replay_uses_fewer_simulated_runs_to_predict_a_long_session() {
     let folder = tempfile::tempdir().expect("a folder");
     let scenario =

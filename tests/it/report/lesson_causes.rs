@@ -126,6 +126,7 @@ impl Effect {
 }
 
 #[test]
+#[ignore = "left to CI: runs every lesson"]
 fn slow_the_effect_of_a_lesson_goes_with_its_stated_cause() {
     for effect in EFFECTS {
         let with_cause = effect.size("");

@@ -226,6 +226,7 @@ fn has_concurrent_promises(lesson: Exercise) -> bool {
 }
 
 #[test]
+#[ignore = "left to CI: runs every lesson"]
 fn slow_the_answer_to_every_exercise_agrees_with_the_simulator() {
     let mut wrong = Vec::new();
     for &lesson in Lesson::all() {

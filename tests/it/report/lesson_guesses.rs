@@ -121,6 +121,7 @@ fn searches(lesson: Lesson) -> Vec<LessonVersion> {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_answers_to_the_lessons_hold_on_other_seeds() {
     let mut wrong = Vec::new();
 
@@ -138,6 +139,7 @@ fn slow_the_answers_to_the_lessons_hold_on_other_seeds() {
 
 /// A search covers every order of events, and so every seed.
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn slow_the_explorer_passes_only_the_correct_version_of_each_lesson() {
     for version in Lesson::all().iter().copied().flat_map(searches) {
         command(version.command).run().exits(i32::from(version.kind != "correct"));

@@ -15,6 +15,7 @@ fn screen_of(line: &str) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_built_in_sweeps_do_not_report_what_was_not_found() {
     for scenario in SCENARIOS
         .iter()

@@ -3,6 +3,7 @@
 use crate::support::binary::brooks;
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_advice_for_the_teams_scenario_is_stable_across_seeds() {
     for seed in [4, 7] {
         let screen = brooks(&format!("sweep teams --axis scaling=fixed --seed {seed}")).run().done();

@@ -84,6 +84,7 @@ fn coverage(name: &str, shape: [f64; 2], noise: Noise) -> Vec<(&'static str, f64
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_intervals_of_fitted_parameters_cover_the_true_values() {
     let noises = [
         Noise::Alike(0.8),

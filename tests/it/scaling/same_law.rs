@@ -10,6 +10,7 @@ const SERIAL_HALF: &str = "workload: {amdahl: {tasks: 128, parallel_fraction: 0.
 team: {profile: {latency: {task: 10s, idle: 0s}}}";
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn fit_command_finds_the_same_law_as_the_sweep_that_produced_its_data() {
     for (scenario, options, law) in [
         (FORK_JOIN, "-n 1,2,4,8,16,32 -r 50", "saturation"),
@@ -37,6 +38,7 @@ fn fit_command_finds_the_same_law_as_the_sweep_that_produced_its_data() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_fit_and_baseline_commands_agree_on_the_scaling_law() {
     let free = "workload: {amdahl: {tasks: 24, parallel_fraction: 1}}\nteam: {profile: {latency: 10s}}";
     for (scenario, architecture, law) in

@@ -144,11 +144,13 @@ fn no_key_is_silently_ignored_with_plain_profile() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn no_key_is_silently_ignored_in_tool_loop() {
     assert_no_silent_key(&["team.profile = { base: coding-agent, tool_loop: { calls: 6 } }", "teamwork.dispatch = 2s"]);
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn no_key_is_silently_ignored_with_learned_policy() {
     assert_no_silent_key(&["team.profile = { base: learned.yaml }"]);
 }

@@ -54,6 +54,7 @@ fn run(settings: &[&str]) -> (Value, String) {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_note_on_an_inactive_mechanism_names_the_key_that_activates_it() {
     for &(settings, key, fix) in CASES {
         let (before, notes) = run(settings);

@@ -163,6 +163,7 @@ fn discovery_with_probability_zero_or_one_matches_static_graph() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn discovered_tasks_are_independent_of_protocol_team_and_pacing() {
     let work =
         "lattice: { tasks: 6, width: 2 }, discovery: { probability: 0.4, children: 2, depth: 2, late_edges: 0.5 }";

@@ -131,6 +131,7 @@ fn last_writer_wins_policy_terminates_in_every_event_order() {
 
 /// Every protocol under every policy, with a wrong reply: all properties hold in all states.
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn explorer_finds_no_violation_in_any_protocol() {
     let held = |held, when_locked| Consistency::Lock(Locking { held, when_locked });
     let policies = [

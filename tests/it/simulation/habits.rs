@@ -136,6 +136,7 @@ fn overriding_a_habit_fails_when_the_profile_has_no_habits() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn calibration_recovers_the_habit_parameters_of_simulated_agents() {
     let habits = "tested: 0.9, test_s: 0.1, test_fails: 0.6, fixes: 0.5, fix_share: 0.5, fix_only: 0.4, unfinished: 0.3, \
                   orphan: 0.2, confusion: 0.5, recall: 0.03, micro: 0.2, batch_assigned: 0.7, sigma_small: 0.2";

@@ -52,6 +52,7 @@ fn speedup_never_exceeds_work_span_bound() {
 
 /// The same under errors: rejected attempts are made again, which takes longer for a team as for one agent.
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn speedup_stays_below_team_size_with_errors_and_conflicts() {
     for variant in ["self_claim at_decision", "self_claim at_commit", "preassigned lpt", "lead_dynamic"] {
         for agents in [2, 8, 64] {

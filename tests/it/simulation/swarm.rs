@@ -133,6 +133,7 @@ fn reached_by_mechanism(scenario: &Scenario, log: &Log) -> Vec<(String, bool)> {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_keeps_invariants_and_reaches_every_tracked_situation_in_random_scenarios() {
     let worlds = if worlds::is_slow() { 3_000 } else { 1_000 };
     let mut times: BTreeMap<String, u32> = BTreeMap::new();

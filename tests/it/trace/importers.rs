@@ -95,6 +95,7 @@ fn records_without_ledger(trace: &Trace) -> Vec<serde_json::Map<String, serde_js
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_an_oversized_line_is_reported_and_skipped() {
     let long = |start: &str, end: &str| {
         let mut line = start.as_bytes().to_vec();

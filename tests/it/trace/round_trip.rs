@@ -95,6 +95,7 @@ fn writes<'n>(log: &Log, name: impl Fn(ArtifactId) -> &'n str) -> Vec<(String, W
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_simulated_run_round_trips_through_a_trace_file() {
     let worlds = if worlds::is_slow() { 4_000 } else { 60 };
     // A trace has one end for each step. The effects of a reply that is served or reviewed while its agent goes on come after

@@ -61,6 +61,7 @@ fn faults(file: &str, text: &str, commands: &[&str]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_handles_empty_input_zero_times_and_single_tasks_in_every_command() {
     let mut found = Vec::new();
     let one = |rest: &str| format!("replications: 3\nworkload: {{tasks: [{{id: a}}]}}\n{rest}");

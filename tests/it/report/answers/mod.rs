@@ -21,6 +21,7 @@ use crate::support::json::{finding, number};
 
 /// "fastest with 64" where 16 is as good; "more agents may be better" beside "more buy nothing".
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_optimal_and_report_advise_the_same_team() {
     let folder = TempDir::new().expect("a folder");
     for scenario in ["hello", "specialists", "lead-bottleneck"] {
@@ -47,6 +48,7 @@ fn first_word(name: &str) -> &str {
 
 /// `run` said 2.37, `compare` 3.57 and `sweep` 1.78 for the same team, all over one agent alone.
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn commands_agree_on_speedup() {
     for (scenario, architecture, agents) in
         [("hello", "self_claim", 4), ("paper", "self_claim", 3), ("paper", "preassigned", 4)]
@@ -170,6 +172,7 @@ const READ: [&str; 16] = [
 static SCREENS: LazyLock<[String; 16]> = LazyLock::new(|| READ.map(|command| brooks(command).run().stdout));
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn explain_command_covers_every_term_used_in_tables() {
     let mut words: BTreeMap<String, &str> = BTreeMap::new();
     for (command, text) in READ.into_iter().zip(SCREENS.iter()) {
@@ -227,6 +230,7 @@ fn name(cell: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn tables_fit_the_terminal_unless_the_wide_flag_asks_for_all_columns() {
     let lists =
         ["list scenarios", "list anomalies", "list metrics"].map(|command| (command, brooks(command).run().stdout));

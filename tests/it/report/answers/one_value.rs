@@ -49,6 +49,7 @@ fn a_halved_step_has_one_saving() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn a_workflow_s_speedups_are_the_ratios_of_its_times() {
     for options in ["-r 1", "-r 5", "-r 200"] {
         let sweep = sweep_json(SEARCHES, options);

@@ -11,6 +11,7 @@ fn page(line: &str, stdin: &str) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn main_chart_shows_the_relevant_metric() {
     for (line, title) in [
         ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one (self_claim)"),

@@ -117,6 +117,7 @@ fn slow_a_sweep_of_over_10000_points_still_gets_a_summary_and_an_html_page() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_teams_scenario_of_version_0_4_shows_all_three_scaling_laws() {
     let line = "sweep teams-0.4 -r 3 --axis team.profile.error_rate=0 --axis team.profile.conflict_probability=0 --set diagnosis.runs=0 --format json";
     let summary = brooks(line).run().json()["summary"].take();

@@ -130,6 +130,7 @@ fn check(files: impl Iterator<Item = ScenarioFile>) -> usize {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_scaling_verdicts_on_built_in_scenarios_hold_up_to_128_agents() {
     // `teams` alone has more curves than all others together, and would decide the share.
     let built_in = SCENARIOS.iter().chain(PUBLISHED).filter(|built_in| !["teams", "paper"].contains(&built_in.name));
@@ -140,6 +141,7 @@ fn slow_the_scaling_verdicts_on_built_in_scenarios_hold_up_to_128_agents() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_scaling_verdicts_on_random_scenarios_hold_up_to_128_agents() {
     let (scenarios, peaks) = crate::support::worlds::sample((40, 1), (200, 10));
     assert!(check((0..scenarios).map(random_scenario)) >= peaks);

@@ -27,6 +27,7 @@ fn stall_message_blames_lasting_partition() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn run_and_explore_commands_explain_a_partition_that_aborts_a_commit() {
     let protocol = "architecture: { consensus: { algorithm: two_phase_commit, run_by: harness } }";
     let settings = [TEAM, protocol, "network: { partitions: [{ from: 0s, to: 3h, groups: [[2]] }] }"];

@@ -230,11 +230,13 @@ fn incomplete(_: &Case, (metrics, log): &(Metrics, Log), _: &Samplers) -> Option
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn every_run_completes_and_accounts_for_all_time() {
     check_cases(400, incomplete);
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn neutral_settings_do_not_change_run_results() {
     check_cases(50, |case, (base, _), samplers| {
         NEUTRAL.iter().filter(|(_, unless)| !case.has_any(unless)).find_map(|&(setting, _)| {

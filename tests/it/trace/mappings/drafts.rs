@@ -118,6 +118,7 @@ fn files_in(folders: &[&str]) -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_pasting_the_draft_changes_no_result() {
     let vote = |request: u32, seconds: u32| {
         json!({ "request_id": format!("r{request}"), "model": "gpt-4.1", "start": at(60 * request),

@@ -228,6 +228,7 @@ fn replay_shows_logged_cost_per_role() {
 }
 
 #[test]
+#[ignore = "left to CI: calibrates profiles"]
 fn calibration_excludes_wait_for_worker_shared_between_requests() {
     // The planner asks at 3 s. The worker's span opens at `opens`, and its call starts at `starts`.
     let request = |name: &str, opens: u32, starts: u32| {

@@ -333,6 +333,7 @@ fn columns_of_any_name_can_be_mapped() {
 
 /// Spans in one line, deep and wide: reading them must not take the square of their number.
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_imports_twenty_thousand_deeply_nested_spans() {
     let mut text = String::new();
     for at in 0..20_000 {
@@ -412,6 +413,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::support::worlds::sample(100, 400), ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "left to CI: runs many commands"]
     fn slow_importing_corrupted_span_files_never_yields_an_invalid_trace(
         which in 0..=MADE.len(),
         reader in 0..2_usize,

@@ -175,6 +175,7 @@ fn import_tells_coding_agents_from_workflows_by_service_name_or_edit_tools() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn graph_keeps_every_call_of_deeply_nested_spans() {
     let mut spans = Spans::new(1_000_000);
     let mut parent = 1;
