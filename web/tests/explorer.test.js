@@ -52,9 +52,10 @@ async function visit(name, options, check) {
   }
 }
 
-/** Reads points.csv, whose cells must not need quotes. */
+/** Reads points.csv, whose cells must not need quotes. Architectures lose their parameters, as on the page. */
 function points(name) {
-  const [head, ...rows] = readFileSync(join(folder, name, 'points.csv'), 'utf8').trim().split('\n').map((line) => line.split(','));
+  const table = readFileSync(join(folder, name, 'points.csv'), 'utf8').replaceAll(/ \(.*?\)/g, '');
+  const [head, ...rows] = table.trim().split('\n').map((line) => line.split(','));
   return rows.map((row) => Object.fromEntries(head.map((key, column) => [key, row[column]])));
 }
 
