@@ -104,6 +104,15 @@ impl ChartAxis {
         ChartAxis { unit: AxisUnit::Time, ..ChartAxis::new(title, number::seconds) }
     }
 
+    /// An axis of amounts of money. A whole number of cents has two decimals, so that `$0.05` matches `$0.10`.
+    pub(crate) fn money(title: impl Into<String>) -> ChartAxis {
+        ChartAxis::new(title, |amount| {
+            let cents = 100.0 * amount;
+            let is_a_few_cents = (0.5..9.5).contains(&cents) && (cents - cents.round()).abs() < 1e-9;
+            if is_a_few_cents { format!("${amount:.2}") } else { number::money(amount) }
+        })
+    }
+
     /// An axis of chosen values.
     pub(crate) fn chosen(title: impl Into<String>, unit: AxisUnit) -> ChartAxis {
         ChartAxis { unit, is_chosen: true, ..ChartAxis::new(title, number::plain) }

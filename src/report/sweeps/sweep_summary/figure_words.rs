@@ -5,7 +5,7 @@ use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
-use crate::report::render::chart::figure::FigurePanel;
+use crate::report::render::chart::figure::{FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_summary::curve_panels::{laws_with_curves, shared_settings};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
@@ -114,10 +114,16 @@ pub(super) fn gunther_sentence(summary: &SweepSummary, verdict: &LawVerdict) -> 
     Some(format!("{GUNTHER}: {}", finding_words(summary).gunther(verdict)?))
 }
 
-/// Explains the whiskers, the rings and the bands that some panels have.
+/// Explains the diamonds, the whiskers, the rings and the bands that some panels have.
 pub(super) fn key(law: &LawCurves, panels: &[FigurePanel]) -> Vec<String> {
     let marks = panels.iter().flat_map(|panel| &panel.lines).flat_map(|line| &line.marks);
     let mut sentences = Vec::new();
+    let has_stroke = |stroke| panels.iter().flat_map(|panel| &panel.lines).any(|line| line.stroke == stroke);
+    match (has_stroke(Stroke::Fitted), has_stroke(Stroke::Diamonds)) {
+        (true, true) => sentences.push("The grey line is the fit, and diamonds are predictions."),
+        (false, true) => sentences.push("Diamonds are its predictions."),
+        (_, false) => {}
+    }
     if marks.clone().any(|mark| mark.interval.is_some()) {
         sentences.push("Whiskers are 95 % intervals.");
     }

@@ -19,7 +19,7 @@ use crate::report::sweeps::sweep_summary::curve_panels::{
     laws_with_curves, points_by_size, simulated_line,
 };
 use crate::report::sweeps::sweep_summary::figure_words::{self, curve_name, finding_words};
-use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
+use crate::report::sweeps::sweep_summary::sentences::serial_law;
 use crate::report::wording::findings::laws::{drawn_fit, fit_label};
 use crate::report::wording::findings::times;
 use crate::scaling::bounds;
@@ -139,10 +139,11 @@ fn law_panel(
     let mut panel = empty_panel(summary, curve, title, subtitle(summary, curve));
     let verdict = summary.verdicts.of_row(curve.largest().point);
 
+    // The dashes of the law lie on top, so that they stay visible on a curve that reaches it.
+    panel.lines.push(measurement(summary, law, curve));
     panel.lines.push(law_line(summary, curve));
     panel.lines.extend(further_bounds(curve));
     panel.lines.extend(verdict.and_then(curve_panels::limit_line));
-    panel.lines.push(measurement(summary, law, curve));
     panel.lines.push(FigureLine::new("measured", Stroke::Dots, points_by_size(curve, |team| measured(team.point))));
     panel.bands = bands(curve);
     panel
@@ -189,7 +190,7 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, falling: Option<(&Show
         (true, None) => return None,
         (true, Some(_)) => "More agents can be slower",
         (false, Some(_)) => "Gunther: more agents can be slower",
-        (false, None) => "Gunther: what smaller teams predict",
+        (false, None) => "Gunther: fit and prediction",
     };
     let note = if laws.is_empty() { None } else { figure_words::gunther_sentence(summary, verdict) };
 
@@ -271,8 +272,11 @@ fn cost_panels(summary: &SweepSummary, law: &LawCurves) -> Vec<FigurePanel> {
         let title =
             if count > 1 { format!("Cost by size ({} of {count})", index + 1) } else { "Cost by size".to_owned() };
         let mut panel = empty_panel(summary, &law.typical, &title, job.to_owned());
-        panel.y =
-            ChartAxis::new(if work.best.has_prices { "cost per run" } else { "tokens per run" }, cost_format(work));
+        panel.y = if work.best.has_prices {
+            ChartAxis::money("cost per run")
+        } else {
+            ChartAxis::new("tokens per run", number::tokens)
+        };
         panel.lines = curves.iter().map(|curve| line_with_advice(summary, law, curve, |team| team.cost)).collect();
         panels.push(panel);
     }

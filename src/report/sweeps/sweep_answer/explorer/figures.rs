@@ -30,7 +30,7 @@ impl Measure {
         let axis = match column.key {
             TIME => ChartAxis::time(""),
             SPEEDUP => ChartAxis::new("", |speedup| number::plain(speedup) + "x"),
-            "cost" => ChartAxis::new("", number::money),
+            "cost" => ChartAxis::money(""),
             "tokens" => ChartAxis::new("", number::tokens),
             "calls" => ChartAxis::new("", number::plain),
             "quality" | "completed" => ChartAxis::new("", number::percent),
