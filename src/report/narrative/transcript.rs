@@ -116,7 +116,7 @@ fn law_lines(output: &str) -> String {
     lines.replace(&format!("\n{indent}"), " ").lines().map(|line| wrap_line(line, &indent)).collect()
 }
 
-/// Returns the first paragraph of `explore`, wrapped anew, and the indented paragraphs that follow it.
+/// Returns the first paragraph of `explore` and the indented paragraphs that follow it, all wrapped anew.
 fn search_result(output: &str) -> String {
     let mut paragraphs = output.split("\n\n");
     let opening = paragraphs.next().unwrap_or_default();
@@ -126,10 +126,13 @@ fn search_result(output: &str) -> String {
     if !remark.is_empty() {
         text += &wrap_line(&remark.replace('\n', " "), "");
     }
+
+    // A long state continues below its first word, which follows the agent's name.
+    let indent = " ".repeat("  agent 1  ".len());
     for paragraph in paragraphs.take_while(|paragraph| is_indented(paragraph)) {
         text.push('\n');
-        text.push_str(paragraph);
-        text.push('\n');
+        let rows = paragraph.replace(&format!("\n{indent}"), " ");
+        text.extend(rows.lines().map(|row| wrap_line(row, &indent)));
     }
     text
 }
