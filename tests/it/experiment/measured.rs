@@ -27,7 +27,7 @@ fn folder_with(table: &str) -> TempDir {
 
 fn compared(table: &str, options: &str) -> Value {
     let folder = folder_with(table);
-    let line = format!("sweep job.yaml --measured runs.csv --format json {options}");
+    let line = format!("sweep job.yaml --measured runs.csv --set diagnosis.runs=0 --format json {options}");
     brooks(line.trim()).within(&folder).run().json()["measured"].take()
 }
 

@@ -56,7 +56,6 @@ fn scenario_errors_and_locations_match_golden_file() {
 }
 
 #[test]
-#[ignore = "left to CI: needs a very large input"]
 fn parser_rejects_binary_empty_oversized_and_deeply_nested_input() {
     let mut garbage = vec![0xfe; 4_000_001];
     assert_eq!(told(&garbage), format!("f.yaml: 4000001 bytes; the limit is {MAX_BYTES}"));
@@ -119,7 +118,6 @@ fn slow_the_scenario_parser_rejects_large_files_of_any_shape() {
 }
 
 #[test]
-#[ignore = "left to CI: runs many commands"]
 fn slow_truncates_the_error_list_after_100_entries() {
     let many: Vec<String> = (0..10_000).map(|k| format!("key{k}: 1")).collect();
     let told = told(many.join("\n").as_bytes());

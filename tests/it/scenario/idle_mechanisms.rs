@@ -46,7 +46,7 @@ const CASES: &[(&[&str], &str, &str)] = &[
 
 /// Returns the metrics of a run, and its notes other than those on `--set`.
 fn run(settings: &[&str]) -> (Value, String) {
-    let mut words = vec!["run", "-", "--format", "json"];
+    let mut words = vec!["run", "-", "--format", "json", "--set", "diagnosis.runs=0"];
     words.extend(settings.iter().flat_map(|setting| ["--set", setting]));
     let ran = brooks(&words[..]).stdin(MINIMAL.as_bytes()).run();
     let notes = ran.stderr.lines().filter(|line| !line.starts_with("note: --set")).collect();

@@ -181,7 +181,7 @@ fn runs_terminate_at_maximum_fault_rates() {
                     let profile = Profile { fallibility: fallibility.clone(), ..profile };
                     let mut scenario = worlds::scenario(&specs, 3, &profile, &variant, pacing);
                     scenario.name = format!("{name} always, {}, {pacing:?}", variant.name());
-                    scenario.limits.calls = worlds::sample(100, 300);
+                    scenario.limits.calls = 300;
                     let (log, metrics) = check(&scenario, &mut Simulator::new(&scenario), 0);
                     let completed =
                         task_events(&log).any(|event| matches!(event.kind, TaskEventKind::Completed { .. }));

@@ -193,7 +193,6 @@ fn check_cases_of(
     count: u64,
     check: impl Fn(&Case, &(Metrics, Log), &Samplers) -> Option<String>,
 ) {
-    let count = crate::support::worlds::sample(count / 2, count);
     let count = std::env::var("BROOKS_CASES").map_or(count, |text| text.parse().expect("a number of cases"));
     let samplers = Samplers::default();
     let mut accepted = 0;
@@ -232,7 +231,7 @@ fn incomplete(_: &Case, (metrics, log): &(Metrics, Log), _: &Samplers) -> Option
 #[test]
 #[ignore = "left to CI: a large sample"]
 fn every_run_completes_and_accounts_for_all_time() {
-    check_cases(400, incomplete);
+    check_cases(crate::support::worlds::sample(150, 400), incomplete);
 }
 
 #[test]

@@ -413,7 +413,6 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::support::worlds::sample(100, 400), ..ProptestConfig::default() })]
 
     #[test]
-    #[ignore = "left to CI: runs many commands"]
     fn slow_importing_corrupted_span_files_never_yields_an_invalid_trace(
         which in 0..=MADE.len(),
         reader in 0..2_usize,

@@ -18,7 +18,7 @@ const PIXELS_PER_BAR: f64 = 0.1;
 #[test]
 #[ignore = "left to CI: a large sample"]
 fn categories_of_agent_time_add_up_to_the_run_totals() {
-    check_cases(200, |_, (metrics, log), _| against_budget(metrics, log));
+    check_cases(crate::support::worlds::sample(100, 200), |_, (metrics, log), _| against_budget(metrics, log));
 }
 
 #[test]

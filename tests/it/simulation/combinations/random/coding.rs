@@ -145,7 +145,6 @@ fn only_accepted_work_causes_conflicts() {
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn one_agent_has_a_speedup_of_one() {
     let alone = |number, density| {
         let needs_team = ["agreement", "partition"];
