@@ -109,9 +109,12 @@ fn bottleneck_sentence(summary: &SweepSummary, curve: &ShownCurve) -> Option<Str
     Some(under(&summary.curve_settings(ranking.row), &clause) + ".")
 }
 
-/// Returns the line of the screen on Gunther's law.
+/// Returns the line of the screen on Gunther's law. It names its curve, unless the caption is about that curve anyway.
 pub(super) fn gunther_sentence(summary: &SweepSummary, verdict: &LawVerdict) -> Option<String> {
-    Some(format!("{GUNTHER}: {}", finding_words(summary).gunther(verdict)?))
+    let is_typical = summary.typical_verdict().is_some_and(|typical| typical.id == verdict.id);
+    let settings = conditions::phrase(&summary.curve_settings(verdict.last_point()));
+    let scope = if is_typical { String::new() } else { format!(" with {settings}") };
+    Some(format!("{GUNTHER}{scope}: {}", finding_words(summary).gunther(verdict)?))
 }
 
 /// Explains the diamonds, the whiskers, the rings and the bands that some panels have.

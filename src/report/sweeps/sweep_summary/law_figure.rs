@@ -10,7 +10,7 @@ use crate::experiment::summary::findings::{Claim, of_sweep};
 use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
-use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::axis::{AxisRange, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_summary::bands::{MIN_VISIBLE_SHARE, bands};
@@ -28,6 +28,8 @@ use crate::scaling::bounds;
 const MAX_DRAWN_PATH_SHARE: f64 = 1.0 - 2.0 * MIN_VISIBLE_SHARE;
 /// The number of segments of a fitted line.
 const FIT_STEPS: u32 = 48;
+/// A panel with a peak ends at this multiple of its highest point, which leaves room for the label of the peak.
+const PEAK_HEADROOM: f64 = 1.16;
 /// Teams cost about the same if the highest cost is within this factor of the lowest.
 const SAME_COST_FACTOR: f64 = 1.02;
 /// The speedup for unlimited agents is drawn if its ratio to the law's speedup for the largest team is in this range.
@@ -208,6 +210,10 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, falling: Option<(&Show
     let mut panel = empty_panel(summary, curve, title, subtitle(summary, curve));
     panel.lines = laws;
     panel.lines.push(line);
+    if falling.is_some() {
+        let highest = panel.lines.iter().flat_map(|line| &line.marks).map(|mark| mark.y).fold(0.0, f64::max);
+        panel.y.range = Some(AxisRange { low: 0.0, high: PEAK_HEADROOM * highest, is_log: false });
+    }
     Some((panel, note))
 }
 

@@ -9,7 +9,6 @@ use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::chart::style::{colour_of, for_architectures};
 use crate::report::sweeps::point_grid::FigureColumn;
-use crate::report::sweeps::sweep_answer::explorer::CurveAdvice;
 use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
@@ -24,6 +23,9 @@ use crate::report::wording::team_names;
 
 /// The axis that says whether the job grows with the team.
 pub(super) const SCALING: &str = "scaling";
+
+/// Words the advice on the rows of one curve of a workflow, given the advised row.
+pub(crate) type CurveAdvice<'a> = &'a dyn Fn(&[usize], Option<usize>) -> String;
 
 pub(super) struct Builder<'a> {
     pub(super) answer: &'a SweepAnswer<'a>,

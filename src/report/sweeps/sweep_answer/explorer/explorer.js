@@ -371,7 +371,7 @@ function drawLabels(/** @type {Plot} */ plot) {
     const y = item(heights, index);
     parts.push(svg('g', { class: `label ${kind}` },
       svg('path', { d: `M${plot.x(end[0]) + 9} ${plot.y(end[1])}H${plot.right + 10}L${plot.right + 22} ${y}` }),
-      svg('text', { x: plot.right + 26, y: y + 4 }, kind && text.length > room ? `…${text.slice(1 - room)}` : text)));
+      svg('text', { x: plot.right + 26, y: y + 4 }, kind && text.length > room ? `\u2026${text.slice(1 - room)}` : text)));
   }
   return parts;
 }

@@ -10,7 +10,8 @@ use crate::prediction::answer::Findings;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_answer::explorer::Explorer;
+use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
+use crate::report::sweeps::sweep_answer::explorer::page::Explorer;
 use crate::report::wording::conditions;
 
 /// The explorer holds at most this many points, which take about 2 MB.
@@ -112,7 +113,8 @@ impl ThinnedSweep {
     /// Returns the explorer of the kept rows. Each condition has the same advice and verdicts as in the whole sweep.
     pub(crate) fn explorer(&self) -> Option<Explorer> {
         let answer = SweepAnswer::of(&self.sweep, &Findings::of_teams(&self.sweep, &self.focus));
-        Explorer::with_omission(&answer, self.command.as_deref(), &self.note)
+        let builder = Builder::new(&answer, answer.points().columns, None)?;
+        Explorer::build(&builder, self.command.as_deref(), &self.note)
     }
 }
 
