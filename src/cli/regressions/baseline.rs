@@ -21,6 +21,7 @@ use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads::on_threads;
+use crate::experiment::advice::Subject;
 use crate::experiment::baseline::curve::FEWEST_SIZES;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
@@ -125,7 +126,7 @@ fn record(console: &Console, args: &RecordArgs, prices: Option<&Path>, flags: &R
         metrics: Held::for_scenario(scenario, &[]).iter().map(|held| held.metric).collect(),
         detectable_change: recorded.points.iter().filter_map(smallest_detectable_change).reduce(f64::max),
         unrecorded: Unrecorded::find(&prepared, &grid),
-        is_workflow: scenario.workflow().is_some(),
+        is_workflow: Subject::of(scenario).is_workflow(),
     };
     new_baseline.print(console);
     Ok(())

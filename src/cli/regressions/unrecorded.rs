@@ -1,6 +1,7 @@
 //! Finds the parts of a scenario's sweep that its baseline lacks, because `-n`, `-a` or `--set` has replaced them.
 
 use super::baseline_input::Prepared;
+use crate::experiment::advice::Subject;
 use crate::experiment::baseline::Grid;
 use crate::experiment::result::curve_of;
 use crate::experiment::sweep::label;
@@ -37,7 +38,7 @@ impl Unrecorded {
                 values.push(one_line(&curve_of(std::slice::from_ref(&axis.label), &[value])).into_owned());
             }
         }
-        Unrecorded { sizes, values, is_workflow: written.workflow().is_some() }
+        Unrecorded { sizes, values, is_workflow: Subject::of(written).is_workflow() }
     }
 
     pub(super) fn is_empty(&self) -> bool {

@@ -157,7 +157,7 @@ fn law_paragraph(rule: &RuleOutcome) -> String {
 /// the utilisation is drawn if more of them have it.
 fn deciding_metric(result: &CheckResult, points: &[&PointOutcome]) -> Option<&'static str> {
     let gravest = points.iter().filter_map(|point| point.most_moved()).max_by_key(|metric| metric.verdict)?;
-    let times: Vec<&MetricOutcome> = points.iter().filter_map(|point| result.time_of(point)).collect();
+    let times: Vec<&MetricOutcome> = points.iter().filter_map(|point| result.change.time_of(point)).collect();
     let overloads: Vec<&MetricOutcome> = points.iter().filter_map(|point| point.metric(UTILISATION)).collect();
 
     let candidates = if times.len() < 2 && overloads.len() > times.len() { overloads } else { times };

@@ -10,8 +10,8 @@ use crate::experiment::result::curve_of;
 use crate::prediction::answer::{BestTeam, CapacityChange, CurveStudy};
 use crate::problem::{one_line, plural};
 use crate::report::checks::figures::{figure_name, shown};
-use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::LONGEST_CURVE_NAME;
+use crate::report::checks::point_names::PointNames;
+use crate::report::checks::scenario::{CheckedScenario, LONGEST_CURVE_NAME};
 use crate::report::recordings::workflow::{bottleneck_name, name_slots};
 use crate::report::render::number;
 use crate::report::sweeps::request_table::{per_minute, rate_number};
@@ -24,35 +24,39 @@ pub(crate) struct CurveChange {
     pub(crate) study: CurveStudy,
     /// True if the size of a team is the concurrency of a workflow.
     pub(crate) is_workflow: bool,
+    /// The time by which the scenario's teams are judged, if the scenario is known.
+    pub(crate) time_metric: Option<&'static str>,
     /// True if the baseline lacks some points of the scenario, one of which a sweep might advise.
     pub(crate) is_partial: bool,
 }
 
 /// Returns the lines that say how the curves of a result have changed. The advice comes first.
-pub(super) fn lines(result: &CheckResult) -> Vec<String> {
-    let change = &result.change;
+pub(super) fn lines(change: &CurveChange, result: &CheckedScenario, names: PointNames) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(advice) = describe_advice(result) {
+    if let Some(advice) = describe_advice(change) {
         let scope = if change.is_partial { "among the recorded points, " } else { "" };
         lines.push(format!("{scope}{advice}"));
     }
-    lines.extend(describe_shape(result));
+    lines.extend(describe_shape(change, result));
 
     // What limits the speed does not explain a change of the cost alone.
     let has_new_time = result.points().iter().any(|point| {
-        let mut times = result.time_of(point).into_iter().chain(point.metric(UTILISATION));
+        let mut times = change.time_of(point).into_iter().chain(point.metric(UTILISATION));
         times.any(|time| time.verdict.is_change())
     });
     if has_new_time {
-        lines.extend(change.study.capacity.as_ref().map(|capacity| describe_capacity(result, capacity)));
+        if let Some(capacity) = &change.study.capacity {
+            let point = names.shown(&result.place(&capacity.point));
+            lines.push(describe_capacity(change, capacity, &point));
+            lines.extend(describe_tightest_resource(capacity));
+        }
         lines.extend(change.bottleneck());
     }
     lines
 }
 
 /// Returns a sentence such as `the best team went from 12 agents to 8, and the time from 1m 00s to 1m 30s`.
-fn describe_advice(result: &CheckResult) -> Option<String> {
-    let change = &result.change;
+fn describe_advice(change: &CurveChange) -> Option<String> {
     let subject = change.subject();
     let team = change.study.teams.first()?;
 
@@ -63,7 +67,7 @@ fn describe_advice(result: &CheckResult) -> Option<String> {
         _ => " of one condition".to_owned(),
     };
     if team.has_moved() {
-        let times = result.time_of(&team.before).zip(result.time_of(&team.now));
+        let times = change.time_of(&team.before).zip(change.time_of(&team.now));
         let times = times.and_then(|(before, now)| format_values(before, now));
         let effect = times.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
         return Some(format!("{subject}{scope} went {}{effect}", change.format_old_and_new(team)));
@@ -98,6 +102,11 @@ fn format_values(before: &MetricOutcome, now: &MetricOutcome) -> Option<(&'stati
 }
 
 impl CurveChange {
+    /// Returns the outcome of the time by which a point is judged. An overloaded point has none.
+    pub(super) fn time_of<'a>(&self, point: &'a PointOutcome) -> Option<&'a MetricOutcome> {
+        self.time_metric.and_then(|metric| point.metric(metric)).or_else(|| point.time())
+    }
+
     /// Quotes the first cause that now holds back the curve in the headline.
     fn bottleneck(&self) -> Option<String> {
         let mut ranking = self.study.ranking.clone()?;
@@ -164,19 +173,20 @@ fn name_limit(owner: &Bottleneck, slots: Option<u32>) -> String {
 }
 
 /// Describes the new shape of one curve: that of the advised team if it has changed, or else the first that has.
-fn describe_shape(result: &CheckResult) -> Option<String> {
+fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<String> {
     let changed: Vec<&RuleOutcome> = result.rules().iter().filter(|rule| rule.verdict.is_change()).collect();
-    let advised = result.change.study.teams.first().map(|team| curve_of(&result.axes, &team.now.axes));
+    let advised = change.study.teams.first().map(|team| curve_of(&result.axes, &team.now.axes));
     let of_advised = changed.iter().find(|rule| advised.as_ref() == Some(&rule.curve));
     let curve = &of_advised.or(changed.first())?.curve;
 
     let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law");
-    let mut clauses: Vec<String> = law.iter().map(|rule| rule.reason.clone()).collect();
-    clauses.extend(describe_speedup(result, curve));
-    if clauses.is_empty() {
+    let text = match (law, describe_speedup(change, result, curve)) {
+        (Some(law), Some((_, figures))) => format!("{} ({figures})", law.reason),
+        (Some(law), None) => law.reason.clone(),
+        (None, Some((sentence, _))) => sentence,
         // The table of rules has the parameters that have changed.
-        clauses.push("its fitted law has other parameters".to_owned());
-    }
+        (None, None) => "its fitted law has other parameters".to_owned(),
+    };
 
     let name = if result.rules().iter().all(|rule| rule.curve == *curve) {
         "the curve".to_owned()
@@ -185,11 +195,12 @@ fn describe_shape(result: &CheckResult) -> Option<String> {
     } else {
         "a curve".to_owned()
     };
-    Some(format!("{name} changed: {}", clauses.join("; ")))
+    Some(format!("{name} changed: {text}"))
 }
 
-/// Compares the largest team of a curve with the smallest: `the speedup at 16 agents went from 16x to 4.0x`.
-fn describe_speedup(result: &CheckResult, curve: &str) -> Option<String> {
+/// Compares the largest team of a curve with the smallest. Returns a sentence, such as `the speedup of 16 agents went
+/// from 16x to 4.0x`, and its short form, `16 agents: 16x -> 4.0x`.
+fn describe_speedup(change: &CurveChange, result: &CheckedScenario, curve: &str) -> Option<(String, String)> {
     let on_curve = result.points().iter().filter(|point| curve_of(&result.axes, &point.axes) == curve);
     let timed: Vec<(u32, [f64; 2])> = on_curve.filter_map(|point| Some((point.agents, makespans(point)?))).collect();
     let &(smallest, small_times) = timed.iter().min_by_key(|(size, _)| *size)?;
@@ -205,12 +216,14 @@ fn describe_speedup(result: &CheckResult, curve: &str) -> Option<String> {
         return None;
     }
 
-    let team = result.change.terms().in_words(largest, "");
+    let team = change.terms().in_words(largest, "");
     if does_work_grow {
-        return Some(format!("the time of {team} went from {before} to {now} times that of {smallest}"));
+        let sentence = format!("the time of {team} went from {before} to {now} times that of {smallest}");
+        return Some((sentence, format!("{team}: {before} -> {now} times the time of {smallest}")));
     }
     let reference = if smallest == 1 { String::new() } else { format!(" over {smallest}") };
-    Some(format!("the speedup of {team}{reference} went from {before}x to {now}x"))
+    let sentence = format!("the speedup of {team}{reference} went from {before}x to {now}x");
+    Some((sentence, format!("{team}{reference}: {before}x -> {now}x")))
 }
 
 /// Returns the mean time of a point's runs, before and now.
@@ -219,25 +232,25 @@ fn makespans(point: &PointOutcome) -> Option<[f64; 2]> {
     Some([time.recorded?, time.now?]).filter(|times| times.iter().all(|seconds| *seconds > 0.0))
 }
 
-/// Returns a sentence such as `at slots 5, the capacity is 23.1 requests a minute (was 33.3) for a load of 30; the
-/// tightest resource is the pool of workers`.
-fn describe_capacity(result: &CheckResult, CapacityChange { point, before, now }: &CapacityChange) -> String {
+/// Returns a sentence such as `at slots 5, the capacity is 23.1 requests a minute (was 33.3) for a load of 30`. `point`
+/// is the name of the point, and may be empty.
+fn describe_capacity(change: &CurveChange, CapacityChange { before, now, .. }: &CapacityChange, point: &str) -> String {
     let before = before.as_ref();
-    let noun = if result.change.is_workflow { "request" } else { "task" };
-    let name = result.names.shown(&result.place(point));
-    let place = if name.is_empty() { String::new() } else { format!("at {name}, ") };
+    let noun = if change.is_workflow { "request" } else { "task" };
+    let place = if point.is_empty() { String::new() } else { format!("at {point}, ") };
 
     let rate = rate_number(now.rate);
     let former_rate = was(before.map(|before| rate_number(before.rate)), &rate);
     let former_capacity = was(before.map(|before| rate_number(before.sustained)), &rate_number(now.sustained));
     let capacity = per_minute(now.sustained, noun);
-    let text = format!("{place}the capacity is {capacity}{former_capacity} for a load of {rate}{former_rate}");
+    format!("{place}the capacity is {capacity}{former_capacity} for a load of {rate}{former_rate}")
+}
 
-    let Some(tightest) = &now.tightest else { return text };
-    let resource = format!("the {}", bottleneck_name(tightest));
-    let former_resource = before.and_then(|before| before.tightest.as_ref());
-    let former_resource = was(former_resource.map(|former| format!("the {}", bottleneck_name(former))), &resource);
-    format!("{text}; the tightest resource is {resource}{former_resource}")
+fn describe_tightest_resource(CapacityChange { before, now, .. }: &CapacityChange) -> Option<String> {
+    let resource = format!("the {}", bottleneck_name(now.tightest.as_ref()?));
+    let former = before.as_ref().and_then(|before| before.tightest.as_ref());
+    let former = was(former.map(|former| format!("the {}", bottleneck_name(former))), &resource);
+    Some(format!("the tightest resource there is {resource}{former}"))
 }
 
 /// Returns ` (was FORMER)`, or nothing if the former value is unknown or reads like the present one.

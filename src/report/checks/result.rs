@@ -84,8 +84,6 @@ pub(crate) struct CheckResult {
     pub(crate) skipped: Vec<Skipped>,
     pub(crate) allowed: Allowed,
     pub(crate) names: PointNames,
-    /// The time by which the scenario's teams are judged, if the scenario is known.
-    pub(crate) time_metric: Option<&'static str>,
     /// How the best teams and the limits differ from the baseline's.
     pub(crate) change: CurveChange,
     /// The path of [`CheckedScenario::file`] from the root of the repository, if that is known.
@@ -146,7 +144,6 @@ impl CheckResult {
             skipped,
             allowed: Allowed::default(),
             names: PointNames::default(),
-            time_metric: None,
             change: CurveChange::default(),
             base: scenario,
             steps,
@@ -225,11 +222,6 @@ impl CheckResult {
     pub(super) fn reported_verdict_name(&self, verdict: CheckVerdict) -> &'static str {
         let has_passed_by_steps = !self.has_judged_points() && self.overall_of_steps(NOT_STRICT) == Overall::Pass;
         if has_passed_by_steps && verdict == CheckVerdict::Inconclusive { "not judged" } else { verdict.name() }
-    }
-
-    /// Returns the outcome of the time by which a point is judged. An overloaded point has none.
-    pub(super) fn time_of<'a>(&self, point: &'a PointOutcome) -> Option<&'a MetricOutcome> {
-        self.time_metric.and_then(|metric| point.metric(metric)).or_else(|| point.time())
     }
 
     /// Returns the points that count towards the verdict.
@@ -382,7 +374,7 @@ impl CheckResult {
         {
             lines.extend(steps::request_time_line(comparison));
         }
-        lines.extend(curve_change::lines(self));
+        lines.extend(curve_change::lines(&self.change, &self.base, self.names));
         for correction in &self.corrections {
             // A correction reads `corrected in model N: ...`, which completes this sentence.
             lines.push(format!("possibly because of a result that was {correction}"));

@@ -334,7 +334,8 @@ pub(super) fn request_time_line(comparison: &RequestComparison) -> Option<String
 
     let request = if comparison.failed == [0, 0] { "a request" } else { "a completed request" };
     let mean = if now == before { format!("{now}, as before") } else { format!("{now} instead of {before}") };
-    let p95 = if compared_now.len() > 1 { format!(" (p95 {p95_now} instead of {p95_before})") } else { String::new() };
+    let former_p95 = if p95_now == p95_before { ", as before".to_owned() } else { format!(" instead of {p95_before}") };
+    let p95 = if compared_now.len() > 1 { format!(" (p95 {p95_now}{former_p95})") } else { String::new() };
     Some(format!("as recorded, {request} takes {mean}{p95}"))
 }
 

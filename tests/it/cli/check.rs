@@ -118,10 +118,7 @@ fn slow_a_failed_check_can_be_reviewed_and_accepted() {
     place.write("mine.yaml", &slower(SCENARIO));
     let (out, err) = place.gives("check --despite-changes", 1);
     assert!(out.starts_with("fail: mine: 3 of 3 points worse; largest change: "), "{out}");
-    assert!(
-        out.contains("+5.00 % [+5.00, +5.00]") && out.contains("brooks baseline accept baselines/mine.json"),
-        "{out}"
-    );
+    assert!(out.contains("+5.00 %") && out.contains("brooks baseline accept baselines/mine.json"), "{out}");
     assert!(err.contains("wrote baselines/mine.json.new") && err.contains("check failed: mine"), "{err}");
     assert_eq!(place.read("baselines/mine.json"), before);
     let (out, _) = place.gives("baseline review", 0);
@@ -202,10 +199,10 @@ fn slow_the_output_formats_of_the_check_command_agree() {
     let markdown = place.read("ci/m.md");
     assert!(markdown.starts_with("### brooks check: fail\n") && markdown.contains("| 4 agents"), "{markdown}");
     assert_eq!(place.read("summary.md").trim_end(), markdown.trim_end());
-    // Annotations: four errors, each on one line, about the scenario.
+    // Annotations: one error, on one line, about the scenario.
     let errors: Vec<&str> = err.lines().filter(|line| line.starts_with("::error file=mine.yaml,line=")).collect();
-    assert_eq!(errors.len(), 4, "{err}");
-    let bare = |line: &&str| line.replace("%25", "").replace("%3A", "").contains('%');
+    assert_eq!(errors.len(), 1, "{err}");
+    let bare = |line: &&str| line.replace("%25", "").replace("%3A", "").replace("%0A", "").contains('%');
     assert!(errors[0].contains("%25") && !errors.iter().any(bare), "{errors:?}");
     let (csv, _) = place.gives("check --despite-changes --format csv -q", 1);
     let mut reader = csv::Reader::from_reader(csv.as_bytes());
@@ -257,8 +254,10 @@ fn baseline_keeps_command_line_overrides() {
     assert_eq!((found["points"].as_array().map(Vec::len), &found["seed"]), (Some(2), &Value::from(9)));
     assert_eq!(found["scenarios"][0]["replications"], 12);
     assert_eq!(found["points"][0]["difference_percent"], 0.0);
-    // Its claims about other team sizes are tested too.
-    assert_eq!(found["scenarios"][0]["not_checked"], serde_json::json!([]), "{found:#}");
+    // Its claims about other team sizes are tested too, so only points are left out.
+    let skipped = found["scenarios"][0]["not_checked"].as_array().expect("a list");
+    let is_point = |item: &Value| item["reason"].as_str().is_some_and(|why| why.starts_with("not in the baseline"));
+    assert!(!skipped.is_empty() && skipped.iter().all(is_point), "{found:#}");
     assert!(found["asserts"].as_array().is_some_and(|claims| claims.len() > 1), "{found:#}");
     assert!(!Path::new("baselines/hello.json.new").exists());
 }
@@ -271,11 +270,11 @@ fn check_fails_on_more_input_tokens_when_the_baseline_has_no_prices() {
     place.gives("baseline record mine.yaml", 0);
     place.write("mine.yaml", &with_prompt(2_000));
     let (out, _) = place.gives("check --despite-changes", 1);
-    assert!(out.starts_with("fail: ") && out.contains("input_tokens"), "{out}");
+    assert!(out.starts_with("fail: ") && out.contains("input tokens"), "{out}");
     // The baseline has no cost, so tokens are still compared.
     place.write("mine.yaml", &(with_prompt(2_000) + "prices: { input: 3, output: 15 }"));
     let (out, _) = place.gives("check --despite-changes", 1);
-    assert!(out.contains("input_tokens") && out.contains("the baseline lacks them: cost"), "{out}");
+    assert!(out.contains("input tokens") && out.contains("the baseline lacks them: cost"), "{out}");
 }
 
 #[test]

@@ -207,7 +207,7 @@ fn headline_mentions_a_widened_tolerance_only_if_the_check_passes_because_of_it(
 fn headline_mentions_that_the_tolerance_for_llm_calls_was_removed() {
     let folder = recorded(&format!("{JOB}check: {{ tolerance: {{ llm_calls: 0.01 }} }}"));
     let output = check(&folder, &JOB.replace("30s", "30.3s"), 0);
-    assert!(headline(&output).contains("llm_calls is not compared"), "{output}");
+    assert!(headline(&output).contains("not compared: calls"), "{output}");
 }
 
 #[test]

@@ -152,7 +152,11 @@ fn slow_a_slowdown_never_passes_unmentioned_despite_overrides_or_wider_tolerance
             &format!("baseline record job.yaml -t 1 {}", options.split_whitespace().collect::<Vec<_>>().join(" ")),
         )
         .done();
-        assert_eq!(check(&folder, &before)["scenarios"][0]["reservations"], json!([]), "{options}\n{before}");
+        // The options may leave out parts of the sweep, which says nothing about an edit.
+        let is_about_edit = |clause: &&str| !clause.starts_with("not checked: ");
+        let unedited = check(&folder, &before);
+        let reservations = unedited["scenarios"][0]["reservations"].as_array().unwrap();
+        assert_eq!(reservations.iter().filter_map(Value::as_str).find(is_about_edit), None, "{options}\n{before}");
 
         for edit in 0..5 {
             let edited = format!("{baseline} {edit}");
@@ -161,6 +165,7 @@ fn slow_a_slowdown_never_passes_unmentioned_despite_overrides_or_wider_tolerance
             write(&folder, &after);
             let output = run(&folder, "check -t 1").stdout;
             let headline = output.lines().next().unwrap_or_else(|| panic!("{options}\n{before}{after}"));
+            let headline = headline.split("; ").filter(is_about_edit).collect::<Vec<_>>().join("; ");
             if headline.starts_with("pass") {
                 let remarks = ["latency", "needed a wider tolerance"].map(|remark| headline.contains(remark));
                 let is_remarked = remarks.contains(&true) || headline.contains("overridden");
@@ -196,8 +201,8 @@ fn check_headline_explains_why_the_best_team_changed() {
     assert_eq!(best["now"]["agents"], 2);
     let text = run(&folder, "check").exits(1).stdout;
     let headline: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
-    assert!(headline.len() == 3 && headline.iter().all(|line| line.len() <= 110), "{text}");
-    assert!(headline[1].contains("from 8 agents") && headline[2].contains("rate limit"), "{text}");
+    assert!(headline.len() == 4 && headline.iter().all(|line| line.len() <= 110), "{text}");
+    assert!(headline[1].contains("from 8 agents") && headline[3].contains("rate limit"), "{text}");
     assert_eq!(best["loss"], "rate_limit");
 }
 

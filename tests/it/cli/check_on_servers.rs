@@ -36,7 +36,8 @@ fn ci_reports_cover_points_outside_the_compared_sweep() {
     run(&folder, "baseline record job.yaml -n 1,2").done();
     write(&folder, &(scenario(30, &SWEEP.replace(", 0.2", "")) + claim));
     let (counts, summary) = reports(&folder, "", 0);
-    assert_eq!(counts, [0, 0, 2]);
+    // Two points were dropped from the sweep, and 4 agents were not recorded.
+    assert_eq!(counts, [0, 0, 3]);
     assert!(summary.contains("0.2, 2 agents") && summary.contains("its assertion holds"), "{summary}");
 }
 

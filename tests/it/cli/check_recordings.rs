@@ -591,7 +591,7 @@ fn check_csv_and_annotations_agree_with_the_verdict() {
     let csv = check(&folder, App { longer_prompt: 500, ..AGAIN }, "--format csv").done();
     assert!(csv.contains(",not judged") && csv.contains(",pass") && !csv.contains("inconclusive"), "{csv}");
     let text = check(&folder, AGAIN, "--github").exits(1).stdout;
-    assert!(text.contains("this is better") && text.contains("::better: writer reads"), "{text}");
+    assert!(text.contains("this is better") && text.contains("app::writer reads"), "{text}");
 }
 
 #[test]
@@ -637,7 +637,7 @@ fn check_does_not_count_changed_arrivals_as_regression() {
     write(20, 5, 2000);
     run(&folder, "baseline record desk.yaml").done();
     write(20, 6, 2000);
-    assert!(run(&folder, "check").done().contains("request_p95_s is compared and the time of the whole run is not"));
+    assert!(run(&folder, "check").done().contains("times are compared and the time of the whole run is not"));
     write(40, 5, 2000);
     assert!(run(&folder, "check").done().contains("scaled from 20 arrivals to 40"));
     write(10, 5, 3000);

@@ -56,10 +56,10 @@ fn check_judges_stream_workload_by_response_time() {
     let folder = recorded(STREAM);
     write(&folder, &STREAM.replace("mean=20s", "mean=24s"));
     let text = run(&folder, "check --markdown summary.md").exits(1).stdout;
-    assert!(first_line(&text).contains("response_s"), "{text}");
+    assert!(first_line(&text).contains("response time"), "{text}");
     assert!(fs::read_to_string(folder.path().join("summary.md")).unwrap().contains("response time now"));
     for tolerance in ["response_s=30%", "30%"] {
-        assert!(first_line(&run(&folder, &format!("check --tolerance {tolerance}")).done()).contains("response_s"));
+        assert!(first_line(&run(&folder, &format!("check --tolerance {tolerance}")).done()).contains("response time"));
     }
 }
 
@@ -67,7 +67,7 @@ fn check_judges_stream_workload_by_response_time() {
 fn check_of_a_load_scenario_compares_p95_latency_and_failed_requests() {
     let folder = recorded(LOAD);
     write(&folder, &LOAD.replace("time: 4s", "time: 6s"));
-    assert!(first_line(&run(&folder, "check").exits(1).stdout).contains("request_p95_s"));
+    assert!(first_line(&run(&folder, "check").exits(1).stdout).contains("p95"));
     run(&folder, "check --tolerance request_p95_s=90%").done();
     write(&folder, &format!("{LOAD}api_errors: {{ rate: 0.2 }}\nretry: {{ attempts: 1 }}\n"));
     let json: Value = serde_json::from_str(&run(&folder, "check --format json").exits(1).stdout).unwrap();
@@ -125,11 +125,11 @@ fn workflow_edit_is_reported_as_workload_change() {
 fn check_notes_that_old_stream_baseline_lacks_response_time() {
     let folder = released(&["stream.yaml", "streams/stream.json"]);
     let text = run(&folder, "check --baselines streams").done();
-    assert!(text.contains("the baseline lacks response_s") && text.contains("Record it again"), "{text}");
+    assert!(text.contains("the baseline lacks response time") && text.contains("Record it again"), "{text}");
     replace(&folder, "stream.yaml", "mean=12s", "mean=12.1s");
     run(&folder, "check --baselines streams").fails(2, "the team of stream.yaml changed since brooks 0.5.0 recorded");
     let text = run(&folder, "check --baselines streams --despite-changes").done();
-    assert!(first_line(&text).contains("the baseline is too old: response_s"), "{text}");
+    assert!(first_line(&text).contains("the baseline is too old: response time"), "{text}");
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn failed_check_gives_the_advice_and_the_shape_in_one_annotation_on_the_edited_l
     // 16 tasks of 20 s take 2 rounds with 8 agents, and 8 rounds under the cap.
     let lines: Vec<&str> = screen.lines().map(str::trim).collect();
     assert_eq!(lines[1], "the best team went from 8 agents to 2, and the time from 40.0 s to 2m 40s");
-    assert!(lines[2].contains("levels off at size 2") && lines[2].ends_with("from 8.0x to 2.0x"), "{screen}");
+    assert!(lines[2].contains("levels off at size 2") && lines[2].ends_with("(8 agents: 8.0x -> 2.0x)"), "{screen}");
     assert!(!screen.contains("makespan") && !summary.contains("makespan"), "{screen}{summary}");
 
     let [annotation] = annotations(&screen)[..] else { panic!("{screen}") };
@@ -148,9 +148,13 @@ check: { tolerance: { makespan_s: 0.3, cost: 0.3, request_p95_s: 0.6 } }
 
     let json = run(&folder, "check -t 1 --format json").json();
 
-    // A request fails with the chance p^3, and has 1 + p + p^2 rounds.
+    // A request fails with the chance p^3, and has 1 + p + p^2 rounds. A later round also reads the last draft.
     let metrics = json["points"][0]["metrics"].as_array().unwrap();
-    for (name, expected) in [("quality", [0.973, 0.992]), ("input_tokens", [900.0 * 1.39, 900.0 * 1.24])] {
+    for (name, expected) in [
+        ("quality", [0.973, 0.992]),
+        ("input_tokens", [900.0 + 1200.0 * 0.39, 900.0 + 1200.0 * 0.24]),
+        ("output_tokens", [300.0 * 1.39, 300.0 * 1.24]),
+    ] {
         let metric = metrics.iter().find(|metric| metric["metric"] == name).unwrap();
         for (side, value) in ["recorded", "now"].into_iter().zip(expected) {
             assert!((metric[side].as_f64().unwrap() / value - 1.0).abs() < 1e-9, "{metric}");

@@ -44,7 +44,7 @@ fn renamed_task_stays_paired_with_baseline() {
     assert!(text.starts_with("pass: job: the only point is identical") && text.contains("a to renamed"), "{text}");
     write(&folder, "renamed", "", 33);
     let text = run(&folder, "check --despite-changes").exits(1).stdout;
-    assert!(text.contains("+10.00 % [+10.00, +10.00]"), "{text}");
+    assert!(text.contains("+10.00 %        2 %    20  paired"), "{text}");
     run(&folder, "baseline accept").done();
     assert!(run(&folder, "check").done().contains("identical"));
 }
@@ -58,7 +58,7 @@ fn inconclusive_check_exits_with_4_unless_baseline_is_old() {
     backdate(&folder, "job.json");
     write(&folder, "renamed", "", 30);
     let text = run(&folder, "check --github --junit junit.xml").done();
-    assert!(text.starts_with("undecided: job") && text.contains("::undecided: 1 agent"), "{text}");
+    assert!(text.starts_with("undecided: job") && text.contains("::undecided: the only point"), "{text}");
     assert!(text.contains("Record it again") && !text.contains("equivalent"), "{text}");
     let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();
     assert!(junit.contains("undecided") && junit.contains("errors=\"0\""), "{junit}");

@@ -86,7 +86,7 @@ fn check_warns_that_old_baseline_cannot_reveal_contract_changes() {
     let folder = recorded_with(JOB, "-n 1,4 -a self_claim");
     age_baseline(&folder, 8);
     let output = run(&folder, "check").done();
-    assert!(output.starts_with("pass: job: both points identical\n"), "{output}");
+    assert!(output.starts_with("pass: job: both points identical; not checked: 2 and 8"), "{output}");
     assert!(output.contains("cannot tell whether a tolerance was widened or an assertion removed"), "{output}");
 
     let edited = JOB.replace("30s", "36s").replace("self_claim", "lead_dynamic");

@@ -304,7 +304,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
 
     let mut result = CheckResult::new(scenario, job.steps.clone());
     result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
-    result.time_metric = Some(Focus::new(&job.now.file, None).time().name());
+    result.change.time_metric = Some(Focus::new(&job.now.file, None).time().name());
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
         result.skip("makespan_s", "the arrivals changed");

@@ -461,9 +461,11 @@ fn describe_changed_parts(then: &Identity, now: &Identity, edits: &[String]) -> 
         parts.push("the team");
     }
     if has_other_rules && !is_only_workload_edited {
-        // The edits say which rules are meant, if they are known.
-        let all_rules = "the rules (architecture, pacing, consistency, resources, limits or prices)";
-        parts.push(if edits.is_empty() { all_rules } else { "the rules" });
+        // The rules are a mixed lot, so they need a name only if the edits themselves cannot be listed.
+        if !edits.is_empty() {
+            return "the settings".to_owned();
+        }
+        parts.push("the rules (architecture, pacing, consistency, resources, limits or prices)");
     }
     parts.join(" and ")
 }
