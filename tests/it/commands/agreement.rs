@@ -252,7 +252,8 @@ fn slow_the_output_for_a_workflow_avoids_agent_terminology() {
     ];
     let assert_own_words = |name: &str, output: &str| {
         // Style sheets and scripts are not read.
-        let text = output.rsplit("</style>").next().unwrap_or_default().to_lowercase();
+        let body = output.rsplit("</style>").next().unwrap_or_default();
+        let text = body.split("<script type=\"module\">").next().unwrap_or_default().to_lowercase();
         for word in ["agent", "board", "self_claim", "makespan"] {
             let at = text.find(word).map(|at| &text[text.floor_char_boundary(at.saturating_sub(80))..at + word.len()]);
             assert_eq!(at, None, "{name}");

@@ -14,13 +14,16 @@ pub(crate) struct Explorer {
     data: String,
     /// Says which conditions are left out; empty if none is.
     omission: String,
+    /// True if the answer refers to the table of the screen, which is otherwise shown only without JavaScript.
+    needs_table: bool,
 }
 
 impl Explorer {
     /// `command` repeats the sweep.
     pub(super) fn build(builder: &Builder<'_>, command: Option<&str>, omission: &str) -> Option<Explorer> {
         let data = builder.data(command, !omission.is_empty());
-        Some(Explorer { data: serde_json::to_string(&data).ok()?, omission: omission.to_owned() })
+        let needs_table = builder.workflow_advice.is_some() && builder.view().curves.len() > 1;
+        Some(Explorer { data: serde_json::to_string(&data).ok()?, omission: omission.to_owned(), needs_table })
     }
 
     /// Lays out the parts of a screen around the explorer. `remarks` follow its findings.
@@ -52,15 +55,18 @@ impl Explorer {
 
         page.markup(MARKUP.to_owned()).script(PageScript::new(SCRIPT, STYLE, &self.data));
 
-        let mut table = table.document(Detail::PAGE);
-        table.line("With JavaScript, this page also shows each curve beside its laws.");
+        let table = table.document(Detail::PAGE).to_fragment();
+        let hint = "<p>With JavaScript, this page also shows each curve beside its laws.</p>";
+        let table = if self.needs_table {
+            format!("{table}<noscript>{hint}</noscript>")
+        } else {
+            format!("<noscript>{table}{hint}</noscript>")
+        };
+
         let Screen { tables, findings, closing, .. } = screen;
         let mut summary = Screen { title, tables, findings, closing, ..Screen::default() }.document(Detail::PAGE);
         summary.append(remarks);
-        let [table, summary] = [table, summary].map(|part| part.to_fragment());
-        page.markup(format!(
-            "<section aria-label=\"Summary\">\n{picture}<noscript>{table}</noscript>\n{summary}</section>"
-        ));
+        page.markup(format!("<section aria-label=\"Summary\">\n{picture}{table}\n{}</section>", summary.to_fragment()));
         page
     }
 }
