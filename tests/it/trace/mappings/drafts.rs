@@ -19,7 +19,8 @@ fn unknown_log() -> String {
 }
 
 fn drafted_columns(stderr: &str) -> &str {
-    let line = stderr.lines().find_map(|line| line.strip_prefix("  --columns '")).expect("a draft");
+    // The draft follows the block that shows the reading.
+    let line = stderr.lines().rev().find_map(|line| line.strip_prefix("  --columns '")).expect("a draft");
     line.trim_end_matches('\'')
 }
 

@@ -180,7 +180,7 @@ fn chain_span_with_model_name_is_not_counted_as_call() {
     let log = lines(&[chain, reply]);
 
     assert_eq!(Totals::from_json(&replayed(&log)), Totals::standard(1));
-    assert!(printed(&log).1.contains("left out 1 row"));
+    assert!(printed(&log).1.contains("1 row was left out (other events)"));
 }
 
 #[test]
