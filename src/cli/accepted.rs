@@ -173,6 +173,10 @@ fn wrong_kind(path: &Path, found: &Found, command: &str) -> Failure {
     {
         expected = format!("{expected}. To use it: brooks {other} {}", shell_word(&path.to_string_lossy()));
     }
+    // A log of calls with a column of grades looks like a pilot, unless it has a mapping.
+    if found.kind == Some(Kind::Pilot) && matches!(command, "replay" | "calibrate" | "analyze") {
+        expected.push_str(". If its rows are calls, name a column, as in --columns model=NAME");
+    }
     refusal(path, message, &expected)
 }
 

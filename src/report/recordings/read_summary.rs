@@ -66,7 +66,27 @@ impl ReadingBlock<'_> {
         if !sentences.is_empty() {
             lines.push(sentences.join(" "));
         }
+        lines.extend(self.possible_misreadings());
         lines.join("\n  ")
+    }
+
+    /// Returns a line for each sign that the table has a column of errors or of requests that was not recognised.
+    fn possible_misreadings(&self) -> Vec<String> {
+        let summary = self.summary;
+        let mut lines = Vec::new();
+        if !summary.tables.is_empty() && summary.calls_without_tokens > 0 && summary.calls_with_tokens > 0 {
+            let calls = counted(summary.calls_without_tokens, "call");
+            lines
+                .push(format!("Taken as successful: {calls} without tokens. To mark failures, map a column to error."));
+        }
+
+        let lacks_ids = summary.tables.iter().any(|table| table.lacks_request_ids);
+        let is_unsplit = summary.ledger.requests == summary.tables.len() && !summary.ledger.lacks_requests();
+        if lacks_ids && is_unsplit && summary.typical_call.is_some() {
+            lines
+                .push("No column names the requests, so all calls of a file form one. Map a column to run.".to_owned());
+        }
+        lines
     }
 
     /// Returns true if the block makes it unnecessary to print a note. Warnings are always printed.

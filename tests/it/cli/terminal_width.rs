@@ -45,7 +45,7 @@ fn long_labels_are_broken_so_that_their_figures_stay_in_one_table() {
     let (table, _footer) = text.split_once("repeat:").unwrap();
 
     assert!(table.lines().all(|line| line.chars().count() <= 80), "{text}");
-    assert!(table.lines().any(|line| line.contains("33.8 s") && line.ends_with("yes")), "{text}");
+    assert!(table.lines().any(|line| line.contains("33.8 s") && line.ends_with(" %")), "{text}");
 }
 
 #[test]

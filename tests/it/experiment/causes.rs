@@ -203,8 +203,8 @@ fn diagnosis_ranks_roles_by_gain_from_doubling_their_speed() {
 fn traced(folder: &Path, settings: &[&str]) -> String {
     let words = ["run", "--trace-out", "run.steps.jsonl", "--timeline", "run.svg"];
     command(&words, &[settings, &["diagnosis.runs=0"]].concat()).within(folder).run().done();
-    let replay = brooks("replay run.steps.jsonl").within(folder).run().done();
-    assert!(replay.contains("error 0 %; all "), "{replay}");
+    let replay = &brooks("replay run.steps.jsonl --format json").within(folder).run().json()["runs"][0];
+    assert!(replay["ape_percent"] == 0.0 && replay["counts_equal"] == true, "{replay}");
     std::fs::read_to_string(folder.join("run.steps.jsonl")).expect("the trace")
 }
 

@@ -192,3 +192,25 @@ fn screen_of_a_real_run_has_a_guess_without_laws_and_ranges() {
     assert!(!repeated.stdout.contains("range") && !repeated.stderr.contains("simulated with"), "{repeated:?}");
     assert!(sweep("decentralized", " --format json").stdout.contains("\"code\": \"reproduction\""));
 }
+
+#[test]
+fn block_points_to_failures_and_requests_that_no_column_marks() {
+    let log = "start,end,model,input_tokens,output_tokens,outcome\n0,2,gpt-4.1,900,90,fine\n2,5,gpt-4.1,,,busy\n";
+    let stderr = run("replay", log).exits(0).stderr;
+    assert!(stderr.contains("A typical call takes 2.5 s."), "{stderr}");
+    assert!(stderr.contains("Taken as successful: 1 call without tokens."), "{stderr}");
+    assert!(stderr.contains("No column names the requests"), "{stderr}");
+}
+
+#[test]
+fn event_that_is_named_as_a_failed_call_has_failed() {
+    for (event, failed_calls) in [("llm_call_failed", 1), ("llm call failed", 1), ("explain_error", 0)] {
+        let mut rows = rows_stamped_at_end();
+        for row in &mut rows {
+            row["event"] = "llm_call".into();
+        }
+        rows[2]["event"] = event.into();
+        let replay = run_on_rows("replay --format json", &rows).json();
+        assert_eq!(replay["ledger"]["billed"]["failed_calls"], failed_calls, "{event}");
+    }
+}

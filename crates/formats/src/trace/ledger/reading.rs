@@ -23,6 +23,8 @@ pub struct TableColumns {
     pub unused: Vec<String>,
     /// True if a column that was matched to the start is read as the end.
     pub has_swapped_stamps: bool,
+    /// True for the log of an application in which no column names the request of a call.
+    pub lacks_request_ids: bool,
 }
 
 impl TableColumns {
@@ -62,6 +64,9 @@ pub struct ReadSummary {
     pub estimated_output: EstimatedOutput,
     /// The steps in the logs of agents whose start or end is estimated.
     pub estimated_times: usize,
+    /// The calls in the tables of applications that have no error, by whether they have tokens.
+    pub calls_with_tokens: usize,
+    pub calls_without_tokens: usize,
     /// The durations from which `finish` takes the median.
     durations: Vec<Time>,
 }
@@ -70,6 +75,16 @@ impl ReadSummary {
     pub(in crate::trace) fn add(&mut self, trace: &Trace) {
         self.ledger.add(trace, None);
         self.add_estimates(trace);
+
+        if trace.header.is_application() {
+            for call in trace.steps.iter().filter(|step| step.is_call() && step.more().error.is_none()) {
+                if call.usage.input.unwrap_or(0) > 0 || call.usage.output.unwrap_or(0) > 0 {
+                    self.calls_with_tokens += 1;
+                } else {
+                    self.calls_without_tokens += 1;
+                }
+            }
+        }
 
         if trace.steps.iter().any(|step| step.end > step.start) {
             let calls = trace.steps.iter().filter(|step| is_timed_reply(step));
@@ -104,7 +119,10 @@ impl ReadSummary {
 
         let mut durations = std::mem::take(&mut self.durations);
         durations.sort_unstable();
-        self.typical_call = durations.get(durations.len() / 2).copied();
+        if let Some(upper) = durations.get(durations.len() / 2) {
+            let lower = durations[(durations.len() - 1) / 2];
+            self.typical_call = Some(Time::from_us(lower.as_us().midpoint(upper.as_us())));
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 use std::cell::RefCell;
 
 use super::durations::{self, CallGaps, MAX_COMPARED};
+use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::{Note, TimeUnit, quantity};
@@ -112,7 +113,13 @@ impl MappedTable<'_> {
             self.text(row, StepField::Success).is_some_and(|text| text == "0" || text.eq_ignore_ascii_case("false"));
         error_in_cell(self.cell(row, StepField::Error))
             .or_else(|| error_in_status(self.cell(row, StepField::Status)))
-            .or_else(|| is_unsuccessful.then(|| "error".to_owned()))
+            .or_else(|| (is_unsuccessful || self.is_named_as_failure(row)).then(|| "error".to_owned()))
+    }
+
+    /// Returns true if the event name of a row states that a step failed, as `llm_call_failed` does.
+    fn is_named_as_failure(&self, row: usize) -> bool {
+        let CellValue::Text(name) = self.cell(row, StepField::Kind) else { return false };
+        self.rules.is_current() && EventName::states_failure(name)
     }
 
     pub(super) fn cell(&self, row: usize, field: StepField) -> &CellValue {

@@ -1,6 +1,6 @@
 //! Recognises a table or a log of calls by the start of its file.
 
-use super::events::EventName;
+use super::event_name::EventName;
 use super::guesses::Guesses;
 use super::map::{self, StepField, TablePreset};
 use super::nested::{self, ColumnHints};

@@ -6,7 +6,7 @@
 //! lower case and without separators, as in `requestid`.
 
 use super::cells::{is_blank, is_filled};
-use super::events::EventName;
+use super::event_name::EventName;
 use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::TimeUnit;

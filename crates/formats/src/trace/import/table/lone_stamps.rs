@@ -1,7 +1,7 @@
 //! Decides whether the stamp in a log with one stamp and a duration per step is the start or the end, and tells the user.
 
 use super::cells::MappedTable;
-use super::events::RowKind;
+use super::event_name::RowKind;
 use super::map::{self, MappedColumn, StepField};
 use super::requests::{self, TimedRow};
 use super::suspects;

@@ -14,6 +14,7 @@
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates` and `durations` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
+//! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
 //! - `final_columns` writes down the reading that was used.
@@ -24,6 +25,7 @@ mod clock_changes;
 mod dates;
 mod draft;
 mod durations;
+mod event_name;
 mod events;
 mod evidence;
 mod final_columns;

@@ -5,7 +5,7 @@
 
 use super::call_ids::FIRST_FRAME_DIVISOR;
 use super::cells::MappedTable;
-use super::events::RowKind;
+use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;

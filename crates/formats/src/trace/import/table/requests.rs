@@ -7,7 +7,8 @@
 use std::ops::Range;
 
 use super::cells::MappedTable;
-use super::events::{Event, RowKind};
+use super::event_name::RowKind;
+use super::events::Event;
 use super::map::StepField;
 use super::sendings;
 use crate::engine::{OrderBy, Time, math};

@@ -8,7 +8,8 @@ use std::ops::Range;
 use compact_str::CompactString;
 
 use super::cells::{Clock, MappedTable, is_filled, whole_count};
-use super::events::{self, Event, RowKind};
+use super::event_name::RowKind;
+use super::events::{self, Event};
 use super::guesses::{is_reusable, is_session};
 use super::lone_stamps::{self, StampReading};
 use super::map::{MappedColumn, StepField};

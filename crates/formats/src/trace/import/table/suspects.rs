@@ -1,7 +1,7 @@
 //! Warns of calls that are read as written, but are probably not what happened.
 
 use super::cells::MappedTable;
-use super::events::RowKind;
+use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;

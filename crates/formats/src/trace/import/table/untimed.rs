@@ -1,7 +1,7 @@
 //! Estimates the durations of calls that have none, in a log in which other calls have one.
 
 use super::cells::MappedTable;
-use super::events::RowKind;
+use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;

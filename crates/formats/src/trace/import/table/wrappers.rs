@@ -1,7 +1,7 @@
 //! Removes *wrappers*: rows that look like calls, but only repeat the usage of the calls inside them.
 
 use super::cells::MappedTable;
-use super::events::RowKind;
+use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::{SLACK, TimedRow};
 use super::sendings::tokens;
