@@ -48,7 +48,7 @@ async function assertReproduced(page, fault, count) {
 
 /** Scrolls to a live figure of the explanation, and returns it once it is drawn. */
 async function figure(page, index) {
-  const found = page.locator('#explanation figure').nth(index);
+  const found = page.locator('#explanation > figure').nth(index);
   await found.scrollIntoViewIfNeeded();
   await found.and(page.locator('[aria-busy=false]')).waitFor();
   return found;
@@ -146,7 +146,7 @@ test('replicated log: a backup takes over without a granted claim, unless majori
   await play(page, 'deliver-1', 'deliver-3', 'deliver-3', 'drop-2', 'drop-2', 'trigger', 'fire-2');
   await assertReproduced(page, /^agent 2 leads without the granted claim of agent 3$/, 7);
   assert.match(await text(page, 'state-0'), /crashed/);
-  const entries = (agent) => page.locator('#log-grid tbody tr').nth(agent).locator('.entry').allTextContents();
+  const entries = (agent) => page.locator('#records .log-grid tbody tr').nth(agent).locator('.entry').allTextContents();
   assert.deepEqual(await entries(0), ['term 1 ✓ claim of agent 3']);
   assert.deepEqual(await entries(1), ['term 2 ✓ new lead']);
   assert.equal(await page.locator('#stage .tray').count(), 0);
@@ -320,7 +320,7 @@ test('Raft: Play needs no scrolling, every message has its label, and the log gr
     assert.equal(await page.locator('.messages .tie').count(), await page.locator('.messages g').count(), await text(page, 'clock'));
   }
   await page.fill('#scrub', '1000');
-  assert.equal(await page.locator('#log-grid tbody tr').last().locator('.committed').count(), 4);
+  assert.equal(await page.locator('#records .log-grid tbody tr').last().locator('.committed').count(), 4);
   assert.deepEqual(faults, []);
   await page.close();
 });

@@ -80,7 +80,7 @@ export function explanation(session: Session, figures: Figures, markdown: string
     if ('output' in part) return make('pre', { tabIndex: 0, className: part.isTable ? '' : 'wraps' }, part.output);
 
     const isOnStage = session.state.view === 'sweep' && onStage !== undefined && keyOf(onStage) === keyOf(part.experiment);
-    const link = linkTo(session, part.experiment, part.experiment.verb === 'sweep' ? 'Change the settings' : 'Play it');
+    const link = linkTo(session, part.experiment, part.experiment.verb === 'sweep' ? 'Change the settings' : 'Open in the player');
     return figures.create(part, isOnStage, link);
   });
 }

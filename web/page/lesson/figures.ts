@@ -4,6 +4,7 @@ import { make } from '../dom';
 import { capitalised } from '../format';
 import { drawPicture, drawTable } from '../results';
 import type { Simulator } from '../simulator';
+import { logGrid } from '../watch/records';
 import { keyOf } from './command';
 
 /** An experiment that an explanation shows. */
@@ -41,6 +42,9 @@ function runFigure(run: Run, { command }: Experiment): HTMLElement[] {
     return [verdict, ...picture(search.found ? run.diagram : null, 'Space-time diagram')];
   }
 
+  const logs = run.scene && logGrid(run.scene)?.(run.scene.end);
+  if (logs) return [make('div', { className: 'scrolls', role: 'group', ariaLabel: 'The logs at the end', tabIndex: 0 }, logs)];
+
   // A protocol that shows its own state is about its messages, and any other run about where the time went.
   const isAboutMessages = command.includes('--diagram') || run.scene?.statuses.some(({ fields }) => fields.length > 0);
   if (isAboutMessages && !command.includes('--timeline')) return picture(run.diagram, 'Space-time diagram');
@@ -70,7 +74,7 @@ export class Figures {
   /** Returns a figure that fills itself. One whose chart is already on the stage shows only its table. */
   create({ experiment, caption }: Evidence, isOnStage: boolean, link: HTMLElement): HTMLElement {
     const body = make('div', {}, make('p', { className: 'faint' }, 'Simulating…'));
-    const words = isOnStage ? ['The values of the chart above.'] : [caption && `${caption}. `, link];
+    const words = isOnStage ? ['The values with the lesson’s settings.'] : [caption && `${caption}. `, link];
     const figure = make('figure', { ariaBusy: 'true' }, body, make('figcaption', {}, ...words));
 
     this.waiting.set(figure, async () => {

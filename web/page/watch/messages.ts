@@ -30,7 +30,8 @@ type OnLink = Point & { turn: string; aside: Point };
 const MIN_FLIGHT = 0.35;
 const MAX_FLIGHTS = 200;
 const MAX_LABELS = 16;
-const MAX_LABEL_LENGTH = 34;
+/** The most characters of a label, and those that are kept of the end of a longer one. */
+const [MAX_LABEL_LENGTH, LABEL_END] = [40, 22];
 
 function onTheClock(all: Flight[], clock: Clock): (time: number) => Moving[] {
   const flights = all.map((flight) => {
@@ -72,9 +73,10 @@ function onLink(layout: Layout, from: number, to: number, share: number): OnLink
 }
 
 /** Cuts a long text in its middle, because the messages of a growing log differ at their ends. */
-function abridged(text: string, length: number): string {
-  const start = Math.floor(length / 3);
-  return text.length > length ? `${text.slice(0, start)}…${text.slice(start + 1 - length)}` : text;
+function abridged(text: string): string {
+  if (text.length <= MAX_LABEL_LENGTH) return text;
+  const firstWord = shorten(text.split(' ')[0]!, MAX_LABEL_LENGTH - LABEL_END);
+  return `${firstWord} … ${text.slice(-LABEL_END).replace(/^\S* /, '')}`;
 }
 
 /** Draws a text in a box that is tied to its arrow. */
@@ -108,7 +110,7 @@ export function messages(stage: Stage): Draw {
     for (const { at } of moving) labels.reserve(at, 14, 14);
     const drawn = moving.map(({ from, to, at, isLost, label: text }, index) => {
       const arrow = svg('path', { d: 'M8 0-6 6-3 0-6-6z', transform: `${translate(at)} ${at.turn}` });
-      const words = index < MAX_LABELS ? label(stage, at, abridged(isLost ? `lost: ${text}` : text, MAX_LABEL_LENGTH)) : [];
+      const words = index < MAX_LABELS ? label(stage, at, `${isLost ? 'lost: ' : ''}${abridged(text)}`) : [];
       const group = svg('g', { class: isLost ? 'down' : 'talk' }, svg('title', {}, text), arrow, ...words);
       group.onclick = () => pick([from, to], text);
       return group;

@@ -14,7 +14,7 @@ function entryCell({ term, text, committed }: LogEntry, time: number): HTMLEleme
 }
 
 /** Returns a function that draws each agent's copy of the log as a row of entries. */
-function logGrid(scene: Scene): ((time: number) => HTMLElement) | undefined {
+export function logGrid(scene: Scene): ((time: number) => HTMLElement) | undefined {
   const copies = scene.statuses.filter(({ log }) => log);
   if (copies.length === 0) return undefined;
 
@@ -32,7 +32,7 @@ function logGrid(scene: Scene): ((time: number) => HTMLElement) | undefined {
     const head = make('tr', {}, make('td'), ...positions.map((position) => make('th', { scope: 'col' }, `entry ${position + 1}`)));
     const table = make('table', {}, make('thead', {}, head), make('tbody', {}, ...agents.map((agent) => row(agent, time))));
     const key = make('figcaption', {}, 'Each agent’s log, coloured by term. ✓ marks an entry that a lead has committed.');
-    return make('figure', { id: 'log-grid' }, key, table);
+    return make('figure', { className: 'log-grid' }, key, table);
   };
 }
 
