@@ -294,7 +294,13 @@ impl FullExplorationReport<'_> {
     fn describe_unsought_properties(&self) -> Option<String> {
         let unsought = self.properties().filter(|property| !self.bounds.excluded.contains(property));
         let names: Vec<&str> = unsought.map(Property::name).collect();
-        (!names.is_empty()).then(|| format!("not looked for: {} (-v shows what was covered)", names.join(", ")))
+        if names.is_empty() {
+            return None;
+        }
+
+        let is_narrowed = self.bounds.excluded != ExplorationBounds::of(self.scenario).excluded;
+        let title = if is_narrowed { "not looked for" } else { "allowed in this scenario, and so not looked for" };
+        Some(format!("{title}: {} (-v shows the rest)", names.join(", ")))
     }
 
     /// Returns the table of properties as CSV.
@@ -521,7 +527,8 @@ impl FullExplorationReport<'_> {
 
     /// Returns the closing lines: what the search left out, and the options that had no effect.
     fn notes_on_limits(&self) -> Vec<String> {
-        let times = "times only show the order of events (1 µs each); latencies, limits and prices are ignored";
+        let times =
+            "times only count the events: all lines at 3 µs are event 3; latencies, limits and prices are ignored";
         let mut notes = vec![times.to_owned()];
 
         notes.extend(self.notes_on_messages());

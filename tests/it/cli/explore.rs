@@ -62,7 +62,7 @@ fn explore_shows_what_it_left_out_and_keeps_its_coverage_for_verbose() {
     let (_, screen, _) = ends("explore lost-update --set consistency=lock");
     let (_, verbose, _) = ends("explore lost-update --set consistency=lock -v");
 
-    assert!(screen.contains("\nAssumed: ") && screen.contains("\nnot looked for: stale acceptance"), "{screen}");
+    assert!(screen.contains("\nAssumed: ") && screen.contains(" not looked for: stale acceptance"), "{screen}");
     for coverage in ["\n  looked for ", "\n  reached ", "\nsearched "] {
         assert!(verbose.contains(coverage) && !screen.contains(coverage), "{coverage}\n{screen}\n{verbose}");
     }
