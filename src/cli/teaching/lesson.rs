@@ -46,14 +46,16 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
 
-    if console.seed.is_some() && !Transcript::all(lesson.markdown()).any(Transcript::takes_seed) {
+    let takes_seed = Transcript::all(lesson.markdown()).any(Transcript::takes_seed);
+    if console.seed.is_some() && !takes_seed {
         let text = "--seed has no effect on this lesson's transcripts, which draw no random numbers";
         console.tell(Note::new("no-effect", text).with_key("--seed"));
-    } else if console.seed.is_some() {
-        console.note("the transcripts use your seed, but the text quotes the figures of the usual one");
+    } else if let Some(seed) = console.seed.filter(|_| console.format != Format::Markdown) {
+        console.note(&seed_caveat(seed));
     }
     if console.format == Format::Markdown {
-        console.print(&with_live_transcripts(lesson.markdown(), console.seed, run)?);
+        let page = with_live_transcripts(lesson.markdown(), console.seed, run)?;
+        console.print(&handout(&page, console.seed.filter(|_| takes_seed)));
         return Ok(());
     }
 
@@ -99,6 +101,52 @@ fn with_live_transcripts(markdown: &str, seed: Option<u64>, run: Runner) -> Resu
         pieces.push(transcript.render(&command, &run(&words)?));
     }
     Ok(pieces.join("```"))
+}
+
+fn seed_caveat(seed: u64) -> String {
+    format!("The runs use seed {seed}, so their values can differ from those that the text quotes.")
+}
+
+/// Turns a page of the manual into Markdown that stands alone. It has no comments, and no links to other files.
+fn handout(page: &str, seed: Option<u64>) -> String {
+    let mut blocks = Vec::new();
+    for (index, piece) in page.split("```").enumerate() {
+        let is_code_block = index % 2 == 1;
+        if is_code_block {
+            // The words after the language only select the excerpt.
+            let (kind, lines) = piece.split_once('\n').unwrap_or_default();
+            let language = kind.split(' ').next().unwrap_or_default();
+            blocks.push(format!("```{language}\n{lines}```"));
+            continue;
+        }
+
+        for paragraph in piece.split("\n\n").map(str::trim).filter(|text| is_shown(text)) {
+            blocks.push(match parse_picture(paragraph) {
+                Some((caption, command)) => format!("Picture: {caption}. Draw it with `{}`.", with_seed(command, seed)),
+                None => without_links(paragraph),
+            });
+        }
+    }
+
+    if let Some(seed) = seed {
+        let below_title = 1;
+        blocks.insert(below_title, seed_caveat(seed));
+    }
+    blocks.join("\n\n") + "\n"
+}
+
+/// Returns the caption of an image, and its quoted title, which is the command that draws it.
+fn parse_picture(paragraph: &str) -> Option<(&str, &str)> {
+    let (caption, target) = paragraph.strip_prefix("![")?.split_once("](")?;
+    Some((caption, target.split('"').nth(1)?))
+}
+
+/// Replaces each link to another page of the manual with its text.
+fn without_links(paragraph: &str) -> String {
+    let Some((before, target)) = paragraph.split_once("](../") else { return paragraph.to_owned() };
+    let (start, text) = before.rsplit_once('[').unwrap_or(("", before));
+    let rest = target.split_once(')').map_or("", |(_, rest)| rest);
+    format!("{start}{text}{}", without_links(rest))
 }
 
 /// Asks a question, and returns the reply in lower case and without parentheses, so that `(A)` becomes `a`.
@@ -198,15 +246,14 @@ fn is_shown(paragraph: &str) -> bool {
 /// Renders an image, a list or a paragraph of prose as plain text.
 fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
-    if let Some((caption, target)) = plain.strip_prefix("![").and_then(|rest| rest.split_once("](")) {
-        // The quoted title of an image is the command that draws it.
-        let draw = with_seed(target.split('"').nth(1).unwrap_or_default(), seed);
+    if let Some((caption, command)) = parse_picture(&plain) {
+        let draw = with_seed(command, seed);
         wrap_line(&format!("Picture: {caption}."), "") + &wrap_command(&format!("$ {draw}"))
     } else if plain.starts_with("- ") {
         // Each bullet becomes an indent, and the continuation lines of an item are indented further.
         plain.lines().map(|item| wrap_line(&item.replacen("- ", "  ", 1), "      ")).collect()
     } else {
-        wrap_line(&plain.replace('\n', " "), "")
+        wrap_line(&without_links(&plain).replace('\n', " "), "")
     }
 }
 

@@ -12,6 +12,21 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/lessons")
 }
 
+/// Returns a page with the content of its code blocks replaced by that of the handout's.
+fn with_blocks_of(handout: &str, page: &str) -> String {
+    assert_eq!(handout.matches("```").count(), page.matches("```").count(), "{handout}");
+    let mut pieces = Vec::new();
+    for (index, (own, real)) in page.split("```").zip(handout.split("```")).enumerate() {
+        if index % 2 == 0 {
+            pieces.push(own.to_owned());
+        } else {
+            let kind = own.lines().next().expect("a language");
+            pieces.push(format!("{kind}\n{}", real.split_once('\n').expect("a line").1));
+        }
+    }
+    pieces.join("```")
+}
+
 pub(crate) fn command(line: &str) -> Brooks {
     let pieces = line.strip_prefix("brooks ").expect("a brooks command").split('\'').enumerate();
     let words =
@@ -32,7 +47,11 @@ fn compare(path: &Path, real: &str) {
 fn slow_the_lesson_transcripts_are_up_to_date() {
     for lesson in Lesson::all() {
         let path = folder().join(format!("{}.md", lesson.name()));
-        let page = brooks(&["lesson", lesson.name(), "--format", "markdown"]).run().done();
+        let handout = brooks(&["lesson", lesson.name(), "--format", "markdown"]).run().done();
+        let page = with_blocks_of(&handout, &fs::read_to_string(&path).expect("a page"));
+        for mark in ["<!--", "](", "```console "] {
+            assert!(!handout.contains(mark), "{mark} in the handout:\n{handout}");
+        }
 
         assert!(!page.contains("  ...\n```"), "an excerpt is empty:\n{page}");
         compare(&path, &page);
@@ -98,6 +117,7 @@ fn lesson_simulates_with_the_given_seed() {
     let seeded = brooks("lesson stragglers --seed 7 --format markdown").run().done();
     let sweep = brooks("sweep stragglers -n 8 -r 20 --seed 7").run().done();
 
+    assert!(seeded.contains("The runs use seed 7, so their values can differ"), "{seeded}");
     let (_, table) = seeded.split_once("-r 20 --seed 7\n  ...\n").expect("the seed in the command");
     let (table, _) = table.split_once("```").expect("the end of the table");
     assert!(table.lines().count() >= 3 && sweep.contains(table), "{table}\n{sweep}");
