@@ -38,7 +38,7 @@ fn ci_reports_cover_points_outside_the_compared_sweep() {
     let (counts, summary) = reports(&folder, "", 0);
     // Two points were dropped from the sweep, and 4 agents were not recorded.
     assert_eq!(counts, [0, 0, 3]);
-    assert!(summary.contains("0.2, 2 agents") && summary.contains("its assertion holds"), "{summary}");
+    assert!(summary.contains("2 agents, error_rate 0.2") && summary.contains("its assertion holds"), "{summary}");
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn check_judges_stream_workload_by_response_time() {
     write(&folder, &STREAM.replace("mean=20s", "mean=24s"));
     let text = run(&folder, "check --markdown summary.md").exits(1).stdout;
     assert!(first_line(&text).contains("response time"), "{text}");
-    assert!(fs::read_to_string(folder.path().join("summary.md")).unwrap().contains("response time now"));
+    assert!(fs::read_to_string(folder.path().join("summary.md")).unwrap().contains("| response time |"));
     for tolerance in ["response_s=30%", "30%"] {
         assert!(first_line(&run(&folder, &format!("check --tolerance {tolerance}")).done()).contains("response time"));
     }
