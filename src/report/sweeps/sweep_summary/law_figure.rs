@@ -145,7 +145,9 @@ fn law_panel(
     panel.lines.push(measurement(summary, law, curve));
     panel.lines.push(law_line(summary, curve));
     panel.lines.extend(further_bounds(curve));
-    panel.lines.extend(verdict.and_then(curve_panels::limit_line));
+    // A limit above the law holds back no team of these sizes.
+    let limit = verdict.and_then(curve_panels::limit_line);
+    panel.lines.extend(limit.filter(|line| line.marks.iter().all(|mark| mark.y <= curve.largest().law)));
     panel.lines.push(FigureLine::new("measured", Stroke::Dots, points_by_size(curve, |team| measured(team.point))));
     panel.bands = bands(curve);
     panel
@@ -188,16 +190,18 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves, falling: Option<(&Show
     let curve: &ShownCurve = falling.map_or(&*law.typical, |(curve, _)| curve);
     let verdict = summary.verdicts.of_row(curve.largest().point)?;
     let laws = if verdict.is_telling() { gunther_lines(summary, verdict) } else { Vec::new() };
+    let has_fit = laws.iter().any(|line| line.stroke == Stroke::Fitted);
     let title = match (laws.is_empty(), falling) {
         (true, None) => return None,
         (true, Some(_)) => "More agents can be slower",
         (false, Some(_)) => "Gunther: more agents can be slower",
-        (false, None) => "Gunther: fit and prediction",
+        (false, None) if has_fit => "Gunther: the law fitted to the curve",
+        (false, None) => "Gunther: what smaller teams predict",
     };
     let note = if laws.is_empty() { None } else { figure_words::gunther_sentence(summary, verdict) };
 
     let mut line = measurement(summary, law, curve);
-    if laws.iter().any(|line| line.stroke == Stroke::Fitted) {
+    if has_fit {
         // A line through the dots would hide the fit.
         line.stroke = Stroke::Dots;
     }

@@ -184,6 +184,7 @@ function buildOverview(/** @type {Overview} */ { columns, rows, isDense, isWrapp
   byId('map').classList.toggle('dense', isDense);
   byId('map').classList.toggle('wrapped', isWrapped);
   byId('map').style.setProperty('--columns', String(across.length));
+  byId('map').style.setProperty('--rows', String(down.length));
 
   const innerValues = (/** @type {number[]} */ axes) => item(data.axes, item(axes, -1)).values;
   /** @type {(axes: number[], values: number[]) => string} */

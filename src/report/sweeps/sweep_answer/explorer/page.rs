@@ -22,7 +22,8 @@ impl Explorer {
     /// `command` repeats the sweep.
     pub(super) fn build(builder: &Builder<'_>, command: Option<&str>, omission: &str) -> Option<Explorer> {
         let data = builder.data(command, !omission.is_empty());
-        let needs_table = builder.workflow_advice.is_some() && builder.view().curves.len() > 1;
+        let has_other_advice = builder.workflow_advice.is_some() || builder.answer.findings().decision.is_overruled();
+        let needs_table = has_other_advice && builder.view().curves.len() > 1;
         Some(Explorer { data: serde_json::to_string(&data).ok()?, omission: omission.to_owned(), needs_table })
     }
 

@@ -21,8 +21,9 @@ const MOST_COLUMNS: usize = 12;
 const MOST_ROWS: usize = 16;
 /// The same limit for the tiles of a single axis, which run over several lines.
 const MOST_WRAPPED: usize = 40;
-/// A dense overview labels about this many of its columns.
-const DENSE_TICKS: usize = 6;
+/// A dense overview labels at most this many of its columns and rows.
+const DENSE_COLUMN_TICKS: usize = 6;
+const DENSE_ROW_TICKS: usize = 28;
 /// The number of shades from the lowest value to the highest. They have the numbers 0 to 4.
 const SHADES: usize = 5;
 /// The shades of a prediction that is undecided, that holds and that misses, and of a tile without a value.
@@ -54,10 +55,9 @@ impl Builder<'_> {
         } else {
             self.count(&columns) > MOST_COLUMNS || self.count(&rows) > MOST_ROWS
         };
-        if is_dense && let Some(&axis) = columns.last() {
-            let stride = axes[axis].values.len().div_ceil(DENSE_TICKS);
-            for (_, value) in axes[axis].values.iter_mut().enumerate().filter(|(index, _)| index % stride != 0) {
-                value.tick.clear();
+        for (side, most_ticks) in [(&columns, DENSE_COLUMN_TICKS), (&rows, DENSE_ROW_TICKS)] {
+            if is_dense && let Some(&axis) = side.last() {
+                thin_ticks(&mut axes[axis], most_ticks);
             }
         }
 
@@ -235,6 +235,13 @@ impl Builder<'_> {
             sparks.push(Spark { line: line.join(" "), dot });
         }
         sparks
+    }
+}
+
+fn thin_ticks(axis: &mut ConditionAxis, most: usize) {
+    let stride = axis.values.len().div_ceil(most);
+    for value in axis.values.chunks_mut(stride).flat_map(|values| values.iter_mut().skip(1)) {
+        value.tick.clear();
     }
 }
 
