@@ -35,6 +35,15 @@ def counts_hung_calls(scenario: Json) -> bool:
     return handles_failures and bool(scenario.get("api_errors", {}).get("timeout_rate"))
 
 
+def skipped_steps(t: Trial) -> int:
+    """The number of tasks in a workflow's trace that no step completes, such as lost races and unused fallbacks."""
+    one_run(t, "--trace-out", "skipped.steps.jsonl", *QUICK)
+    header, *steps = map(json.loads, t.read("skipped.steps.jsonl").splitlines())
+    events = [event for step in steps for event in step.get("task.events", [])]
+    completed = {event["task"] for event in events if event["event"] == "complete"}
+    return len(header["tasks"]) - len(completed)
+
+
 @probe(SCENARIOS | {"plan"}, 0.7)
 def trace_of_run(t: Trial) -> None:
     ending = t.rng.choice(["steps.jsonl", "steps.jsonl", "otlp.jsonl", "otlp.jsonl", "trace.json"])
@@ -82,9 +91,15 @@ def trace_of_run(t: Trial) -> None:
         )[one_step_a_task:]
         budget = run["time_budget"]
         if t.input.is_workflow:
-            # The trace has lanes for roles or requests. It leaves out idle slots, and the steps that a run skips.
-            shared = tuple(name for name in shared if name not in ("attempts", "response_s"))
+            # The trace has lanes for roles or requests, so it leaves out idle slots.
             budget = {part: seconds for part, seconds in budget.items() if part != "waiting_s"}
+            # A run counts a step that it skips as an attempt that takes no time. Its trace has no such step.
+            if skipped := skipped_steps(t):
+                figures = {**figures, "attempts": figures["attempts"] - skipped}
+                shared = tuple(name for name in shared if name != "response_s")
+                response = group["response_s"]["mean"]
+                is_within_run = 0 <= response <= figures["makespan_s"] + 1e-6
+                t.check("round trip", "no step takes longer than the run", is_within_run, "analyze", f"{response} s")
         if counts_hung_calls(t.input.scenario):
             shared = tuple(name for name in shared if name != "llm_calls")
             lacking = figures["llm_calls"] - group["llm_calls"]["mean"]

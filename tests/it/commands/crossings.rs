@@ -158,6 +158,26 @@ servers: [{ slots: 1 }]
 }
 
 #[test]
+fn the_response_time_in_a_workflows_trace_leaves_out_skipped_steps() {
+    let job = "
+workload:
+  requests: { count: 3, interarrival: 100s }
+  workflow:
+    - first_of:
+        - { role: fast, time: 10s, input: 100 }
+        - { role: slow, time: 30s, input: 100 }
+";
+    let folder = project(&[("job.yaml", job)]);
+    brooks("run job.yaml -n 2 --trace-out t.steps.jsonl").within(&folder).run().done();
+
+    let analysis = brooks("analyze t.steps.jsonl --format json").within(&folder).run().json();
+
+    // Each request starts at once, and its winner and its end come 10 s later.
+    let response = analysis["groups"][0]["response_s"]["mean"].as_f64().unwrap();
+    assert!((response - 20.0 / 3.0).abs() < 1e-9, "{response}");
+}
+
+#[test]
 fn the_trace_of_a_workflow_with_failed_requests_has_its_quality_and_takes_no_step_for_a_request() {
     let job = "
 workload:

@@ -15,9 +15,9 @@ pub(crate) use effects::spent;
 pub use result::{AgentTime, Replay, RoundTime};
 pub(crate) use self_time::self_times;
 
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::one_line;
-use crate::record::{AgentFacts, Ending, Facts, Observer, Stats, TaskFacts, WorkflowTotals};
+use crate::record::{AgentFacts, Ending, Facts, Metrics, Observer, Stats, TaskFacts, WorkflowTotals};
 use crate::team::Prices;
 use crate::trace::RunFacts;
 use crate::trace::model::{TaskNoteKind, Trace};
@@ -67,7 +67,7 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
 
     replay.recorded = trace.total("duration_us").map(Time::from_us_f64);
     replay.metrics = stats.metrics();
-    replay.metrics.quality /= needed_share(trace);
+    leave_out_skipped_steps(trace, &mut replay.metrics);
     replay.counted = counts.beside(trace, &replay.metrics);
     replay.fill_waiting_times(trace);
 
@@ -78,16 +78,33 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay
 }
 
-/// Returns the share of the tasks that count for the quality. As in a simulated workflow, those without an answer
-/// do not: lost races, unused fallbacks, the joins between them, and the steps that a failed request did not finish.
-fn needed_share(trace: &Trace) -> f64 {
+/// Takes the quality and the response time of a workflow's trace over the steps that have an answer. The others are
+/// lost races, unused fallbacks, the joins between them, and the steps that a failed request did not finish.
+fn leave_out_skipped_steps(trace: &Trace, metrics: &mut Metrics) {
     if !trace.has_workflow_lanes() || ending(trace) != Ending::Completed {
-        return 1.0;
+        return;
     }
-    let notes = trace.steps.iter().flat_map(|step| &step.events);
-    let completed: SortedSet<TaskId> =
-        notes.filter(|note| note.event == TaskNoteKind::Complete).filter_map(|note| note.task).collect();
-    if completed.is_empty() { 1.0 } else { completed.len() as f64 / trace.header.tasks.len().max(1) as f64 }
+
+    let tasks = &trace.header.tasks;
+    let mut response_times = vec![None; tasks.len()];
+    for step in &trace.steps {
+        let completions = step.events.iter().filter(|note| note.event == TaskNoteKind::Complete);
+        for index in completions.filter_map(|note| note.task).map(TaskId::index) {
+            if let Some(task) = tasks.get(index) {
+                response_times[index] = response_times[index].max(Some(step.end - task.release()));
+            }
+        }
+    }
+
+    let answered = response_times.iter().flatten().count();
+    if answered == tasks.len() {
+        return;
+    }
+    let total_seconds: f64 = response_times.iter().flatten().map(|time| time.as_secs()).sum();
+    metrics.response_s = total_seconds / answered.max(1) as f64;
+    if answered > 0 {
+        metrics.quality /= answered as f64 / tasks.len() as f64;
+    }
 }
 
 /// Returns the ending of the recorded run: completed, unless it has another outcome.
