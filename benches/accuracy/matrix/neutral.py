@@ -24,6 +24,17 @@ from probes import (
 )
 
 
+def without_batches(t: Trial) -> list[str]:
+    """Options under which a quota is charged call by call, for both sides of a comparison.
+
+    A quota alone charges the calls of a tool loop in batches. Any other limit, even one that is never reached, makes
+    them go one by one, which can move a stall by a few calls and the mean of ten runs by a tenth. No tolerance is both
+    wide enough for that and useful, so both sides get such a limit and must then agree as closely as any others.
+    """
+    has_batches = t.case.kind == "loop" and "quotas" in t.input.scenario
+    return ["--set", "limits.cost=1000000"] if has_batches else []
+
+
 @probe(WRITTEN, 0.7)
 def restated(t: Trial) -> None:
     doc, base = t.input.scenario, point(t)
@@ -62,7 +73,9 @@ def restated(t: Trial) -> None:
         "limits": {"tokens": 10**12},
     }
     key = t.rng.choice(sorted(wide))
-    loose = sweep(t, path=variant(t, {key: wide[key]}), accept=EXIT_CODES)
+    if options := without_batches(t):
+        base = point(t, *options)
+    loose = sweep(t, *options, path=variant(t, {key: wide[key]}), accept=EXIT_CODES)
     if t.code == 0:
         t.same(
             "neutral",
@@ -145,9 +158,10 @@ def idle_mechanisms(t: Trial) -> None:
             idle |= {"own prices": f"team.profile.prices={json.dumps(PRICES)}"}
         if t.case.kind == "tasks" and "discovery" not in t.case.extras:
             idle |= {"discovery": "workload.discovery.probability=0"}
-    base = sweep(t)["rows"][0]
+    options = without_batches(t)
+    base = sweep(t, *options)["rows"][0]
     for name in t.rng.sample(sorted(set(idle) - set(doc)), 4):
-        answer = sweep(t, "--set", idle[name], accept=EXIT_CODES)
+        answer = sweep(t, *options, "--set", idle[name], accept=EXIT_CODES)
         if t.code == 0:
             t.same(
                 "neutral",
