@@ -194,7 +194,7 @@ pub(super) const TABLE: Columns<ArchitectureEntry> = rows![
         .with_title("Centralized: a lead plans once", "A lead hands out all tasks in its first call."),
     ArchitectureEntry {
         name: "lead_dynamic",
-        about: "the lead assigns one ready task whenever a worker is free",
+        about: "the lead assigns ready tasks whenever a worker is free",
         parameters: &[Parameter {
             name: "per_call",
             about: "how much the lead hands out in one call: all that it can, or one task",
