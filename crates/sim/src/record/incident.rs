@@ -426,6 +426,14 @@ impl IncidentCounts {
         &self.0[..INCIDENTS.len()]
     }
 
+    /// Returns true if there was an incident of any kind. The added figures do not count.
+    #[doc(hidden)]
+    #[inline]
+    pub fn has_any(&self) -> bool {
+        // Combining the bits checks all counts without a branch.
+        self.all().iter().fold(0, |bits, count| bits | count) != 0
+    }
+
     /// Returns the slots after the incident counts. They hold the [`AddedFigure`]s, from the last slot backwards.
     pub(super) fn rest(&self) -> &[u32] {
         &self.0[INCIDENTS.len()..]

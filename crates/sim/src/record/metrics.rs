@@ -496,9 +496,10 @@ impl Metrics {
         // The remaining figures are added only if they are non-zero, so unused features do not affect the digest.
         self.add_rare_figures(&mut digest);
 
-        if self.incidents != IncidentCounts::default() {
+        if self.incidents.has_any() {
             self.add_incidents(&mut digest);
         }
+        self.add_early_figures(&mut digest);
 
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {
             digest.add_all([self.staleness_s.to_bits(), self.convergence_s.to_bits()]);
@@ -506,7 +507,7 @@ impl Metrics {
         digest
     }
 
-    /// Adds the counts of incidents and the added figures to `digest`, except those that are zero.
+    /// Adds the counts of incidents to `digest`, except those that are zero.
     fn add_incidents(&self, digest: &mut Digest) {
         // Incidents are added by name, so that a new kind of incident changes no digest.
         for (row, &count) in INCIDENTS.iter().zip(self.incidents.all()) {
@@ -515,11 +516,14 @@ impl Metrics {
                 digest.add(u64::from(count));
             }
         }
+    }
 
-        // The remaining slots hold the added figures, which are numbered from the end of the array.
-        for (figure_number, &value) in (0..).zip(self.incidents.rest().iter().rev()) {
-            let is_in_stored_digests = figure_number < AddedFigure::ResponseP95Ms as u32;
-            if value > 0 && is_in_stored_digests {
+    /// Adds the added figures that stored digests cover to `digest`, except those that are zero.
+    fn add_early_figures(&self, digest: &mut Digest) {
+        // The added figures are numbered from the end of the array.
+        let covered = 0..AddedFigure::ResponseP95Ms as u32;
+        for (figure_number, &value) in covered.zip(self.incidents.rest().iter().rev()) {
+            if value > 0 {
                 digest.add(pack_counts(figure_number, value));
             }
         }

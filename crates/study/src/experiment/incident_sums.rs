@@ -15,7 +15,7 @@ pub struct IncidentSums {
 impl IncidentSums {
     /// Adds the incidents of a run.
     pub fn add(&mut self, run: &IncidentCounts) {
-        if *run != IncidentCounts::default() {
+        if run.has_any() {
             self.counts.resize(INCIDENTS.len(), 0);
             for (sum, count) in self.counts.iter_mut().zip(run.all()) {
                 *sum += u64::from(*count);

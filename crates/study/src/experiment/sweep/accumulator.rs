@@ -268,9 +268,15 @@ impl Default for MetricColumn {
 }
 
 impl MetricColumn {
+    fn counted(values: impl Iterator<Item = f64>) -> MetricColumn {
+        let mut histogram = LogHistogram::default();
+        values.for_each(|value| histogram.push(value));
+        MetricColumn::Counted(histogram)
+    }
+
     fn add_zeros(&mut self, more: usize) {
         match self {
-            MetricColumn::Zeros(count) if *count + more <= EXACT => *count += more,
+            MetricColumn::Zeros(count) => *count += more,
             _ => self.extend(std::iter::repeat_n(0.0, more)),
         }
     }
@@ -278,17 +284,17 @@ impl MetricColumn {
     fn extend(&mut self, values: impl Iterator<Item = f64>) {
         match self {
             MetricColumn::Zeros(count) => {
-                *self = MetricColumn::Exact(vec![0.0; *count]);
+                *self = if *count <= EXACT {
+                    MetricColumn::Exact(vec![0.0; *count])
+                } else {
+                    MetricColumn::counted(std::iter::repeat_n(0.0, *count))
+                };
                 self.extend(values);
             }
             MetricColumn::Exact(known) => {
                 known.extend(values);
                 if known.len() > EXACT {
-                    let mut histogram = LogHistogram::default();
-                    for &value in known.iter() {
-                        histogram.push(value);
-                    }
-                    *self = MetricColumn::Counted(histogram);
+                    *self = MetricColumn::counted(known.iter().copied());
                 }
             }
             MetricColumn::Counted(histogram) => values.for_each(|value| histogram.push(value)),
