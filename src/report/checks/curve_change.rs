@@ -12,9 +12,10 @@ use crate::problem::{one_line, plural};
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::scenario::{CheckedScenario, LONGEST_CURVE_NAME};
+use crate::report::listed;
 use crate::report::recordings::workflow::{bottleneck_name, name_slots};
 use crate::report::render::number;
-use crate::report::sweeps::request_table::{per_minute, rate_number};
+use crate::report::sweeps::request_table::rate_number;
 use crate::report::wording::ranking;
 use crate::report::wording::terms::Terms;
 
@@ -36,6 +37,9 @@ pub(super) fn lines(change: &CurveChange, result: &CheckedScenario, names: Point
     if let Some(advice) = describe_advice(change) {
         let scope = if change.is_partial { "among the recorded points, " } else { "" };
         lines.push(format!("{scope}{advice}"));
+    }
+    if let [point] = result.points() {
+        lines.extend(describe_figures(point));
     }
     lines.extend(describe_shape(change, result));
 
@@ -69,7 +73,8 @@ fn describe_advice(change: &CurveChange) -> Option<String> {
     if team.has_moved() {
         let times = change.time_of(&team.before).zip(change.time_of(&team.now));
         let times = times.and_then(|(before, now)| format_values(before, now));
-        let effect = times.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
+        let effect = times.map(|(name, values)| format!(", and the {name} {values}"));
+        let effect = effect.map(|effect| effect + &describe_former_advice(change, team)).unwrap_or_default();
         return Some(format!("{subject}{scope} went {}{effect}", change.format_old_and_new(team)));
     }
 
@@ -91,6 +96,32 @@ fn describe_advice(change: &CurveChange) -> Option<String> {
             format!("{subject}{scope} {unchanged} {size}{effect}{others}")
         }
     })
+}
+
+/// Returns ` (37 s with the former advice)` if the former team is now slower than the new one.
+fn describe_former_advice(change: &CurveChange, team: &BestTeam) -> String {
+    let [kept, advised] = [&team.before, &team.now].map(|point| {
+        let time = change.time_of(point)?;
+        time.now.map(|seconds| (seconds, shown(time.held.metric, seconds)))
+    });
+    match kept.zip(advised) {
+        Some(((kept, text), (advised, other))) if kept > advised && text != other => {
+            format!(" ({text} with the former advice)")
+        }
+        _ => String::new(),
+    }
+}
+
+/// Lists the changed figures of the only point of a scenario, such as its time and its cost. The line of the verdict
+/// already states an overload.
+fn describe_figures(point: &PointOutcome) -> Option<String> {
+    let changed = point.metrics.iter().filter(|metric| metric.verdict.is_change() && metric.held.metric != UTILISATION);
+    let mut clauses = Vec::new();
+    for (name, values) in changed.filter_map(|metric| format_values(metric, metric)) {
+        let verb = if clauses.is_empty() { " went" } else { "" };
+        clauses.push(format!("the {name}{verb} {values}"));
+    }
+    (!clauses.is_empty()).then(|| listed(&clauses))
 }
 
 /// Returns the name of a figure, and `from 10 s to 12 s` with the recorded value of `before` and the present one of
@@ -232,28 +263,32 @@ fn makespans(point: &PointOutcome) -> Option<[f64; 2]> {
     Some([time.recorded?, time.now?]).filter(|times| times.iter().all(|seconds| *seconds > 0.0))
 }
 
-/// Returns a sentence such as `at slots 5, the capacity is 23.1 requests a minute (was 33.3) for a load of 30`. `point`
-/// is the name of the point, and may be empty.
+/// Returns a sentence such as `at slots 5, the capacity went from 33.3 to 23.1 requests a minute, and the load is still
+/// 30`. `point` is the name of the point, and may be empty.
 fn describe_capacity(change: &CurveChange, CapacityChange { before, now, .. }: &CapacityChange, point: &str) -> String {
-    let before = before.as_ref();
-    let noun = if change.is_workflow { "request" } else { "task" };
+    let unit = if change.is_workflow { "requests" } else { "tasks" };
     let place = if point.is_empty() { String::new() } else { format!("at {point}, ") };
+    let capacity = describe_rate(before.as_ref().map(|before| before.sustained), now.sustained);
+    let load = describe_rate(before.as_ref().map(|before| before.rate), now.rate);
+    format!("{place}the capacity {capacity} {unit} a minute, and the load {load}")
+}
 
-    let rate = rate_number(now.rate);
-    let former_rate = was(before.map(|before| rate_number(before.rate)), &rate);
-    let former_capacity = was(before.map(|before| rate_number(before.sustained)), &rate_number(now.sustained));
-    let capacity = per_minute(now.sustained, noun);
-    format!("{place}the capacity is {capacity}{former_capacity} for a load of {rate}{former_rate}")
+/// Returns `went from 30 to 40`, `is still 30`, or `is 30` if the former rate is unknown.
+fn describe_rate(before: Option<f64>, now: f64) -> String {
+    let now = rate_number(now);
+    match before.map(rate_number) {
+        Some(before) if before == now => format!("is still {now}"),
+        Some(before) => format!("went from {before} to {now}"),
+        None => format!("is {now}"),
+    }
 }
 
 fn describe_tightest_resource(CapacityChange { before, now, .. }: &CapacityChange) -> Option<String> {
-    let resource = format!("the {}", bottleneck_name(now.tightest.as_ref()?));
-    let former = before.as_ref().and_then(|before| before.tightest.as_ref());
-    let former = was(former.map(|former| format!("the {}", bottleneck_name(former))), &resource);
-    Some(format!("the tightest resource there is {resource}{former}"))
-}
-
-/// Returns ` (was FORMER)`, or nothing if the former value is unknown or reads like the present one.
-fn was(former: Option<String>, present: &str) -> String {
-    former.filter(|former| former != present).map(|former| format!(" (was {former})")).unwrap_or_default()
+    let resource = bottleneck_name(now.tightest.as_ref()?);
+    Some(match before.as_ref().and_then(|before| before.tightest.as_ref()).map(bottleneck_name) {
+        Some(former) if former != resource => {
+            format!("the tightest resource there is now the {resource} instead of the {former}")
+        }
+        _ => format!("the tightest resource there is the {resource}"),
+    })
 }

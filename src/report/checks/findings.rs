@@ -525,7 +525,7 @@ fn pairing_note(comparison: &RequestComparison) -> String {
     let [failed_before, failed_now] = comparison.failed;
     let pairing = match comparison.pairs {
         0 if comparison.has_inputs => "unpaired, because under half of their inputs match".to_owned(),
-        0 => "unpaired, because a recording lacks the inputs of its root spans".to_owned(),
+        0 => "unpaired, because a recording lacks the inputs of its requests".to_owned(),
         pairs if comparison.has_same_replies => {
             format!("{} with the same replies, so the model is taken for a mock", plural(pairs, "pair"))
         }

@@ -1,6 +1,7 @@
 //! Turns the results of a check into *annotations*: lines of output that GitHub Actions shows beside a file. A scenario
 //! gets at most one.
 
+use crate::experiment::baseline::requests::StepFigure;
 use crate::experiment::baseline::{ClaimStatus, Overall};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::{first_few, one_line};
@@ -59,7 +60,10 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
     lines.extend(entry.explanation());
 
     if let Some(steps) = &entry.steps {
-        let further = findings::further_findings(steps).map(|finding| findings::describe_finding(steps, finding));
+        // The totals of a request follow from the findings on its steps.
+        let further = findings::further_findings(steps)
+            .filter(|finding| !matches!(finding.figure, StepFigure::Total(_)))
+            .map(|finding| findings::describe_finding(steps, finding));
         lines.extend(first_few(further, MAX_LISTED));
     }
     let open_claims = entry.claims.iter().filter(|claim| claim.status != ClaimStatus::Satisfied).map(|claim| {

@@ -365,6 +365,15 @@ impl CheckResult {
         format!("{}{omissions}{missing_metrics}{strict_hint}", self.summary())
     }
 
+    /// Returns true if the simulated points fail the check, and would pass if improvements were allowed.
+    fn fails_only_by_improving(&self) -> bool {
+        let has_improved = self.points().iter().any(|point| point.verdict == CheckVerdict::Better);
+        let is_no_worse = self.points().iter().flat_map(|point| &point.metrics).all(MetricOutcome::is_no_worse);
+        let is_rest_clean = self.claims.iter().all(|claim| overall_of(claim.status) == Overall::Pass)
+            && self.omissions.iter().all(|(overall, _)| *overall == Overall::Pass);
+        self.steps.is_none() && !self.allowed.better && has_improved && is_no_worse && is_rest_clean
+    }
+
     /// Returns the lines below the verdict: how the curve has changed, and the corrections in brooks that may be the
     /// cause.
     pub(super) fn explanation(&self) -> Vec<String> {
@@ -374,7 +383,12 @@ impl CheckResult {
         {
             lines.extend(steps::request_time_line(comparison));
         }
-        lines.extend(curve_change::lines(&self.change, &self.base, self.names));
+        if self.has_judged_points() {
+            lines.extend(curve_change::lines(&self.change, &self.base, self.names));
+        }
+        if self.fails_only_by_improving() {
+            lines.push("nothing got worse, but the baseline is out of date; --allow-better lets this pass".to_owned());
+        }
         for correction in &self.corrections {
             // A correction reads `corrected in model N: ...`, which completes this sentence.
             lines.push(format!("possibly because of a result that was {correction}"));

@@ -165,7 +165,8 @@ fn curve_sections(entry: &CheckResult, max_rows: usize) -> Vec<String> {
 
     let mut sections = vec![first.clone()];
     if !entry.has_judged_points() {
-        let caveat = "These times include the provider's speed and the luck of each recording, so the steps decide.";
+        let caveat = "These times include the provider's speed and the luck of each recording. The verdict rests on \
+            the table of steps.";
         sections.push(format!("\n{caveat}\n"));
     }
     if !others.is_empty() {

@@ -86,11 +86,30 @@ fn edit_of_a_load_gives_the_capacity_and_lists_points_by_value() {
     let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "13s"));
 
     // 5 workers serve 5 * 60 / 9 requests a minute before, and 5 * 60 / 13 now.
-    assert!(screen.contains("23.1 requests a minute (was 33.3)") && screen.contains("pool of workers"), "{screen}");
+    assert!(screen.contains("capacity went from 33.3 to 23.1") && screen.contains("pool of workers"), "{screen}");
     let positions = ["\n  slots 5 ", "\n  slots 8 ", "\n  slots 12 "].map(|row| screen.find(row).unwrap());
     assert!(positions.is_sorted(), "{screen}");
     assert_eq!(first_column(&summary), ["slots", "5", "8", "12"]);
     assert!(summary.contains("keeps up | overloaded"), "{summary}");
+}
+
+#[test]
+fn higher_load_is_not_worded_as_a_new_capacity() {
+    let (screen, _) = failed_check(POOL, &POOL.replace("interarrival: 2s", "interarrival: 1.5s"));
+
+    assert!(screen.contains("capacity is still 33.3") && screen.contains("load went from 30 to 40"), "{screen}");
+}
+
+#[test]
+fn check_of_one_point_lists_its_figures_and_explains_a_failure_by_improvement() {
+    let workflow = "name: job\nworkload: { workflow: [{ role: answer, time: 9s, input: 500, output: 100 }] }\n";
+
+    let (screen, _) = failed_check(workflow, &workflow.replace("9s", "6s").replace("500", "400"));
+
+    let annotation = annotations(&screen)[0];
+    for part in ["time went from 9.0 s to 6.0 s", "input tokens from 500 to 400", "--allow-better"] {
+        assert!(annotation.contains(part), "{part}: {annotation}");
+    }
 }
 
 #[test]

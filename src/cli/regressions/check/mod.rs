@@ -307,7 +307,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     result.change.time_metric = Some(Focus::new(&job.now.file, None).time().name());
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
-        result.skip("makespan_s", "the arrivals changed");
+        result.skip("makespan_s", "the arrivals changed, and the time of the whole run follows from them");
     }
     if let Some(stored) = stored {
         edited_workflow::add_doubts(job, &curve.doubts, &mut result);
