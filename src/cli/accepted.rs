@@ -175,7 +175,7 @@ fn wrong_kind(path: &Path, found: &Found, command: &str) -> Failure {
     }
     // A log of calls with a column of grades looks like a pilot, unless it has a mapping.
     if found.kind == Some(Kind::Pilot) && matches!(command, "replay" | "calibrate" | "analyze") {
-        expected.push_str(". If its rows are calls, name a column, as in --columns model=NAME");
+        expected.push_str(" (if its rows are calls, name a column, as in --columns model=NAME)");
     }
     refusal(path, message, &expected)
 }
