@@ -249,12 +249,38 @@ fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     if let Some((caption, command)) = parse_picture(&plain) {
         let draw = with_seed(command, seed);
         wrap_line(&format!("Picture: {caption}."), "") + &wrap_command(&format!("$ {draw}"))
+    } else if plain.starts_with("Try: ") {
+        render_exercise(&text.replace("**", "").replace('\n', " "))
     } else if plain.starts_with("- ") {
         // Each bullet becomes an indent, and the continuation lines of an item are indented further.
         plain.lines().map(|item| wrap_line(&item.replacen("- ", "  ", 1), "      ")).collect()
     } else {
         wrap_line(&without_links(&plain).replace('\n', " "), "")
     }
+}
+
+/// Renders an exercise. Each command gets its own lines, without the punctuation after it, so that it can be copied.
+fn render_exercise(text: &str) -> String {
+    let mut rendered = String::new();
+    let mut prose = String::new();
+    for (index, piece) in text.split('`').enumerate() {
+        let is_code = index % 2 == 1;
+        let is_command = piece.starts_with("brooks ") || piece.starts_with("python ");
+        let is_option = piece.starts_with("--");
+        if is_code && (is_command || is_option) {
+            rendered += &wrap_prose(&std::mem::take(&mut prose));
+            rendered += &wrap_command(&format!("{} {piece}", if is_command { "$" } else { " " }));
+        } else {
+            prose += piece;
+        }
+    }
+    rendered + &wrap_prose(&prose)
+}
+
+/// Wraps the text between two commands, without the punctuation that belongs to the first.
+fn wrap_prose(text: &str) -> String {
+    let words = text.trim_start_matches(['.', ',', '?']).trim();
+    if words.is_empty() { String::new() } else { wrap_line(words, "") }
 }
 
 fn lesson_table() -> Table {

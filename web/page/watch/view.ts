@@ -78,6 +78,7 @@ export class WatchView implements View {
   open(): void {
     const { lesson, experiment, state } = this.session;
     this.isNew = true;
+    byId('events').replaceChildren();
     this.opensWithSearch = state.command !== undefined && state.events?.length === 0;
     this.moves.delayed.clear();
     clocks.checked = lesson?.parts.join().includes('--clocks') ?? false;
