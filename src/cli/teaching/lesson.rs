@@ -243,7 +243,7 @@ fn is_shown(paragraph: &str) -> bool {
     !paragraph.is_empty() && !paragraph.starts_with("<!--") && !paragraph.contains("#lesson=")
 }
 
-/// Renders an image, a list or a paragraph of prose as plain text.
+/// Renders an image, an exercise, a list or a paragraph of prose as plain text.
 fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
     if let Some((caption, command)) = parse_picture(&plain) {
