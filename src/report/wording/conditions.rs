@@ -24,6 +24,11 @@ fn event_name(axis: &str) -> Option<&'static str> {
     PROBABILITY_AXES.iter().find(|(key, _)| *key == axis).map(|(_, events)| *events)
 }
 
+/// Returns true for an axis whose values are shown as percentages.
+pub(in crate::report) fn is_probability(axis: &str) -> bool {
+    event_name(axis).is_some()
+}
+
 /// Returns the name of an axis in words.
 pub(in crate::report) fn name(axis: &str) -> String {
     match NAMES.iter().find(|(key, _)| *key == axis) {

@@ -261,8 +261,8 @@ impl WorkflowReport {
         if answer.ledger.as_ref().is_some_and(|rows| rows.lacks_requests()) {
             return None;
         }
-        let columns = table::points(answer, sweep.findings()).columns;
-        let explorer = Explorer::for_workflow(sweep, columns, &|curve, advised| self.advice(curve, advised), command)?;
+        let points = table::points(answer, sweep.findings());
+        let explorer = Explorer::for_workflow(sweep, points, &|curve, advised| self.advice(curve, advised), command)?;
 
         let basis = notes::basis(answer);
         let screen = self.screen(sweep, Detail::PAGE, basis.lines);

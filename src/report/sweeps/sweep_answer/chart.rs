@@ -11,6 +11,7 @@ use crate::report::render::chart::style::{self, STYLES};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_summary::serial_law;
+use crate::report::wording::conditions;
 use crate::report::wording::findings::times;
 
 /// A sweep with more points than this gets no bar chart.
@@ -81,7 +82,7 @@ pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
         FigureLine::series(view.label(curve[0], &view.across), style, Stroke::Solid, marks)
     });
 
-    let name = view.axis_name(axis);
+    let name = name_in_words(view, axis);
     Some(FigurePanel {
         title: format!("{} by {name}", view.title),
         subtitle: subtitle.join("; "),
@@ -133,9 +134,19 @@ fn mark(view: &SweepView<'_>, row: usize, axis: usize, is_advised: bool) -> Opti
     })
 }
 
+/// Names an axis. A choice keeps the name of its key, which the user has to set.
+fn name_in_words(view: &SweepView<'_>, axis: usize) -> String {
+    let name = view.axis_name(axis);
+    if view.advice.conditions.contains(&axis) { conditions::name(name) } else { name.to_owned() }
+}
+
 /// Returns the horizontal axis. It shows times if some value is a duration, such as `30s`.
 fn swept_axis(view: &SweepView<'_>, axis: usize) -> ChartAxis {
-    let name = view.axis_name(axis);
+    let name = name_in_words(view, axis);
+    if conditions::is_probability(view.axis_name(axis)) {
+        return ChartAxis { shown: number::percent_of, ..ChartAxis::chosen(name, AxisUnit::Number) };
+    }
+
     let mut values = view.sweep.rows.iter().filter_map(|row| row.axes.get(axis));
     if values.any(|text| text.parse::<f64>().is_err() && quantity::duration(text).is_ok()) {
         ChartAxis { shown: number::seconds, ..ChartAxis::chosen(name, AxisUnit::Time) }

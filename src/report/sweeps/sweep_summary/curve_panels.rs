@@ -1,5 +1,6 @@
 //! The panels of a sweep's figure that show every curve by size, and the lines and labels that all panels share.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::experiment::summary::SweepSummary;
@@ -42,7 +43,10 @@ fn page_colour(summary: &SweepSummary, row: usize) -> Option<usize> {
     let architectures: Vec<&str> = curves.iter().map(|curve| summary.architecture(curve.last_point())).collect();
     let id = summary.verdicts.of_row(row)?.id;
     let index = curves.iter().position(|curve| curve.id == id)?;
-    Some(colour_of(for_architectures(&architectures)[index]))
+    let colours: Vec<usize> = for_architectures(&architectures).into_iter().map(colour_of).collect();
+    // The other charts tell curves of one colour apart by their symbols, which these panels lack.
+    let are_distinct = colours.iter().collect::<BTreeSet<_>>().len() == colours.len();
+    are_distinct.then_some(colours[index])
 }
 
 /// Draws every curve of each kind of work. Returns nothing if the panels of the laws show all curves, or too many exist.

@@ -141,8 +141,13 @@ fn law_panel(
     let mut panel = empty_panel(summary, curve, title, subtitle(summary, curve));
     let verdict = summary.verdicts.of_row(curve.largest().point);
 
+    let mut line = measurement(summary, law, curve);
+    // Several curves have their rings in the panel that compares them.
+    for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
+        mark.is_ringed = team.is_advised && law.curves == 1;
+    }
+    panel.lines.push(line);
     // The dashes of the law lie on top, so that they stay visible on a curve that reaches it.
-    panel.lines.push(measurement(summary, law, curve));
     panel.lines.push(law_line(summary, curve));
     panel.lines.extend(further_bounds(curve));
     // A limit above the law holds back no team of these sizes.

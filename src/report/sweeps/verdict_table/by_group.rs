@@ -92,7 +92,7 @@ fn brief_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
     if groups.iter().any(|group| !bounds.contains(&&group.bound)) {
         notes.push("-v adds the curves with other bounds.".to_owned());
     }
-    NotedTable { parts: vec![table], notes }
+    NotedTable { parts: vec![table], whole: None, notes }
 }
 
 fn find_group<'a>(groups: &'a [LawGroup], is_scaled: bool, bound: &BoundKind) -> Option<&'a LawGroup> {
@@ -178,7 +178,7 @@ fn detailed_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
             notes.push(format!("{} of {all} {}s {verb} {law} bound.", count(reaching), job_name(is_scaled)));
         }
     }
-    NotedTable { parts: vec![table], notes }
+    NotedTable { parts: vec![table], whole: None, notes }
 }
 
 /// Says for which groups of fixed jobs Gunther's law is close, and better than guessing that the speedup stays level.

@@ -12,6 +12,8 @@ pub(super) const BOTTLENECK: &str = "Bottleneck";
 pub(super) struct NotedTable {
     /// The table, in several parts if it is too wide.
     pub(super) parts: Vec<Table>,
+    /// All parts as one table, for the head of a page; `None` if it is never split.
+    pub(super) whole: Option<Table>,
     pub(super) notes: Vec<String>,
 }
 

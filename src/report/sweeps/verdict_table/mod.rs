@@ -108,6 +108,14 @@ impl VerdictTable {
         sentences
     }
 
+    /// Adds the short table of the terminal, in one piece. It heads a page whose explorer has the details.
+    pub(crate) fn add_to_header(mut self, document: &mut Document) {
+        if let Some(whole) = self.table.whole.take() {
+            self.table.parts = vec![whole];
+        }
+        self.add_to(document, Detail::MARKDOWN);
+    }
+
     pub(crate) fn add_to(self, document: &mut Document, detail: Detail) {
         let is_detailed = detail.is_verbose || detail.is_page();
         let table = self.detailed_table.filter(|_| is_detailed).unwrap_or(self.table);

@@ -102,6 +102,13 @@ fn workflow_has_its_own_columns_and_advice() {
 }
 
 #[test]
+fn point_without_a_rival_is_not_marked_as_advised() {
+    let data = data(&page("sweep map-reduce -n 2 --axis workload.items=2,3,4 -r 2"));
+    assert_eq!(items(&data["x"]["values"]).len(), 3);
+    assert!(items(&data["conditions"][0]["advised"]).is_empty());
+}
+
+#[test]
 fn sweeps_without_curves_of_jobs_get_a_table_of_points_instead() {
     for command in [
         "sweep load-balancing -r 1",

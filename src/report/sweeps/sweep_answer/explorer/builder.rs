@@ -8,7 +8,7 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::chart::style::{colour_of, for_architectures};
-use crate::report::sweeps::point_grid::FigureColumn;
+use crate::report::sweeps::point_grid::{PointFigures, PointMark};
 use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
@@ -34,6 +34,10 @@ pub(super) struct Builder<'a> {
     /// `None` if the verdicts on the curves must not be shown.
     pub(super) basis: Option<VerdictBasis>,
     pub(super) workflow_advice: Option<CurveAdvice<'a>>,
+    /// True if some row is marked as advised.
+    pub(super) has_advice: bool,
+    /// The mark of each row in the table of the screen. A row without a rival has none.
+    marks: Vec<PointMark>,
     /// The advised rows, each with true if more runs cannot change the choice.
     advised: BTreeMap<usize, bool>,
     /// For an axis of conditions and a value on it, the short name of that value.
@@ -44,7 +48,7 @@ impl<'a> Builder<'a> {
     /// Returns `None` if the sweep has no curves of whole jobs on a grid, or if no run finished.
     pub(super) fn new(
         answer: &'a SweepAnswer<'a>,
-        columns: Vec<FigureColumn>,
+        points: PointFigures<'_>,
         workflow_advice: Option<CurveAdvice<'a>>,
     ) -> Option<Builder<'a>> {
         let view = &answer.view;
@@ -65,7 +69,9 @@ impl<'a> Builder<'a> {
         Some(Builder {
             answer,
             grid,
-            figures: Figures::new(view, columns),
+            figures: Figures::new(view, points.columns),
+            has_advice: points.marks.contains(&PointMark::Advised),
+            marks: points.marks,
             workflow_advice,
             basis: findings.verdict_basis(),
             advised: findings.decision.advised.iter().map(|advice| (advice.row, advice.is_settled)).collect(),
@@ -108,8 +114,14 @@ impl<'a> Builder<'a> {
         self.answer.summary().is_scaled(condition.rows[0])
     }
 
+    /// Returns the rows that the screen marks as advised.
     pub(super) fn advised(&self, condition: &ConditionRows) -> Vec<usize> {
-        condition.rows.iter().copied().filter(|row| self.advised.contains_key(row)).collect()
+        condition.rows.iter().copied().filter(|&row| self.marks[row] == PointMark::Advised).collect()
+    }
+
+    /// Returns the row among some that the advice is about, even if the screen does not mark it.
+    pub(super) fn decided_row(&self, rows: &[usize]) -> Option<usize> {
+        rows.iter().copied().find(|row| self.advised.contains_key(row))
     }
 
     pub(super) fn is_settled(&self, row: usize) -> bool {

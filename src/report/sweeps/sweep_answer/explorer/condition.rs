@@ -72,7 +72,7 @@ impl Builder<'_> {
         if let Some(word_advice) = self.workflow_advice {
             let is_one_curve = view.is_along_agents() && condition.curves.len() == 1;
             let rows: Vec<usize> = condition.curves[0].iter().flatten().copied().collect();
-            return Vec::from_iter(is_one_curve.then(|| word_advice(&rows, advised.first().copied())));
+            return Vec::from_iter(is_one_curve.then(|| word_advice(&rows, self.decided_row(&rows))));
         }
         if let Some(line) = advice::of_policy(&view.findings.decision.policy, view.terms()) {
             return vec![line];

@@ -15,7 +15,7 @@ mod rerun;
 mod thinning;
 mod tiles;
 
-use crate::report::sweeps::point_grid::FigureColumn;
+use crate::report::sweeps::point_grid::PointFigures;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use builder::{Builder, CurveAdvice};
 pub(crate) use page::Explorer;
@@ -29,20 +29,20 @@ impl Explorer {
         if answer.sweep().rows.len() > MOST_POINTS {
             ThinnedSweep::from_rows(answer.sweep(), &answer.findings().focus, command)?.explorer()
         } else {
-            Explorer::build(&Builder::new(answer, answer.points().columns, None)?, command, "")
+            Explorer::build(&Builder::new(answer, answer.points(), None)?, command, "")
         }
     }
 
-    /// Like `new`, for a workflow, which has its own `columns` and words its own `advice`. It is never thinned.
+    /// Like `new`, for a workflow, which has its own table of `points` and words its own `advice`. It is never thinned.
     pub(crate) fn for_workflow(
         answer: &SweepAnswer<'_>,
-        columns: Vec<FigureColumn>,
+        points: PointFigures<'_>,
         advice: CurveAdvice<'_>,
         command: Option<&str>,
     ) -> Option<Explorer> {
         if answer.sweep().rows.len() > MOST_POINTS {
             return None;
         }
-        Explorer::build(&Builder::new(answer, columns, Some(advice))?, command, "")
+        Explorer::build(&Builder::new(answer, points, Some(advice))?, command, "")
     }
 }

@@ -37,8 +37,7 @@ impl Explorer {
         opening.headline(answer).paragraphs(job).paragraphs(simulated);
         let mut verdicts = Document::titled("The laws");
         if let Some(laws) = laws {
-            // The explorer has the details, so this is the short table of the terminal.
-            laws.add_to(&mut verdicts, Detail::MARKDOWN);
+            laws.add_to_header(&mut verdicts);
         }
 
         // The legend of a table of points explains its marks. That of a grid of advice is about the whole sweep.

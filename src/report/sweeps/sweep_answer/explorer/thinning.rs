@@ -113,7 +113,7 @@ impl ThinnedSweep {
     /// Returns the explorer of the kept rows. Each condition has the same advice and verdicts as in the whole sweep.
     pub(crate) fn explorer(&self) -> Option<Explorer> {
         let answer = SweepAnswer::of(&self.sweep, &Findings::of_teams(&self.sweep, &self.focus));
-        let builder = Builder::new(&answer, answer.points().columns, None)?;
+        let builder = Builder::new(&answer, answer.points(), None)?;
         Explorer::build(&builder, self.command.as_deref(), &self.note)
     }
 }

@@ -145,7 +145,7 @@ impl Builder<'_> {
 
     /// Returns true if tiles show the advised team size. Otherwise they show the last step.
     fn shows_advice(&self) -> bool {
-        self.view().is_along_agents() && !self.answer.findings().decision.advised.is_empty()
+        self.view().is_along_agents() && self.has_advice
     }
 
     /// Returns the row that the tile of a condition shows.
