@@ -178,7 +178,7 @@ fn slow_every_lesson_is_well_formed_for_the_terminal() {
         let text = brooks(&["lesson", lesson.name()]).run().done();
         assert_eq!(text.lines().find(|line| line.chars().count() > 80), None, "{}", lesson.name());
         assert!(text.split("\n\n").all(|block| block.lines().count() < 23), "{}", lesson.name());
-        let (_, exercise) = text.split_once("\nTry: ").expect("an exercise");
+        let (_, exercise) = text.split_once("\nTry:").expect("an exercise");
         for line in exercise.lines().filter(|line| line.contains("brooks") || line.contains(" --")) {
             assert!(line.starts_with(['$', ' ']) && !line.ends_with(['.', ',', '?']), "cannot be copied: {line}");
         }
