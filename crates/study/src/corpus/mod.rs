@@ -64,6 +64,7 @@ impl RecordedRun {
         let mut metrics = stats.metrics();
         metrics.budget = replay.metrics.budget;
         metrics.quality = replay.metrics.quality;
+        metrics.response_s = replay.metrics.response_s;
         metrics.incidents = replay.metrics.incidents;
         if trace.header.tasks.is_empty() {
             // Without known tasks the quality is unknown.
