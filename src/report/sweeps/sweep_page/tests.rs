@@ -257,10 +257,10 @@ fn large_unfinished_sweep_lists_its_fastest_points() {
 
 #[test]
 fn markup_in_names_is_escaped_on_the_page() {
-    let mut sweep = sweep();
+    let mut sweep = many(2);
     let bad = "\"><script>alert(1)</script>\u{0}\u{ffff}&amp;]]>-->";
-    for (place, row) in sweep.rows.iter_mut().enumerate() {
-        row.axes[2] = format!("{bad}{}", place % 2);
+    for row in &mut sweep.rows {
+        row.axes[2] = format!("{bad}{}", row.axes[2]);
         row.axes[0] = format!("{bad}{}", row.architecture);
         row.architecture = row.axes[0].clone();
     }
