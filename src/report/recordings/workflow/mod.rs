@@ -258,7 +258,7 @@ impl WorkflowReport {
     /// Builds the page of a sweep around its explorer; `None` if it gets none. `command` repeats the sweep.
     pub(crate) fn explorer_page(&self, sweep: &SweepAnswer<'_>, command: Option<&str>) -> Option<Document> {
         let answer = &self.answer;
-        if answer.ledger.as_ref().is_some_and(|rows| rows.lacks_requests()) {
+        if answer.ledger.as_ref().is_some_and(Ledger::lacks_requests) {
             return None;
         }
         let points = table::points(answer, sweep.findings());

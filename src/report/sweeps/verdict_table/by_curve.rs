@@ -43,7 +43,7 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     if !rows.is_empty() {
         rows.insert(0, titles(words, curves));
         verdicts.table.parts = split_by_width(&rows);
-        verdicts.table.whole = Some(table_of(&rows, &Vec::from_iter(0..curves.len())));
+        verdicts.table.whole = Some(table_of(&rows, &(0..curves.len()).collect::<Vec<_>>()));
     }
     verdicts
 }

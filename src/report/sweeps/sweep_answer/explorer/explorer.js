@@ -1,7 +1,15 @@
 // The explorer of a sweep's page. It selects and draws, but computes no result and formats no number.
 // Positions arrive in thousandths of a plot, and texts arrive finished. Text is only ever added as text nodes.
 
-/** @import { Condition, Curve, Data, Guide, Option, Overview, Point } from './data' */
+/**
+ * @typedef {import('./data').Condition} Condition
+ * @typedef {import('./data').Curve} Curve
+ * @typedef {import('./data').Data} Data
+ * @typedef {import('./data').Guide} Guide
+ * @typedef {import('./data').Overview} Overview
+ * @typedef {import('./data').Point} Point
+ * @typedef {import('./data').Option} Choice
+ */
 /** @typedef {Node | string | false | null | undefined} Child */
 /** @typedef {Child | (Child | (Child | Child[])[])[]} Children */
 /** @typedef {Record<string, string | number | boolean | null | ((event: any) => void)>} Attributes */
@@ -83,7 +91,7 @@ const layers = data.overview?.layers ?? [];
 
 function readAddress() {
   const given = new URLSearchParams(location.hash.slice(1));
-  /** @type {(key: string, options: Option[]) => number | null} */
+  /** @type {(key: string, options: Choice[]) => number | null} */
   const find = (key, options) => {
     const index = options.findIndex((option) => option.id === given.get(key));
     return index < 0 ? null : index;
@@ -112,7 +120,7 @@ const controlUpdates = [];
 
 /**
  * @param {string} name
- * @param {Option[]} options
+ * @param {Choice[]} options
  * @param {() => number} get
  * @param {(index: number) => void} set
  * @param {(index: number) => Element} [icon]
