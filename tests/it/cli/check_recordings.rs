@@ -323,6 +323,7 @@ fn one_more_failed_request_is_a_regression_when_replies_are_deterministic() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn cost_tolerance_decides_whether_longer_prompt_fails_check() {
     let folder = recorded(BASE);
     let new = App { longer_prompt: 500, ..AGAIN };
@@ -564,6 +565,7 @@ fn missing_durations_make_check_inconclusive() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn missing_token_counts_make_check_inconclusive() {
     let folder = recorded(BASE);
     let keys = [("cache_read.input_tokens", "a"), ("input_tokens", "b"), ("output_tokens", "c"), ("gen_ai.usage", "x")];
@@ -574,6 +576,7 @@ fn missing_token_counts_make_check_inconclusive() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_warns_when_new_recording_lacks_requests() {
     let folder = recorded(App { requests: 60, ..BASE });
     let requests = &check(&folder, AGAIN, "--format json").json()["scenarios"][0]["requests"];
@@ -736,6 +739,7 @@ fn slow_a_change_in_routing_fails_the_check_only_if_the_inputs_are_the_same() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_compares_a_rare_step_even_if_different_inputs_reach_it() {
     let folder = TempDir::new().unwrap();
     write_mixed(&folder, 40, |at| Some(App { embedded: if at % 4 == 0 { 1000 } else { 0 }, ..BASE }));
@@ -853,6 +857,7 @@ fn check_tolerates_warmer_cache_but_not_longer_prompt() {
 }
 
 #[test]
+#[ignore = "left to CI: compares long recordings"]
 fn check_reports_runaway_loops_and_truncated_replies() {
     let folder = recorded(BASE);
     let finding = first_finding(&check(&folder, App { revisions: 9, ..AGAIN }, "--format json").exits(4));

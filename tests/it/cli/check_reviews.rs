@@ -113,6 +113,7 @@ fn check_of_one_point_lists_its_figures_and_explains_a_failure_by_improvement() 
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn check_says_when_no_point_can_be_advised_any_more() {
     let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "30s"));
 

@@ -130,6 +130,7 @@ fn optimal_command_finds_that_the_slots_of_a_tool_limit_the_request_rate() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn compare_command_gives_a_step_the_same_random_draws_wherever_it_is_placed() {
     let answer = run("compare short.yaml checked.yaml --format json").json();
     let checked = &answer["rows"][1];

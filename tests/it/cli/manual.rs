@@ -114,6 +114,7 @@ fn readme_transcripts_match_output_outside_repository() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_guide_can_be_followed_in_an_empty_folder() {
     let folder = tempfile::TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("calls.csv"), read("docs/book/examples/calls.csv")).expect("a copy");

@@ -196,6 +196,7 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_58d864ca() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_a960f93f() {
     assert_interface_remains("a960f93f", true);
 }

@@ -95,6 +95,7 @@ fn starter_with_a_growing_workload_follows_gustafsons_law() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_stream_starter_follows_the_erlang_formula() {
     let answer = ask("stream", "optimal -n 2,3 --response-time 2m").json();
     assert_eq!(answer["advised"]["agents"], 3);

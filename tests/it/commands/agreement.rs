@@ -222,6 +222,7 @@ fn slow_only_the_optimal_command_withholds_advice_for_a_workflow_that_often_fail
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_and_library_agree_on_advice_for_pilot() {
     let answer = |index: usize| format!("{},{},0.01\n", index / 5, usize::from(index % 5 != index / 5 % 5));
     let table = format!("task,right,cost\n{}", (0..500).map(answer).collect::<String>());

@@ -107,6 +107,7 @@ fn slow_compare_gives_the_cost_of_one_task_and_warns_of_a_short_stream() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_formats_for_programs_have_the_warning_of_a_short_stream() {
     for command in ["sweep", "compare", "optimal", "run"] {
         let stderr = ask(SHORT_STREAM, &format!("{command} - -a self_claim --format csv")).exits(0).stderr;

@@ -233,6 +233,7 @@ prices: { input: 3, output: 15 }
 ";
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn exported_spans_restore_the_whole_run_unless_they_were_edited() {
     let folder = project(&[("job.yaml", LOAD)]);
     let read = |name: &str| fs::read_to_string(folder.path().join(name)).unwrap();
@@ -253,6 +254,7 @@ fn exported_spans_restore_the_whole_run_unless_they_were_edited() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn the_work_of_a_trace_keeps_its_arrivals() {
     let folder = project(&[("job.yaml", &LOAD.replace("interarrival: 5s", "interarrival: 100s"))]);
     brooks("run job.yaml --trace-out t.steps.jsonl").within(&folder).run().done();
@@ -417,6 +419,7 @@ fn fit_finds_gustafsons_law_in_a_sweep_whose_work_grows() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_outputs_of_a_sweep_are_read_as_what_they_are() {
     let folder = project(&[("job.yaml", AMDAHL)]);
     let run = |line: &str| brooks(line).within(&folder).run();

@@ -44,6 +44,7 @@ fn compare(path: &Path, real: &str) {
 }
 
 #[test]
+#[ignore = "left to CI: runs every lesson"]
 fn slow_the_lesson_transcripts_are_up_to_date() {
     for lesson in Lesson::all() {
         let path = folder().join(format!("{}.md", lesson.name()));

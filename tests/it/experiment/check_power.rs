@@ -92,6 +92,7 @@ fn slow_the_baseline_check_catches_a_3_percent_slowdown_of_one_step() {
 /// Without shared noise 3 % is hard to tell from the 2 % that are allowed; it takes many recorded runs, and until then
 /// the check says that it can't tell instead of passing.
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_a_slowdown_rarely_passes_the_baseline_check_with_a_new_seed() {
     let seeds = if is_thorough() { 200 } else { 2 };
     let told = told("hello", Some("[1, 4, 8]"), &[HELLO], 100, true, seeds);

@@ -59,6 +59,7 @@ fn plurality_vote_between_two_options_matches_the_beta_binomial_formula() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_accuracy_of_simulated_votes_matches_the_closed_form() {
     for team in ["profile=small", MIX] {
         let options = ["--set", team, "--set", "agreement.of=6", "--axis", "agreement.vote=plurality,first_right"];

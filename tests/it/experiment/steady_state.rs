@@ -71,6 +71,7 @@ fn check(before: &str, after: &str, flags: &str) -> Ran {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_loads_and_streams_without_a_count_have_the_times_of_the_steady_state() {
     for (scenario, count_key) in [(LOAD, "requests.count"), (STREAM, "stream.tasks")] {
         let answer = sweep(scenario, "");
@@ -163,6 +164,7 @@ fn check_compares_an_overloaded_stream_by_its_utilisation() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_check_judges_an_edit_in_the_steady_state() {
     // The mean of M/M/1 is 1 / (1 / 1.1 - 0.5) = 2.44 s after the edit.
     for (scenario, time) in [(LOAD, "request_mean_s"), (STREAM, "response_s")] {

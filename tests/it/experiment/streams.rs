@@ -81,6 +81,7 @@ fn slow_a_sweep_says_when_more_agents_would_not_keep_up() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_sweep_warns_about_a_stream_only_if_it_is_short_and_busy() {
     let warning = "find an empty queue";
     assert!(text("sweep", "-n 6").contains(warning));

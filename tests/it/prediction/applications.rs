@@ -121,6 +121,7 @@ fn sweep_compares_a_changed_workflow_with_its_recording() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn rerunning_a_sweep_with_a_suggested_change_gives_the_predicted_figures() {
     let folder = desk();
     // Rounds whose inputs do not grow could also be independent items.

@@ -136,6 +136,7 @@ fn held(world: &dyn Fn(u32) -> String, change: &dyn Fn(&mut Trace), sessions: u6
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_predicted_ranges_contain_most_true_times_and_speedups() {
     let sessions =
         std::env::var("BROOKS_COVERAGE").map_or(2, |sessions| sessions.parse().ok().filter(|n| *n > 1).unwrap_or(200));

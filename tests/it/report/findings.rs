@@ -242,6 +242,7 @@ fn merged_shards_include_html_report() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn html_report_omits_caption_of_missing_table() {
     let folder = tempfile::TempDir::new().unwrap();
     let line = "sweep hello -r 2 -n 1,2,4,8 -a self_claim --set diagnosis.runs=0 -o out \

@@ -164,6 +164,7 @@ fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
     let [plain, verbose] = ["", "-v"].map(|more| brooks(&format!("sweep discovery -r 3 {more}")).run().done());
 

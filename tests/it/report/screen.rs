@@ -71,6 +71,7 @@ fn workflow_swept_at_one_concurrency_is_plotted_over_its_other_axis() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_screens_of_workflows_and_recordings_say_what_was_simulated() {
     for name in WORKFLOWS {
         screen_of(&format!("sweep {name} -r 3"));
@@ -102,6 +103,7 @@ fn sweep_output_counts_assumptions_shown_only_in_verbose_mode() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_a_pilot_with_many_models_shows_only_some_of_its_teams() {
     let folder = tempfile::TempDir::new().unwrap();
     let answers = (0..8 * 30 * 3_usize).map(|at| {

@@ -81,6 +81,7 @@ fn sensitivity_ranking_flags_too_few_samples() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn slow_a_verbose_report_shows_only_some_of_hundreds_of_sizes_or_curves() {
     let rates: Vec<String> = (0..250).map(|step| format!("0.{step:03}")).collect();
     let rates = rates.join(",");
@@ -112,6 +113,7 @@ fn sensitivity_ranking_treats_single_value_axis_as_fixed() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn stream_output_files_mark_overloaded_teams() {
     let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\ndiagnosis: { runs: 0 }\n";
     let folder = tempfile::tempdir().unwrap();

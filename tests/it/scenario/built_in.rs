@@ -201,6 +201,7 @@ fn discovered_work_makes_larger_teams_useful() {
 
 /// Figures of two other implementations, over half a million runs and more.
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn slow_the_bench_scenario_matches_the_figures_of_two_other_implementations() {
     let free = sweep("bench", &[], 4_000);
     assert_mean(row(&free, &[], 4), "makespan_s", 143.04, 0.03);

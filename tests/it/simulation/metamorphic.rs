@@ -163,6 +163,7 @@ fn apart(log: &Log) -> (Vec<Entry>, Vec<Waited>) {
 /// Mechanisms that are there and change nothing: each takes the general form of the loop, and the run is the same, entry by
 /// entry.
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn mechanisms_with_neutral_settings_leave_the_run_unchanged() {
     type Change = fn(&mut Scenario, &mut Profile);
     let inert: [(&str, Change); 7] = [

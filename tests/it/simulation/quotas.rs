@@ -123,6 +123,7 @@ fn estimates_quota_size_from_codex_logs() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_estimates_a_quota_only_from_consistent_usage_readings() {
     let sized = "--quota 5h=25usd";
     let refused = "no estimate of the subscription's 5h window";

@@ -94,6 +94,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(crate::support::worlds::sample(64, 256)))]
 
     #[test]
+    #[ignore = "left to CI: a large sample"]
     fn any_spelling_in_a_title_or_a_cell_means_the_same_to_every_reader(
         unit in 0..UNITS.len(),
         spelling in any::<prop::sample::Index>(),

@@ -238,6 +238,7 @@ fn zstd_of(bytes: &[u8]) -> Vec<u8> {
 proptest! {
     /// Any change of the bytes of a trace gives a trace that holds what a trace must, or problems, never a panic.
     #[test]
+    #[ignore = "left to CI: a large sample"]
     fn slow_reading_a_corrupted_trace_gives_a_valid_trace_or_an_error(cuts in prop::collection::vec((0_usize..20_000, 0_u8..=255), 1..20), drop in 0_usize..50) {
         let mut bytes = include_bytes!("../../../traces/self-claim.steps.jsonl").to_vec();
         for (place, byte) in cuts {

@@ -84,6 +84,7 @@ fn commands_print_the_same_advice_headline() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn recorded_team_speedups_in_a_profile_change_the_advice_of_every_command() {
     let text = include_bytes!("../../../../scenarios/profiles/gpt-5.2.yaml");
     let mut profile = LearnedProfile::parse("p.yaml", text).unwrap_or_else(|problems| panic!("{problems}"));
@@ -134,6 +135,7 @@ fn reported_range_covers_80_percent_of_runs() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_labels_its_figures() {
     let short = brooks("sweep hello -r 10").run().done();
     assert!(short.contains("s * ") && !short.contains('['), "{short}");

@@ -158,6 +158,7 @@ fn check_records(records: &[Value], law: &str, curves: &BTreeMap<[String; 3], Ex
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_figures_in_the_scaling_law_summary_match_the_sweep_rows() {
     let mut forms = BTreeSet::new();
     let fixed = (0..crate::support::worlds::sample(60, 600)).map(|seed| (seed, "fixed", "amdahl", "amdahl_bound"));
@@ -225,6 +226,7 @@ fn charts_draw_one_law_per_parallel_fraction() {
 }
 
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn commands_accept_terminology_from_the_paper() {
     for (word, expected) in [
         ("Amdahl's law", "serial"),

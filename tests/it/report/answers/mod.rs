@@ -123,6 +123,7 @@ fn run_suggests_another_architecture_when_fixed_assignment_is_the_bottleneck() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn naming_an_architecture_keeps_the_parameters_that_the_scenario_gives_it() {
     let variant = "self_claim (claims: at_commit, announce: everybody)";
     for command in ["run", "sweep", "compare"] {

@@ -74,6 +74,7 @@ fn summary_blames_conflicts_even_if_the_baseline_team_also_has_some() {
 }
 
 #[test]
+#[ignore = "left to CI: needs a very large input"]
 fn summary_of_a_large_sweep_is_saved_unchanged() {
     let folder = TempDir::new().expect("a folder");
     let axes = "-n 1,2,4 -a self_claim,preassigned --set workload.amdahl.tasks=20 --axis team.profile.error_rate=0,0.01 \

@@ -148,6 +148,7 @@ fn slow_the_scaling_verdicts_on_random_scenarios_hold_up_to_128_agents() {
 }
 
 #[test]
+#[ignore = "left to CI: runs many commands"]
 fn sweep_distinguishes_plateau_from_peak() {
     for (line, expected) in [
         ("hello -a self_claim -n 1,2,4,8,16,32,64 -r 10", "speedup saturates at "),

@@ -98,6 +98,7 @@ fn rate_limits_and_api_errors_do_not_change_the_output_token_count() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn lead_pays_to_resolve_every_merge_conflict_despite_faults() {
     let led = |number, density| {
         let mut case = any_case(number, density);
@@ -126,6 +127,7 @@ fn merge_conflicts(log: &Log) -> impl Iterator<Item = (usize, usize, u64)> {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn only_accepted_work_causes_conflicts() {
     check_cases_of(any_case, count(60), |case, (_, log), _| {
         let has_checkpoints = !case.scenario["failure"]["checkpoint"].is_null();
@@ -145,6 +147,7 @@ fn only_accepted_work_causes_conflicts() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn one_agent_has_a_speedup_of_one() {
     let alone = |number, density| {
         let needs_team = ["agreement", "partition"];
