@@ -289,7 +289,7 @@ fn dead_worker_does_not_cause_elections_forever() {
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
+#[ignore = "left to CI: runs many commands"]
 fn every_built_in_architecture_is_listed_and_explained() {
     let list = command("brooks list architectures --format json").run().json();
     let rows = list["architectures"].as_array().expect("rows");

@@ -82,6 +82,7 @@ workload:
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn edit_of_a_load_gives_the_capacity_and_lists_points_by_value() {
     let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "13s"));
 

@@ -128,6 +128,7 @@ roles: { answer: { prices: { output: 50 } } }
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn a_request_that_runs_out_of_retries_is_narrated_as_failed() {
     let folder = Folder::new();
     let failing = "--set api_errors.rate=1 --set retry.attempts=1 --narrate";

@@ -114,6 +114,7 @@ fn forecast_computes_cost_only_when_prices_are_known() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn saved_scenario_reproduces_forecast() {
     let folder = project(&[("p.csv", APART)]);
     let json = |line: &str| brooks(&format!("{line} --format json")).within(&folder).run().json();

@@ -83,6 +83,7 @@ sweep: { agents: [1, 2, 4, 8] }";
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn fit_repeats_the_verdict_of_a_folder_and_calls_its_own_serial_share_fitted() {
     let folder = TempDir::new().unwrap();
     let job = "

@@ -110,6 +110,7 @@ mod unix {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 #[cfg(target_os = "linux")]
 fn a_sweep_under_nohup_survives_hangups() {
     // The shell ignores SIGHUP as nohup does, and sends one to the sweep until that has ended.

@@ -87,6 +87,7 @@ fn report_prints_verdict_in_every_format() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn report_shows_missing_points_of_unfinished_sweep() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
@@ -131,6 +132,7 @@ fn report_shows_missing_points_of_unfinished_sweep() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn report_rejects_wrong_or_damaged_folders() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();

@@ -49,6 +49,7 @@ fn long_labels_are_broken_so_that_their_figures_stay_in_one_table() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn wide_terminal_and_the_wide_flag_show_the_piped_output() {
     for (line, columns) in [("sweep hello -r 5 -q", 120), ("plan hello --wide", 80)] {
         assert_eq!(on_terminal(line, columns), brooks(line).run().done());

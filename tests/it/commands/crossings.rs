@@ -113,6 +113,7 @@ fn the_tables_of_a_sweep_have_no_cost_if_a_model_has_no_price() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn slow_a_command_names_the_kind_of_an_input_that_it_does_not_take() {
     let folder = project(&[("job.yaml", "workload: { tasks: 2 }\n"), ("plan.md", "- [ ] Write it\n- [ ] Test it\n")]);
     let outputs = [
@@ -334,6 +335,7 @@ fn a_pilot_is_simulated_only_if_needed_and_with_its_measured_values() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn the_tables_of_a_sweep_under_load_are_not_fitted_as_one_job() {
     let folder = project(&[("job.yaml", &LOAD.replace("interarrival: 5s", "interarrival: 100s"))]);
     let run = |line: &str| brooks(line).within(&folder).run();

@@ -77,6 +77,7 @@ fn slow_the_markdown_and_html_reports_contain_the_same_headline_as_the_terminal(
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn slow_accepts_plans_and_recordings_in_run_plan_anomalies_and_diff_commands() {
     let folder = folder();
     for input in ["plan.md", "plan.csv", "runs/two.steps.jsonl"] {

@@ -37,6 +37,7 @@ fn notes_on(scenario: &str, settings: &[(&str, &str)]) -> Vec<Note> {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn every_format_includes_library_notes() {
     let notes = notes_on(IDLE, &[]);
     let keys: Vec<_> = notes.iter().map(Note::key).collect();

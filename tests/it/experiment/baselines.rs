@@ -107,7 +107,7 @@ fn quotas_escalation_and_error_correlation_change_scenario_identity_only_when_se
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
+#[ignore = "left to CI: runs many commands"]
 fn slow_the_check_command_finds_unchanged_scenarios_identical() {
     // The thousands of points of `teams` would take minutes.
     for built_in in SCENARIOS.iter().filter(|built_in| built_in.name != "teams") {

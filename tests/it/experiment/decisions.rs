@@ -148,6 +148,7 @@ replications: 2";
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn sweep_conclusion_covers_amdahl_gustafson_and_gunther_laws() {
     let scenario = "workload: {amdahl: {tasks: 24, parallel_fraction: 1}}
 team: {profile: {latency: {task: 10s, idle: 0s}}}

@@ -287,6 +287,7 @@ fn headline_says_that_the_nearest_measured_size_gained_nothing() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn unmeasured_size_is_judged_by_its_measured_neighbours() {
     assert_eq!(advice("agents,seconds\n1,240\n4,60\n10,200\n")["advised_agents"], 4);
     // Eight agents would take about 30 s, going by four and twelve.
@@ -303,6 +304,7 @@ fn unmeasured_size_is_judged_by_its_measured_neighbours() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn advised_team_is_within_the_tolerance_of_the_fastest_single_run() {
     // Each size is faster or slower than the one before by one of these factors, in every combination.
     let factors = [0.55, 0.85, 1.15];

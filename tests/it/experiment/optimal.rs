@@ -305,6 +305,7 @@ fn sweep_stops_each_point_at_requested_precision() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn optimal_command_draws_the_pareto_front_as_svg() {
     let folder = TempDir::new().expect("a folder");
     let draw = |name: &str| {
@@ -383,6 +384,7 @@ fn advice_excludes_teams_with_poor_quality() {
 
 /// "No team is inside the deadline", although 96 % of the runs of one were: the lower end of its interval was not.
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn slow_the_optimal_command_is_inconclusive_about_a_deadline_after_too_few_runs() {
     let line = "optimal hello -a self_claim --agents 15,16 --deadline 6m50s";
     let Ran { code, stdout, .. } = brooks(line).run();

@@ -192,6 +192,7 @@ fn slow_picks_the_best_team_as_often_as_the_stated_confidence_promises() {
 /// A chain and free tasks of one length, dealt in turn: as many agents as there are free tasks are the fewest that do
 /// them all at once, and then nothing is left to gain.
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn optimal_search_finds_the_theoretically_best_team_size() {
     let mut question = question(Objective::Time);
     question.variants = variants("{ preassigned: { deal: round_robin } }");

@@ -90,6 +90,7 @@ fn error_correlation_applies_across_different_profiles() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn slow_a_run_with_independent_votes_says_what_quality_correlated_votes_would_give() {
     let text = "workload: {amdahl: {tasks: 100, parallel_fraction: 1}}\nagreement: {of: 9}\n\
                 team: {agents: 3, profile: {error_rate: 0.3, detection: 0}}";

@@ -26,6 +26,7 @@ const RATES: &str =
     "sweep hello -a self_claim,preassigned --axis team.profile.error_rate=0..0.3 --reps 10 --no-progress";
 
 #[test]
+#[ignore = "left to CI: repeats a sweep many times"]
 fn slow_the_sensitivity_analysis_is_the_same_on_any_number_of_threads() {
     for method in ["sobol:32 --pairs", "morris:12", "sobol:16 --precision 10%"] {
         let line = if method.contains("precision") { RATES.replace("--reps 10 ", "") } else { RATES.to_owned() };

@@ -216,6 +216,7 @@ fn a_timeout_from_sent_counts_the_wait_for_a_tool_and_retries_join_the_back() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn errors_of_one_model_spare_a_fallback_to_another() {
     let answer = sweep(OUTAGE, "");
     assert_within(&answer["rows"][0]["request_success.mean"], 0.8, 0.02);

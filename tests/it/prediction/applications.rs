@@ -174,6 +174,7 @@ fn model_rate_limit_ignores_calls_to_other_models() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn rate_limit_counts_recorded_max_tokens_only_when_configured() {
     let folder = desk();
     let limit = |more: &str| format!("rate_limits=[{{model: gpt-4.1, tokens_per_minute: 54600{more}}}]");

@@ -110,6 +110,7 @@ fn claiming_team_repeats_the_recording_with_a_doubt() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn claiming_team_gets_no_curve_in_any_report() {
     let folder = folder();
     let screen = run(&folder, &format!("sweep {DECENTRALIZED} -r 5 -o out")).done();

@@ -159,6 +159,7 @@ fn other_commands_agree_with_workflow_sweep() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn merged_shards_match_unsharded_sweep() {
     let folder = recording(&request(1, &MAP_REDUCE, false));
     let answer = |line: &str| run(&folder, line).done().split("seed 1").next().expect("an answer").to_owned();

@@ -17,6 +17,7 @@ fn squeezed(line: &str) -> String {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn table_shows_time_of_every_point() {
     let line = "sweep hello -r 3 -n 1,2,4,8 -a self_claim,preassigned --axis error_rate=0,0.1,0.2";
     let text = brooks(line).run().done();
@@ -75,6 +76,7 @@ fn all_commands_name_the_same_bottleneck() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn output_folder_contains_html_report() {
     let folder = tempfile::TempDir::new().unwrap();
     brooks("sweep hello -r 3 -o out").within(&folder).run().done();
@@ -100,6 +102,7 @@ fn sweep_says_which_team_a_changed_assumption_favours_and_by_how_much() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn sweep_over_several_rate_limits_says_which_one_its_bottleneck_refers_to() {
     let options = "-n 1,2,4,6 --axis requests_per_minute=6,12,none";
     let document = sweep_json(RATE_LIMITED, options);
@@ -230,6 +233,7 @@ fn workflow_chart_has_a_title() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn merged_shards_include_html_report() {
     let folder = tempfile::TempDir::new().unwrap();
     for shard in 1..=2 {

@@ -175,6 +175,7 @@ fn recognised(sample: &Sample, laws: &[&str]) -> Option<&'static str> {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn slow_the_fit_identifies_the_true_law_despite_noise() {
     const FIXED: &[&str] = &["linear", "amdahl", "usl"];
     const ALL: &[&str] = &["linear", "amdahl", "gustafson", "usl"];

@@ -218,6 +218,7 @@ fn slow_the_bench_scenario_matches_the_figures_of_two_other_implementations() {
 /// What "Language Model Teams as Distributed Systems" (arXiv 2603.12229) found, for each of its three models. Orderings
 /// of means, not numbers: the profiles are not calibrated cell by cell.
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_paper_scenario_reproduces_the_published_orderings() {
     for profile in ["sonnet-like", "gpt-like", "gemini-like"] {
         let paper = sweep("paper", &[("team.profile", profile)], 200);
@@ -271,6 +272,7 @@ const CLAIMED: &str = "self_claim (claims: at_commit, announce: everybody)";
 /// Rounds in which nothing is completed, with the profiles that were learned from the recorded runs: the stochastic ones
 /// do not contain calls that only claim. Means over the cells of a profile, as single cells are a matter of chance.
 #[test]
+#[ignore = "left to CI: a large built-in sweep"]
 fn self_claiming_teams_have_more_idle_rounds_in_the_paper_scenario() {
     for profile in ["claude-sonnet-4.6", "gpt-5.2", "gemini-3-flash"] {
         let paper = sweep("paper", &[("team.profile", profile), ("sweep.agents", "[2, 3]")], 200);

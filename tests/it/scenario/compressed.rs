@@ -20,6 +20,7 @@ fn run(command: &str, name: &str, bytes: &[u8]) -> Ran {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn commands_read_gzipped_files_like_plain_files() {
     let answers = (0..60).map(|at| format!("t{},{},{}\n", at / 3, at % 7 / 5, at % 7 < 5));
     let pilot: String = ["task,answer,right\n".to_owned()].into_iter().chain(answers).collect();

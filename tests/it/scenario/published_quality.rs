@@ -52,6 +52,7 @@ fn correlated_voters_match_closed_forms() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn error_propagation_matches_closed_form() {
     let found = curve("error-propagation", if is_slow() { 100_000 } else { 7_000 }, |metrics| metrics.quality);
     for (propagation, found) in [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().zip(found) {

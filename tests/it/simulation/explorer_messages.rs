@@ -56,6 +56,7 @@ const SLOW: [ExploredWorld; 4] = [
 
 /// All tasks get done, all members decide alike, in every order of replies and messages.
 #[test]
+#[ignore = "left to CI: an exhaustive search"]
 fn explorer_finds_no_violation_in_any_message_order() {
     let quick: [ExploredWorld; 12] = [
         ("contract_net harness", 2, BOTH, 872, 17),

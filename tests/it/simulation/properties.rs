@@ -141,6 +141,7 @@ proptest! {
 /// With dependencies checked at completion nothing is done before what it needs, even by agents that take on all they
 /// see in one call. (With locks: without, three agents that each write everything overwrite each other for ever.)
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn dependency_check_at_completion_preserves_task_order() {
     let specs = Generator::bench(Dist::Exponential { mean: 100.0 }).generate(1);
     for variant in variants() {

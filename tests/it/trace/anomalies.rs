@@ -360,6 +360,7 @@ failure: { crashes: [{ agent: 0, at: 1.5s, recovery: never }] }
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn detected_anomalies_match_simulator_events_in_random_worlds() {
     let mut lost = 0;
     let mut orphans = 0;

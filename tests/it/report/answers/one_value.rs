@@ -139,6 +139,7 @@ fn a_figure_says_that_measurements_contradict_it() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn fit_of_a_table_says_that_it_counts_a_lead() {
     let folder = project(&[("job.yaml", EQUAL_TASKS)]);
     for (architecture, has_lead) in [("self_claim", false), ("lead_dynamic", true)] {
@@ -229,6 +230,7 @@ fn slow_a_single_row_is_not_repeated_for_its_causes_however_many_runs_it_has() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn the_best_row_of_a_report_has_the_advised_number_of_workers() {
     // Requests of 9 s arrive every 2 s, so 4 workers are overloaded, 5 have a queue, and 9 are as good as 40.
     let pool = "workload:\n  workflow: [{ role: answer, time: 9s, input: 100, output: 100 }]\n  \

@@ -17,6 +17,7 @@ fn recorded(name: &str) -> TempDir {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn an_older_baseline_passes_with_a_note_until_it_is_recorded_again() {
     for name in ["seconds", "failed", "frames"] {
         let folder = recorded(name);

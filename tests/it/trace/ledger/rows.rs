@@ -191,6 +191,7 @@ fn a_sweep_of_a_session_has_the_ledger_of_its_replay() {
 }
 
 #[test]
+#[ignore = "left to CI: takes more than a second"]
 fn skipped_rows_are_named_by_every_command() {
     let calls = calls();
     let log = csv(&calls) + "r0,late,writer,gpt-4.1,yesterday,1.5,10,10,\n";

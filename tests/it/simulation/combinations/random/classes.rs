@@ -22,6 +22,7 @@ fn categories_of_agent_time_add_up_to_the_run_totals() {
 }
 
 #[test]
+#[ignore = "left to CI: a large sample"]
 fn categories_of_agent_time_add_up_in_runs_stopped_by_a_limit() {
     let limited = |number, density| {
         let mut case = Case::new(number, density);
