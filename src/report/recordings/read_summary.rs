@@ -76,8 +76,7 @@ impl ReadingBlock<'_> {
         let mut lines = Vec::new();
         if !summary.tables.is_empty() && summary.calls_without_tokens > 0 && summary.calls_with_tokens > 0 {
             let calls = counted(summary.calls_without_tokens, "call");
-            lines
-                .push(format!("Taken as successful: {calls} without tokens. To mark failures, map error or status."));
+            lines.push(format!("Taken as successful: {calls} without tokens. To mark failures, map error or status."));
         }
 
         let lacks_ids = summary.tables.iter().any(|table| table.lacks_request_ids);
