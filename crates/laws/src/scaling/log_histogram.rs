@@ -26,15 +26,35 @@ pub struct LogHistogram {
 impl LogHistogram {
     /// Adds a value. For the quantiles, a negative value counts as 0.
     pub fn push(&mut self, value: f64) {
-        self.moments.push(value);
-        self.least = Some(self.least.map_or(value, |least| least.min(value)));
-        self.greatest = Some(self.greatest.map_or(value, |greatest| greatest.max(value)));
-        if value > 0.0 {
-            let bucket = value.to_bits() >> DROPPED_BITS;
-            *self.count_mut(bucket) += 1;
-        } else {
-            self.zeros += 1;
+        self.push_all(&[value]);
+    }
+
+    /// Adds several values in order.
+    #[doc(hidden)]
+    pub fn push_all(&mut self, values: &[f64]) {
+        let Some(&first) = values.first() else { return };
+        // Local copies stay in registers.
+        let mut moments = self.moments;
+        let mut least = self.least.unwrap_or(first);
+        let mut greatest = self.greatest.unwrap_or(first);
+
+        for &value in values {
+            moments.push(value);
+            if !(least..=greatest).contains(&value) {
+                std::hint::cold_path();
+                least = least.min(value);
+                greatest = greatest.max(value);
+            }
+            if value > 0.0 {
+                self.count(value.to_bits() >> DROPPED_BITS);
+            } else {
+                self.zeros += 1;
+            }
         }
+
+        self.moments = moments;
+        self.least = Some(least);
+        self.greatest = Some(greatest);
     }
 
     /// Number of values.
@@ -60,8 +80,16 @@ impl LogHistogram {
         })
     }
 
-    /// Returns the counter of a bucket, extending `counts` at either end if necessary.
-    fn count_mut(&mut self, bucket: u64) -> &mut u64 {
+    fn count(&mut self, bucket: u64) {
+        match self.counts.get_mut(bucket.wrapping_sub(self.first) as usize) {
+            Some(count) => *count += 1,
+            None => *self.new_counter(bucket) += 1,
+        }
+    }
+
+    /// Extends `counts` at either end to include a bucket, and returns its counter.
+    #[cold]
+    fn new_counter(&mut self, bucket: u64) -> &mut u64 {
         if self.counts.is_empty() {
             self.first = bucket;
         }
@@ -119,8 +147,9 @@ mod tests {
 
     fn approximate_and_exact(values: &[f64]) -> (Summary, Summary) {
         let mut buckets = LogHistogram::default();
-        for &value in values {
-            buckets.push(value);
+        buckets.push(values[0]);
+        for batch in values[1..].chunks(7) {
+            buckets.push_all(batch);
         }
         let exact = Summary::from_sample(&mut values.to_vec()).expect("not empty");
         (buckets.summary(t95(values.len())).expect("not empty"), exact)

@@ -64,16 +64,17 @@ impl Summary {
 
     /// Summarises a sample, where `t` is [`t95`] of its size: samples of one size can share it.
     pub fn from_sample_with_t(sample: &mut [f64], t: f64) -> Option<Summary> {
-        // Most metrics are zero in most scenarios. Two zeros have the same moments as any larger number of zeros, so
-        // the rest are skipped. Combining the bits checks all values without a branch.
-        let is_all_zero = sample.iter().fold(0, |bits, value| bits | value.to_bits()) == 0;
-        let needed = if is_all_zero { sample.len().min(2) } else { sample.len() };
-        let values = sample[..needed].iter().copied();
-        let moments: Welford = values.clone().collect();
+        // Many metrics are constant in a scenario. Two equal values have the same mean and no spread, like any larger
+        // number of them, so the rest are skipped.
+        let first = *sample.first()?;
+        let is_constant = first.is_finite() && sample.iter().all(|value| value.to_bits() == first.to_bits());
+        let needed = if is_constant { sample.len().min(2) } else { sample.len() };
 
-        let mut min = *sample.first()?;
-        let mut max = min;
-        for value in values {
+        let mut moments = Welford::default();
+        let mut min = first;
+        let mut max = first;
+        for &value in &sample[..needed] {
+            moments.push(value);
             if value.total_cmp(&min).is_lt() {
                 min = value;
             } else if value.total_cmp(&max).is_gt() {
@@ -202,7 +203,7 @@ pub fn quantile(sorted: &[f64], q: f64) -> f64 {
     sorted[below] + (position - below as f64) * (sorted[above] - sorted[below])
 }
 
-/// Quantiles of a sample in any order.
+/// Quantiles of a sample in any order, at ascending levels.
 fn quantiles<const N: usize>(sample: &mut [f64], levels: [f64; N]) -> [f64; N] {
     // The WebAssembly build uses a standard library that is optimised for size, in which selecting is slower than
     // sorting.
@@ -210,16 +211,25 @@ fn quantiles<const N: usize>(sample: &mut [f64], levels: [f64; N]) -> [f64; N] {
         sample.sort_by(f64::total_cmp);
         return levels.map(|q| quantile(sample, q));
     }
-    levels.map(|q| select_quantile(sample, q))
+
+    let mut keys: Vec<i64> = sample.iter().map(|value| flip_negative(value.to_bits() as i64)).collect();
+    // Each selection moves the smaller keys to the front, where the next one need not look.
+    let mut skipped = 0;
+    levels.map(|q| {
+        let position = q * (keys.len() - 1) as f64;
+        let below = position as usize;
+        let (_, &mut low, larger) = keys[skipped..].select_nth_unstable(below - skipped);
+        let high = larger.iter().copied().min().unwrap_or(low);
+        skipped = below;
+
+        let [low, high] = [low, high].map(|key| f64::from_bits(flip_negative(key) as u64));
+        low + (position - below as f64) * (high - low)
+    })
 }
 
-/// Quantile of a sample in any order, by selection, which is faster than sorting.
-fn select_quantile(sample: &mut [f64], q: f64) -> f64 {
-    let position = q * (sample.len() - 1) as f64;
-    let below = position as usize;
-    let (_, &mut low, right) = sample.select_nth_unstable_by(below, f64::total_cmp);
-    let high = right.iter().copied().min_by(f64::total_cmp).unwrap_or(low);
-    low + (position - below as f64) * (high - low)
+/// Converts the bits of a float to an integer with the order of [`f64::total_cmp`], and back. Integers compare faster.
+fn flip_negative(bits: i64) -> i64 {
+    if bits < 0 { bits ^ i64::MAX } else { bits }
 }
 
 /// Mean difference (first minus second) over paired runs, with its 95 % interval. `None` without pairs.
@@ -282,9 +292,20 @@ mod tests {
         ) {
             let mut sorted = sample.clone();
             sorted.sort_by(f64::total_cmp);
-            let selected = select_quantile(&mut sample.clone(), q);
-            let expected = quantile(&sorted, q);
-            prop_assert_eq!(selected.to_bits(), expected.to_bits());
+            let levels = [q * q, q, q, 1.0];
+            let selected = quantiles(&mut sample.clone(), levels);
+            let expected = levels.map(|q| quantile(&sorted, q));
+            prop_assert_eq!(selected.map(f64::to_bits), expected.map(f64::to_bits));
+        }
+
+        #[test]
+        fn a_constant_sample_has_the_moments_of_all_its_values(value in -1e6..1e6_f64, count in 1..40_usize) {
+            let summary = Summary::from_sample_with_t(&mut vec![value; count], 2.0).expect("not empty");
+            let moments: Welford = std::iter::repeat_n(value, count).collect();
+            prop_assert_eq!(
+                (summary.n, summary.mean, summary.sd, summary.half_width, summary.p90),
+                (count, moments.mean(), moments.sd(), moments.half_width(2.0), value)
+            );
         }
     }
 

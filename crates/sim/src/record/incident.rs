@@ -428,7 +428,6 @@ impl IncidentCounts {
 
     /// Returns true if there was an incident of any kind. The added figures do not count.
     #[doc(hidden)]
-    #[inline]
     pub fn has_any(&self) -> bool {
         // Combining the bits checks all counts without a branch.
         self.all().iter().fold(0, |bits, count| bits | count) != 0

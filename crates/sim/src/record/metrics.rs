@@ -67,8 +67,20 @@ pub struct Metric {
     pub of: fn(&Metrics) -> f64,
 }
 
-/// The figures that tables and files report for a run, in the order in which they are listed.
-pub static METRICS: &[Metric] = &[
+/// Defines [`METRICS`], and a function that computes all of them without a call through a pointer for each.
+macro_rules! metrics {
+    ($($row:expr,)*) => {
+        /// The figures that tables and files report for a run, in the order in which they are listed.
+        pub static METRICS: &[Metric] = &[$($row),*];
+
+        /// Returns the figures of a run in the order of [`METRICS`].
+        fn all_values(run: &Metrics) -> [f64; METRICS.len()] {
+            [$((const { $row.of })(run)),*]
+        }
+    };
+}
+
+metrics![
     Metric { name: "makespan_s", unit: "s", about: "start to last commit", of: |m| m.makespan.as_secs() },
     Metric { name: "rounds", unit: "", about: "barriers passed", of: |m| f64::from(m.rounds) },
     Metric {
@@ -427,6 +439,24 @@ impl Metrics {
     /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
         self.added_seconds(AddedFigure::ResponseP95Ms)
+    }
+
+    /// Appends this run to one column for each of [`METRICS`], after `earlier_runs` others. A column stays empty until
+    /// its first value that is not zero, and then gets room for `expected_runs`.
+    #[doc(hidden)]
+    pub fn append_to(&self, columns: &mut [Vec<f64>], earlier_runs: usize, expected_runs: usize) {
+        for (column, &value) in columns.iter_mut().zip(&all_values(self)) {
+            if column.is_empty() {
+                // Comparing bits keeps a -0.0.
+                if value.to_bits() == 0 {
+                    continue;
+                }
+                std::hint::cold_path();
+                column.reserve_exact(expected_runs);
+                column.resize(earlier_runs, 0.0);
+            }
+            column.push(value);
+        }
     }
 
     /// Returns a figure that is stored in milliseconds.

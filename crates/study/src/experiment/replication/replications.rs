@@ -19,7 +19,7 @@ use crate::workload::TaskGraph;
 /// The largest number of replications in a piece, which is the unit of work that one thread runs at a time.
 pub(crate) const PIECE: u64 = 512;
 /// Stands in for the columns that [`Replications::run_piece`] leaves empty.
-static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
+pub(crate) static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
 
 /// Figures of a point's replications.
 #[derive(Clone, Debug, Default)]
@@ -137,20 +137,7 @@ impl Replications {
 
     fn add(&mut self, run: &Metrics) {
         self.agents = run.agents;
-        for (column, metric) in self.columns.iter_mut().zip(METRICS) {
-            let value = (metric.of)(run);
-            if column.is_empty() {
-                // A column stays empty until its first value that is not zero. Comparing bits keeps a -0.0.
-                let is_zero = value.to_bits() == 0;
-                if is_zero {
-                    continue;
-                }
-                column.reserve_exact(self.endings.capacity());
-                column.resize(self.endings.len(), 0.0);
-            }
-            column.push(value);
-        }
-
+        run.append_to(&mut self.columns, self.endings.len(), self.endings.capacity());
         self.endings.push(run.ending);
         self.digest.add(run.digest().value());
         if run.ending == Ending::Completed {

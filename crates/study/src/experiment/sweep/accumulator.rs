@@ -7,6 +7,7 @@
 use crate::engine::Digest;
 use crate::experiment::Replications;
 use crate::experiment::incident_sums::IncidentSums;
+use crate::experiment::replication::ZEROS;
 use crate::experiment::replication::runner::{self, PIECE};
 use crate::experiment::requests::RequestFigure;
 use crate::experiment::spend::Spend;
@@ -188,10 +189,10 @@ impl PointAccumulator {
             if values.is_empty() {
                 column.add_zeros(completed_runs);
             } else if all_completed {
-                column.extend(values.iter().copied());
+                column.extend(values);
             } else {
                 let completed = values.iter().zip(&sample.endings).filter(|(_, ending)| **ending == Ending::Completed);
-                column.extend(completed.map(|(value, _)| *value));
+                column.extend(&completed.map(|(value, _)| *value).collect::<Vec<_>>());
             }
         }
     }
@@ -268,36 +269,31 @@ impl Default for MetricColumn {
 }
 
 impl MetricColumn {
-    fn counted(values: impl Iterator<Item = f64>) -> MetricColumn {
-        let mut histogram = LogHistogram::default();
-        values.for_each(|value| histogram.push(value));
-        MetricColumn::Counted(histogram)
-    }
-
     fn add_zeros(&mut self, more: usize) {
-        match self {
-            MetricColumn::Zeros(count) => *count += more,
-            _ => self.extend(std::iter::repeat_n(0.0, more)),
+        if let MetricColumn::Zeros(count) = self {
+            *count += more;
+            return;
+        }
+        for added in (0..more).step_by(ZEROS.len()) {
+            self.extend(&ZEROS[..ZEROS.len().min(more - added)]);
         }
     }
 
-    fn extend(&mut self, values: impl Iterator<Item = f64>) {
+    fn extend(&mut self, values: &[f64]) {
         match self {
-            MetricColumn::Zeros(count) => {
-                *self = if *count <= EXACT {
-                    MetricColumn::Exact(vec![0.0; *count])
-                } else {
-                    MetricColumn::counted(std::iter::repeat_n(0.0, *count))
-                };
+            &mut MetricColumn::Zeros(count) => {
+                *self = MetricColumn::Exact(Vec::new());
+                self.add_zeros(count);
                 self.extend(values);
             }
+            MetricColumn::Exact(known) if known.len() + values.len() <= EXACT => known.extend_from_slice(values),
             MetricColumn::Exact(known) => {
-                known.extend(values);
-                if known.len() > EXACT {
-                    *self = MetricColumn::counted(known.iter().copied());
-                }
+                let mut histogram = LogHistogram::default();
+                histogram.push_all(known);
+                histogram.push_all(values);
+                *self = MetricColumn::Counted(histogram);
             }
-            MetricColumn::Counted(histogram) => values.for_each(|value| histogram.push(value)),
+            MetricColumn::Counted(histogram) => histogram.push_all(values),
         }
     }
 
@@ -328,11 +324,11 @@ mod tests {
                 let mut counted = MetricColumn::default();
                 counted.add_zeros(zeros);
                 let mut stored = MetricColumn::Exact(Vec::new());
-                stored.extend(std::iter::repeat_n(0.0, zeros));
+                stored.extend(&vec![0.0; zeros]);
 
                 if !later.is_empty() {
                     for column in [&mut counted, &mut stored] {
-                        column.extend(later.iter().copied());
+                        column.extend(later);
                         column.add_zeros(4);
                     }
                 }
