@@ -27,8 +27,6 @@ use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking, 
 
 /// The maximum number of values of a condition in the grid.
 const GRID_VALUES: usize = 8;
-/// The maximum number of combinations of conditions that are listed one by one.
-const MOST_LISTED: usize = 500;
 /// A team wins "mostly at" one value of a condition if at least this share of its wins have that value.
 const MAJORITY_SHARE: f64 = 0.6;
 /// Replaces [`MAJORITY_SHARE`] for a condition with two values, where a bare majority is no more than chance.
@@ -71,10 +69,6 @@ pub struct BestTeams {
     pub standings: Vec<TeamRecord>,
     /// What the advised teams cost; `None` if no cost is known.
     pub cost: Option<AdviceCost>,
-    /// The names of the conditions, which label the values in `listed`.
-    pub listed_by: Vec<String>,
-    /// The first combinations of conditions, each with its values in the order of `listed_by` and its advice.
-    pub listed: Vec<(Vec<String>, GridCell)>,
     /// The conditions, the one that matters most first.
     pub effects: Vec<ConditionEffect>,
     pub grid: TeamGrid,
@@ -282,7 +276,6 @@ impl BestTeams {
         // Only a full sweep runs several teams under exactly the same conditions.
         let compares_teams = has_choice && !store.is_sampled;
         let most_frequent_winner = if compares_teams { standings.first() } else { None };
-        let listed = ranking.list_advice(&advised, &conditions);
 
         BestTeams {
             yardstick,
@@ -292,8 +285,6 @@ impl BestTeams {
             conditions: groups.len(),
             winners: ranking.count_winners(&advised),
             cost: AdviceCost::new(&ranking, &advised),
-            listed_by: conditions.iter().map(|&axis| store.axes[axis].name.clone()).collect(),
-            listed,
             grid: ranking.grid(&effects, &advised, most_frequent_winner),
             paces: paces(&ranking, &groups, &advised),
             standings,
@@ -322,22 +313,6 @@ impl Ranking<'_> {
         let values: Vec<PointValue> = advised.iter().map(|advice| (advice.point, advice.value)).collect();
         let effects = self.effects(conditions, &values);
         GroupedAdvice { groups, advised, effects }
-    }
-
-    /// Returns the value of `BestTeams::listed`. A sampled sweep lists nothing.
-    fn list_advice(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<(Vec<String>, GridCell)> {
-        if self.store.is_sampled {
-            return Vec::new();
-        }
-
-        let mut listed = Vec::new();
-        for advice in advised.iter().take(MOST_LISTED) {
-            let values = conditions.iter().map(|&axis| self.store.value(advice.point, axis).to_owned()).collect();
-            if let Some(cell) = self.cell(advice) {
-                listed.push((values, cell));
-            }
-        }
-        listed
     }
 
     /// Returns the effects of the conditions, the largest first.
