@@ -113,7 +113,7 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
         "metric": findings.decision.metric,
         "advised": teams,
         "causes_of_row": findings.diagnosis().map(|(row, _)| row),
-    "overloaded": overloaded_rows(answer),
+        "overloaded": overloaded_rows(answer),
         "stream_warning": answer.stream_warning().as_ref().map(Note::text),
         "rests_on": grounds::rests_on_json(&findings.summary),
         "tested_assumptions": grounds::tested_json(&findings.summary),
