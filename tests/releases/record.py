@@ -133,6 +133,15 @@ prices: { input: 3, output: 15 }
 """
 # A load without a count, and the same workflow with a cached prompt.
 UNCOUNTED = LOADED.replace("name: loaded", "name: uncounted").replace("count: 60, ", "")
+POOL = """\
+name: pool
+workload:
+  workflow:
+    - { role: answer, time: "lognormal(mean=4s, cv=0.5)", input: 1500, output: 300 }
+  requests: { interarrival: "exponential(mean=1s)" }
+prices: { model: claude-sonnet-4-5 }
+sweep: { workload.requests.slots: [3, 6, 12] }
+"""
 CACHED = """\
 name: cached
 workload:
@@ -236,7 +245,7 @@ WRITERS = [
     "baseline record mapped.jsonl --columns mapped.columns -n 1,2 --reps 10 -o mappings/log.json",
     *(f"baseline record {name}.yaml -o requests/{name}.json" for name in ["uncounted", "cached"]),
     *(f"baseline record {name}.yaml -o curves/{name}.json" for name in ["led", "asserted"]),
-    *(f"sweep {name}.yaml -r 10 -o {name}-sweep" for name in ["stream", "uncounted", "cached"]),
+    *(f"sweep {name}.yaml -r 10 -o {name}-sweep" for name in ["stream", "uncounted", "cached", "pool"]),
     *(f"sweep {name}.yaml -o {name}-sweep" for name in ["led", "asserted"]),
 ]
 READERS = [
@@ -403,6 +412,7 @@ def main() -> None:
     (folder / "loaded.yaml").write_text(LOADED)
     (folder / "uncounted.yaml").write_text(UNCOUNTED)
     (folder / "cached.yaml").write_text(CACHED)
+    (folder / "pool.yaml").write_text(POOL)
     (folder / "led.yaml").write_text(LED)
     (folder / "asserted.yaml").write_text(ASSERTED)
     (folder / "mapped.jsonl").write_text(MAPPED_LOG)

@@ -42,18 +42,19 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
     }
 
     let Some(built_ins) = plan.built_ins() else { return Ok(None) };
-    if !corrections::is_unchanged_since(plan.model_version, &file) {
-        return Ok(None);
-    }
+    let Some(file) = corrections::for_further_runs(plan.model_version, file) else { return Ok(None) };
     Ok(Some(Job::from(file.with_built_ins(&built_ins)?).repeated_by(command)))
 }
 
 /// Prints a note if the answer to a stored sweep is incomplete, because this version cannot repeat the sweep's runs. If
-/// the runs can be repeated, prints a note on any outdated built-in values that they use.
+/// the runs can be repeated, prints a note on any outdated built-in values that they use, and on corrected bills.
 pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, plan: &PlanFile) {
     // The scenario is stored either as a file of its own (`job`), or inside the plan.
     match job.map(Job::scenario).or(plan.focus.source.scenario()) {
-        Some(file) => note_outdated_built_ins(console, file),
+        Some(file) => {
+            note_outdated_built_ins(console, file);
+            note_corrected_bills(console, file, plan.model_version);
+        }
         None if plan.model_version != MODEL_VERSION => console.note(
             "causes, tests of the advice and checks for overload are left out: they need more runs of this scenario, \
              which this version cannot repeat; run the sweep again to get them",
@@ -67,6 +68,18 @@ fn note_outdated_built_ins(console: &Console, file: &ScenarioFile) {
     if let Some(outdated) = outdated_built_ins(&UsedBuiltIns::new(file)) {
         console.note(&format!(
             "these results and their causes use {outdated}; this release has newer values, which a new sweep uses"
+        ));
+    }
+}
+
+/// Prints a note if the runs that explain the stored rows may be billed differently from them.
+fn note_corrected_bills(console: &Console, file: &ScenarioFile, model: u32) {
+    let rules: Vec<&str> = corrections::since(model, file).iter().map(|correction| correction.text).collect();
+    if !rules.is_empty() {
+        console.note(&format!(
+            "the table shows the stored results, but causes and suggestions come from new runs, which may cost more or \
+             less under these corrections: {}",
+            rules.join("; ")
         ));
     }
 }

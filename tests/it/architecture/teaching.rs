@@ -1,7 +1,7 @@
 //! The protocols of the lessons on atomic commit, replicated logs and consistency, beyond what the lessons show.
 
 use brooks::architecture::Registry;
-use brooks::experiment::corrections::is_unchanged_since;
+use brooks::experiment::corrections::for_further_runs;
 use brooks::scenario::{ScenarioFile, library::no_files};
 
 use crate::docs::lessons::command;
@@ -48,7 +48,7 @@ fn stored_results_of_the_older_commit_protocol_count_as_changed() {
     ] {
         let text = format!("workload: {{ tasks: [{{ id: a }}] }}\nteam: {{ agents: 3 }}\n{setting}");
         let file = ScenarioFile::parse("job.yaml", text.as_bytes(), &no_files()).expect("a scenario");
-        assert_eq!(is_unchanged_since(9, &file), is_unchanged, "{setting}");
+        assert_eq!(for_further_runs(9, file).is_some(), is_unchanged, "{setting}");
     }
 }
 

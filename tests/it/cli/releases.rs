@@ -119,16 +119,7 @@ fn assert_interface_remains(release: &str, keeps_column_order: bool) {
         // The paper's recorded runs decide the grid's only tie, so its lists of ties are empty.
         let is_decided =
             |name: &str| name.starts_with("/summary/fixed/grid/cells/ties/") && ran.line.contains("sweep paper -r 3");
-        // A correction concerns these two sweeps, so `report` cannot add runs to them, and says so. The lists that need
-        // such runs are empty, and so is the advice, because each sweep has only one point.
-        let needs_runs = |name: &str| {
-            let lists = ["/answer/advised/", "/answer/findings/", "/summary/findings/", "/assumed/"];
-            let is_corrected = ran.line.contains("report uncounted-sweep") || ran.line.contains("report cached-sweep");
-            is_corrected && ran.stderr.contains("cannot repeat") && lists.iter().any(|list| name.starts_with(list))
-        };
-        let is_excused = |name: &str| {
-            is_alias(name) || is_refused(name) || is_unhelpful(name) || is_decided(name) || needs_runs(name)
-        };
+        let is_excused = |name: &str| is_alias(name) || is_refused(name) || is_unhelpful(name) || is_decided(name);
         let is_gone = |name: &&String| !now.contains(name) && !is_excused(name);
         let gone: Vec<_> = before.iter().filter(is_gone).collect();
         if !gone.is_empty() {
@@ -211,6 +202,29 @@ fn slow_a_baseline_from_model_version_10_passes_on_unchanged_inputs() {
     for name in names.split(' ') {
         let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
         assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn a_pool_from_model_version_10_keeps_its_advice_and_its_overload() {
+    let folder = fixtures("a960f93f");
+
+    for line in ["report pool-sweep", "merge pool-sweep -o merged", "report merged"] {
+        let Ran { stdout, stderr, .. } = brooks(line).within(&folder).run().exits(0);
+
+        assert!(stdout.starts_with("Use 12 workers"), "{line}: {stdout}");
+        assert!(stdout.contains("3 workers can serve at most 45 requests a minute"), "{line}: {stdout}");
+        assert!(stderr.contains("the tier of their whole prompt") && !stderr.contains("left out"), "{line}: {stderr}");
+    }
+}
+
+#[test]
+fn the_summary_keeps_its_line_on_tokens_if_the_scenario_states_none() {
+    for (agents, position) in [("4", 0), ("1,4", 1)] {
+        let line = format!("sweep --tasks 8 --latency 30s -n {agents} -r 3 --set diagnosis.runs=0 --format json");
+        let headline = &brooks(&line).run().json()["summary"]["headline"];
+
+        assert!(headline[position].as_str().is_some_and(|text| text.contains("tokens per run")), "{headline}");
     }
 }
 

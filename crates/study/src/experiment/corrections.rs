@@ -1,7 +1,8 @@
 //! The results that each model version has corrected, and the scenarios that they concern.
 //!
-//! `check` names a correction that may have moved an older baseline, and `report` does not add runs to stored rows that
-//! it concerns. Built-in profiles and prices are not listed, because stored results include a copy of them.
+//! `check` names a correction that may have moved an older baseline, and `report` does not add runs to stored rows
+//! whose runs it may have changed. Built-in profiles and prices are not listed, because stored results include a copy
+//! of them.
 
 use crate::engine::{MODEL_VERSION, Time};
 use crate::scenario::{ArrivalKind, Axis, Mentions, ScenarioFile, is_within};
@@ -49,6 +50,20 @@ const BACKGROUND_WORK: [&str; 9] = [
 /// The keys that take prices from a table.
 const NAMED_PRICES: [&str; 2] = ["prices.model", "prices.file"];
 
+/// The first model that measures a load without a stated count in the steady state.
+const STEADY_STATE_MODEL: u32 = 11;
+/// The number of requests in a run of such a load under earlier models.
+const FORMER_REQUEST_COUNT: &str = "100";
+
+/// What a correction changes.
+#[derive(PartialEq, Eq)]
+enum Reach {
+    /// What the agents do.
+    Runs,
+    /// Which tokens are cached, and their prices. Times change only if they depend on those, as under a quota.
+    Bills,
+}
+
 /// A change to the results of unchanged scenarios.
 #[doc(hidden)]
 pub struct Correction {
@@ -56,6 +71,7 @@ pub struct Correction {
     pub model: u32,
     /// Describes the corrected behaviour.
     pub text: &'static str,
+    reach: Reach,
     /// May be true for a scenario whose results stay the same, but is never false for one whose results change.
     concerns: fn(&ScenarioFile, &Mentions) -> bool,
 }
@@ -64,61 +80,73 @@ static CORRECTIONS: &[Correction] = &[
     Correction {
         model: 7,
         text: "a person does not conflict with their own work",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["escalation.person"]),
     },
     Correction {
         model: 7,
         text: "waiting for a lock causes no conflict, and only one agent waits for each task",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["when_locked", "acquire"]),
     },
     Correction {
         model: 7,
         text: "a recorded subagent's work is one task",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["trace"]),
     },
     Correction {
         model: 7,
         text: "a workflow's tools and capped loops keep their recorded times",
+        reach: Reach::Runs,
         concerns: |file, _| file.workflow().is_some(),
     },
     Correction {
         model: 9,
         text: "a workflow's hidden steps are not reviewed and make no errors",
+        reach: Reach::Runs,
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&FAULTS_AND_REVIEWS),
     },
     Correction {
         model: 9,
         text: "a workflow with the key tokens bills earlier outputs once",
+        reach: Reach::Runs,
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&READING),
     },
     Correction {
         model: 9,
         text: "an escalated step of a workflow keeps its input and has the stronger profile's prices",
+        reach: Reach::Runs,
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["escalation.profile"]),
     },
     Correction {
         model: 9,
         text: "a coding agent's cache expires after prices.cache_lifetime",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["prices.cache_lifetime"]) && mentions.has_any(&["tool_loop"]),
     },
     Correction {
         model: 10,
         text: "a handwritten workflow caches by role, and steps without a prompt neither read nor write the cache",
+        reach: Reach::Runs,
         concerns: |file, mentions| file.workflow().is_some() && mentions.has_any(&["tokens.cache_lifetime"]),
     },
     Correction {
         model: 10,
         text: "a recording's failed calls are billed, its repeated rows merged, and its coarse times repaired",
+        reach: Reach::Runs,
         concerns: |file, _| file.recording().is_some_and(|runs| !runs.has_former_rules()),
     },
     Correction {
         model: 10,
         text: "a recorded step that completes several tasks leaves them the files that they wrote",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["trace"]),
     },
     Correction {
         model: 10,
         text: "the tasks of a recorded stream keep their arrivals",
+        reach: Reach::Runs,
         concerns: |file, mentions| {
             let has_arrivals = |scenario: Scenario| scenario.graph.tasks().iter().any(|task| task.release > Time::ZERO);
             mentions.has_any(&["trace"]) && file.scenario().is_ok_and(has_arrivals)
@@ -127,36 +155,43 @@ static CORRECTIONS: &[Correction] = &[
     Correction {
         model: 10,
         text: "in atomic_commit, a worker that has not voted may abort, and one in doubt keeps asking",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["atomic_commit"]),
     },
     Correction {
         model: 11,
         text: "a learned agent returns the claims of a call that fails, and does not remember an unanswered one",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&["habits", "behaviour"]) && mentions.has_any(&LOST_CALLS),
     },
     Correction {
         model: 11,
         text: "an agent does not conflict with its own work while that waits for a merge, tests or a review",
+        reach: Reach::Runs,
         concerns: |_, mentions| mentions.has_any(&BACKGROUND_WORK),
     },
     Correction {
         model: 11,
         text: "the prompt cache counts from the sending of a call, shares the system prompt, and skips short prompts",
+        reach: Reach::Bills,
         concerns: |_, mentions| mentions.has_any(&["tokens.cache_lifetime", "workload.cache_lifetime"]),
     },
     Correction {
         model: 11,
         text: "a coding agent's cache also ages during a call, and skips short prompts",
+        reach: Reach::Bills,
         concerns: |_, mentions| mentions.has_any(&["tool_loop"]),
     },
     Correction {
         model: 11,
         text: "cache writes have the one-hour price of their model if their agent keeps them over five minutes",
+        reach: Reach::Bills,
         concerns: |_, mentions| mentions.has_any(&["cache_lifetime"]) && mentions.has_any(&NAMED_PRICES),
     },
     Correction {
         model: 11,
         text: "a workflow's steps have the tier of their whole prompt, also under prices.model",
+        reach: Reach::Bills,
         concerns: |file, mentions| {
             file.workflow().is_some() && (mentions.has_any(&NAMED_PRICES) || mentions.has_any(&["tokens.system"]))
         },
@@ -164,6 +199,7 @@ static CORRECTIONS: &[Correction] = &[
     Correction {
         model: 11,
         text: "an axis over a section keeps the axes and settings inside that section",
+        reach: Reach::Runs,
         concerns: |file, _| {
             let is_inside =
                 |inner: &Axis, outer: &Axis| inner.path != outer.path && is_within(&inner.path, &outer.path);
@@ -171,15 +207,18 @@ static CORRECTIONS: &[Correction] = &[
         },
     },
     Correction {
-        model: 11,
+        model: STEADY_STATE_MODEL,
         text: "requests that arrive without a stated count are measured in the steady state",
-        concerns: |file, mentions| {
-            file.workflow().is_some()
-                && mentions.has_any(&["interarrival"])
-                && file.root().get(ArrivalKind::Load.count_key()).is_none()
-        },
+        reach: Reach::Runs,
+        concerns: has_load_without_count,
     },
 ];
+
+fn has_load_without_count(file: &ScenarioFile, mentions: &Mentions) -> bool {
+    let key = ArrivalKind::Load.count_key();
+    let has_count = file.root().get(key).is_some() || file.axes().iter().any(|axis| axis.path == key);
+    file.workflow().is_some() && mentions.has_any(&["interarrival"]) && !has_count
+}
 
 /// Returns the corrections since an older model that concern a scenario.
 #[doc(hidden)]
@@ -188,12 +227,24 @@ pub fn since(model: u32, file: &ScenarioFile) -> Vec<&'static Correction> {
     CORRECTIONS.iter().filter(|correction| correction.model > model && (correction.concerns)(file, &mentions)).collect()
 }
 
-/// Returns true if this version simulates a scenario as another model did, given the same profiles and prices.
+/// Returns the scenario whose runs can explain the rows that `model` made from `file`, or `None` if there is none.
+///
+/// A correction of bills does not prevent that, because a cause or a remedy is measured between two sets of new runs.
+/// [`since`] still lists it for the returned scenario, so that the caller can name it.
 #[doc(hidden)]
-pub fn is_unchanged_since(model: u32, file: &ScenarioFile) -> bool {
+pub fn for_further_runs(model: u32, mut file: ScenarioFile) -> Option<ScenarioFile> {
     if model == MODEL_VERSION {
-        return true;
+        return Some(file);
     }
-    let are_changes_listed = (FIRST_LISTED_MODEL..MODEL_VERSION).contains(&model);
-    are_changes_listed && since(model, file).is_empty()
+    if !(FIRST_LISTED_MODEL..MODEL_VERSION).contains(&model) {
+        return None;
+    }
+
+    let key = ArrivalKind::Load.count_key();
+    // The values of an axis over the whole section may have counts of their own.
+    let is_section_swept = file.axes().iter().any(|axis| is_within(key, &axis.path));
+    if model < STEADY_STATE_MODEL && !is_section_swept && has_load_without_count(&file, &Mentions::new(&file)) {
+        file = file.with(&[(key.to_owned(), FORMER_REQUEST_COUNT.to_owned())]).ok()?;
+    }
+    since(model, &file).iter().all(|correction| correction.reach == Reach::Bills).then_some(file)
 }

@@ -16,8 +16,8 @@ use crate::scenario::{BuiltIns, ScenarioFile, to_yaml};
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
 
-/// The scenario of a sweep, if it is available. It is not available for a stored sweep if the present model would give
-/// other results, or if the scenario names other files than small profiles.
+/// The scenario of a sweep, if it is available. It is not available for a stored sweep if the present model cannot
+/// repeat its runs, or if the scenario names other files than small profiles.
 ///
 /// `AssertUnwindSafe` keeps the types that contain a source usable with `catch_unwind`.
 #[derive(Clone, Default)]
@@ -46,7 +46,7 @@ impl StoredSource {
         Some(StoredSource { model_version: MODEL_VERSION, scenario, profiles })
     }
 
-    /// Parses the scenario, provided that the present model gives the same results for it.
+    /// Parses the scenario, provided that the present model can repeat its runs.
     fn open(&self) -> Option<ScenarioFile> {
         let profiles = self.profiles.clone();
         let files: Files = Arc::new(move |name| match profiles.iter().find(|(stored, _)| stored == name) {
@@ -54,7 +54,7 @@ impl StoredSource {
             None => Err("it is not stored with the sweep".to_owned()),
         });
         let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &files).ok()?;
-        corrections::is_unchanged_since(self.model_version, &file).then_some(file)
+        corrections::for_further_runs(self.model_version, file)
     }
 }
 
