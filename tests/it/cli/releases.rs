@@ -206,6 +206,15 @@ fn slow_a_baseline_from_model_version_10_passes_on_unchanged_inputs() {
 }
 
 #[test]
+fn only_a_baseline_before_model_version_10_lacks_the_fingerprint_of_its_mapping() {
+    for (release, lacks_it) in [("58d864ca", true), ("a960f93f", false)] {
+        let folder = fixtures(release);
+        let check = brooks("check --baselines mappings").within(&folder).run().done();
+        assert_eq!(check.contains("has no fingerprint"), lacks_it, "{release}: {check}");
+    }
+}
+
+#[test]
 fn a_pool_from_model_version_10_keeps_its_advice_and_its_overload() {
     let folder = fixtures("a960f93f");
 

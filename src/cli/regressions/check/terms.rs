@@ -16,6 +16,9 @@ use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
 
+/// The first model whose baselines hold their mapping, and fingerprints of the other files that they read.
+const FIRST_MODEL_WITH_FILES: u32 = 10;
+
 /// Adds the changed terms to a result. If the check passes only because of such a change, the result's summary line
 /// says so. `judge` tests assertions.
 pub(super) fn add_changes(
@@ -65,7 +68,7 @@ pub(super) fn add_changes(
 fn add_unknown_files(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
     let Some(terms) = &job.now.details.contract else { return };
     let names = terms.files.names();
-    if stored.older_model.is_some() && !names.is_empty() {
+    if stored.model() < FIRST_MODEL_WITH_FILES && !names.is_empty() {
         let note = format!(
             "{}: this baseline of brooks {} has no fingerprint of {}, so an edit there may go unnoticed",
             result.scenario,
