@@ -29,5 +29,6 @@ fn as_in_the_paper(architecture: &str) -> String {
 
 /// A folder of the recorded runs that `BROOKS_DATA` points to. Tests that use it are marked `#[ignore]`.
 fn data(folder: &str) -> std::path::PathBuf {
-    std::path::Path::new(&std::env::var_os("BROOKS_DATA").expect("BROOKS_DATA is set")).join(folder)
+    let root = std::env::var_os("BROOKS_DATA").expect("BROOKS_DATA is not set; see \"Data sets\" in CONTRIBUTING.md");
+    std::path::Path::new(&root).join(folder)
 }

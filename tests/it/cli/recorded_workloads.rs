@@ -1,7 +1,5 @@
 //! Recorded runs in the place of a scenario: `sweep LOG` and `replay --save`.
 
-use std::path::Path;
-
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -103,7 +101,7 @@ fn commands_select_one_run_from_multi_run_recording() {
 #[test]
 #[ignore = "needs BROOKS_DATA"]
 fn slow_a_sweep_reproduces_the_time_and_cost_of_real_sessions() {
-    let samples = Path::new(&std::env::var_os("BROOKS_DATA").expect("BROOKS_DATA")).join("samples");
+    let samples = crate::data("samples");
     for log in [
         "claude-code/entireio-cli/fc-64fce284b3-0/full.jsonl",
         "claude-code/marot-spotter/short.jsonl",

@@ -247,7 +247,7 @@ fn replay_puts_waiting_for_a_person_on_the_critical_path() {
 #[test]
 #[ignore = "needs BROOKS_DATA"]
 fn simulating_a_recorded_agent_team_produces_no_lost_claims() {
-    let folder = Path::new(&std::env::var_os("BROOKS_DATA").expect("the data")).join("faults/claude_agent_team");
+    let folder = crate::data("faults/claude_agent_team");
     let run = brooks("run . --format json").within(folder).run().json();
     assert_eq!((&run["agents"], &run["metrics"]["lost_claims"]), (&3.into(), &0.into()), "{run}");
     // Three sessions of 30 s overlap, and end after 40 s.

@@ -76,16 +76,15 @@ fn library_and_cli_give_the_same_results_for_a_session_with_a_subagent() {
 #[test]
 #[ignore = "needs BROOKS_DATA"]
 fn slow_the_library_and_the_cli_give_the_same_results_for_sample_recordings() {
-    let data = PathBuf::from(std::env::var_os("BROOKS_DATA").expect("BROOKS_DATA"));
     let list = |folder: &Path| {
         std::fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path()).collect::<Vec<_>>()
     };
     // A format has a folder, with samples or with a folder of samples for each source.
-    let formats: Vec<PathBuf> = list(&data.join("samples")).into_iter().filter(|path| path.is_dir()).collect();
+    let formats: Vec<PathBuf> = list(&crate::data("samples")).into_iter().filter(|path| path.is_dir()).collect();
     let sources: Vec<PathBuf> = formats.iter().flat_map(|folder| list(folder)).collect();
     let samples = sources.iter().flat_map(|folder| list(folder)).filter(|path| path.is_file()).collect();
     let is_recording = |path: &PathBuf| path.extension().is_none_or(|ending| ending != "md" && ending != "txt");
-    let all = [formats, sources, samples, list(&data.join("trace-corpus/traces"))].concat();
+    let all = [formats, sources, samples, list(&crate::data("trace-corpus/traces"))].concat();
     let (answered, refused): (Vec<_>, Vec<_>) =
         all.into_iter().filter(is_recording).partition(|path| assert_agreement(path));
     assert!(answered.len() >= 70, "{} answered; refused: {refused:#?}", answered.len());
