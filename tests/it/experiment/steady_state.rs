@@ -244,3 +244,31 @@ fn a_step_may_repeat_150_times_but_has_no_error_rate() {
     let error = ask(&looped.replace("repeats: 150", "error_rate: 0.1"), "sweep -").stderr;
     assert!(error.contains("api_errors") && !error.contains("profile.error_rate"), "{error}");
 }
+
+/// A request for $1 arrives every 10 s, and the quota pays for two in ten minutes.
+const BEYOND_QUOTA: &str = r"
+workload:
+  workflow: [{ role: answer, time: 1s, output: 1000 }]
+  requests: { interarrival: 10s }
+prices: { input: 0, output: 1000 }
+quotas: [{ every: 10m, cost: 2 }]
+replications: 2
+";
+
+#[test]
+fn a_load_far_beyond_its_quota_gets_short_runs_and_is_not_steady() {
+    let answer = sweep(BEYOND_QUOTA, "--set diagnosis.runs=0");
+    let row = &answer["rows"][0];
+
+    assert_eq!(row["steady"], false);
+    assert!(answer["answer"]["stream_warning"].is_string());
+    // A run of 100 requests takes 50 windows, and a request waits for half of them on average.
+    assert_within(&row["request_mean_s.mean"], 25.0 * 600.0, 0.1);
+}
+
+#[test]
+fn a_few_requests_beyond_a_quota_get_a_lower_bound_for_more_of_them() {
+    let answer = sweep(BEYOND_QUOTA, "--set workload.requests.count=4");
+    let warning = answer["answer"]["stream_warning"].as_str().unwrap();
+    assert!(warning.contains("the p95 is at least 7h"), "{warning}");
+}

@@ -109,6 +109,8 @@ impl LongRunBudget<'_> {
 pub(crate) struct RunLength {
     /// The fewest requests in a run whose start does not matter. It may be infinite.
     pub(crate) needed: f64,
+    /// The most requests that a run should have. It is infinite unless the load exceeds a quota.
+    most: f64,
     /// The mean number of steps in a request.
     pub(crate) steps_per_request: f64,
     precision: f64,
@@ -118,7 +120,8 @@ impl RunLength {
     /// `row` summarises runs of the point, and has its load. Returns `None` if nothing arrives over time, or if the
     /// point has no steady state because it is overloaded or no run completed.
     pub(crate) fn of(point: RequestPoint<'_>, row: &PointResult) -> Option<RunLength> {
-        let Arrivals { count, gap, .. } = point.arrivals().filter(|arrivals| arrivals.gap > 0.0)?;
+        let arrivals = point.arrivals().filter(|arrivals| arrivals.gap > 0.0)?;
+        let Arrivals { count, gap, .. } = arrivals;
         let load = row.load();
         if load.is_some_and(|load| load.is_overloaded) {
             return None;
@@ -134,13 +137,19 @@ impl RunLength {
         let for_cycles = CYCLES * longest_cycle(&Spec::of(point.scenario).rules) / gap;
 
         let steps_per_request = point.scenario.graph.len() as f64 / count as f64;
-        Some(RunLength { needed: to_settle.max(for_cycles), steps_per_request, precision })
+        // Behind such a quota the queue never settles. Every waiting call tries again in every window, so the work of a
+        // run grows with the square of its length.
+        if let Some(requests) = served_by_exceeded_quota(point.scenario, row, arrivals) {
+            return Some(RunLength { needed: f64::INFINITY, most: CYCLES * requests, steps_per_request, precision });
+        }
+        Some(RunLength { needed: to_settle.max(for_cycles), most: f64::INFINITY, steps_per_request, precision })
     }
 
     /// Returns a length that suits both of two points.
     pub(crate) fn shared_with(self, other: RunLength) -> RunLength {
         RunLength {
             needed: self.needed.max(other.needed),
+            most: self.most.min(other.most),
             steps_per_request: self.steps_per_request.max(other.steps_per_request),
             precision: self.precision.max(other.precision),
         }
@@ -149,7 +158,7 @@ impl RunLength {
     /// Returns the number of requests in a run, if the first runs must fit into `steps`.
     pub(crate) fn within(self, steps: f64) -> usize {
         let steps_per_run = MAX_STEPS_PER_RUN.min(steps / FIRST_LONG_RUNS as f64);
-        let affordable = (steps_per_run / self.steps_per_request) as usize;
+        let affordable = (steps_per_run / self.steps_per_request).min(self.most) as usize;
         // Rounding up keeps the noise of the short runs from changing the length.
         let wanted = (self.needed.min(MAX_STEPS_PER_RUN) as usize + 1).next_multiple_of(SHORT_RUN).max(USUAL_LENGTH);
         wanted.min(affordable).max(SHORT_RUN)
@@ -165,6 +174,22 @@ impl RunLength {
             runs.request_figure(figure).is_some_and(|time| (time.high - time.low) / 2.0 <= self.precision * time.value)
         })
     }
+}
+
+/// Returns the requests that one window of a quota pays for, if more than that arrive in it. Of several such quotas,
+/// the smallest counts.
+fn served_by_exceeded_quota(scenario: &Scenario, row: &PointResult, arrivals: Arrivals) -> Option<f64> {
+    let run_cost = row.metric("cost").map(|cost| cost.mean).filter(|cost| *cost > 0.0)?;
+    let request_cost = run_cost / arrivals.count as f64;
+    let call_cost = run_cost / row.metric("llm_calls")?.mean.max(1.0);
+
+    let spec = Spec::of(scenario);
+    let exceeded = spec.rules.provider.quotas.iter().filter_map(|quota| {
+        // The last call of a window may overdraw it.
+        let served = (quota.cost + call_cost) / request_cost;
+        (quota.every.as_secs() / arrivals.gap > served).then_some(served)
+    });
+    exceeded.min_by(f64::total_cmp)
 }
 
 /// Returns the seconds of the longest cycle of an outage or a quota, or 0 if there is none.
