@@ -178,11 +178,16 @@ def recorded_totals(t: Trial) -> None:
         "replay -n and sweep",
     )
     if t.case.kind == "recording":
-        row = sweep(t, sizes=int(truth["sizes"]), reps=400 if truth["runs"] > 1 else 2)["rows"][-1]
+        answer = sweep(t, sizes=int(truth["sizes"]), reps=400 if truth["runs"] > 1 else 2)
+        row = answer["rows"][-1]
+        # By chance, a few overlapping requests can look as if they shared a server. The rows are then those of a
+        # request alone, and the simulation of the recorded load is given apart.
+        is_shared = any(server["basis"] == "fitted" for server in answer.get("servers") or [])
+        seconds = answer["recorded"]["simulated_s"] if is_shared else row["makespan_s.mean"]
         t.same(
             "agrees",
             "the recorded team costs what was recorded",
-            {"cost": row["cost.mean"], "seconds": row["makespan_s.mean"]},
+            {"cost": row["cost.mean"], "seconds": seconds},
             {k: truth[k] / truth["runs"] for k in ("cost", "seconds")},
             "sweep",
             0.06 if truth["runs"] > 1 else 0.005,
