@@ -495,11 +495,16 @@ def gate(t: Trial) -> None:
         "c.md",
         accept=(0, 1, 4),
     )["asserts"]
+    # An overloaded stream violates every upper bound on its response time.
+    verdicts = [
+        "violated" if i % 2 or ("response" in claim and row["overloaded"]) else "holds"
+        for i, claim in enumerate(claims)
+    ]
     t.same(
         "agrees",
         "check judges the figures of the sweep",
         {str(i): a["verdict"] for i, a in enumerate(found)},
-        {str(i): ("holds", "violated")[i % 2] for i in range(len(claims))},
+        {str(i): verdict for i, verdict in enumerate(verdicts)},
         "assert",
     )
     t.run("baseline", "record", t.input.path, "-r", 30, "-t", 1, "-o", "base.json")
