@@ -208,10 +208,19 @@ def rewritten_workflow(t: Trial) -> None:
             )
 
 
+def point_without_guess(t: Trial) -> Json:
+    """The figures of a recording, in its recorded order if brooks declares that it has guessed a fan-out.
+
+    A role that repeats in spans may be guessed to be a fan-out. In a table of calls, it never is.
+    """
+    has_guess = any(doubt["kind"] == "guessed_fan_out" for doubt in sweep(t)["doubts"])
+    return point(t, *(["--set", "workload.reading=as_recorded"] if has_guess else []))
+
+
 @probe({"recording"}, 1)
 def rewritten_recording(t: Trial) -> None:
     """The same calls in another format and order, and recorded on a slower day."""
-    base = {**point(t), "replay": totals(t.json("replay", t.input.path, *t.input.flags))["seconds"]}
+    base = {**point_without_guess(t), "replay": totals(t.json("replay", t.input.path, *t.input.flags))["seconds"]}
     extras = tuple(extra for extra in t.case.extras if not extra.startswith("as "))
     log = build(dataclasses.replace(t.case, extras=extras)).files["calls.csv"]
 
