@@ -57,6 +57,18 @@ fn lifetime_counts_from_the_sending_of_a_call() {
 }
 
 #[test]
+fn a_prompt_is_cached_once_its_call_is_answered_on_any_server() {
+    // The first agent is still running its tool when the second task arrives, but its call has been answered.
+    let job = "
+workload: { stream: { tasks: 2, interarrival: 30s, size: 1 tokens } }
+team: { agents: 2, profile: { latency: 10s, tool: 60s, tokens: { system: 50000, cache_lifetime: 5m } } }
+";
+    for servers in ["", "servers: [{ slots: 999 }]", "servers: [{ slots: 1 }]"] {
+        assert_cost(&format!("{job}{servers}\nsweep: {{ agents: [2] }}"), "claude-sonnet-5", WRITE + READ);
+    }
+}
+
+#[test]
 fn lifetime_over_five_minutes_has_the_models_price_for_an_hour() {
     for job in kinds_of_job(50_000, "10s", "10m", "30m") {
         assert_cost(&job, "claude-sonnet-5", HOUR_WRITE + 2.0 * READ);

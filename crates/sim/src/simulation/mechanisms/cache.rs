@@ -257,13 +257,13 @@ impl PromptCache {
     }
 
     /// Restarts the lifetime of what a call reads, now that the provider has accepted the call.
-    pub(crate) fn on_sent(&mut self, cx: &Context<'_>, id: AttemptId) {
+    pub(crate) fn on_sent(&mut self, cx: &Context<'_>, id: AttemptId, shares_server: bool) {
         let Some(call) = self.calls.entry(id) else { return };
         let attempt = &cx.world.attempts[id];
         let now = cx.now();
         call.sent_at = Some(now);
         // On a shared server, the time of a call depends on the calls that follow it.
-        call.answered_at = cx.model.rules().servers.is_empty().then(|| now + attempt.bill.call);
+        call.answered_at = (!shares_server).then(|| now + attempt.bill.call);
 
         let system_prompt = &mut self.system_prompts[call.system_index];
         if let Some(answered_at) = call.answered_at

@@ -356,7 +356,10 @@ impl Mechanisms {
             },
             cache.before_sending(cx, id),
             provider => provider.send(cx, id)?,
-            cache.on_sent(cx, id),
+            cache => {
+                let shares_server = self.servers.is_some() && servers::server_of(cx, id).is_some();
+                cache.on_sent(cx, id, shares_server);
+            },
             locks => deferred = locks.plan(cx, id),
             // With a provider, the calls of a tool loop are scheduled one by one.
             loops => each!(self: provider => deferred += provider.defer_later_calls(cx, id, deferred)),
@@ -411,7 +414,14 @@ impl Mechanisms {
     pub(super) fn land(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         // First the attempt's calls have to end, and the attempt has to get its remaining locks.
         each!(self:
-            servers => servers.serve(cx, id)?,
+            servers => if servers.holds(id) {
+                let gate = servers.serve(cx, id);
+                // The call is answered when it leaves the server, even if the attempt still has tools to run.
+                if !servers.holds(id) {
+                    each!(self: cache.on_answer(cx, id));
+                }
+                gate?;
+            },
             provider => provider.next_call(cx, id)?,
             locks => locks.take_next(cx, id)?,
         );

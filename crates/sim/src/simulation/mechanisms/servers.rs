@@ -86,8 +86,12 @@ pub(crate) struct ModelServers {
 }
 
 /// Returns the index of the server that takes the call of an attempt.
-fn server_of(cx: &Context<'_>, id: AttemptId) -> Option<usize> {
+pub(super) fn server_of(cx: &Context<'_>, id: AttemptId) -> Option<usize> {
     let attempt = &cx.world.attempts[id];
+    if attempt.bill.call == Time::ZERO {
+        return None;
+    }
+
     let rules = cx.model.rules();
     let model = if let Some(script) = cx.graph().script() {
         attempt.work().and_then(|task| script.steps[task.index()].model).map(|model| &*script.models[model as usize])
@@ -125,11 +129,7 @@ impl ModelServers {
 
     /// Takes over a call that has been sent, unless it has no server.
     pub(crate) fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        let work = cx.world.attempts[id].bill.call;
         let Some(index) = server_of(cx, id) else { return Continue(()) };
-        if work == Time::ZERO {
-            return Continue(());
-        }
         cx.world.attempts[id].stage = Stage::Calling;
         *self.calls.entry(id) = Call { phase: Phase::Queued, server: index, ..Call::default() };
         let server = &mut self.servers[index];
@@ -141,6 +141,11 @@ impl ModelServers {
 
         self.admit(cx, id);
         self.serve(cx, id)
+    }
+
+    /// Returns true if the call of an attempt is in service or waits for a slot.
+    pub(crate) fn holds(&mut self, id: AttemptId) -> bool {
+        self.calls.entry(id).phase != Phase::Absent
     }
 
     /// Puts a call into service, and computes its finishing time on the virtual clock.
