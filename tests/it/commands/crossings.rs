@@ -179,6 +179,98 @@ workload:
 }
 
 #[test]
+fn the_trace_of_a_workflow_has_the_quality_of_a_run_with_capped_loops_or_undetected_errors() {
+    let capped_loops = "
+workload:
+  requests: { count: 20, interarrival: 100s }
+  workflow:
+    - repeats: { probability: 0.5, most: 2 }
+      steps: [{ role: draft, time: 10s, input: 100 }]
+";
+    let undetected_errors = "
+team: { profile: { error_rate: 0.3, detection: 0 } }
+workload:
+  requests: { count: 20, interarrival: 100s }
+  workflow:
+    - first_of:
+        - { role: fast, time: 10s, input: 100 }
+        - { role: slow, time: 30s, input: 100 }
+";
+    for job in [capped_loops, undetected_errors] {
+        let folder = project(&[("job.yaml", job)]);
+        for trace in ["t.steps.jsonl", "t.otlp.jsonl"] {
+            let line = format!("run job.yaml -n 2 --set diagnosis.runs=0 --trace-out {trace} --format json");
+            let quality = brooks(&line).within(&folder).run().json()["metrics"]["quality"].as_f64().unwrap();
+
+            let analysis = brooks(&format!("analyze {trace} --format json")).within(&folder).run().json();
+
+            assert!(quality > 0.0 && quality < 1.0, "{quality} of {job}");
+            assert_eq!(analysis["groups"][0]["quality"]["mean"], quality, "{trace} of {job}");
+        }
+    }
+}
+
+#[test]
+fn a_trace_with_an_impossible_quality_is_refused() {
+    let folder = project(&[("job.yaml", "workload: { workflow: [{ role: draft, time: 10s, input: 100 }] }")]);
+    brooks("run job.yaml -n 1 --trace-out t.steps.jsonl").within(&folder).run().done();
+    let path = folder.path().join("t.steps.jsonl");
+    let mark = r#""x.workflow_lanes""#;
+    let trace = fs::read_to_string(&path).unwrap();
+    fs::write(&path, trace.replace(mark, &format!(r#""x.workflow_quality":1.5,{mark}"#))).unwrap();
+
+    let refusal = brooks("analyze t.steps.jsonl").within(&folder).run().fails(2, "x.workflow_quality");
+
+    assert!(refusal.stderr.contains("from 0 to 1"), "{}", refusal.stderr);
+}
+
+#[test]
+fn the_trace_of_a_team_whose_reviews_reject_and_reopen_tasks_has_the_times_of_its_run() {
+    let job = "
+architecture: planner_worker_judge
+team: { agents: 3, profile: { latency: { task: 14s, idle: 4s } } }
+workload:
+  tasks:
+    - { id: a, writes: [x] }
+    - { id: b, writes: [x] }
+    - { id: c, writes: [y] }
+    - { id: d, writes: [y] }
+    - { id: e, writes: [x] }
+";
+    let folder = project(&[("job.yaml", job)]);
+    for (setting, event) in [("pacing=async", r#""reopen""#), ("pacing=rounds --error-rate 0.4", r#""tests":["#)] {
+        let line =
+            format!("run job.yaml --set diagnosis.runs=0 --set {setting} --trace-out t.steps.jsonl --format json");
+        let run = brooks(&line).within(&folder).run().json();
+        let trace = fs::read_to_string(folder.path().join("t.steps.jsonl")).unwrap();
+        assert!(trace.contains(event), "{setting}");
+
+        let replay = brooks("replay t.steps.jsonl --format json").within(&folder).run().json();
+        let analysis = brooks("analyze t.steps.jsonl --format json").within(&folder).run().json();
+
+        assert_eq!(replay["runs"][0]["replayed_s"], run["metrics"]["makespan_s"], "{setting}");
+        assert_eq!(analysis["groups"][0]["response_s"]["mean"], run["metrics"]["response_s"].as_f64().unwrap());
+    }
+}
+
+#[test]
+fn a_replay_includes_the_wait_for_replicas_after_the_last_step() {
+    let job = "
+team: { agents: 2, profile: { latency: 10s } }
+workload: { tasks: 2 }
+consistency: { eventual: { every: 25s } }
+";
+    let folder = project(&[("job.yaml", job)]);
+    let run = brooks("run job.yaml --trace-out t.steps.jsonl --format json").within(&folder).run().json();
+
+    let replay = brooks("replay t.steps.jsonl --format json").within(&folder).run().json();
+
+    assert_eq!(run["metrics"]["makespan_s"], 25.0);
+    assert_eq!(replay["runs"][0]["replayed_s"], 25.0);
+    assert_eq!(replay["runs"][0]["time_budget"]["waiting_s"], 30.0);
+}
+
+#[test]
 fn the_trace_of_a_workflow_with_failed_requests_has_its_quality_and_takes_no_step_for_a_request() {
     let job = "
 workload:

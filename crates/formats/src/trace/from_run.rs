@@ -122,8 +122,11 @@ impl Trace {
 
         trace.header.extra = run_times::header(&run.facts, &header_times);
         trace.header.extra.set("x.model_version", crate::engine::MODEL_VERSION);
-        if log.workflow_lanes().is_some() {
+        if let Some(lanes) = log.workflow_lanes() {
             trace.header.extra.set(run_times::WORKFLOW_LANES, true);
+            if lanes.quality() < 1.0 {
+                trace.header.extra.set(run_times::WORKFLOW_QUALITY, lanes.quality());
+            }
         }
         header_events.write((&run.facts, log.agents()), None, &mut trace.header.extra);
         if let Some(periods) = leads::of_run(&run.facts, log) {

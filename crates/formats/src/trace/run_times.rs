@@ -16,6 +16,9 @@ use crate::trace::model::{Extra, Trace};
 pub(super) const WAITS: &str = "x.waits";
 /// Key of the mark on a header whose agents are the roles or the requests of a workflow.
 pub(super) const WORKFLOW_LANES: &str = "x.workflow_lanes";
+/// Key of the quality of a workflow's run. The steps show neither which loops reached their cap, nor which steps are
+/// program code, and the quality depends on both.
+pub(super) const WORKFLOW_QUALITY: &str = "x.workflow_quality";
 /// Key of the services of an agent since its last step.
 pub(super) const SERVICES: &str = "x.services";
 /// Key of the names of the resources.
@@ -189,8 +192,19 @@ pub(super) fn named_agent(value: &Value, names: &[&str]) -> Option<AgentId> {
     names.iter().position(|known| *known == name).map(AgentId::at)
 }
 
-/// Reports the malformed waits and services of a header.
+/// Returns the quality that the header of a workflow's trace states, unless it is missing or malformed.
+pub(super) fn workflow_quality(header: &Extra) -> Option<f64> {
+    header.get(WORKFLOW_QUALITY)?.as_f64().filter(|quality| (0.0..=1.0).contains(quality))
+}
+
+/// Reports the malformed quality, waits and services of a header.
 pub(super) fn check_header(header: &Extra, names: &[&str], mut bad: impl FnMut(&str, String, &str)) {
+    if let Some(value) = header.get(WORKFLOW_QUALITY).filter(|value| !value.is_null())
+        && workflow_quality(header).is_none()
+    {
+        bad(WORKFLOW_QUALITY, value.to_string(), "a number from 0 to 1");
+    }
+
     for key in [WAITS, SERVICES] {
         let entries = header.get(key).and_then(Value::as_array).into_iter().flatten();
         let mut agents = entries.filter_map(|entry| entry.get("agent")?.as_str());

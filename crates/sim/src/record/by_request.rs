@@ -12,6 +12,7 @@ use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCau
 use crate::record::facts::{AgentFacts, Facts};
 use crate::record::incident::{Incident, IncidentKind};
 use crate::record::log::Log;
+use crate::record::stats::Stats;
 use crate::record::workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
 use crate::team::AgentId;
 use crate::workload::{Script, StepAction, TaskGraph, TaskId};
@@ -40,7 +41,9 @@ pub fn by_request(graph: &TaskGraph, facts: &Facts, log: &Log) -> Option<(Facts,
 
     let agents = layout.lane_names();
     let entries = in_order_of_time(Mover::new(&layout, log.agents()).moved_entries(log));
-    let log = log.on_lanes(agents.len(), entries, layout.meanings());
+    let mut stats = Stats::default();
+    log.replay(&mut stats);
+    let log = log.on_lanes(agents.len(), entries, layout.meanings(stats.metrics().quality));
     let mut facts = Facts { agents, ..facts.clone() };
     if script.has_scopes() {
         layout.bridge_skipped_tasks(&mut facts);
@@ -295,11 +298,12 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn meanings(&self) -> WorkflowLanes {
+    fn meanings(&self, quality: f64) -> WorkflowLanes {
         WorkflowLanes {
             subject: self.subject,
             subjects: self.groups.len(),
             has_failed_request: self.failures.iter().any(Option::is_some),
+            quality_bits: quality.to_bits(),
             tasks: TaskId::all(self.graph.len()).map(|task| self.meaning(task)).collect(),
         }
     }

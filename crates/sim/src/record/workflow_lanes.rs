@@ -45,11 +45,18 @@ pub struct WorkflowLanes {
     /// The number of roles or requests. Each has several lanes if its steps overlap.
     pub subjects: usize,
     pub has_failed_request: bool,
+    /// The quality of the run, as the bits of an `f64`. A float itself would keep logs from implementing `Eq`.
+    pub(super) quality_bits: u64,
     /// By the index of the task.
     pub(super) tasks: Vec<TaskMeaning>,
 }
 
 impl WorkflowLanes {
+    /// Returns the quality of the run. The entries on the lanes do not determine it, because they omit skipped steps.
+    pub fn quality(&self) -> f64 {
+        f64::from_bits(self.quality_bits)
+    }
+
     pub fn meaning(&self, task: TaskId) -> TaskMeaning {
         self.tasks.get(task.index()).copied().unwrap_or(TaskMeaning::Step)
     }

@@ -80,8 +80,10 @@ fn emit_writes_and_task_events<O: Observer>(step: &TraceStep, landing: Landing, 
     for note in &step.events {
         let agent = note.agent.unwrap_or(step.agent);
         let task = note.task.unwrap_or(TaskId::MAX);
-        // A task is complete only once its review, vote, merge or person is done with it.
-        let delay = if note.event == TaskNoteKind::Complete { step.delay_of(note) } else { Time::ZERO };
+        // A task is complete only once its review, vote, merge or person is done with it. Its commit may then reopen
+        // other tasks.
+        let follows_commit = matches!(note.event, TaskNoteKind::Complete | TaskNoteKind::Reopen);
+        let delay = if follows_commit { step.delay_of(note) } else { Time::ZERO };
         observer.task(&TaskEvent { task, agent, at: landing.end + delay, kind: event_kind(note) });
     }
 }
@@ -166,21 +168,24 @@ fn recorded_waits(trace: &Trace, step: &TraceStep) -> impl Iterator<Item = Wait>
     waits.into_iter().flatten()
 }
 
-/// Emits the waits and services after the last steps of the agents.
-pub(super) fn emit_final_waits_and_services<O: Observer>(trace: &Trace, observer: &mut O) {
+/// Emits the waits and services after the last steps of the agents, and returns the end of the last wait.
+pub(super) fn emit_final_waits_and_services<O: Observer>(trace: &Trace, observer: &mut O) -> Time {
     let names: Vec<&str> = trace.header.agents.iter().map(|agent| agent.name.as_str()).collect();
     let agent = |value: &Value| run_times::named_agent(value, &names);
     let extra = &trace.header.extra;
     let resources = trace.resources();
 
     let waits = extra.get(run_times::WAITS).and_then(|list| run_times::waits(list, &agent, &resources));
+    let mut last_end = Time::ZERO;
     for wait in waits.into_iter().flatten() {
         observer.wait(&wait);
+        last_end = last_end.max(wait.end);
     }
     let services = extra.get(run_times::SERVICES).and_then(|list| run_times::services(list, &agent, &resources));
     for service in services.into_iter().flatten() {
         observer.service(&service);
     }
+    last_end
 }
 
 /// Returns the recipients of the messages of a step; `None` is a broadcast.

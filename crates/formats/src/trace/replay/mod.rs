@@ -22,6 +22,7 @@ use crate::team::Prices;
 use crate::trace::RunFacts;
 use crate::trace::model::{TaskNoteKind, Trace};
 use crate::trace::run_events::PendingEvents;
+use crate::trace::run_times::workflow_quality;
 use crate::trace::workflow::time_outside_steps;
 use crate::workload::TaskId;
 
@@ -56,7 +57,9 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
             free::replay(trace, &mut pending, &mut observers, &mut replay)
         };
         pending.emit_before(Time::MAX, &mut observers);
-        effects::emit_final_waits_and_services(trace, &mut observers);
+        // A simulated run can outlast its steps, for example while its replicas converge.
+        let end_of_waits = effects::emit_final_waits_and_services(trace, &mut observers);
+        replay.replayed = replay.replayed.max(end_of_waits);
         if trace.has_workflow_lanes() {
             // The tasks are steps of requests, which the statistics must not take for the requests of a stream.
             let ((stats, _), _) = &mut observers;
@@ -68,6 +71,9 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay.recorded = trace.total("duration_us").map(Time::from_us_f64);
     replay.metrics = stats.metrics();
     leave_out_skipped_steps(trace, &mut replay.metrics);
+    if let Some(quality) = workflow_quality(&trace.header.extra) {
+        replay.metrics.quality = quality;
+    }
     replay.counted = counts.beside(trace, &replay.metrics);
     replay.fill_waiting_times(trace);
 

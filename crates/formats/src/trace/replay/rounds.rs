@@ -24,12 +24,20 @@ const ARRIVAL: u8 = 1;
 struct RoundStep<'t> {
     step: &'t TraceStep,
     self_time: Time,
+    /// The recorded time at which the reply and the tests that block all agents were over.
+    processed_at: Time,
 }
 
-impl RoundStep<'_> {
+impl<'t> RoundStep<'t> {
+    fn new(trace: &Trace, step: &'t TraceStep, self_time: Time) -> RoundStep<'t> {
+        // A simulated step includes its own tests. A later test is a review, which holds up no round.
+        let is_simulated = trace.has_waits();
+        RoundStep { step, self_time, processed_at: if is_simulated { step.end } else { step.processed_at() } }
+    }
+
     /// Returns how long the tests of the step run after its reply has arrived.
     fn test_time(self) -> Time {
-        self.step.processed_at() - self.step.end
+        self.processed_at - self.step.end
     }
 }
 
@@ -128,7 +136,7 @@ pub(super) fn replay<O: Observer>(
         let recorded_gap = recorded_start - recorded_end;
         let start = RoundStart { replayed: now + recorded_gap, recorded: recorded_start };
         now = replay_round(trace, &steps, start, &mut queue, pending, observer, replay);
-        recorded_end = steps.iter().map(|entry| entry.step.processed_at()).max().unwrap_or(recorded_start);
+        recorded_end = steps.iter().map(|entry| entry.processed_at).max().unwrap_or(recorded_start);
     }
 
     // A review or a merge may outlast the last round.
@@ -139,10 +147,12 @@ pub(super) fn replay<O: Observer>(
 /// Returns the steps of each round, in order of arrival.
 fn steps_by_round<'t>(trace: &'t Trace, self_times: &[Time]) -> Vec<Vec<RoundStep<'t>>> {
     let mut steps: Vec<RoundStep<'t>> =
-        trace.steps.iter().zip(self_times).map(|(step, &self_time)| RoundStep { step, self_time }).collect();
+        trace.steps.iter().zip(self_times).map(|(step, &self_time)| RoundStep::new(trace, step, self_time)).collect();
     // On a tie, a reply with tests comes last, because its tests would block the others. The sort is stable, so other
     // ties keep the recorded order.
-    steps.order_by_key(|&RoundStep { step, .. }| (step.round, step.end, step.landing_order(), step.processed_at()));
+    steps.order_by_key(|&RoundStep { step, processed_at, .. }| {
+        (step.round, step.end, step.landing_order(), processed_at)
+    });
     steps.chunk_by(|a, b| a.step.round == b.step.round).map(<[RoundStep<'t>]>::to_vec).collect()
 }
 
