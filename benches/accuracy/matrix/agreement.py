@@ -624,14 +624,13 @@ def work_and_span(t: Trial) -> None:
     }:
         work = t.json("plan", t.input.path, *t.input.flags)["work"]
         one, many = sweep(t, sizes="1,64", reps=2)["rows"]
-        t.same(
-            "agrees",
-            "commands agree on a point",
-            work,
-            {"work_s": one["makespan_s.mean"], "span_s": many["makespan_s.mean"]},
-            "plan and sweep",
-            1e-3,
-        )
+        right = {"work_s": one["makespan_s.mean"], "span_s": many["makespan_s.mean"]}
+        if many["conflicts.mean"]:
+            # Listed tasks that write one file conflict even without chance, and are then repeated.
+            seconds = right.pop("span_s")
+            is_bounded = seconds >= work["span_s"] * 0.999
+            t.check("monotone", "no schedule beats work and span", is_bounded, "plan and sweep", f"{seconds} s")
+        t.same("agrees", "commands agree on a point", work, right, "plan and sweep", 1e-3)
 
 
 @probe({"tasks"}, 0.4)

@@ -14,6 +14,7 @@ from probes import (
     QUICK,
     RECORDED,
     WRITTEN,
+    has_fitted_server,
     means,
     one_run,
     point,
@@ -73,6 +74,9 @@ def restated(t: Trial) -> None:
         "limits": {"tokens": 10**12},
     }
     key = t.rng.choice(sorted(wide))
+    if key == "servers" and has_fitted_server(sweep(t)):
+        # A stated server would take its place.
+        return
     if options := without_batches(t):
         base = point(t, *options)
     loose = sweep(t, *options, path=variant(t, {key: wide[key]}), accept=EXIT_CODES)
@@ -159,7 +163,11 @@ def idle_mechanisms(t: Trial) -> None:
         if t.case.kind == "tasks" and "discovery" not in t.case.extras:
             idle |= {"discovery": "workload.discovery.probability=0"}
     options = without_batches(t)
-    base = sweep(t, *options)["rows"][0]
+    plain = sweep(t, *options)
+    base = plain["rows"][0]
+    if has_fitted_server(plain):
+        # A stated server would take its place.
+        del idle["servers"]
     for name in t.rng.sample(sorted(set(idle) - set(doc)), 4):
         answer = sweep(t, *options, "--set", idle[name], accept=EXIT_CODES)
         if t.code == 0:
@@ -368,7 +376,8 @@ def bounds(t: Trial) -> None:
         t.check(
             "monotone",
             "more to do is not faster",
-            slower["makespan_s"] > many["makespan_s.mean"],
+            # A run that reaches its time limit has no time, and the mean of the others says nothing.
+            slower["completed"] < many["completed"] or slower["makespan_s"] > many["makespan_s.mean"],
             "time_factor",
             f"{slower['makespan_s']} s, and {many['makespan_s.mean']} s before",
         )

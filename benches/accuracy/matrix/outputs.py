@@ -126,7 +126,8 @@ def figures_of_run(t: Trial) -> None:
             {"calls": sum(not s.get("x.cut") for s in calls)},
             {"calls": plain["metrics"]["llm_calls"]},
         )
-    lasting = sum(s["end_us"] - s["start_us"] > seconds * 1e6 / 200 for s in calls)
+    # The time for which a call waits is drawn as a wait, not as its bar.
+    lasting = sum(s["end_us"] - s["start_us"] - s.get("x.wait_us", 0) > seconds * 1e6 / 200 for s in calls)
     if lasting <= 150:
         t.check(
             "complete",
@@ -161,7 +162,7 @@ def help_is_true(t: Trial) -> None:
         is_named = noun in " ".join(t.run(command, "--help").split("Options:")[0].split("Arguments:")[1].split())
         t.run(command, t.input.path, *READERS[command], accept=EXIT_CODES)
         # The rows of a pilot with tokens are also a log of calls.
-        is_log = t.case.kind == "pilot" and "input_tokens from" in t.errors
+        is_log = t.case.kind == "pilot" and "input_tokens=input_tokens" in t.errors
         is_true = f"this is {noun}," not in t.errors if is_named else t.code == 2 or is_log
         t.check("ends", "a command takes what its help names", is_true, f"{command} of {noun}", t.errors[:120])
 

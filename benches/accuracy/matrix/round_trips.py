@@ -16,6 +16,7 @@ from probes import (
     REPS,
     SCENARIOS,
     WRITTEN,
+    has_fitted_server,
     job,
     means,
     one_run,
@@ -182,8 +183,7 @@ def recorded_totals(t: Trial) -> None:
         row = answer["rows"][-1]
         # By chance, a few overlapping requests can look as if they shared a server. The rows are then those of a
         # request alone, and the simulation of the recorded load is given apart.
-        is_shared = any(server["basis"] == "fitted" for server in answer.get("servers") or [])
-        seconds = answer["recorded"]["simulated_s"] if is_shared else row["makespan_s.mean"]
+        seconds = answer["recorded"]["simulated_s"] if has_fitted_server(answer) else row["makespan_s.mean"]
         t.same(
             "agrees",
             "the recorded team costs what was recorded",
