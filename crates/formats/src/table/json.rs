@@ -176,6 +176,20 @@ pub fn is_value(text: &[u8]) -> bool {
     is_strict_json(text) || without_nan(text).is_some_and(|text| is_strict_json(&text))
 }
 
+/// Returns the first whole line of JSON Lines, or `None` if the text has another form.
+///
+/// The first lines may be damaged. They differ from the start of a value of several lines in that every line opens an
+/// object.
+pub(crate) fn first_whole_line(text: &[u8]) -> Option<&[u8]> {
+    const EXAMINED_LINES: usize = 20;
+    let mut lines = text.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty()).take(EXAMINED_LINES);
+    let first_line = lines.clone().next()?;
+    if is_value(first_line) {
+        return Some(first_line);
+    }
+    if lines.clone().all(|line| line.starts_with(b"{")) { lines.find(|line| is_value(line)) } else { None }
+}
+
 fn is_strict_json(text: &[u8]) -> bool {
     serde_json::from_slice::<IgnoredAny>(text).is_ok()
 }

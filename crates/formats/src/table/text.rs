@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 use super::cells::{CellValue, DataTable, MAX_COLUMNS};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::encoding::{ByteOrder, UTF8_MARK, unmarked};
-use crate::table::json::{MAX_LINE, is_value, message_of, value_of, without_nan};
+use crate::table::json::{MAX_LINE, first_whole_line, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::totals::{self, TotalRow};
 
@@ -310,7 +310,7 @@ pub(super) fn json_names_of_head(start: &[u8]) -> Vec<String> {
     let objects = json.strip_prefix(b"[").unwrap_or(json);
     match serde_json::Deserializer::from_slice(objects).into_iter::<Value>().next() {
         Some(Ok(first_object)) => field_names(&first_object),
-        _ => Vec::new(),
+        _ => first_whole_line(json).and_then(|line| value_of(line).ok()).map_or_else(Vec::new, |row| field_names(&row)),
     }
 }
 
@@ -423,11 +423,10 @@ fn each_row(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>) -> 
     }
 }
 
-/// Returns true if the first line is a whole JSON value or the only line. Otherwise, objects may span several lines.
+/// Returns true if each line is a record, or if there is only one line. Otherwise, objects may span several lines.
 fn is_json_lines(bytes: &[u8]) -> bool {
     let mut lines = bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
-    let first_line = lines.next().unwrap_or_default();
-    is_value(first_line) || lines.next().is_none()
+    first_whole_line(bytes).is_some() || lines.nth(1).is_none()
 }
 
 /// Calls `each` for the value on every line that is not blank.

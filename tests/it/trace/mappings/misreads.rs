@@ -49,6 +49,18 @@ fn plain_lines_before_json_lines_are_skipped() {
 }
 
 #[test]
+fn a_damaged_first_line_is_treated_like_any_other_damaged_line() {
+    let table = lines(&[call(0), call(10)]);
+    let log = format!("{}\n{table}", &table[..40]);
+
+    run("replay", "log.jsonl", &log, &[]).fails(2, "log.jsonl:1: not JSON");
+    let skipped = run("replay", "log.jsonl", &log, &["--skip-bad", "--format", "json"]).json();
+
+    assert_eq!(Totals::from_json(&skipped), Totals::standard(2));
+    assert_eq!(skipped["ledger"]["rows"], 3);
+}
+
+#[test]
 fn rows_that_only_name_a_model_are_not_calls() {
     let asked = |time| json!({ "timestamp": at(time), "model": "gpt-4.1" });
     let log = lines(&[asked(0), without(call(3), &["end"]), asked(10), without(call(13), &["end"])]);

@@ -185,11 +185,10 @@ fn removed_rows(
 
 /// Counts the lines of data in a file that could not be read. Any other file counts as one row.
 fn count_rows(file: &SourceFile) -> usize {
-    let mut lines = file.bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
-    let first_line = lines.next().unwrap_or_default();
+    let lines = file.bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
     match TableFormat::infer(&file.bytes) {
-        TableFormat::Json if json::is_value(first_line) => 1 + lines.count(),
-        TableFormat::Csv if !file.bytes.contains(&0) => lines.count().max(1),
+        TableFormat::Json if json::first_whole_line(&file.bytes).is_some() => lines.count(),
+        TableFormat::Csv if !file.bytes.contains(&0) => lines.skip(1).count().max(1),
         _ => 1,
     }
 }

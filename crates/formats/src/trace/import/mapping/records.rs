@@ -54,7 +54,7 @@ pub(in crate::trace::import) fn sample(file: &SourceFile) -> Option<SourceFile> 
     const SAMPLE_BYTES: usize = 4 << 20;
     let start = file.bytes.get(..SAMPLE_BYTES)?;
     let has_lines = match TableFormat::infer(start) {
-        TableFormat::Json => json::is_value(start.split(|&byte| byte == b'\n').next()?),
+        TableFormat::Json => json::first_whole_line(start).is_some(),
         // Workbooks and UTF-16 tables contain NUL bytes, and cannot be cut at a line feed.
         TableFormat::Csv => !start.contains(&0),
         TableFormat::Parquet => false,
