@@ -8,4 +8,3 @@ pub mod runner;
 
 pub(crate) use each_run::for_each_run;
 pub use replications::Replications;
-pub(crate) use replications::ZEROS;

@@ -19,7 +19,7 @@ use crate::workload::TaskGraph;
 /// The largest number of replications in a piece, which is the unit of work that one thread runs at a time.
 pub(crate) const PIECE: u64 = 512;
 /// Stands in for the columns that [`Replications::run_piece`] leaves empty.
-pub(crate) static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
+static ZEROS: [f64; PIECE as usize] = [0.0; PIECE as usize];
 
 /// Figures of a point's replications.
 #[derive(Clone, Debug, Default)]

@@ -7,7 +7,6 @@
 use crate::engine::Digest;
 use crate::experiment::Replications;
 use crate::experiment::incident_sums::IncidentSums;
-use crate::experiment::replication::ZEROS;
 use crate::experiment::replication::runner::{self, PIECE};
 use crate::experiment::requests::RequestFigure;
 use crate::experiment::spend::Spend;
@@ -256,34 +255,51 @@ fn join_digests(earlier: Option<Digest>, next: Option<Digest>) -> Option<Digest>
 /// Values of a metric: all of them up to [`EXACT`], then a histogram.
 #[derive(Clone, Debug)]
 enum MetricColumn {
-    /// The number of values so far, all of which are zero.
-    Zeros(usize),
+    /// The values so far are all the same. Most metrics are always 0 in a scenario, and some are always 1.
+    Constant {
+        value: f64,
+        count: usize,
+    },
     Exact(Vec<f64>),
     Counted(LogHistogram),
 }
 
 impl Default for MetricColumn {
     fn default() -> MetricColumn {
-        MetricColumn::Zeros(0)
+        MetricColumn::Constant { value: 0.0, count: 0 }
     }
 }
 
 impl MetricColumn {
     fn add_zeros(&mut self, more: usize) {
-        if let MetricColumn::Zeros(count) = self {
+        if let MetricColumn::Constant { value: 0.0, count } = self {
             *count += more;
             return;
         }
-        for added in (0..more).step_by(ZEROS.len()) {
-            self.extend(&ZEROS[..ZEROS.len().min(more - added)]);
+        self.repeat(0.0, more);
+    }
+
+    fn repeat(&mut self, value: f64, times: usize) {
+        let copies = vec![value; times.min(PIECE as usize)];
+        for added in (0..times).step_by(PIECE as usize) {
+            self.extend(&copies[..copies.len().min(times - added)]);
         }
     }
 
     fn extend(&mut self, values: &[f64]) {
+        if let (MetricColumn::Constant { value, count: 0 }, Some(&first)) = (&mut *self, values.first())
+            && first.is_normal()
+        {
+            *value = first;
+        }
+
         match self {
-            &mut MetricColumn::Zeros(count) => {
+            MetricColumn::Constant { value, count } if values.iter().all(|new| new.to_bits() == value.to_bits()) => {
+                *count += values.len();
+            }
+            &mut MetricColumn::Constant { value, count } => {
                 *self = MetricColumn::Exact(Vec::new());
-                self.add_zeros(count);
+                self.repeat(value, count);
                 self.extend(values);
             }
             MetricColumn::Exact(known) if known.len() + values.len() <= EXACT => known.extend_from_slice(values),
@@ -300,11 +316,11 @@ impl MetricColumn {
     /// Summarises the values. `t` is the quantile of Student's distribution for the confidence interval.
     fn summary(&mut self, t: f64) -> Option<Summary> {
         match self {
-            MetricColumn::Zeros(count) => {
-                // Two zeros have the same moments and quantiles as any larger number of them.
-                let mut zeros = [0.0; 2];
-                let kept = zeros.len().min(*count);
-                let summary = Summary::from_sample_with_t(&mut zeros[..kept], t)?;
+            MetricColumn::Constant { value, count } => {
+                // Two equal values have the same moments and quantiles as any larger number of them.
+                let mut pair = [*value; 2];
+                let kept = pair.len().min(*count);
+                let summary = Summary::from_sample_with_t(&mut pair[..kept], t)?;
                 Some(Summary { n: *count, ..summary })
             }
             MetricColumn::Exact(values) => Summary::from_sample_with_t(values, t),
@@ -334,6 +350,23 @@ mod tests {
                 }
 
                 assert_eq!(counted.summary(2.0), stored.summary(2.0), "{zeros} zeros, then {later:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn counting_a_constant_gives_the_same_summary_as_storing_it() {
+        for (value, copies) in [(1.0, 1), (0.3, 2), (-2.5, 700), (0.3, EXACT), (0.3, EXACT + 1)] {
+            for (later, zeros) in [(&[][..], 0), (&[][..], 4), (&[0.3, 5.0][..], 0)] {
+                let summaries = [MetricColumn::default(), MetricColumn::Exact(Vec::new())].map(|mut column| {
+                    column.repeat(value, copies);
+                    column.extend(later);
+                    column.add_zeros(zeros);
+                    column.summary(2.0).expect("not empty")
+                });
+
+                assert_eq!(summaries[0], summaries[1], "{copies} times {value}, then {later:?} and {zeros} zeros");
+                assert_eq!(summaries[0].n, copies + later.len() + zeros);
             }
         }
     }

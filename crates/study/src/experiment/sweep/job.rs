@@ -17,6 +17,9 @@ use crate::simulation::Scenario;
 
 /// The number of runs whose full figures are held in memory at once, per four threads.
 const ROUND: u64 = 1 << 18;
+/// The number of pieces of one job that a round has for each thread. Short rounds let a long job reuse the memory of
+/// its earlier pieces, but the threads wait for each other at the end of every round.
+const PIECES_PER_THREAD: u64 = 16;
 
 /// Control of a running sweep.
 pub struct Control<'a> {
@@ -157,10 +160,12 @@ struct JobPiece {
 fn next_pieces(jobs: &[PointJob]) -> Vec<JobPiece> {
     let mut pieces = Vec::new();
     let mut runs_left = round();
+    let most_runs_of_job = PIECES_PER_THREAD * PIECE * runner::threads() as u64;
     for (index, job) in jobs.iter().enumerate() {
         let mut start = job.sums.len();
         let mut digest = job.sums.open_digest();
-        while start < job.want && runs_left > 0 {
+        let stop_at = job.want.min(start + most_runs_of_job);
+        while start < stop_at && runs_left > 0 {
             // A piece ends at the next multiple of `PIECE`, or at the job's last replication.
             let end = (start / PIECE * PIECE + PIECE).min(job.want);
             runs_left = runs_left.saturating_sub(end - start);
