@@ -149,7 +149,8 @@ impl Comparison<'_> {
             });
         }
         if (1..fixed.count()).contains(&fits.count()) {
-            self.verdicts.table.notes.push("σ is given only where the law fits all sizes within 10 %.".to_owned());
+            let note = "σ is given only where Gunther's law fits all sizes within 10 %.";
+            self.verdicts.table.notes.push(note.to_owned());
         }
     }
 
