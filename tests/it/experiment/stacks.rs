@@ -50,6 +50,81 @@ fn speedup_stack_blames_task_shortage_only_for_agents_without_tasks() {
     assert_part(&four, "whole_tasks", 1.8);
 }
 
+/// A job of 35 minutes, of which 7 are serial. The critical path takes 18 minutes, or 16 once the graph is loosened.
+const PLAN: &str = "
+workload:
+  tasks:
+    - { id: a, time: 3m }
+    - { id: b, time: 6m, depends_on: [a] }
+    - { id: c, time: 9m, depends_on: [a] }
+    - { id: d, time: 4m, depends_on: [a] }
+    - { id: e, time: 2m, depends_on: [a] }
+    - { id: f, time: 3m, depends_on: [b, d] }
+    - { id: g, time: 2m, depends_on: [c] }
+    - { id: h, time: 2m, depends_on: [d] }
+    - { id: i, time: 4m, depends_on: [e, f, g, h] }
+team: { profile: { latency: 60s } }
+";
+
+#[test]
+fn dependencies_get_the_whole_loss_above_the_critical_path_of_a_chain() {
+    for agents in [4, 6, 8, 16] {
+        let sweep = sweep_json(PLAN, &format!("-n 1,{agents} -r 2"));
+        let law = 35.0 / (7.0 + 28.0 / f64::from(agents));
+        assert_part(&sweep, "dependencies", law - 35.0 / 18.0);
+        assert_part(&sweep, "whole_tasks", 0.0);
+    }
+}
+
+#[test]
+fn curves_with_and_without_a_stack_name_the_same_cause() {
+    let options = "-r 2 --axis team.profile.latency=10s,20s,30s";
+    let serial = TWELVE.replace("fraction: 1", "fraction: 0.75, free: after");
+    for (job, agents, cause) in [(PLAN, 8, "dependencies"), (serial.as_str(), 64, "too_few_tasks")] {
+        let sweep = sweep_json(job, &format!("-n 1,2,{agents} {options}"));
+        let curves = sweep["laws"].as_array().expect("curves");
+        assert!(sweep["speedup_stacks"].as_array().expect("stacks").len() < curves.len());
+        assert!(curves.iter().all(|curve| curve["cause"] == cause), "{}", sweep["laws"]);
+    }
+}
+
+#[test]
+fn loss_of_a_graph_is_divided_between_dependencies_and_whole_tasks() {
+    // Three agents need four rounds, because the chain starts last. Without the chain, seven tasks need three rounds.
+    let job = "
+workload:
+  tasks: [{id: a}, {id: b}, {id: c}, {id: d}, {id: e}, {id: f, depends_on: [e]}, {id: g, depends_on: [f]}]
+team: { profile: { latency: 10s } }
+";
+    assert_part(&sweep_json(job, "-n 1,3 -r 2"), "dependencies", 3.0 - 7.0 / 4.0);
+
+    // Two agents need five rounds, or four without the chain. The chain's bound of 7/3 is above the law.
+    let two = sweep_json(job, "-n 1,2 -r 2");
+    assert_part(&two, "dependencies", 7.0 / 4.0 - 7.0 / 5.0);
+    assert_part(&two, "whole_tasks", 2.0 - 7.0 / 4.0);
+}
+
+#[test]
+fn long_task_on_the_critical_path_is_not_blamed_on_dependencies() {
+    // The dependency lengthens the critical path only from 100 to 105 seconds.
+    let job = "
+workload:
+  tasks: [{id: a, time: 5s}, {id: b, time: 100s, depends_on: [a]}, {id: c, time: 45s}]
+team: { profile: { latency: 10s } }
+";
+    let sweep = sweep_json(job, "-n 1,3 -r 2");
+    assert_part(&sweep, "dependencies", 1.5 - 150.0 / 105.0);
+    assert_part(&sweep, "whole_tasks", 1.5);
+}
+
+#[test]
+fn serial_tasks_that_the_law_counts_lose_nothing_to_dependencies() {
+    // Three serial tasks are followed by one round of nine.
+    let sweep = sweep_json(&TWELVE.replace("fraction: 1", "fraction: 0.75, free: after"), "-n 1,12 -r 2");
+    assert_part(&sweep, "dependencies", 0.0);
+    assert_part(&sweep, "whole_tasks", 12.0 / 3.75 - 3.0);
+}
+
 #[test]
 fn speedup_stack_shows_helpful_causes_as_negative_losses() {
     let mixed = "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\n\

@@ -46,30 +46,15 @@ pub fn serial_tasks(graph: &TaskGraph) -> Vec<TaskId> {
     serial
 }
 
-/// Returns true if the graph has at least one stage, and every stage has at least `workers` independent tasks. A stage
-/// is a run of non-serial tasks in the topological order. In such a graph, workers idle within a stage only because its
-/// tasks do not divide evenly among them.
+/// Returns the stages of a graph, first to last. A stage is either one serial task, or all the tasks that lie between
+/// two serial tasks, before the first or after the last.
+///
+/// For example, if `b` and `c` depend on `a`, and `d` depends on both, then the stages are `[a]`, `[b, c]` and `[d]`.
 #[doc(hidden)]
-pub fn has_only_wide_stages(graph: &TaskGraph, workers: usize) -> bool {
+pub fn stages(graph: &TaskGraph) -> Vec<&[TaskId]> {
     let mut is_serial = vec![false; graph.len()];
     for id in serial_tasks(graph) {
         is_serial[id.index()] = true;
     }
-
-    let mut has_stage = false;
-    for stage in graph.topological().split(|id| is_serial[id.index()]) {
-        if stage.is_empty() {
-            continue;
-        }
-        if stage.len() < workers || !depend_only_on_serial_tasks(graph, stage, &is_serial) {
-            return false;
-        }
-        has_stage = true;
-    }
-    has_stage
-}
-
-/// Returns true if all dependencies of a stage's tasks are serial, so that the tasks are independent of each other.
-fn depend_only_on_serial_tasks(graph: &TaskGraph, stage: &[TaskId], is_serial: &[bool]) -> bool {
-    stage.iter().flat_map(|&id| &graph[id].depends_on).all(|dependency| is_serial[dependency.index()])
+    graph.topological().chunk_by(|a, b| !is_serial[a.index()] && !is_serial[b.index()]).collect()
 }

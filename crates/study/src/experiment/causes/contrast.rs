@@ -8,12 +8,11 @@
 
 use crate::architecture::Hierarchical;
 use crate::engine::{OrderBy, ROUNDING_ERROR, Samplers};
-use crate::experiment::causes::ideal::ideal_speedup;
+use crate::experiment::causes::ideal::{GraphGap, ideal_speedup};
 use crate::experiment::causes::stack::MEMBER_SPEED_CAUSES;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Trial, mean_time};
-use crate::workload::serial::has_only_wide_stages;
 
 /// Runs of each variant when explaining the gap to a law. A few are enough, because the causes only have to be named.
 const GAP_RUNS: u64 = 6;
@@ -170,39 +169,26 @@ impl GapStudy<'_> {
         if remainder / by_graph > NOISE_FACTOR {
             factors.push(CauseFactor { cause: Cause::unexplained(), factor: remainder / by_graph });
         }
-        factors.push(CauseFactor { cause: self.limiting_task_property(remainder), factor: by_graph });
+        let graph = GraphGap { team: &without_overheads, draws: self.pair.runs, predicted: self.predicted, ideal };
+        let cause = self.limiting_arrivals(remainder).unwrap_or_else(|| graph.largest_cause());
+        factors.push(CauseFactor { cause, factor: by_graph });
         factors
     }
 
-    /// Returns the property of the tasks that is responsible for the task graph's part of the gap. `remainder` is the
+    /// Returns the cause `arrivals` if it is responsible for the task graph's part of the gap. `remainder` is the
     /// factor that overheads and group leads do not explain.
-    fn limiting_task_property(&self, remainder: f64) -> Cause {
-        let [team, _] = &self.pair.sides;
-        let workers = team.workers().len();
-        let find_cause = |key: &str| self.pair.causes.iter().find(|cause| cause.kind.key == key);
-        // A cause is responsible if removing it, in addition to the overheads, brings the team closer to the law. For
-        // a job without that cause, the law predicts a speedup of `workers`.
-        let share_of_law_with_cause = 1.0 / remainder;
-        let removal_narrows_gap = |cause: &Cause| {
-            let off = [&self.overheads[..], &[cause]].concat();
-            let speedup_without_cause = self.factor_without(&off) * self.measured;
-            let share_of_law_without_cause = speedup_without_cause / workers as f64;
-            share_of_law_without_cause > share_of_law_with_cause
-        };
+    fn limiting_arrivals(&self, remainder: f64) -> Option<Cause> {
+        let arrivals = self.pair.causes.iter().find(|cause| cause.kind.key == "arrivals")?;
+        if self.is_stream {
+            return Some(arrivals.clone());
+        }
 
-        if let Some(arrivals) = find_cause("arrivals")
-            && (self.is_stream || removal_narrows_gap(arrivals))
-        {
-            return arrivals.clone();
-        }
-        if let Some(dependencies) = find_cause("dependencies")
-            && remainder > 1.0
-            && !has_only_wide_stages(&team.scenario.graph, workers)
-            && removal_narrows_gap(dependencies)
-        {
-            return dependencies.clone();
-        }
-        Cause::whole_tasks()
+        // Arrivals are responsible if removing them, in addition to the overheads, brings the team closer to the law.
+        // For a job without them, the law predicts a speedup equal to the number of workers.
+        let [team, _] = &self.pair.sides;
+        let off = [&self.overheads[..], &[arrivals]].concat();
+        let share_of_law_without = self.factor_without(&off) * self.measured / team.workers().len() as f64;
+        (share_of_law_without > 1.0 / remainder).then(|| arrivals.clone())
     }
 }
 

@@ -1,15 +1,10 @@
 //! Computes the ideal speedup: what the task graph alone allows a team with equal agents, mean task times and no
 //! overhead. It shows how much of a team's shortfall from a scaling law is due to the tasks themselves.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-
 use crate::architecture::Hierarchical;
-use crate::engine::Time;
+use crate::experiment::causes::schedule::{TaskOrder, can_be_loosened, makespan};
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::Trial;
-use crate::workload::TaskGraph;
-use crate::workload::serial::has_only_wide_stages;
 
 /// A team without overheads may miss the ideal schedule by this factor, because it takes the tasks in another order.
 const TASK_ORDER_SLACK: f64 = 1.1;
@@ -19,6 +14,8 @@ const NEGLIGIBLE_GAP: f64 = 1e-6;
 const ABOVE_LAW: f64 = 1.001;
 /// A speedup reaches the law's if it is more than this share of it.
 const NEAR_LAW: f64 = 0.999;
+/// With this many agents no task waits for one, so a schedule is as long as its critical path.
+const UNLIMITED_AGENTS: usize = usize::MAX;
 
 /// Explains the gap between the speedup that a scaling law has `predicted` and the `measured` speedup of `team`, which
 /// must have all causes of loss switched off. Returns the part of the gap that each property of the task graph accounts
@@ -88,59 +85,105 @@ impl Gap<'_> {
         } else {
             remainder
         };
-        parts.extend(self.divide_graph_loss(by_graph));
+        if by_graph <= NEGLIGIBLE_GAP {
+            return parts;
+        }
+
+        if let Some(arrivals) = self.limiting_arrivals() {
+            parts.push((arrivals, by_graph));
+        } else {
+            let graph = GraphGap { team: self.team, draws: self.draws, predicted: self.predicted, ideal: self.ideal };
+            parts.extend(graph.divide(by_graph));
+        }
         parts
     }
 
-    /// Attributes the task graph's `loss` to properties of the tasks.
-    fn divide_graph_loss(&self, loss: f64) -> Vec<(Cause, f64)> {
-        let property = self.limiting_property();
+    /// Returns the cause `arrivals` if late tasks hold back even an ideal schedule.
+    fn limiting_arrivals(&self) -> Option<Cause> {
+        let arrivals = active_cause(self.team, "arrivals")?;
+        let speedup = ideal_with_all_workers(&without(self.team, [&arrivals]), self.draws);
+        (speedup > TASK_ORDER_SLACK * self.ideal).then_some(arrivals)
+    }
+}
+
+/// The difference between a law and the ideal schedule of a task graph.
+pub(super) struct GraphGap<'a> {
+    /// A team without overheads.
+    pub(super) team: &'a Trial,
+    /// How often random work is drawn.
+    pub(super) draws: u64,
+    /// The speedup according to the law.
+    pub(super) predicted: f64,
+    /// The speedup of an ideal schedule.
+    pub(super) ideal: f64,
+}
+
+impl GraphGap<'_> {
+    /// Returns the cause with the largest part of the gap.
+    pub(super) fn largest_cause(&self) -> Cause {
+        let parts = self.divide(self.predicted - self.ideal);
+        parts.into_iter().max_by(|(_, a), (_, b)| a.total_cmp(b)).map_or_else(Cause::whole_tasks, |(cause, _)| cause)
+    }
+
+    /// Divides a team's `loss` between the dependencies and the division of the work into tasks. The loss can differ a
+    /// little from the gap, because the team takes its tasks in another order than the ideal schedule.
+    fn divide(&self, loss: f64) -> Vec<(Cause, f64)> {
+        let by_dependencies = self.lost_to_dependencies();
+        if by_dependencies <= NEGLIGIBLE_GAP {
+            return self.name_division(loss);
+        }
+
+        let by_division = (self.predicted - self.ideal - by_dependencies).min(loss);
+        let mut parts = self.name_division(by_division);
+        parts.extend(Cause::named("dependencies").map(|cause| (cause, loss - by_division)));
+        parts
+    }
+
+    /// Returns the part of the gap that is due to dependencies which the law does not count. They cost what loosening
+    /// them would gain, and everything above the bound of a chain of tasks.
+    fn lost_to_dependencies(&self) -> f64 {
+        let scenario = &self.team.scenario;
+        let gap = self.predicted - self.ideal;
+        if gap <= NEGLIGIBLE_GAP || (scenario.graphs.is_none() && !can_be_loosened(&scenario.graph)) {
+            return 0.0;
+        }
+
+        let schedules = [
+            (TaskOrder::Loosened, self.team.workers().len()),
+            (TaskOrder::Stated, UNLIMITED_AGENTS),
+            (TaskOrder::Loosened, UNLIMITED_AGENTS),
+        ];
+        let [loosened, path_bound, loosened_path_bound] = speedups(self.team, self.draws, schedules);
+
+        // If loosening hardly shortens the critical path, then long tasks set its length, and not a chain.
+        let is_chain = loosened_path_bound > TASK_ORDER_SLACK * path_bound + NEGLIGIBLE_GAP;
+        let bound = if is_chain { self.predicted.min(path_bound) } else { self.predicted };
+        let by_division = (bound - self.ideal.max(loosened)).max(0.0);
+        gap - by_division
+    }
+
+    /// Attributes a `loss` from the division of the work to too few tasks, to tasks that divide unevenly, or to both.
+    fn name_division(&self, loss: f64) -> Vec<(Cause, f64)> {
+        let Some(too_few_tasks) = active_cause(self.team, "too_few_tasks") else {
+            return vec![(Cause::whole_tasks(), loss)];
+        };
+
         let tasks = self.team.scenario.graph.tasks();
-        if property.kind.key == "too_few_tasks" && tasks.iter().all(|task| task.depends_on.is_empty()) {
+        if tasks.iter().all(|task| task.depends_on.is_empty()) {
             // With n independent tasks of equal size, the speedup would be n. Any shortfall from n is due to unequal
             // sizes.
             let by_sizes = (self.predicted.min(tasks.len() as f64) - self.ideal).min(loss);
             if by_sizes > NEGLIGIBLE_GAP {
-                return vec![(Cause::whole_tasks(), by_sizes), (property, loss - by_sizes)];
+                return vec![(Cause::whole_tasks(), by_sizes), (too_few_tasks, loss - by_sizes)];
             }
         }
-        vec![(property, loss)]
+        vec![(too_few_tasks, loss)]
     }
+}
 
-    /// Returns the property of the tasks that keeps even an ideal schedule below the law.
-    fn limiting_property(&self) -> Cause {
-        let graph = &self.team.scenario.graph;
-        let workers = self.team.workers().len();
-        let is_wide = has_only_wide_stages(graph, workers);
-        if is_wide && graph.tasks().iter().all(|task| task.release == Time::ZERO) {
-            return Cause::whole_tasks();
-        }
-
-        let active = Cause::active_among(self.team, Cause::is_about_tasks);
-        let active_cause = |key: &str| active.iter().find(|cause| cause.kind.key == key);
-        let speedup_without = |cause: &Cause| ideal_with_all_workers(&without(self.team, [cause]), self.draws);
-
-        if let Some(arrivals) = active_cause("arrivals")
-            && speedup_without(arrivals) > TASK_ORDER_SLACK * self.ideal
-        {
-            return arrivals.clone();
-        }
-        // Dependencies are responsible if the ideal schedule reaches a larger share of the law without them. The law
-        // then predicts a speedup of `workers`.
-        let share_of_law = self.ideal / self.predicted;
-        if let Some(dependencies) = active_cause("dependencies")
-            && !is_wide
-            && speedup_without(dependencies) / workers as f64 > share_of_law
-        {
-            return dependencies.clone();
-        }
-        if let Some(too_few_tasks) = active_cause("too_few_tasks")
-            && graph.len() < workers
-        {
-            return too_few_tasks.clone();
-        }
-        Cause::whole_tasks()
-    }
+/// Returns the cause with this key if its switch changes `team`.
+fn active_cause(team: &Trial, key: &str) -> Option<Cause> {
+    Cause::active_among(team, |cause| cause.kind.key == key).pop()
 }
 
 fn ideal_with_all_workers(team: &Trial, draws: u64) -> f64 {
@@ -150,11 +193,17 @@ fn ideal_with_all_workers(team: &Trial, draws: u64) -> f64 {
 /// Returns the speedup of a greedy schedule in which `idle_workers` of the workers take no tasks. Random work is drawn
 /// `draws` times.
 pub(super) fn ideal_speedup(team: &Trial, draws: u64, idle_workers: usize) -> f64 {
+    let [speedup] = speedups(team, draws, [(TaskOrder::Stated, team.workers().len() - idle_workers)]);
+    speedup
+}
+
+/// Returns the speedups of several greedy schedules, each given by an order and a number of agents.
+fn speedups<const N: usize>(team: &Trial, draws: u64, schedules: [(TaskOrder, usize); N]) -> [f64; N] {
     let source = team.scenario.graphs.as_ref();
     let workers = team.workers();
     let mut redrawn_team = team.clone();
     let mut solo_seconds = 0.0;
-    let mut team_seconds = 0.0;
+    let mut team_seconds = [0.0; N];
 
     let replications = if source.is_some() { draws } else { 1 };
     for replication in 0..replications {
@@ -170,60 +219,10 @@ pub(super) fn ideal_speedup(team: &Trial, draws: u64, idle_workers: usize) -> f6
             seconds = graph.tasks().iter().map(|task| task.size).collect();
         }
 
-        solo_seconds += makespan(graph, &seconds, 1).as_secs();
-        team_seconds += makespan(graph, &seconds, workers.len() - idle_workers).as_secs();
-    }
-    solo_seconds / team_seconds
-}
-
-/// What happens to a task.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum TaskEvent {
-    Arrives,
-    Finishes,
-}
-
-/// Pending events with their times and the indices of their tasks, the earliest first.
-type Events = BinaryHeap<Reverse<(Time, TaskEvent, usize)>>;
-
-/// Returns the time in which `free_agents` agents finish if each takes the first task that is ready.
-fn makespan(graph: &TaskGraph, seconds: &[f64], mut free_agents: usize) -> Time {
-    let tasks = graph.tasks();
-    // A task waits for its dependencies and for its own arrival.
-    let mut waits: Vec<usize> = tasks.iter().map(|task| task.depends_on.len() + 1).collect();
-    let mut events: Events =
-        tasks.iter().enumerate().map(|(index, task)| Reverse((task.release, TaskEvent::Arrives, index))).collect();
-    let mut ready = BinaryHeap::new();
-    let mut end = Time::ZERO;
-
-    while let Some(Reverse((now, event, task))) = events.pop() {
-        end = now;
-        if event == TaskEvent::Finishes {
-            free_agents += 1;
-            for dependent in &tasks[task].dependents {
-                end_one_wait(dependent.index(), &mut waits, &mut ready);
-            }
-        } else {
-            end_one_wait(task, &mut waits, &mut ready);
-        }
-
-        // Tasks start only once all events at this time have been handled.
-        let has_simultaneous_event = |events: &Events| events.peek().is_some_and(|Reverse((time, ..))| *time <= now);
-        while free_agents > 0
-            && !has_simultaneous_event(&events)
-            && let Some(Reverse(next)) = ready.pop()
-        {
-            free_agents -= 1;
-            events.push(Reverse((now + Time::from_secs(seconds[next]), TaskEvent::Finishes, next)));
+        solo_seconds += makespan(graph, &seconds, TaskOrder::Stated, 1).as_secs();
+        for (total, (order, agents)) in team_seconds.iter_mut().zip(schedules) {
+            *total += makespan(graph, &seconds, order, agents).as_secs();
         }
     }
-    end
-}
-
-/// Ends one of the waits of a task, and marks the task as ready if that was the last one.
-fn end_one_wait(task: usize, waits: &mut [usize], ready: &mut BinaryHeap<Reverse<usize>>) {
-    waits[task] -= 1;
-    if waits[task] == 0 {
-        ready.push(Reverse(task));
-    }
+    team_seconds.map(|seconds| solo_seconds / seconds)
 }

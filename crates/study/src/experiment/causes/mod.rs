@@ -15,6 +15,7 @@ mod ideal;
 mod remedies;
 mod removal;
 mod robustness;
+mod schedule;
 mod source;
 mod stack;
 mod stream;

@@ -212,7 +212,7 @@ impl Cause {
 
     /// Returns the active causes for which `is_wanted` is true. Skipping the other causes saves time, because a switch
     /// that edits tasks copies the whole task graph.
-    pub(super) fn active_among(team: &Trial, is_wanted: fn(&Cause) -> bool) -> Vec<Cause> {
+    pub(super) fn active_among(team: &Trial, is_wanted: impl Fn(&Cause) -> bool) -> Vec<Cause> {
         let resources = team.scenario.resources.iter().map(Cause::of_resource);
         let kinds =
             KINDS.iter().map(|kind| Cause { is_tuned: is_tuned(kind.key, &team.scenario.team), ..Cause::new(kind) });
