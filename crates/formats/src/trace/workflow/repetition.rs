@@ -126,7 +126,7 @@ struct Repetition {
 /// A possible repetition. The fields are ordered so that the best candidate is the greatest: the longest, then the one
 /// with the shortest period, then the earliest.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Candidate {
+struct PossibleRepetition {
     /// Number of spans in all complete items.
     length: usize,
     period: Reverse<usize>,
@@ -135,9 +135,9 @@ struct Candidate {
     range_end: usize,
 }
 
-impl Candidate {
+impl PossibleRepetition {
     /// Returns the repetition in a periodic range of the row. The repetition begins at the first span with a call.
-    fn in_range(row: &[&SpanNode], range_start: usize, range_end: usize, period: usize) -> Option<Candidate> {
+    fn in_range(row: &[&SpanNode], range_start: usize, range_end: usize, period: usize) -> Option<PossibleRepetition> {
         let start = (range_start..range_end).find(|&index| row[index].shape != NO_CALLS)?;
         let item_count = (range_end - start) / period;
         if item_count < 2 {
@@ -149,12 +149,17 @@ impl Candidate {
         if repeats_role {
             return None;
         }
-        Some(Candidate { length: item_count * period, period: Reverse(period), start: Reverse(start), range_end })
+        Some(PossibleRepetition {
+            length: item_count * period,
+            period: Reverse(period),
+            start: Reverse(start),
+            range_end,
+        })
     }
 }
 
 /// Returns a candidate for each range of the row in which every span has the same shape as the span one period earlier.
-fn all_candidates(row: &[&SpanNode]) -> BinaryHeap<Candidate> {
+fn all_candidates(row: &[&SpanNode]) -> BinaryHeap<PossibleRepetition> {
     let mut candidates = BinaryHeap::new();
     for period in 1..=MAX_PERIOD.min(row.len() / 2) {
         let mut start = 0;
@@ -163,7 +168,7 @@ fn all_candidates(row: &[&SpanNode]) -> BinaryHeap<Candidate> {
             if continues_pattern {
                 continue;
             }
-            if let Some(candidate) = Candidate::in_range(row, start, end, period) {
+            if let Some(candidate) = PossibleRepetition::in_range(row, start, end, period) {
                 candidates.push(candidate);
             }
             // The first period of the next range ends with the span that broke the pattern.
@@ -179,7 +184,9 @@ fn repetitions(row: &[&SpanNode]) -> SortedSet<Repetition> {
     let mut found = SortedSet::new();
     let mut is_taken = vec![false; row.len()];
 
-    while let Some(Candidate { length, period: Reverse(period), start: Reverse(start), range_end }) = candidates.pop() {
+    while let Some(PossibleRepetition { length, period: Reverse(period), start: Reverse(start), range_end }) =
+        candidates.pop()
+    {
         let end = start + length;
         if !is_taken[start..end].contains(&true) {
             is_taken[start..end].fill(true);
@@ -190,7 +197,7 @@ fn repetitions(row: &[&SpanNode]) -> SortedSet<Repetition> {
         // A longer repetition can only have taken spans at the ends of this one, so try again with the free middle.
         let free_start = (start..range_end).find(|&index| !is_taken[index]).unwrap_or(range_end);
         let free_end = (free_start..range_end).find(|&index| is_taken[index]).unwrap_or(range_end);
-        if let Some(shorter) = Candidate::in_range(row, free_start, free_end, period) {
+        if let Some(shorter) = PossibleRepetition::in_range(row, free_start, free_end, period) {
             candidates.push(shorter);
         }
     }

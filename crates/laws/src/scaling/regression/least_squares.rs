@@ -50,7 +50,7 @@ pub(crate) struct Minimum {
 /// Returns the best minimum over all starting points of the law.
 pub(crate) fn minimise(law: &dyn ScalingLaw, points: &[Point]) -> Minimum {
     let problem = LeastSquares::new(law, points);
-    let mut best = Candidate { theta: [0.0; 3], rss: f64::INFINITY };
+    let mut best = ScoredParameters { theta: [0.0; 3], rss: f64::INFINITY };
     for shape in law.starts(largest_team(points)).into_iter().chain(law.start_from_points(points)) {
         let found = problem.descend(problem.with_best_lambda(shape));
         if found.rss < best.rss {
@@ -58,7 +58,7 @@ pub(crate) fn minimise(law: &dyn ScalingLaw, points: &[Point]) -> Minimum {
         }
     }
 
-    let Candidate { theta, rss } = best;
+    let ScoredParameters { theta, rss } = best;
     let (normal, _) = problem.normal_equations(&theta);
     let dropped = problem.at_bounds(&theta);
 
@@ -83,7 +83,7 @@ pub(crate) fn minimise_with_fixed(
     problem.low[index] = value;
     problem.high[index] = value;
     start[index] = value;
-    let Candidate { theta, rss } = problem.descend(start);
+    let ScoredParameters { theta, rss } = problem.descend(start);
     (theta, rss)
 }
 
@@ -111,7 +111,7 @@ fn largest_team(points: &[Point]) -> f64 {
 
 /// Parameters with their weighted sum of squared residuals.
 #[derive(Clone, Copy)]
-struct Candidate {
+struct ScoredParameters {
     theta: Theta,
     rss: f64,
 }
@@ -149,8 +149,8 @@ impl<'a> LeastSquares<'a> {
     }
 
     /// Takes steps from `start` until they become negligible or no step is accepted.
-    fn descend(&self, start: Theta) -> Candidate {
-        let mut current = Candidate { theta: start, rss: self.rss(&start) };
+    fn descend(&self, start: Theta) -> ScoredParameters {
+        let mut current = ScoredParameters { theta: start, rss: self.rss(&start) };
         let mut damping = INITIAL_DAMPING;
         for _ in 0..MAX_STEPS {
             let Some(next) = self.step(&current, &mut damping) else { break };
@@ -165,7 +165,7 @@ impl<'a> LeastSquares<'a> {
     }
 
     /// Takes one step, raising the damping until the sum of squares does not grow. `None` if all trials fail.
-    fn step(&self, from: &Candidate, damping: &mut f64) -> Option<Candidate> {
+    fn step(&self, from: &ScoredParameters, damping: &mut f64) -> Option<ScoredParameters> {
         let (normal, gradient) = self.normal_equations(&from.theta);
         let held = self.held_at_bounds(&from.theta, &gradient);
         for _ in 0..MAX_TRIALS {
@@ -179,7 +179,7 @@ impl<'a> LeastSquares<'a> {
             let theta = self.add_within_bounds(&from.theta, &step);
             let rss = self.rss(&theta);
             if rss <= from.rss * (1.0 + ROUNDING_TOLERANCE) {
-                return Some(Candidate { theta, rss });
+                return Some(ScoredParameters { theta, rss });
             }
         }
         None

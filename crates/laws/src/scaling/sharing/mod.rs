@@ -103,7 +103,7 @@ fn sorted_loads(calls: &[TimedCall], selected: &[usize]) -> Vec<f64> {
 
 /// A server that was tried.
 #[derive(Clone, Copy)]
-struct Candidate {
+struct TriedServer {
     server: SharedServer,
     misfit: f64,
 }
@@ -122,7 +122,7 @@ pub struct SharingFit {
     /// The most calls under way at once.
     pub overlap: usize,
     /// The servers that were tried. The first has no sharing. Empty if the calls give no evidence.
-    candidates: Vec<Candidate>,
+    candidates: Vec<TriedServer>,
 }
 
 impl SharingFit {
@@ -150,7 +150,7 @@ impl SharingFit {
     }
 
     /// Computes the misfit of every combination of slots and contention.
-    fn try_servers(&self) -> Vec<Candidate> {
+    fn try_servers(&self) -> Vec<TriedServer> {
         let mut contentions = vec![0.0];
         contentions.extend(SMALL_CONTENTIONS);
         contentions.extend((1..=CONTENTION_STEPS).map(|step| f64::from(step) / f64::from(CONTENTION_STEPS)));
@@ -162,7 +162,7 @@ impl SharingFit {
             let tried = if slots == Some(1) { &contentions[..1] } else { &contentions[..] };
             for &contention in tried {
                 let misfit = self.misfit(&service.own_work(contention));
-                candidates.push(Candidate { server: SharedServer { slots, contention }, misfit });
+                candidates.push(TriedServer { server: SharedServer { slots, contention }, misfit });
             }
         }
         candidates
@@ -200,14 +200,14 @@ impl SharingFit {
     }
 
     /// Returns true for a queue that explains most of the variation of many calls. It is real, even if few waited.
-    fn shows_queue(&self, best: Candidate) -> bool {
+    fn shows_queue(&self, best: TriedServer) -> bool {
         let halves_misfit = self.candidates[0].misfit > QUEUE_MISFIT_RATIO * best.misfit;
         best.server.slots.is_some() && self.judged.len() >= MANY_JUDGED && halves_misfit
     }
 
     /// Returns true if chance is unlikely to make the best server fit this much better than no sharing. Without tokens,
     /// a call that was slowed down looks like a call with more to do, so nothing is proven.
-    fn proves_slowdown(&self, best: Candidate) -> bool {
+    fn proves_slowdown(&self, best: TriedServer) -> bool {
         let ratio = self.candidates[0].misfit / best.misfit;
         let free_calls = self.judged.len().saturating_sub(COEFFICIENTS) as f64;
         self.has_tokens && ratio > PROOF_MISFIT_RATIO && free_calls * math::ln(ratio) > PROOF_LIMIT
@@ -260,7 +260,7 @@ impl SharingFit {
         ServicePeriods::new(&self.calls, &self.admission_order, server.slots).own_work(server.contention)
     }
 
-    fn best(&self) -> Option<Candidate> {
+    fn best(&self) -> Option<TriedServer> {
         self.candidates.iter().copied().min_by(|a, b| a.misfit.total_cmp(&b.misfit))
     }
 

@@ -136,7 +136,7 @@ fn exposure(retries: &[AttemptTotals], concentration: f64) -> f64 {
 }
 
 /// A possible value of the concentration, and how well it explains the log.
-struct Candidate {
+struct TriedConcentration {
     concentration: f64,
     log_posterior: f64,
 }
@@ -151,11 +151,11 @@ fn fit_concentration(retries: &[AttemptTotals], shift: f64) -> f64 {
 
 /// Returns the candidate that lies `deviation` standard deviations from the centre of the prior.
 /// A `shift` of 1 moves the centre by two standard deviations.
-fn candidate_at(retries: &[AttemptTotals], deviation: f64, shift: f64) -> Candidate {
+fn candidate_at(retries: &[AttemptTotals], deviation: f64, shift: f64) -> TriedConcentration {
     let concentration = USUAL_CONCENTRATION * math::exp(CONCENTRATION_LOG_SD * (deviation + 2.0 * shift));
     let total_exposure = exposure(retries, concentration);
     let successful = retries.iter().enumerate().filter(|(_, totals)| totals.solved > 0.0);
     let log_likelihood: f64 =
         successful.map(|(retry, totals)| totals.solved * math::ln(decay(concentration, retry) / total_exposure)).sum();
-    Candidate { concentration, log_posterior: log_likelihood - deviation * deviation / 2.0 }
+    TriedConcentration { concentration, log_posterior: log_likelihood - deviation * deviation / 2.0 }
 }

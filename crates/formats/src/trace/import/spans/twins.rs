@@ -20,7 +20,7 @@ const MARGIN: Time = Time::from_us(50_000);
 const MAX_COMPARED: usize = 128;
 
 /// The span of a call or a tool that may have a twin, with the properties that are cheap to compare.
-struct Candidate {
+struct PossibleTwin {
     /// Index of the group that holds the span.
     group: usize,
     /// Index of the span in the group.
@@ -34,11 +34,19 @@ struct Candidate {
     tokens: Option<(u32, u32)>,
 }
 
-impl Candidate {
-    fn new(group: usize, span_index: usize, span: &Span, depth: usize) -> Candidate {
+impl PossibleTwin {
+    fn new(group: usize, span_index: usize, span: &Span, depth: usize) -> PossibleTwin {
         let usage = usage::tokens(&span.facts);
         let tokens = usage.input.zip(usage.output);
-        Candidate { group, span_index, start: span.start.at, end: span.until(), depth, dialect: dialect(span), tokens }
+        PossibleTwin {
+            group,
+            span_index,
+            start: span.start.at,
+            end: span.until(),
+            depth,
+            dialect: dialect(span),
+            tokens,
+        }
     }
 
     fn span<'a>(&self, groups: &'a [SpanGroup]) -> &'a Span {
@@ -69,7 +77,7 @@ fn dialect(span: &Span) -> Dialect {
 
 /// Keeps the most deeply nested span of each set of twins.
 pub(super) fn merge(groups: &mut [SpanGroup]) {
-    let mut candidates: Vec<Candidate> =
+    let mut candidates: Vec<PossibleTwin> =
         groups.iter().enumerate().flat_map(|(index, group)| candidates_in(index, group)).collect();
     candidates.order_by_key(|candidate| (candidate.start, std::cmp::Reverse(candidate.end)));
 
@@ -92,11 +100,11 @@ pub(super) fn merge(groups: &mut [SpanGroup]) {
 
 /// Returns the candidate at `first_index` and its twins among the later candidates, and marks those twins as matched.
 fn match_twins<'a>(
-    candidates: &'a [Candidate],
+    candidates: &'a [PossibleTwin],
     first_index: usize,
     is_matched: &mut [bool],
     groups: &[SpanGroup],
-) -> Vec<&'a Candidate> {
+) -> Vec<&'a PossibleTwin> {
     let first = &candidates[first_index];
     // Twins may differ at each end by a fifth of the duration, or by `MARGIN` if that is more.
     let margin = MARGIN.max(Time::from_us((first.end - first.start).as_us() / 5));
@@ -119,7 +127,7 @@ fn match_twins<'a>(
 }
 
 /// Leaves out the span of `twin`, and passes its attributes and texts to the span of `kept`.
-fn merge_into(kept: &Candidate, twin: &Candidate, groups: &mut [SpanGroup]) {
+fn merge_into(kept: &PossibleTwin, twin: &PossibleTwin, groups: &mut [SpanGroup]) {
     let span = &mut groups[twin.group].spans[twin.span_index];
     span.remove(Removal::Duplicate);
     let facts = span.facts.clone();
@@ -128,7 +136,7 @@ fn merge_into(kept: &Candidate, twin: &Candidate, groups: &mut [SpanGroup]) {
 }
 
 /// Returns the calls and tools of a group that have an end and that brooks did not write.
-fn candidates_in(group_index: usize, group: &SpanGroup) -> Vec<Candidate> {
+fn candidates_in(group_index: usize, group: &SpanGroup) -> Vec<PossibleTwin> {
     let mut depths = vec![0; group.spans.len()];
     for &span_index in &group.tree.order {
         depths[span_index] = group.tree.parent[span_index].map_or(0, |parent| depths[parent] + 1);
@@ -136,19 +144,19 @@ fn candidates_in(group_index: usize, group: &SpanGroup) -> Vec<Candidate> {
 
     let work =
         group.spans.iter().enumerate().filter(|(_, span)| span.kind.is_work() && span.end.is_some() && !span.is_own());
-    work.map(|(span_index, span)| Candidate::new(group_index, span_index, span, depths[span_index])).collect()
+    work.map(|(span_index, span)| PossibleTwin::new(group_index, span_index, span, depths[span_index])).collect()
 }
 
 /// Returns true if one span contains the other, and their ends differ by at most `margin`. `later` must not start
 /// before `first`. Subtracting times stops at zero.
-fn coincide(first: &Candidate, later: &Candidate, margin: Time) -> bool {
+fn coincide(first: &PossibleTwin, later: &PossibleTwin, margin: Time) -> bool {
     let is_inside = later.end <= first.end + SLACK && first.end - later.end <= margin;
     let is_around = later.start <= first.start + SLACK && later.end - first.end <= margin && first.end <= later.end;
     (is_inside || is_around) && later.start < first.end
 }
 
 /// Returns true if two spans that coincide in time record the same call or tool. `other` must not start before `one`.
-fn are_twins(one: &Candidate, other: &Candidate, groups: &[SpanGroup]) -> bool {
+fn are_twins(one: &PossibleTwin, other: &PossibleTwin, groups: &[SpanGroup]) -> bool {
     let one_span = one.span(groups);
     let other_span = other.span(groups);
     let dialects_differ = one.dialect != other.dialect;

@@ -39,7 +39,7 @@ impl Profile<'_> {
 type Profiles<'a> = SortedMap<StepKey<'a>, Profile<'a>>;
 
 /// A step that is gone and a new step that resembles it.
-struct Candidate<'a> {
+struct PossibleRename<'a> {
     /// The former and the present name.
     keys: [StepKey<'a>; 2],
     distance: f64,
@@ -54,7 +54,7 @@ pub(super) fn renamed_steps(recordings: &[Vec<Schedule<'_>>; 2]) -> Vec<[StepNam
     candidates.order_by(|a, b| a.distance.total_cmp(&b.distance));
     let mut taken = SortedSet::<StepKey<'_>>::new();
     let mut renamed = Vec::new();
-    for Candidate { keys, .. } in candidates {
+    for PossibleRename { keys, .. } in candidates {
         if keys.iter().all(|key| !taken.contains(key)) {
             taken.extend(keys);
             renamed.push(keys.map(|key| StepName { name: key.name.to_owned(), is_tool: key.is_tool }));
@@ -64,7 +64,7 @@ pub(super) fn renamed_steps(recordings: &[Vec<Schedule<'_>>; 2]) -> Vec<[StepNam
 }
 
 /// Returns every combination of a vanished step and a new step that could be one renamed step.
-fn find_candidates<'a>(recordings: &[Vec<Schedule<'a>>; 2]) -> Vec<Candidate<'a>> {
+fn find_candidates<'a>(recordings: &[Vec<Schedule<'a>>; 2]) -> Vec<PossibleRename<'a>> {
     let request_counts @ [requests_before, requests_now] = recordings.each_ref().map(Vec::len);
     let [steps_before, steps_now] = recordings.each_ref().map(|requests| profiles(requests));
     let vanished = steps_only_in(&steps_before, requests_before, &steps_now);
@@ -75,7 +75,7 @@ fn find_candidates<'a>(recordings: &[Vec<Schedule<'a>>; 2]) -> Vec<Candidate<'a>
         for &(present, new) in &appeared {
             let is_same_kind = present.is_tool == former.is_tool && new.models == old.models;
             if is_same_kind && let Some(distance) = distance(old, new, request_counts) {
-                candidates.push(Candidate { keys: [*former, *present], distance });
+                candidates.push(PossibleRename { keys: [*former, *present], distance });
             }
         }
     }
