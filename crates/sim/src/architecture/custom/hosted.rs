@@ -15,8 +15,8 @@ use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::architecture::custom::answers::{Answer, Answers, HandlerInput, PendingEvent};
 use crate::architecture::custom::context::{AgentCommand, AgentContext};
+use crate::architecture::custom::handler_cache::{HandlerCache, HandlerInput, HandlerOutput, PendingEvent};
 use crate::architecture::custom::protocol::{AgentEvent, Protocol, ProtocolResult};
 use crate::architecture::custom::random::AgentRandom;
 use crate::architecture::custom::tables::{FALSIFIED, MessageTable, StateTable};
@@ -186,28 +186,28 @@ impl<P: Protocol> Hosted<P> {
     }
 
     /// Returns an agent's answer (its next state and its commands) to an event of an explored run. Answers are cached.
-    fn answer_in_explorer(&self, view: &View<'_>, message: Option<ProtocolMessage>) -> Answer {
+    fn answer_in_explorer(&self, view: &View<'_>, message: Option<ProtocolMessage>) -> HandlerOutput {
         let local = *view.local();
         let memory = &view.team.memory;
 
         let input = HandlerInput { agent: view.me(), local, message, done: done_task_bits(view) };
         let (cached_answer, trials) =
-            memory.with(|answers: &mut Answers| (answers.by_input.get(&input).cloned(), answers.trials()));
+            memory.with(|cache: &mut HandlerCache| (cache.by_input.get(&input).cloned(), cache.trials()));
         if let Some(answer) = cached_answer {
             return answer;
         }
 
         let Some(event) = event_to_run(view, message) else {
-            return Answer { local, commands: Vec::new() };
+            return HandlerOutput { local, commands: Vec::new() };
         };
         let answer = self.answer_if_deterministic(view, &event, trials);
-        memory.with(|answers: &mut Answers| answers.by_input.insert(input, answer.clone()));
+        memory.with(|cache: &mut HandlerCache| cache.by_input.insert(input, answer.clone()));
         answer
     }
 
     /// Runs the handlers `trials` times and returns their answer. Stops the agent if the answers differ, or if they
     /// have differed in an earlier run.
-    fn answer_if_deterministic(&self, view: &View<'_>, event: &PendingEvent, trials: usize) -> Answer {
+    fn answer_if_deterministic(&self, view: &View<'_>, event: &PendingEvent, trials: usize) -> HandlerOutput {
         let call =
             HandlerCall { agent: view.me(), state: Self::load_agent(view, view.local()), message: event.message };
         let answer = self.try_event(view, event);
@@ -228,7 +228,7 @@ impl<P: Protocol> Hosted<P> {
 
     /// Runs the handlers with the outcomes of random draws that the explorer has chosen so far. If the handlers need
     /// another draw, the agent keeps its state and asks the explorer for the outcome.
-    fn try_event(&self, view: &View<'_>, event: &PendingEvent) -> Answer {
+    fn try_event(&self, view: &View<'_>, event: &PendingEvent) -> HandlerOutput {
         let random = AgentRandom::explored(view.me(), event.outcomes.clone());
         let mut cx = AgentContext { view: *view, pending_commands: Vec::new(), random };
         let mut out = Outbox::default();
@@ -236,7 +236,7 @@ impl<P: Protocol> Hosted<P> {
 
         let Some(undecided_draw) = cx.random.undecided_draw else {
             let local = LocalState { value: Self::store_agent(view, next_state), ..LocalState::default() };
-            return Answer { local, commands: out.commands };
+            return HandlerOutput { local, commands: out.commands };
         };
 
         if let Some(bound) = undecided_draw.bound
@@ -257,12 +257,12 @@ impl<P: Protocol> Hosted<P> {
         let event_number = view.team.memory.with(|events: &mut StateTable<PendingEvent>| events.insert(event.clone()));
         out.commands.clear();
         out.remind(Time::from_us(1), undecided_draw.message());
-        Answer { local: LocalState { set: event_number, ..*view.local() }, commands: out.commands }
+        HandlerOutput { local: LocalState { set: event_number, ..*view.local() }, commands: out.commands }
     }
 
     /// Stops an agent whose answer to an event cannot be explored. The agent's state becomes an error such as
     /// "agent 2 failed at the start: " followed by `problem`.
-    fn stop_agent(&self, view: &View<'_>, event: &PendingEvent, problem: &str) -> Answer {
+    fn stop_agent(&self, view: &View<'_>, event: &PendingEvent, problem: &str) -> HandlerOutput {
         let place = if let Ok(Some(event)) = self.decode_event(event.message.as_ref()) {
             format!("on {}", describe_event(view, &event))
         } else if view.local().value == NOT_STARTED {
@@ -273,7 +273,7 @@ impl<P: Protocol> Hosted<P> {
 
         let error = format!("agent {} failed {place}: {problem}", view.me().get() + 1);
         let local = LocalState { value: Self::store_agent(view, Err(error)), ..LocalState::default() };
-        Answer { local, commands: Vec::new() }
+        HandlerOutput { local, commands: Vec::new() }
     }
 
     /// Carries out the commands that a handler has issued.
@@ -338,12 +338,12 @@ impl<P: Protocol> Hosted<P> {
     fn check_agents_cached(&self, view: &View<'_>, locals: &[LocalState]) -> Result<(), ProtocolFault> {
         let memory = &view.team.memory;
         let state_numbers: Vec<u64> = locals.iter().map(|local| local.value).collect();
-        if memory.with(|answers: &mut Answers| answers.valid_combinations.contains(&state_numbers)) {
+        if memory.with(|cache: &mut HandlerCache| cache.valid_combinations.contains(&state_numbers)) {
             return Ok(());
         }
 
         self.check_agents(view, locals)?;
-        memory.with(|answers: &mut Answers| answers.valid_combinations.insert(state_numbers));
+        memory.with(|cache: &mut HandlerCache| cache.valid_combinations.insert(state_numbers));
         Ok(())
     }
 }

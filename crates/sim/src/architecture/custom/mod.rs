@@ -1,7 +1,7 @@
 //! Protocols with their own state, messages and invariants.
 
-mod answers;
 mod context;
+mod handler_cache;
 mod hosted;
 mod parameters;
 mod protocol;

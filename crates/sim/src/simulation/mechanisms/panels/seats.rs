@@ -92,7 +92,7 @@ pub(super) struct Member {
 
 /// One answer in a vote.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Answer {
+pub(super) struct CastVote {
     /// The index of the answering agent's profile.
     pub(super) profile: usize,
     /// The option that the agent chose. Option 0 is the right one.
@@ -105,7 +105,7 @@ pub(super) struct Panel {
     /// Counts the panels in the order in which they opened.
     pub(super) serial: u64,
     pub(super) members: Vec<Member>,
-    pub(super) answers: Vec<Answer>,
+    pub(super) answers: Vec<CastVote>,
 }
 
 impl Panel {

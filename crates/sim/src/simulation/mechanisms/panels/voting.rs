@@ -4,7 +4,7 @@ use crate::engine::rng::{open_unit, unit};
 use crate::engine::{Purpose, Stream, key_of};
 use crate::scaling::voting;
 use crate::simulation::api::{AttemptId, Context, ReplyContent};
-use crate::simulation::mechanisms::panels::seats::{Answer, Panel};
+use crate::simulation::mechanisms::panels::seats::{CastVote, Panel};
 use crate::simulation::mechanisms::panels::tally::{RIGHT_ANSWER, Tally, tally};
 use crate::team::{AgentId, CorrelatedBy};
 use crate::workload::TaskId;
@@ -22,7 +22,7 @@ pub(super) fn cast(cx: &Context<'_>, panel: &mut Panel, id: AttemptId, votes: &m
     let rules = &cx.model.rules().agreement;
     let profile = cx.model.profile_index(cx.world.attempts[id].agent);
     let option = draw_answer(cx, panel, id);
-    panel.answers.push(Answer { profile, option });
+    panel.answers.push(CastVote { profile, option });
 
     votes.clear();
     votes.resize(count_wrong_options(cx, panel.request.task) as usize + 1, 0);

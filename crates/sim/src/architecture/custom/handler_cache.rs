@@ -29,7 +29,7 @@ pub(super) struct HandlerInput {
 
 /// The result of a handler: the agent's next state, and the commands that the handler has issued.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Answer {
+pub(super) struct HandlerOutput {
     pub(super) local: LocalState,
     pub(super) commands: Vec<ProtocolCommand>,
 }
@@ -45,14 +45,14 @@ pub(super) struct PendingEvent {
 
 /// The cached results of one exploration.
 #[derive(Default)]
-pub(super) struct Answers {
+pub(super) struct HandlerCache {
     /// The answer to each input that a handler has seen so far.
-    pub(super) by_input: HashMap<HandlerInput, Answer>,
+    pub(super) by_input: HashMap<HandlerInput, HandlerOutput>,
     /// The combinations of states that satisfy the invariant. Each combination lists the state number of every agent.
     pub(super) valid_combinations: HashSet<Vec<u64>>,
 }
 
-impl Answers {
+impl HandlerCache {
     /// Returns how often to run a handler on a new input, to see whether the answer is always the same.
     pub(super) fn trials(&self) -> usize {
         if self.by_input.len() < THOROUGH_INPUTS { THOROUGH_TRIALS } else { QUICK_TRIALS }
