@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use brooks::Job;
-use brooks::commands::{Changes, ComparedJob, RunAnswer, compare_designs};
+use brooks::commands::{Changes, ComparedJob, NoteScope, RunAnswer, compare_designs};
 use brooks::problem::{Note, Problem, Problems};
 use brooks::scenario::ScenarioFile;
 use pyo3::exceptions::PyValueError;
@@ -81,7 +81,7 @@ impl Scenario {
 
             // The runs store their warnings, so a warning can be in both lists.
             let new_notes: Vec<Note> =
-                job.recording_notes().iter().filter(|note| !notes.contains(note)).cloned().collect();
+                job.notes_on(NoteScope::Recording).into_iter().filter(|note| !notes.contains(note)).collect();
             notes.extend(new_notes);
             Ok((changed(&job.with_notes(notes.clone()), &steps)?, notes, is_recording))
         };
@@ -255,8 +255,9 @@ impl Scenario {
     fn early_notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         // Some notes take a few runs, which a protocol in Python should not see.
         let is_hosted = !self.protocols.classes.is_empty();
-        let notes =
-            work::run(py, 1, None, |_| if is_hosted { self.job.note_values() } else { self.job.early_notes() })?;
+        let notes = work::run(py, 1, None, |_| {
+            self.job.notes_on(if is_hosted { NoteScope::Input } else { NoteScope::Settings })
+        })?;
         notes::to_dicts(py, &notes)
     }
 

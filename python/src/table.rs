@@ -9,6 +9,7 @@ use std::sync::Arc;
 use arrow_array::ffi_stream::FFI_ArrowArrayStream;
 use arrow_array::{ArrayRef, Float64Array, Int64Array, RecordBatch, RecordBatchIterator, StringArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema};
+use brooks::commands::NoteScope;
 use brooks::engine::Digest;
 use brooks::experiment::advice::Focus;
 use brooks::experiment::summary::verdict::Verdicts;
@@ -348,7 +349,7 @@ impl Table {
     /// without its sweep: a later shard, a pickle of an earlier version, or a sweep of Python protocols.
     #[getter]
     fn notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        let of_sweep = |source: &sweep::Sweep| source.job().notes_on(&source.sweep());
+        let of_sweep = |source: &sweep::Sweep| source.job().notes_on(NoteScope::Sweep(&source.sweep()));
         let mut found =
             work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map(of_sweep).unwrap_or_default())?;
         found.extend(overload_note(&self.columns));

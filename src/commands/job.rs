@@ -6,13 +6,8 @@
 //! Two more terms recur. The *subject* is the kind of input. The *focus* is everything that an answer needs besides the
 //! rows of the sweep, such as the subject and the metric that the advice is about.
 //!
-//! A job has *notes*, which are remarks for the user. Each of these methods returns the notes of the one before it, and
-//! adds more:
-//!
-//! 1. `Job::recording_notes`: the notes on the recording. `Job::notes` returns the same notes as text.
-//! 2. `Job::note_values` adds the notes on the plan, the prices and the axes.
-//! 3. `Job::early_notes` adds the notes on the measurements and on the scenario's settings. `Job::notes_on` does so
-//!    too, and also simulates a few runs to find the settings that have no effect.
+//! A job has *notes*, which are remarks for the user. `Job::notes_on` collects them, up to a `NoteScope`. The public
+//! methods `Job::notes` and `Job::note_values` are shorthands for the first two scopes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -83,6 +78,20 @@ pub struct Job {
     setting_notes: Vec<Note>,
     /// The command line that an answer quotes; may be empty.
     pub(super) command: String,
+}
+
+/// What the notes of a job cover. Each scope includes the one before it.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub enum NoteScope<'a, 'file> {
+    /// The recording, if the input is one or names one.
+    Recording,
+    /// Also the plan, the prices, the user's changes and the axes.
+    Input,
+    /// Also the measurements, and what follows from the scenario's settings alone.
+    Settings,
+    /// Also the settings that have no effect on this sweep. Finding those may take a few runs, but not the sweep.
+    Sweep(&'a Sweep<'file>),
 }
 
 /// The outcome of trying to answer a job without a simulation.
@@ -181,12 +190,6 @@ impl Job {
         Job { recording_notes: notes, note_lines, ..self }
     }
 
-    /// Returns the notes on the recording. [`Job::notes`] returns the same notes as text.
-    #[doc(hidden)]
-    pub fn recording_notes(&self) -> &[Note] {
-        &self.recording_notes
-    }
-
     /// Returns the job with other settings and axes.
     ///
     /// # Errors
@@ -281,17 +284,19 @@ impl Job {
         notes
     }
 
-    /// Returns the notes that the answer to `sweep` will have. It does not run the sweep, but may simulate a few runs
-    /// to find the settings that have no effect.
+    /// Returns all notes within `scope`.
     #[doc(hidden)]
-    pub fn notes_on(&self, sweep: &Sweep<'_>) -> Vec<Note> {
-        [self.notes_without_answer(), AskedPoints::of_sweep(&self.file, sweep).notes()].concat()
-    }
-
-    /// Returns the notes that follow from the settings alone, without runs that test which keys have an effect.
-    #[doc(hidden)]
-    pub fn early_notes(&self) -> Vec<Note> {
-        [self.notes_without_answer(), AskedPoints::of_file(&self.file).reasoned_notes()].concat()
+    pub fn notes_on(&self, scope: NoteScope<'_, '_>) -> Vec<Note> {
+        match scope {
+            NoteScope::Recording => self.recording_notes.clone(),
+            NoteScope::Input => self.note_values(),
+            NoteScope::Settings => {
+                [self.notes_without_answer(), AskedPoints::of_file(&self.file).reasoned_notes()].concat()
+            }
+            NoteScope::Sweep(sweep) => {
+                [self.notes_without_answer(), AskedPoints::of_sweep(&self.file, sweep).notes()].concat()
+            }
+        }
     }
 
     /// Returns the notes on the input for a caller that gets bare rows, and so never sees the doubts of an answer.

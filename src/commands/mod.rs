@@ -39,6 +39,8 @@ pub(crate) use inspect_pilot::InspectAnswers;
 pub use inspect_pilot::open_inspect_pilot;
 pub use job::Job;
 #[doc(hidden)]
+pub use job::NoteScope;
+#[doc(hidden)]
 pub use race::{Entrant, RaceRuns};
 pub(crate) use recording::{Question, Questions};
 pub use recording::{RecordingAnswer, open_recording};
