@@ -165,7 +165,7 @@ impl Input {
             // architectures.
             let is_session = self.recording.as_ref().is_some_and(|recording| recording.scenario.session.is_some());
             let with_swept_axes = if is_session { changes.apply_axes(file.clone()).ok() } else { None };
-            self.describe(console, with_swept_axes.as_ref().unwrap_or(&file), &args.set, true);
+            self.describe(console, with_swept_axes.as_ref().unwrap_or(&file), &args.set, Some(sweep));
         });
         Ok(file)
     }
@@ -220,12 +220,12 @@ impl Input {
         compared: Compared<'_>,
     ) -> Result<ScenarioFile, Failure> {
         let file = with_settings(self.file.clone(), set, flag_values, compared, console.seed)?;
-        self.print_notes_once.call_once(|| self.describe(console, &file, set, false));
+        self.print_notes_once.call_once(|| self.describe(console, &file, set, None));
         Ok(file)
     }
 
     /// Prints the notes on the plan, the settings, the recording and the prices.
-    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], is_sweep: bool) {
+    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], sweep: Option<&SweepArgs>) {
         describe_plan(console, file);
         let settings: Vec<_> = set.iter().filter_map(|setting| setting.split_once('=')).collect();
         for note in self.file.setting_notes(&settings) {
@@ -233,8 +233,12 @@ impl Input {
         }
         match &self.recording {
             Some(recording) => {
-                recording.print_reading(console, None);
-                recording.print_scenario_notes(console, file, is_sweep);
+                if sweep.is_some_and(prints_answer) {
+                    recording.print_reading_before_answer(console);
+                } else {
+                    recording.print_reading(console, None);
+                }
+                recording.print_scenario_notes(console, file, sweep.is_some());
             }
             None => traces::print_reading_of_scenario(console, file, None),
         }
@@ -253,6 +257,12 @@ impl Input {
     pub(super) fn files_read(&self) -> Vec<(String, String)> {
         self.hashes.list()
     }
+}
+
+/// Returns true if a sweep with these options ends in the regular answer.
+fn prints_answer(sweep: &SweepArgs) -> bool {
+    let asks_other_question = sweep.questions.find.is_some() || sweep.questions.sensitivity.is_some();
+    !(asks_other_question || sweep.dry_run || sweep.job_script.is_some() || sweep.shard.is_some())
 }
 
 /// Returns the values of `--agents` and `--architecture` for a single team.

@@ -114,9 +114,24 @@ impl Recording {
 
     /// Prints how the files were read and billed. A command that may read several recordings gives a `name`.
     pub(in crate::cli) fn print_reading(&self, console: &Console, name: Option<&str>) {
+        self.print_reading_with(console, name, &self.import_notes);
+    }
+
+    /// Like [`print_reading`](Self::print_reading), without the notes that the answer of a sweep would repeat.
+    pub(in crate::cli) fn print_reading_before_answer(&self, console: &Console) {
+        let mut notes = self.import_notes.clone();
+        if let Some(summary) = &self.summary
+            && self.scenario.session.is_none()
+        {
+            traces::withhold_notes_on_missing_ids(console, summary, &mut notes);
+        }
+        self.print_reading_with(console, None, &notes);
+    }
+
+    fn print_reading_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {
         if let Some(summary) = &self.summary {
             let mapping_hint = self.mapping_hint.clone();
-            traces::print_reading(console, &ReadingBlock { summary, notes: &self.import_notes, name, mapping_hint });
+            traces::print_reading(console, &ReadingBlock { summary, notes, name, mapping_hint });
         }
         if let Some(draft) = &self.draft {
             console.status(draft);

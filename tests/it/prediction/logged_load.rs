@@ -262,6 +262,22 @@ fn replay_says_once_that_a_log_has_no_requests_and_json_keeps_the_codes() {
 }
 
 #[test]
+fn sweep_says_once_that_a_log_has_no_requests_and_other_outputs_keep_the_warning() {
+    let folder = project(&[("calls.csv", include_str!("../../../docs/book/examples/calls.csv"))]);
+    let line = "sweep calls.csv -n 1,2 -r 2 --set diagnosis.runs=0";
+    let screen = run(&folder, line).exits(0);
+    assert!(!screen.stderr.contains("no column"), "{}", screen.stderr);
+    assert_eq!(screen.stdout.matches("run=NAME").count(), 1);
+
+    for option in ["--format csv", "--dry-run"] {
+        assert!(run(&folder, &format!("{line} {option}")).exits(0).stderr.contains("run=NAME"), "{option}");
+    }
+    let notes = Notes::from_json(&run(&folder, &format!("{line} --format json")).json());
+    notes.assert_warns("one-request-assumed", &[]);
+    notes.assert_has("unknown-agents", &[]);
+}
+
+#[test]
 fn a_slowdown_without_tokens_gives_no_fitted_server() {
     let mut log = "request_id,start,end,model\n".to_owned();
     // Calls take 2 s alone, and 8 s in a burst of four, but the latter may just have had more to do.

@@ -16,6 +16,7 @@ use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ReadingBlock;
 use crate::trace::import::{self, IMPORTERS, Importer};
+use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, TraceInput};
 use crate::trace::{ReadingRules, Trace};
 
@@ -89,11 +90,16 @@ pub(in crate::cli) fn read_for_replay(
     let needs = Needs { checksums: with_checksums, rules: ReadingRules::Current, prints_notes: false };
     let mut intake = read_selected(console, args, needs, take)?;
 
-    if console.format == Format::Table && !console.verbose && intake.summary.ledger.lacks_requests() {
-        console.record(intake.notes.extract_if(.., |note| NOTES_ON_MISSING_IDS.contains(&note.code())));
-    }
+    withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
     print_intake(console, &intake, None);
     Ok(intake)
+}
+
+/// Records and removes the notes on missing ids, for a command whose screen says itself that a log has no requests.
+pub(in crate::cli) fn withhold_notes_on_missing_ids(console: &Console, summary: &ReadSummary, notes: &mut Vec<Note>) {
+    if console.format == Format::Table && !console.verbose && summary.ledger.lacks_requests() {
+        console.record(notes.extract_if(.., |note| NOTES_ON_MISSING_IDS.contains(&note.code())));
+    }
 }
 
 /// Like [`each`], but the caller passes the result to [`print_intake`] once it knows which notes matter.
