@@ -129,12 +129,15 @@ impl<'a> Rendering<'a> {
     }
 
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
-        let with_explorer = self.advice.explored().and_then(|answer| answer.page(origin));
-        let mut page = with_explorer.unwrap_or_else(|| self.advice.page(origin, is_verbose));
+        let with_explorer = self.advice.explored().and_then(|answer| answer.page(origin, self.assumptions()));
+        let mut page = with_explorer.unwrap_or_else(|| {
+            let mut page = self.advice.page(origin, is_verbose);
+            assumptions::add_to_page(&mut page, self.assumptions());
+            page
+        });
         if let Some((sweep, measured)) = self.comparison_to_add() {
             page.open_sections_with(figure::section(sweep, measured));
         }
-        assumptions::add_to_page(&mut page, self.assumptions());
         page
     }
 

@@ -65,7 +65,7 @@ impl SweepReport<'_> {
     pub fn html_with(&self, focus: &Focus) -> String {
         let answer = SweepAnswer::new(self.sweep, focus);
         answer.findings().study(LARGEST_TEAMS_ONLY);
-        self.page_of(&answer).to_html()
+        self.page_of(&answer, &[]).to_html()
     }
 }
 

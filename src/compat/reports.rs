@@ -92,7 +92,7 @@ impl SweepReport<'_> {
     /// Returns the page.
     #[deprecated(note = "use `Answer::to_html`")]
     pub fn to_html(&self) -> String {
-        self.page_of(&SweepAnswer::without_diagnosis(self.sweep)).to_html()
+        self.page_of(&SweepAnswer::without_diagnosis(self.sweep), &[]).to_html()
     }
 }
 

@@ -168,7 +168,7 @@ impl LoadTestReport<'_> {
             let points = steps.map(|x| (x, x / curve.seconds_per_token(x))).collect();
             chart.lines.push(FigureLine::new("", Stroke::Fitted, points).styled(style));
         }
-        chart.alone().to_slide(true).unwrap_or_default()
+        chart.alone().to_svg(true).unwrap_or_default()
     }
 }
 

@@ -284,7 +284,7 @@ fn write_picture_and_page(
         _ => "stdin".to_owned(),
     };
     let title = format!("{name}: {} over {}", answer.fit.y, answer.fit.x);
-    let picture = report::fit_picture::of_answer(answer, &title);
+    let picture = report::fit_picture::of_answer(answer, seed);
 
     if let Some(path) = &args.page.html {
         let mut page = report::fit::page(printed, &title, picture.clone());

@@ -10,12 +10,14 @@ mod unpredicted;
 mod votes;
 mod workflow;
 
+use crate::experiment::assumptions::Assumption;
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::workflow::WorkflowReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, SweepReport, missing};
+use crate::report::wording::assumptions;
 
 pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
@@ -43,15 +45,17 @@ pub(crate) enum Explored<'a> {
 }
 
 impl Explored<'_> {
-    /// Returns `None` if the answer's ordinary page is to be shown.
-    pub(crate) fn page(&self, origin: &Provenance) -> Option<Document> {
+    /// Builds the page with the `defaults` that matter. Returns `None` if the answer's ordinary page is to be shown.
+    pub(crate) fn page(&self, origin: &Provenance, defaults: &[Assumption]) -> Option<Document> {
         match self {
             Explored::Teams(answer) => {
-                Some(SweepReport { sweep: answer.sweep(), origin: origin.clone() }.page_of(answer))
+                Some(SweepReport { sweep: answer.sweep(), origin: origin.clone() }.page_of(answer, defaults))
             }
             // Only a sweep has planned its points, and only a finished one has all of them.
             Explored::Workflow(report, answer) if origin.points == answer.sweep().rows.len() => {
-                report.explorer_page(answer, origin.command.as_deref())
+                let mut page = report.explorer_page(answer, origin.command.as_deref())?;
+                assumptions::add_to_page(&mut page, defaults);
+                Some(page)
             }
             Explored::Workflow(..) => None,
         }

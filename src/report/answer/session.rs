@@ -66,6 +66,10 @@ impl Advice for SessionAdvice<'_> {
 
     fn chart(&self) -> Option<String> {
         let is_repeated = self.anchor.as_ref().is_some_and(|anchor| anchor.run.is_repeated);
-        if is_repeated { None } else { self.teams.chart() }
+        if is_repeated {
+            return None;
+        }
+        let is_file = true;
+        self.report().figure().map_or_else(|| self.teams.chart(), |figure| figure.to_svg(is_file))
     }
 }

@@ -74,7 +74,7 @@ impl Advice for TeamsAdvice {
         let answer = self.answer();
         let result = &self.result;
         if let Some(figure) = answer.law_figure() {
-            return figure.to_slide(true);
+            return figure.to_svg(true);
         }
 
         // One team size gives no speedup curve, so the chart follows the axis that was swept.

@@ -114,8 +114,7 @@ impl Advice for WorkflowAdvice {
 
     fn chart(&self) -> Option<String> {
         let is_file = true;
-        let laws = self.answer().law_figure().and_then(|figure| figure.to_slide(is_file));
-        laws.or_else(|| self.report.chart(is_file))
+        self.report.figure(&self.answer())?.to_svg(is_file)
     }
 }
 

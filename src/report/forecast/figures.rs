@@ -137,5 +137,5 @@ fn chart(
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_slide(true)
+    panel.alone().to_svg(true)
 }

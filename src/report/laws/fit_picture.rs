@@ -3,22 +3,18 @@
 use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::report::laws::fit::{FitAnswer, FitReport, axis};
+use crate::report::laws::fit_caption::{self, law_name, measured_peak};
 use crate::report::laws::fit_overview::CurveView;
-use crate::report::laws::fit_verdict::{has_additional_laws, labelled};
-use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
+use crate::report::laws::fit_verdict::labelled;
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::scaling::fit_to_curves;
 use crate::report::render::number;
-use crate::scaling::{MeasurementKind, Study};
+use crate::report::sweeps::figure::caption;
+use crate::scaling::{Fit, MeasurementKind, Study};
 
 /// Line segments of a curve.
-const SEGMENTS: u32 = 160;
-/// A size is crowded at the left end of a linear axis if the largest size is more than this many times as large.
-const CROWDED_RATIO: f64 = 16.0;
-/// A curve levels off if the team size grows more than this many times as much as the throughput.
-const LEVEL_OFF_RATIO: f64 = 16.0;
-/// A logarithmic axis extends beyond the sizes by this factor, and a linear axis by this share of their range.
-const LOG_MARGIN: f64 = 1.15;
-const LINEAR_MARGIN: f64 = 0.03;
+const SEGMENTS: u32 = 80;
 /// The maximum number of curves in a chart.
 const MAX_DRAWN: usize = 12;
 /// If there are more than `MAX_DRAWN` curves, only this many are drawn, each in its own colour.
@@ -27,44 +23,47 @@ const SAMPLED_CURVES: usize = 6;
 /// Returns an SVG of the curves, or of a sample of them. Returns `None` if there is no curve or a drawn one is empty.
 pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
     let curves = report.curves.iter().map(|(label, study)| CurveView { label, study, context: None });
-    draw(report, curves.collect(), title)
+    Figure { title: title.to_owned(), ..figure(report, curves.collect())? }.to_svg(true)
 }
 
-/// Returns an SVG of the curves, under the names that their table gives them.
-pub(crate) fn of_answer(answer: &FitAnswer<'_>, title: &str) -> Option<String> {
-    draw(answer.fit, answer.curves(), title)
+/// Returns an SVG of the curves, under the names that their table gives them. Its title states the verdict.
+pub(crate) fn of_answer(answer: &FitAnswer<'_>, seed: u64) -> Option<String> {
+    let figure = figure(answer.fit, answer.curves())?;
+    Figure { caption: format!("{} {}", figure.caption, caption::source(seed)), ..figure }.to_svg(true)
 }
 
 /// Draws the measurements and laws of the curves. Of more than `MAX_DRAWN` curves, it draws a sample.
-fn draw(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, title: &str) -> Option<String> {
-    let curves = choose_curves(&mut all_curves);
-    let range = size_range(&curves)?;
-
-    let is_single = report.curves.len() == 1;
-    let mut lines = Vec::new();
-    // The index of a curve selects its colour and its marks.
-    for (style, curve) in curves.iter().enumerate() {
-        lines.extend(curve_lines(curve, style, is_single)?);
-
-        let scale = scale(curve.study);
-        let points = curve.study.sample.points.iter().map(|point| (point.n, point.x * scale)).collect();
-        lines.push(FigureLine::new(if is_single { "data" } else { "" }, Stroke::Dots, points).styled(style));
+fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figure> {
+    let kind = all_curves.first()?.study.sample.kind;
+    if all_curves.iter().any(|curve| curve.study.sample.points.is_empty()) {
+        return None;
     }
+    let title = fit_caption::title(&all_curves, &report.x);
+    let curves = choose_curves(&mut all_curves);
 
-    let kind = report.curves.first().map_or(MeasurementKind::Throughput, |(_, study)| study.sample.kind);
-    let panel = FigurePanel {
-        title: if curves.len() < report.curves.len() {
-            format!("{title} ({SAMPLED_CURVES} of {} curves, from most to least gain)", report.curves.len())
-        } else {
-            title.to_owned()
-        },
-        subtitle: "Marks are measurements. Lines are fitted laws, or join the marks if no law fits.".to_owned(),
-        x: ChartAxis::chosen(&report.x, AxisUnit::Number).within(range),
-        y: ChartAxis::new(axis(kind, &report.y), number::plain),
-        lines,
-        ..FigurePanel::default()
+    let y_title = axis(kind, &report.y);
+    let y = if kind == MeasurementKind::Throughput {
+        ChartAxis::new(y_title, number::plain)
+    } else {
+        ChartAxis::speedup(y_title)
     };
-    panel.alone().to_slide(true)
+    let lines = match curves[..] {
+        [curve] => only_curve(curve),
+        // The index of a curve selects its colour and its symbol.
+        _ => curves.iter().enumerate().flat_map(|(style, curve)| one_of_several(curve, style)).collect(),
+    };
+    let x = ChartAxis::chosen(&report.x, AxisUnit::Number);
+    let mut panels = vec![FigurePanel { x, y, lines, ..FigurePanel::default() }];
+    fit_to_curves(&mut panels);
+
+    let mut sentences = fit_caption::sentences(&curves, &report.x, &report.y);
+    if curves.len() < report.curves.len() {
+        sentences.insert(
+            0,
+            format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len()),
+        );
+    }
+    Some(Figure { title, panels, caption: sentences.join(" ") })
 }
 
 /// Returns all curves or, if there are too many, a sample at even steps from the highest gain to the lowest.
@@ -78,61 +77,68 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
     (0..SAMPLED_CURVES).map(|step| &curves[step * last / (SAMPLED_CURVES - 1)]).collect()
 }
 
-/// Returns the range of the axis of team sizes, with a margin at both ends. Returns `None` if there are no points.
-fn size_range(curves: &[&CurveView<'_>]) -> Option<AxisRange> {
-    let sizes: Vec<f64> = curves.iter().flat_map(|curve| &curve.study.sample.points).map(|point| point.n).collect();
-    let smallest = sizes.iter().copied().reduce(f64::min)?;
-    let largest = sizes.iter().copied().reduce(f64::max)?;
-
-    // The axis is logarithmic if at least half of the sizes would crowd at its left end. That is only done for curves
-    // that level off, because on a logarithmic axis linear scaling would look exponential.
-    let crowded_count = sizes.iter().filter(|&&n| CROWDED_RATIO * n < largest).count();
-    let levels_off = curves.iter().all(|curve| LEVEL_OFF_RATIO * curve.study.gain() < largest / smallest);
-    if levels_off && 2 * crowded_count >= sizes.len() {
-        return Some(AxisRange { low: smallest / LOG_MARGIN, high: largest * LOG_MARGIN, is_log: true });
-    }
-
-    let margin = (largest - smallest).max(1.0) * LINEAR_MARGIN;
-    Some(AxisRange { low: (smallest - margin).max(0.0), high: largest + margin, is_log: false })
-}
-
-/// Returns the lines for one curve: the law that it follows, or else its joined measurements. If it is the only curve,
-/// the other laws are drawn too. Returns `None` if the curve has no points.
-fn curve_lines(curve: &CurveView<'_>, style: usize, is_single: bool) -> Option<Vec<FigureLine>> {
-    let label = if is_single { curve.label } else { curve.name() };
+/// Returns the measurements of the only curve, the law that they follow, and its closest rival.
+fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
     let study = curve.study;
-    let scale = scale(study);
-    let followed_law = curve.law();
-    let from = study.sample.points.first()?.n;
-    let to = study.sample.points.last()?.n;
+    let points = measured_points(study);
+    let (_, last) = points[points.len() - 1];
+    let is_throughput = study.sample.kind == MeasurementKind::Throughput;
+    let value = if is_throughput { number::plain(last) } else { number::speedup(last, 1) };
+    let stroke = if curve.law().is_some() { Stroke::Dots } else { Stroke::Solid };
+    let mut lines = vec![FigureLine::new(format!("measured {value}"), stroke, points).styled(0)];
 
-    let mut lines = Vec::new();
-    if followed_law.is_none() {
-        let points = study.sample.points.iter().map(|point| (point.n, point.x * scale)).collect();
-        lines.push(FigureLine::new(labelled(label, curve.class()), Stroke::Line, points).styled(style));
-    }
-
-    for fitted in &study.laws {
-        let law = fitted.fit.law.name;
-        let is_best = Some(law) == followed_law;
-        // Saturation is not drawn as an alternative if it was fitted in addition to the usual laws, because its
-        // knee can absorb any one point, which flatters its fit.
-        let is_additional_saturation = law == "saturation" && has_additional_laws(study);
-        let is_alternative = is_single && !is_additional_saturation;
-        if !is_best && !is_alternative {
+    // Amdahl's and Gunther's laws are drawn for comparison, unless they would lie on a law that is simpler.
+    let rivals: &[&str] = match curve.law() {
+        None => &["amdahl", "usl"],
+        Some("usl" | "saturation" | "power") => &["amdahl"],
+        Some(_) => &[],
+    };
+    for fit in study.laws.iter().map(|fitted| &fitted.fit) {
+        let law = fit.law.name;
+        let is_followed = curve.law() == Some(law);
+        if !is_followed && !rivals.contains(&law) {
             continue;
         }
 
-        // The sizes are evenly spaced on a logarithmic scale.
-        let sizes = (0..=SEGMENTS).map(|step| from * exp(ln(to / from) * f64::from(step) / f64::from(SEGMENTS)));
-        let points = sizes.map(|n| (n, fitted.fit.throughput(n) * scale)).collect();
-        lines.push(if is_best {
-            FigureLine::new(labelled(label, law), Stroke::Fitted, points).styled(style)
-        } else {
-            FigureLine::new(labelled(label, law), Stroke::Dashed, points)
-        });
+        let is_worse = curve.law().and(study.follows()).is_some_and(|followed| followed.fit.rss < fit.rss);
+        let label = match law {
+            _ if is_worse => format!("{} fits worse", law_name(law)),
+            "usl" => "Gunther's fit".to_owned(),
+            _ => format!("{}, fitted", law_name(law)),
+        };
+        let stroke = if matches!(law, "amdahl" | "gustafson" | "linear") { Stroke::Dashed } else { Stroke::Fitted };
+        let mut line = FigureLine::new(label, stroke, fitted_points(study, fit));
+        if is_followed && let Some(peak) = measured_peak(curve) {
+            let top = ChartMark::at((peak as f64, fit.throughput(peak as f64) * scale(study)));
+            let place = line.marks.partition_point(|mark| mark.x < top.x);
+            line.marks.insert(place, ChartMark { label: format!("peak at {peak}"), is_peak: true, ..top });
+        }
+        lines.push(line);
     }
-    Some(lines)
+    lines
+}
+
+/// Returns the law that a curve follows or else a line through its measurements, and then the measurements.
+fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
+    let study = curve.study;
+    let line = match curve.law().zip(study.follows()) {
+        Some((law, fitted)) => {
+            FigureLine::new(labelled(curve.name(), law_name(law)), Stroke::Fitted, fitted_points(study, &fitted.fit))
+        }
+        None => FigureLine::new(labelled(curve.name(), curve.class()), Stroke::Line, measured_points(study)),
+    };
+    [line, FigureLine::new("", Stroke::Dots, measured_points(study))].map(|line| line.styled(style))
+}
+
+fn measured_points(study: &Study) -> Vec<Point> {
+    study.sample.points.iter().map(|point| (point.n, point.x * scale(study))).collect()
+}
+
+/// Evaluates a law within the measured sizes, at even steps on a logarithmic scale.
+fn fitted_points(study: &Study, fit: &Fit) -> Vec<Point> {
+    let [first, .., last] = &study.sample.points[..] else { return Vec::new() };
+    let sizes = (0..SEGMENTS).map(|step| first.n * exp(ln(last.n / first.n) * f64::from(step) / f64::from(SEGMENTS)));
+    sizes.chain([last.n]).map(|n| (n, fit.throughput(n) * scale(study))).collect()
 }
 
 /// Returns the factor that converts a curve's throughputs to the drawn unit: throughputs stay, times become speedups.

@@ -320,7 +320,7 @@ impl VerdictWords<'_> {
     }
 
     /// Formats a team size: `97 threads`, or `load = 97` if the column name is not a plural.
-    fn size_in_words(&self, n: u64) -> String {
+    pub(super) fn size_in_words(&self, n: u64) -> String {
         let n = number::count(n);
         // A short name such as `ns` is taken to be an abbreviation.
         let is_plural = self.x.len() > 2 && self.x.ends_with('s');

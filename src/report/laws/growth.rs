@@ -132,7 +132,7 @@ impl GrowthReport<'_> {
             let label = if measures.len() > 1 || curve.label.is_empty() { name(curve) } else { curve.label.clone() };
             draw_curve(&mut chart, curve, &label, style);
         }
-        chart.alone().to_slide(true).unwrap_or_default()
+        chart.alone().to_svg(true).unwrap_or_default()
     }
 }
 

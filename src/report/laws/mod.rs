@@ -1,6 +1,7 @@
 //! Scaling laws fitted to measurements.
 
 pub mod fit;
+mod fit_caption;
 mod fit_json;
 #[cfg(feature = "cli")]
 pub(crate) mod fit_of_sweep;

@@ -18,13 +18,11 @@ use crate::report::render::{html, number};
 
 const MAX_PANELS: usize = 6;
 const MAX_LINES: usize = 6;
-/// The number of panels side by side, except on a phone.
-const PANEL_COLUMNS: usize = 2;
 
 /// Draws the figure as a file. Returns `None` if no point was measured.
 pub(crate) fn to_svg(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
     let is_file = true;
-    build_picture(sweep, measured).to_svg(PANEL_COLUMNS, is_file)
+    build_picture(sweep, measured).to_svg(is_file)
 }
 
 /// Returns the section of a page on the measurements.
@@ -32,16 +30,16 @@ pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> Doc
     let mut section = Document::default();
     section.heading("Measured and simulated").paragraphs(errors::sentences(sweep, measured));
     if !measured.figures.is_empty() {
-        section.markup(format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured), PANEL_COLUMNS)));
+        section.markup(format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured))));
         section.captioned_table(errors::CAPTION, errors::table(measured), TableFit::Whole);
     }
     section
 }
 
 /// Draws a figure for a page, in one column on a phone.
-pub(super) fn for_page(figure: &Figure, columns: usize) -> String {
+pub(super) fn for_page(figure: &Figure) -> String {
     let is_file = false;
-    let [wide, narrow] = [columns, 1].map(|columns| figure.to_svg(columns, is_file).unwrap_or_default());
+    let [wide, narrow] = [false, true].map(|is_narrow| figure.draw(is_narrow, is_file).unwrap_or_default());
     html::by_width(&wide, &narrow)
 }
 
@@ -63,7 +61,7 @@ pub(super) fn line_and_dots(label: String, colour: usize, mut points: [Vec<(f64,
 /// Returns an axis whose labels are short enough for a panel.
 pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
     match figure {
-        COMPLETION => ChartAxis::new(format!("{title}, %"), |share| number::plain(100.0 * share)),
+        COMPLETION => ChartAxis::share(title),
         "cost" => ChartAxis::new(format!("{title}, $"), number::plain),
         _ if figure.ends_with(TOKENS) => {
             ChartAxis::new(format!("{title}, thousands"), |tokens| number::plain(tokens / 1e3))

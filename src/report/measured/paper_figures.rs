@@ -35,11 +35,11 @@ const OTHER_FINDINGS: [(&str, &str, &str); 10] = [
 
 /// Draws the main figure as a file: speedup by team size, for each model and architecture.
 pub(crate) fn speedups(paper: &PaperReproduction) -> String {
-    speedup_figure(paper).to_svg(columns(paper), true).unwrap_or_default()
+    speedup_figure(paper).to_svg(true).unwrap_or_default()
 }
 
 pub(crate) fn speedups_for_page(paper: &PaperReproduction) -> String {
-    format!("<figure>{}</figure>", for_page(&speedup_figure(paper), columns(paper)))
+    format!("<figure>{}</figure>", for_page(&speedup_figure(paper)))
 }
 
 /// Returns the heading and the picture of each further finding, for a page.
@@ -58,19 +58,15 @@ pub(crate) fn other_findings(paper: &PaperReproduction) -> Vec<(&'static str, St
 
         let caption = "Lines are simulated, and dots recorded: means of a run, over the three parallel fractions.";
         let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned() };
-        pictures.push((heading, for_page(&figure, columns(paper))));
+        pictures.push((heading, for_page(&figure)));
     }
     pictures
 }
 
-fn columns(paper: &PaperReproduction) -> usize {
-    paper.models.len().max(2)
-}
-
 fn speedup_figure(paper: &PaperReproduction) -> Figure {
     let mut panels = Vec::new();
-    for architecture in [CENTRALIZED, DECENTRALIZED] {
-        panels.extend((0..paper.models.len()).map(|model| speedup_panel(paper, model, architecture)));
+    for model in 0..paper.models.len() {
+        panels.extend([CENTRALIZED, DECENTRALIZED].map(|architecture| speedup_panel(paper, model, architecture)));
     }
 
     let [centralized, decentralized] = [CENTRALIZED, DECENTRALIZED].map(|architecture| {

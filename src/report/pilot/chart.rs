@@ -72,6 +72,7 @@ fn series(sweep: &PilotSweep<'_>, curve: &[&VoteRow], style: usize, cost: Cost) 
     for &row in curve {
         let advised = sweep.advised(row.rule);
         marks.push(ChartMark {
+            is_peak: false,
             x: cost(row).unwrap_or_default(),
             y: row.accuracy.estimate,
             interval: is_first.then_some((row.accuracy.low, row.accuracy.high)),

@@ -55,7 +55,7 @@ impl PilotReport<'_> {
 
     /// Draws accuracy against cost, as a file.
     pub(crate) fn to_svg(&self) -> String {
-        chart::accuracy_by_cost(self.sweep).to_slide(true).unwrap_or_default()
+        chart::accuracy_by_cost(self.sweep).to_svg(true).unwrap_or_default()
     }
 
     /// Adds a table of the teams that are not advised. If `limits` allow no such table, one sentence may replace it.
@@ -87,8 +87,7 @@ impl PilotReport<'_> {
 
         if detail.is_page() {
             document.paragraphs(words::warnings(sweep));
-            document
-                .figure("Accuracy against cost", &chart::accuracy_by_cost(sweep).to_slide(false).unwrap_or_default());
+            document.figure("Accuracy against cost", &chart::accuracy_by_cost(sweep).to_svg(false).unwrap_or_default());
         }
         for advice in &sweep.advice {
             if limits.votes > 0 {

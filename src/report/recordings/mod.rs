@@ -10,6 +10,7 @@ pub(crate) mod real_run;
 pub mod replay;
 pub(crate) mod reproduction;
 pub(crate) mod session;
+pub(crate) mod session_figure;
 pub mod validate;
 pub mod validate_page;
 pub mod what_if;

@@ -20,11 +20,15 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
 use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_repeats, describe_scaling};
 use crate::report::recordings::reproduction::mark_unreliable;
+use crate::report::recordings::session_figure::{self, RecordedTeam};
 use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport, real_run_ranges};
+use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::shares;
+use crate::report::render::number;
+use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page;
 use crate::report::wording::ledger;
 use crate::trace::ledger::Ledger;
 
@@ -152,6 +156,9 @@ impl SessionReport<'_> {
         let droppable = ColumnRole::Spare(SpareColumn::SecondTime);
         let title = if self.is_timed_as_a_whole() { "95 % range" } else { "whole run, 95 % range" };
         points.columns.insert(1, FigureColumn::new("range", title, droppable, ranges));
+        if detail.is_page() {
+            points.columns.extend(self.recorded_team_column());
+        }
 
         let mut legend = points.legend("advised");
         legend.push(teams.describe_runs(true));
@@ -161,7 +168,11 @@ impl SessionReport<'_> {
             title: teams.title(),
             answer: self.headline(),
             job: [vec![recording], self.ledger_lines(detail)].concat(),
-            points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
+            points: Some(if detail.is_page() {
+                points.whole()
+            } else {
+                points.fitting().unwrap_or_else(|| points.thinned())
+            }),
             legend,
             warnings: self.scaling_lines(),
             laws,
@@ -170,15 +181,73 @@ impl SessionReport<'_> {
         }
     }
 
+    fn recorded_team(&self) -> RecordedTeam<'_> {
+        let mut team = RecordedTeam {
+            agents: self.teams.what_if.data.agents as u32,
+            architecture: self.teams.trace.header.architecture.as_deref(),
+            ..RecordedTeam::default()
+        };
+        if let Some(reproduction) = self.reproduction {
+            team.agents = reproduction.agents;
+            team.seconds = Some(reproduction.seconds.0);
+            team.cost = reproduction.cost.map(|(recorded, _)| recorded);
+        }
+        if let Some(anchor) = self.anchor {
+            team.agents = anchor.run.agents;
+            team.seconds = Some(anchor.recorded.time);
+            team.tokens = Some(anchor.recorded.input_tokens + anchor.recorded.output_tokens);
+        }
+        team
+    }
+
+    /// Returns a column with the recorded time, in the rows that have the recorded size. If the recorded architecture
+    /// was simulated, only its rows have that time.
+    fn recorded_team_column(&self) -> Option<FigureColumn> {
+        let team = self.recorded_team();
+        let rows = &self.teams.answer.result.rows;
+        let architecture = team.architecture.filter(|name| rows.iter().any(|row| row.architecture == *name));
+        let times = rows.iter().map(|row| {
+            let is_recorded = row.agents == team.agents && architecture.is_none_or(|name| row.architecture == name);
+            if is_recorded { team.seconds } else { None }
+        });
+
+        let cells =
+            times.clone().map(|time| time.map_or_else(Cell::default, |time| Cell::number(time, number::seconds(time))));
+        let column = FigureColumn::new("recorded", "recorded time", ColumnRole::Measured, cells.collect());
+        (times.flatten().count() > 0).then_some(column)
+    }
+
+    /// Builds the figure of `curve.svg`, which the page shows too; `None` unless whole runs are timed at several sizes.
+    pub(crate) fn figure(&self) -> Option<Figure> {
+        if !self.is_timed_as_a_whole() {
+            return None;
+        }
+
+        let subject = vec![self.teams.describe_recording(), self.teams.describe_architectures()];
+        let mut caveats = Vec::new();
+        if self.anchor.is_some() {
+            caveats.push("They are scaled to match the recording.".to_owned());
+        }
+        caveats.extend(self.teams.describe_largest_range());
+        caveats.extend(sentences(&self.doubts()));
+        session_figure::build(&self.answer(), &self.recorded_team(), subject, caveats)
+    }
+
     /// Adds the pictures, a table for each of a few curves, what was learned, and all assumptions.
     fn add_details(&self, document: &mut Document, detail: Detail) {
         let result = &self.teams.answer.result;
         if detail.is_page() {
-            document.figure("Pictures", &sweep_page::pictures(result));
+            let answer = self.answer();
+            let figure = self.figure().map(|figure| figure.to_html()).or_else(|| answer.figure());
+            document.figure("Other teams", &figure.unwrap_or_default());
+            if answer.overview().is_none() {
+                document.figure("Use of time", &(shares::patterns() + &answer.time_use_pictures().to_fragment()));
+            }
         }
 
+        // The first table of a page already has every point.
         let curves = result.curves();
-        if detail.is_verbose || curves.len() <= MAX_CURVES {
+        if detail.is_verbose || (curves.len() <= MAX_CURVES && !detail.is_page()) {
             for curve in &curves {
                 let caption = if curves.len() > 1 { curve.name() } else { "" };
                 document.captioned_table(caption, self.teams.table(curve), TableFit::Drop(MAIN_COLUMNS.to_vec())).gap();

@@ -121,7 +121,7 @@ fn scatter(validation: &Validation) -> Option<String> {
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_slide(false)
+    panel.alone().to_svg(false)
 }
 
 /// The sums of the logarithms of several cells' speedups, from which their geometric means follow.

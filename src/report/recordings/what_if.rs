@@ -71,7 +71,7 @@ struct TimedTeam<'r> {
 
 impl WhatIfReport<'_> {
     pub(super) fn title(&self) -> String {
-        format!("{}: other teams", one_line(&self.trace.header.trace))
+        format!("A recorded run of {}, and other teams", plural(self.trace.header.agents.len(), "agent"))
     }
 
     /// States how many runs completed, what the brackets mean, and which baseline the speedups refer to.
@@ -200,6 +200,16 @@ impl WhatIfReport<'_> {
             let (low, high) = team.range;
             Cell::text(format!("{} to {}", number::seconds(low), number::seconds(high)))
         })
+    }
+
+    /// Says how long a real run of the largest team may take, on any of the curves.
+    pub(super) fn describe_largest_range(&self) -> Option<String> {
+        let rows = &self.answer.result.rows;
+        let largest = rows.iter().map(|row| row.agents).max()?;
+        let teams = rows.iter().filter(|row| row.agents == largest).filter_map(|row| self.timed_team(row));
+        let (low, high) = teams.map(|team| team.range).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
+        let [low, high] = [low, high].map(number::seconds);
+        Some(format!("A real run of {} may take {low} to {high} (95 % range).", plural(largest, "agent")))
     }
 
     /// Returns the team of a curve with the shortest mean time, or the first such team in a tie.

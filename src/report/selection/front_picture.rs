@@ -35,7 +35,7 @@ pub(super) fn draw(
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_slide(true)
+    panel.alone().to_svg(true)
 }
 
 /// Returns a series of marks for each architecture. Teams that complete too rarely or repeat another team's runs are

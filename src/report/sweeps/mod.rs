@@ -3,6 +3,7 @@
 pub(crate) mod appended_columns;
 pub mod corrected_speedups;
 pub mod crossover;
+pub(crate) mod figure;
 pub mod fits;
 #[cfg(feature = "parquet")]
 pub mod parquet;

@@ -15,6 +15,8 @@ use crate::report::wording::conditions::capitalised;
 /// A screen names at most this many assumptions.
 const MOST_NAMED: usize = 3;
 pub(crate) const LABEL: &str = "Assumed:";
+/// The heading of a page's section on assumptions.
+pub(crate) const HEADING: &str = "What was assumed";
 
 /// Adds the assumptions to a report that is not an `Answer`.
 pub(crate) struct WithAssumptions<'a> {
@@ -109,9 +111,12 @@ pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: D
     }
 }
 
+/// Adds the assumptions to the list that a page already has, or else as a section.
 pub(crate) fn add_to_page(page: &mut Document, assumptions: &[Assumption]) {
-    if !assumptions.is_empty() {
-        page.heading("Assumed").list("", &with_effects(assumptions));
+    if let Some(list) = page.list_mut(LABEL) {
+        list.extend(with_effects(assumptions));
+    } else if !assumptions.is_empty() {
+        page.heading(HEADING).list("", &with_effects(assumptions));
     }
 }
 
@@ -132,7 +137,7 @@ fn with_key(assumption: &Assumption) -> String {
     format!("{} ({}{})", assumption.text(), one_line(assumption.key()), one_line(&place))
 }
 
-fn with_effects(assumptions: &[Assumption]) -> Vec<String> {
+pub(crate) fn with_effects(assumptions: &[Assumption]) -> Vec<String> {
     assumptions.iter().filter_map(with_effect).collect()
 }
 

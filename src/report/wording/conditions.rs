@@ -87,19 +87,39 @@ pub(in crate::report) fn settings(settings: &[String]) -> String {
 
 /// Lists settings, each given as `axis value`, as the words after "with": `30s tasks and no conflicts`.
 pub(in crate::report) fn phrase(settings: &[String]) -> String {
-    listed(&phrases(settings, ' '))
+    listed(&settings.iter().map(|setting| setting_in_words(setting, ' ')).collect::<Vec<_>>())
 }
 
 /// Lists settings for a chart. Non-breaking spaces keep `no conflicts` and `8 % conflicts` on one line.
 pub(in crate::report) fn chart_label(settings: &[String]) -> String {
-    phrases(settings, '\u{a0}').join(", ")
+    let labels = settings.iter().map(|setting| match setting.split_once(' ') {
+        Some((axis, "none")) if rate_limit_unit(axis).is_some() => "no limit".to_owned(),
+        Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit} a minute", one_line(text)),
+        _ => setting_in_words(setting, '\u{a0}'),
+    });
+    labels.collect::<Vec<_>>().join(", ")
 }
 
-/// Puts each setting into words. `space` joins the words of a probability.
-fn phrases(settings: &[String], space: char) -> Vec<String> {
-    settings.iter().map(|setting| setting_in_words(setting, space)).collect()
+/// Lists axes for the title of a chart: `serial share and conflicts`.
+pub(in crate::report) fn chart_names<'a>(axes: impl Iterator<Item = &'a str>) -> String {
+    let names = axes.map(|axis| match axis {
+        "conflict_probability" => "conflicts".to_owned(),
+        _ if rate_limit_unit(axis).is_some() => "rate limit".to_owned(),
+        _ => name(axis),
+    });
+    listed(&names.collect::<Vec<_>>())
 }
 
+/// Returns what a rate limit counts; `None` for any other axis.
+fn rate_limit_unit(axis: &str) -> Option<&'static str> {
+    match axis {
+        "requests_per_minute" => Some("requests"),
+        "tokens_per_minute" => Some("tokens"),
+        _ => None,
+    }
+}
+
+/// Puts a setting into words. `space` joins the words of a probability.
 fn setting_in_words(setting: &str, space: char) -> String {
     let Some((axis, text)) = setting.split_once(' ') else { return setting.to_owned() };
     if let Some(events) = event_name(axis) {

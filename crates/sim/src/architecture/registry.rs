@@ -190,7 +190,7 @@ pub(super) const TABLE: Columns<ArchitectureEntry> = rows![
         about: "the lead hands out every task in its first step, then monitors",
         parameters: &[DEAL],
         make: |choices| Box::new(LeadAssigned { deal: choices.deal() }),
-    } => Appearance::new("with a lead that assigns all tasks at the start").with_colour(3)
+    } => Appearance::new("with a lead that assigns all tasks at the start").with_colour(8)
         .with_title("Centralized: a lead plans once", "A lead hands out all tasks in its first call."),
     ArchitectureEntry {
         name: "lead_dynamic",
@@ -253,7 +253,7 @@ pub(super) const TABLE: Columns<ArchitectureEntry> = rows![
         about: "a tree of leads: the lead splits the tasks among group leads, who assign them to their workers",
         parameters: &[RUN_BY],
         make: |choices| Box::new(Hierarchical { run_by: choices.run_by() }),
-    } => Appearance::new("in a tree of leads").with_colour(8),
+    } => Appearance::new("in a tree of leads").with_colour(3),
     ArchitectureEntry {
         name: "contract_net",
         about: "the lead asks for bids on each ready task, and the best bidder gets it",

@@ -97,9 +97,9 @@ pub(in crate::cli) fn show_totals(
         }
         if let Some(folder) = output {
             stored_notes::write(console, Value::Null, folder)?;
-            let max_columns = None;
+            let is_narrow = false;
             let is_file = true;
-            write_files(console, sweep_summary::main_picture(summary, max_columns, is_file), Some(summary), folder)?;
+            write_files(console, sweep_summary::main_picture(summary, is_narrow, is_file), Some(summary), folder)?;
         }
     }
 

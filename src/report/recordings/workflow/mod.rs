@@ -10,6 +10,7 @@ mod application;
 mod capacity;
 mod data;
 mod doubt;
+mod figure;
 mod headline;
 mod load;
 mod notes;
@@ -30,19 +31,15 @@ pub(crate) use self::capacity::CapacityReport;
 pub(crate) use self::doubt::speed_doubt;
 use self::headline::WorkflowWording;
 pub(crate) use self::load::{bottleneck_name, name_slots};
-use crate::engine::OrderBy;
-use crate::experiment::advice::group_rows;
-use crate::experiment::result::{axis_name, axis_number};
+use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::WorkflowAnswer;
-use crate::problem::{Note, plural};
+use crate::problem::Note;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::measured::advice::overruling;
 use crate::report::recordings::application::recorded_figures;
-use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
-use crate::report::render::number;
+use crate::report::render::chart::figure::Figure;
 use crate::report::render::table::Table;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -56,16 +53,14 @@ use crate::trace::ledger::Ledger;
 /// The maximum number of steps, and of changes to try, on a screen.
 const MAX_ROWS: usize = 6;
 const CHART_TITLE: &str = "Time of a request";
-/// The maximum number of curves in the chart.
-const MAX_CURVES: usize = 8;
+/// The code of the doubt that a resource cannot keep up.
+const OVERLOADED_SLOTS: &str = "overloaded_slots";
 
 pub(crate) struct WorkflowReport {
     pub(crate) answer: WorkflowAnswer,
     pub(crate) command: String,
     /// The advice from measurements, if they contradict the simulation.
     measured_advice: Option<Vec<String>>,
-    /// The indices of the advised rows.
-    advised: Vec<usize>,
 }
 
 impl WorkflowReport {
@@ -75,12 +70,7 @@ impl WorkflowReport {
             measured.rows.keys().map(|&row| rows[row].agents).max()
         });
 
-        WorkflowReport {
-            measured_advice: overruling(&answer.result, findings),
-            advised: findings.decision.advised.iter().map(|advised| advised.row).collect(),
-            answer,
-            command,
-        }
+        WorkflowReport { measured_advice: overruling(&answer.result, findings), answer, command }
     }
 
     fn wording(&self) -> WorkflowWording<'_> {
@@ -116,7 +106,7 @@ impl WorkflowReport {
         let candidates = [
             ("unreproduced", doubt::unreproduced_sentence(answer)),
             ("shared_server", servers::unknown_sharing_sentence(answer)),
-            ("overloaded_slots", load::describe_overload(answer)),
+            (OVERLOADED_SLOTS, load::describe_overload(answer)),
             ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
@@ -157,74 +147,12 @@ impl WorkflowReport {
         lines
     }
 
-    /// Draws the time against the concurrency, with a line for each of the first few curves. If only one concurrency
-    /// was tried, it draws the time against another numeric axis.
-    pub(crate) fn chart(&self, is_file: bool) -> Option<String> {
-        let answer = &self.answer;
-        let time = if answer.rows.first()?.has_percentiles { "p95 of a request" } else { "time of a request" };
-        let (x, lines) = if answer.curves.iter().any(|(curve, _)| curve.len() > 1) {
-            (ChartAxis::chosen("concurrency", AxisUnit::Whole), self.series_by_concurrency())
-        } else {
-            self.series_by_other_axis()?
-        };
-
-        let title = format!("{time} by {}", x.title);
-        let subtitle = match answer.rows.iter().filter(|row| row.is_overloaded()).count() {
-            0 => String::new(),
-            count => format!("{} left out", plural(count, "overloaded point")),
-        };
-        FigurePanel { title, subtitle, x, y: ChartAxis::time(time), lines, bands: Vec::new() }.alone().to_slide(is_file)
-    }
-
-    fn series_by_concurrency(&self) -> Vec<FigureLine> {
-        let answer = &self.answer;
-        let curves = answer.curves.iter().filter(|(curve, _)| curve.len() > 1).take(MAX_CURVES);
-
-        let mut series = Vec::new();
-        for (style, (curve, _)) in curves.enumerate() {
-            let marks = curve.iter().filter_map(|&row| {
-                let mark = self.mark(row, answer.result.rows[row].agents.into())?;
-                Some(ChartMark { is_ringed: self.advised.contains(&row), ..mark })
-            });
-            series.push(FigureLine::series(
-                load::describe_settings(answer, curve[0]),
-                style,
-                Stroke::Solid,
-                marks.collect(),
-            ));
-        }
-        series
-    }
-
-    /// Takes the first numeric axis that varies as x, and returns a line for each combination of the other axes.
-    fn series_by_other_axis(&self) -> Option<(ChartAxis, Vec<FigureLine>)> {
-        let result = &self.answer.result;
-        let value = |row: usize, axis: usize| axis_number(result.rows[row].axes.get(axis)?);
-        let varying_axes: Vec<usize> =
-            (0..result.axes.len()).filter(|&axis| group_rows(result, &[axis]).len() > 1).collect();
-        let is_numeric = |axis: usize| (0..result.rows.len()).all(|row| value(row, axis).is_some());
-        let x_axis = varying_axes.iter().copied().find(|&axis| is_numeric(axis))?;
-        let other_axes: Vec<usize> = varying_axes.into_iter().filter(|&axis| axis != x_axis).collect();
-
-        let mut series = Vec::new();
-        for (style, rows) in group_rows(result, &other_axes).iter().take(MAX_CURVES).enumerate() {
-            let mut marks: Vec<ChartMark> =
-                rows.iter().filter_map(|&row| self.mark(row, value(row, x_axis)?)).collect();
-            marks.order_by(|a, b| a.x.total_cmp(&b.x));
-            let name: Vec<&str> = other_axes.iter().map(|&axis| result.rows[rows[0]].axes[axis].as_str()).collect();
-            series.push(FigureLine::series(name.join(", "), style, Stroke::Solid, marks));
-        }
-        Some((ChartAxis::new(axis_name(&result.axes, x_axis), number::plain), series))
-    }
-
-    /// Returns the mark of a row at `x`, unless the row is overloaded or has no time.
-    fn mark(&self, row: usize, x: f64) -> Option<ChartMark> {
-        let row = &self.answer.rows[row];
-        if row.is_overloaded() {
-            return None;
-        }
-        let y = row.seconds?;
-        Some(ChartMark { x, y, title: format!("{x}: {}", number::seconds(y)), ..ChartMark::default() })
+    /// Builds the figure of `curve.svg`, which the page shows too.
+    pub(crate) fn figure(&self, sweep: &SweepAnswer<'_>) -> Option<Figure> {
+        // The figure describes an overload itself.
+        let mut doubts = self.doubts();
+        doubts.retain(|doubt| doubt.code() != OVERLOADED_SLOTS);
+        figure::build(&self.answer, sweep, sentences(&doubts))
     }
 
     /// Returns the tables of the steps and of the changes to try, with their captions. Unless `shows_everything` is
@@ -252,7 +180,7 @@ impl WorkflowReport {
 
         let basis = notes::basis(answer);
         let mut document = self.screen(sweep, detail, basis.lines).document(detail);
-        self.add_closing(&mut document, basis.assumed, detail);
+        self.add_closing(&mut document, sweep, basis.assumed, detail);
         document
     }
 
@@ -268,19 +196,19 @@ impl WorkflowReport {
         let basis = notes::basis(answer);
         let screen = self.screen(sweep, Detail::PAGE, basis.lines);
         let mut page = explorer.page(answer.result.question.as_deref(), screen, Document::default());
-        self.add_closing(&mut page, basis.assumed, Detail::PAGE);
+        self.add_closing(&mut page, sweep, basis.assumed, Detail::PAGE);
         Some(page)
     }
 
     /// Adds what follows the screen: what was `assumed`, a hint, the pictures of a page, and the footer.
-    fn add_closing(&self, document: &mut Document, assumed: Option<String>, detail: Detail) {
+    fn add_closing(&self, document: &mut Document, sweep: &SweepAnswer<'_>, assumed: Option<String>, detail: Detail) {
         // The `assumptions` module finds this list by its label, and adds the defaults that affect the answer.
         if let Some(assumed) = assumed {
             document.list(assumptions::LABEL, &[assumed]);
         }
         self.add_hint_on_changes(document, detail);
         if detail.is_page() {
-            self.add_figures(document);
+            self.add_figures(document, sweep);
         }
         document.footer(&footer(self.answer.result.seed, &self.command));
     }
@@ -381,12 +309,12 @@ impl WorkflowReport {
     }
 
     /// Adds the pictures of a page: the recording, the chart of times, and the causes of the time.
-    fn add_figures(&self, document: &mut Document) {
+    fn add_figures(&self, document: &mut Document, sweep: &SweepAnswer<'_>) {
         for (heading, figure) in recorded_figures(&self.answer.workflow) {
             document.figure(&heading, &figure);
         }
         if !steps::replaces_points_table(&self.answer) {
-            document.figure(CHART_TITLE, &self.chart(false).unwrap_or_default());
+            document.figure(CHART_TITLE, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
         }
 
         document.figure("What takes the time", &self.causes_picture().unwrap_or_default());

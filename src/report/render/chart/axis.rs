@@ -7,6 +7,16 @@ use crate::report::render::number;
 
 /// The maximum number of steps on an axis.
 pub(crate) const MOST_STEPS: f64 = 6.0;
+/// Scales are logarithmic if the largest size is more than this multiple of the smallest.
+const LOG_RATIO: f64 = 64.0;
+/// A linear y axis ends at this multiple of the highest value.
+const HEADROOM: f64 = 1.08;
+/// A logarithmic y axis extends beyond its values by this factor at both ends.
+const LOG_HEADROOM: f64 = 1.2;
+/// A logarithmic y axis spans at least this factor, so that it has several ticks and does not magnify noise.
+const MIN_LOG_SPAN: f64 = 8.0;
+/// A logarithmic axis that spans more than this factor has ticks only at powers of ten.
+const MAX_FINE_LOG_SPAN: f64 = 1_000.0;
 /// Longer labels are written in scientific notation.
 const MAX_LABEL_LENGTH: usize = 9;
 /// Up to this many chosen values are all labelled.
@@ -42,10 +52,12 @@ pub(crate) enum AxisUnit {
     Whole,
     /// A time in seconds.
     Time,
+    /// A share, whose axis is never logarithmic.
+    Share,
 }
 
 /// The values that an axis covers.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct AxisRange {
     /// The lowest value.
     pub(crate) low: f64,
@@ -53,6 +65,31 @@ pub(crate) struct AxisRange {
     pub(crate) high: f64,
     /// True if equal distances are equal ratios.
     pub(crate) is_log: bool,
+}
+
+impl AxisRange {
+    /// Returns a range that covers both. It is logarithmic only if both are.
+    pub(crate) fn union(self, other: AxisRange) -> AxisRange {
+        AxisRange { low: self.low.min(other.low), high: self.high.max(other.high), is_log: self.is_log && other.is_log }
+    }
+
+    /// Returns the place of a value in the range, from 0 to 1. Values outside the range are clamped to its ends.
+    pub(crate) fn share(self, value: f64) -> f64 {
+        // The lower limit keeps the logarithm finite for zero and negative values.
+        let transform = |value: f64| if self.is_log { math::ln(value.max(1e-300)) } else { value };
+        let share = (transform(value) - transform(self.low)) / (transform(self.high) - transform(self.low));
+        share.clamp(0.0, 1.0)
+    }
+}
+
+/// Returns true if a chart over these sizes has logarithmic scales. Every chart and the explorer follow this rule.
+pub(crate) fn is_logarithmic(smallest: f64, largest: f64) -> bool {
+    smallest > 0.0 && largest > LOG_RATIO * smallest
+}
+
+/// Returns the words that follow the title of an axis with this range.
+pub(crate) fn scale_note(range: AxisRange) -> &'static str {
+    if range.is_log { " (log scale)" } else { "" }
 }
 
 /// Maps values to pixels.
@@ -104,6 +141,16 @@ impl ChartAxis {
         ChartAxis { unit: AxisUnit::Time, ..ChartAxis::new(title, number::seconds) }
     }
 
+    /// An axis of speedups.
+    pub(crate) fn speedup(title: impl Into<String>) -> ChartAxis {
+        ChartAxis::new(title, |speedup| number::plain(speedup) + "x")
+    }
+
+    /// An axis of shares, in percent.
+    pub(crate) fn share(title: impl Into<String>) -> ChartAxis {
+        ChartAxis { unit: AxisUnit::Share, ..ChartAxis::new(title, number::percent_of) }
+    }
+
     /// An axis of amounts of money. A whole number of cents has two decimals, so that `$0.05` matches `$0.10`.
     pub(crate) fn money(title: impl Into<String>) -> ChartAxis {
         ChartAxis::new(title, |amount| {
@@ -123,6 +170,31 @@ impl ChartAxis {
         ChartAxis { range: Some(range), ..self }
     }
 
+    /// Returns the range of a y axis that shows the values from `lowest` to `highest`. It starts at zero, unless the x
+    /// axis is logarithmic: a logarithmic x axis alone would make diminishing returns look accelerating.
+    pub(crate) fn vertical_range(&self, lowest: f64, highest: f64, is_x_log: bool) -> AxisRange {
+        if is_x_log && lowest > 0.0 && lowest <= highest && self.unit != AxisUnit::Share {
+            let high = LOG_HEADROOM * highest;
+            return AxisRange { low: (lowest / LOG_HEADROOM).min(high / MIN_LOG_SPAN), high, is_log: true };
+        }
+        AxisRange { low: 0.0, high: HEADROOM * if highest > 0.0 { highest } else { 1.0 }, is_log: false }
+    }
+
+    /// Returns the ticks of a y axis with their labels.
+    pub(crate) fn labelled_ticks(&self, range: AxisRange) -> Vec<(f64, String)> {
+        let ticks = self.round_ticks(range);
+        let labelled = ticks.iter().map(|&tick| {
+            let label = match (self.unit, &ticks[..]) {
+                _ if tick == 0.0 => "0".to_owned(),
+                (AxisUnit::Time, [first, second, ..]) if !range.is_log => time_label(tick, second - first),
+                (AxisUnit::Time, _) => time_label(tick, tick),
+                _ => self.label(tick),
+            };
+            (tick, label)
+        });
+        labelled.collect()
+    }
+
     /// Label of a value, in scientific notation where it would be long.
     pub(crate) fn label(&self, value: f64) -> String {
         let text = (self.shown)(value);
@@ -138,12 +210,15 @@ impl ChartAxis {
     /// Returns round values within `range`, for an axis of measurements.
     fn round_ticks(&self, range: AxisRange) -> Vec<f64> {
         if !range.is_log {
-            return self.steps(range.low, range.high, MOST_STEPS);
+            return self.steps(range.low, range.high, MOST_STEPS + 1.0);
         }
 
         let is_inside = |tick: &f64| (range.low..=range.high).contains(tick);
-        if self.unit != AxisUnit::Time {
-            return round_values().filter(is_inside).collect();
+        if self.unit != AxisUnit::Time || LOG_TIMES.into_iter().filter(is_inside).count() < 2 {
+            // Every third round value is a power of ten.
+            let stride = if range.high > MAX_FINE_LOG_SPAN * range.low { 3 } else { 1 };
+            let ticks: Vec<f64> = round_values().step_by(stride).filter(is_inside).collect();
+            return ticks.iter().copied().step_by(ticks.len().div_ceil(MAX_CHOSEN_TICKS).max(1)).collect();
         }
 
         // `LOG_TIMES` are further apart than `TIMES`, and also cover fractions of a second.
@@ -162,12 +237,15 @@ impl ChartAxis {
         let highest = values[values.len() - 1];
         if range.is_log {
             let doublings = successors(Some(lowest), |tick| Some(2.0 * tick));
-            return doublings.take_while(|tick| *tick <= highest).collect();
+            return doublings.take_while(|tick| *tick < highest).chain([highest]).collect();
         }
 
-        // The lowest value is labelled even if it is not round.
+        // Both ends are labelled even if they are not round.
         let mut ticks = vec![lowest];
-        ticks.extend(self.steps(lowest, highest, MOST_STEPS).into_iter().filter(|tick| *tick > lowest));
+        ticks.extend(
+            self.steps(lowest, highest, MOST_STEPS).into_iter().filter(|&tick| lowest < tick && tick < highest),
+        );
+        ticks.push(highest);
         ticks
     }
 
@@ -197,12 +275,15 @@ impl ChartAxis {
 impl AxisScale {
     /// Returns the pixel of a value. Values outside the range are clamped to its ends.
     pub(crate) fn at(&self, value: f64) -> f64 {
-        let AxisRange { low, high, is_log } = self.range;
-        // The lower limit keeps the logarithm finite for zero and negative values.
-        let transform = |value: f64| if is_log { math::ln(value.max(1e-300)) } else { value };
-        let share = (transform(value) - transform(low)) / (transform(high) - transform(low));
-        self.from + share.clamp(0.0, 1.0) * (self.to - self.from)
+        self.from + self.range.share(value) * (self.to - self.from)
     }
+}
+
+/// Labels a round time in the largest unit of which the `step` between ticks is a multiple: `90 s`, `2 min`, `5 h`.
+fn time_label(seconds: f64, step: f64) -> String {
+    let whole_unit = [(3_600.0, "h"), (60.0, "min")].into_iter().find(|(length, _)| (step / length).fract() == 0.0);
+    let (length, unit) = whole_unit.unwrap_or((1.0, "s"));
+    format!("{} {unit}", ChartAxis::default().label(seconds / length))
 }
 
 /// Returns 1, 2 and 5 times the powers of ten, ascending. Parsing them avoids rounding errors of products.
@@ -234,7 +315,7 @@ mod tests {
         let values: Vec<f64> = (1..=31).map(f64::from).collect();
         let range = |high, is_log| AxisRange { low: 1.0, high, is_log };
         assert_eq!(axis.ticks(&values[..4], range(4.0, false)), [1.0, 2.0, 3.0, 4.0]);
-        assert_eq!(axis.ticks(&values, range(31.0, false)), [1.0, 5.0, 10.0, 15.0, 20.0, 25.0, 30.0]);
+        assert_eq!(axis.ticks(&values, range(31.0, false)), [1.0, 5.0, 10.0, 15.0, 20.0, 25.0, 30.0, 31.0]);
         assert_eq!(axis.ticks(&[1.0; 13], range(64.0, true)), [1.0]);
         let time = ChartAxis::time("");
         let ticks = |low, high| time.ticks(&[], AxisRange { low, high, is_log: true });

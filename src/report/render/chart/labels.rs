@@ -1,204 +1,210 @@
-//! The labels of a panel: those of marks stand beside their marks, and those of lines and bands in the right margin.
+//! The labels of a panel's lines and bands, which stand in its right margin. Lengths are in pixels.
 
-use super::axis::PlotArea;
-use super::line::{ChartMark, FigureLine, Stroke};
-use super::style::GREY;
-use super::svg::{Svg, cut, shortened_apart, width};
+use super::axis::{PlotArea, Point};
+use super::line::{ChartMark, Stroke};
+use super::panel::FigurePanel;
+use super::style::{loss_class, symbol};
+use super::svg::{Svg, shortened_apart};
+use super::text::Font;
 use crate::engine::OrderBy;
-use crate::report::render::table::broken;
-use crate::report::render::xml::escaped;
 
-const LINE_HEIGHT: f64 = 13.0;
-/// The maximum number of characters in a line of a label.
-const LABEL_COLUMNS: usize = 21;
-/// A panel grows until its labels fit with this many lines each.
-const SURE_LINES: usize = 3;
-/// With more marks than this, the picture is a cloud of points, and only rings get their labels.
-const MAX_LABELLED_MARKS: usize = 200;
+pub(super) const LINE_HEIGHT: f64 = 14.0;
+/// The room between a plot and its labels, for the lines that lead to them.
+pub(super) const LEADER: f64 = 16.0;
+/// The room for the sample before a label.
+const SAMPLE_WIDTH: f64 = 13.0;
+const LABEL_GAP: f64 = 2.0;
+const MAX_LINES: usize = 5;
+/// The room for labels beside a panel of half the figure's width, and the most that long labels get there.
+const USUAL_WIDTH: f64 = 108.0;
+const LONG_LABEL_WIDTH: f64 = 150.0;
+/// A label is long if it needs more lines than this at the usual width.
+const USUAL_LINES: usize = 3;
+/// The room for labels beside a panel of the figure's whole width.
+const WIDE_PANEL_WIDTH: f64 = 190.0;
+/// Even without labels, the last value of the x axis needs some room.
+const MIN_WIDTH: f64 = 12.0;
+/// A point is at the right edge of the plot if it is within this share of the plot's width from it.
+const EDGE_SHARE: f64 = 0.06;
 
-/// Breaks a text into at most `max_lines` lines, and shortens what does not fit.
-pub(super) fn wrapped(text: &str, columns: usize, max_lines: usize) -> Vec<String> {
-    let mut lines = broken(text, columns);
-    lines.retain(|line| !line.is_empty());
-    if lines.len() > max_lines {
-        let rest = lines.split_off(max_lines - 1).join(" ");
-        lines.push(rest);
+#[derive(Clone, Copy)]
+enum LabelKind {
+    /// A line, with its colour.
+    Line(Option<usize>),
+    /// A band, with the rank of its cause.
+    Band(Option<usize>),
+    Diamond,
+    /// The symbols of a scatter plot, with their colour and style.
+    Symbols(usize, usize),
+}
+
+struct MarginLabel<'a> {
+    text: &'a str,
+    kind: LabelKind,
+    /// The point that the label leads to, in the units of the axes.
+    target: Point,
+}
+
+impl LabelKind {
+    fn font(self) -> Font {
+        if matches!(self, LabelKind::Line(_) | LabelKind::Symbols(..)) { Font::LABEL } else { Font::PLAIN }
     }
-    lines.iter().map(|line| cut(line, columns)).collect()
-}
 
-/// A label in the right margin, and the place that it points to.
-pub(super) struct MarginLabel {
-    pub(super) text: String,
-    pub(super) colour: Option<usize>,
-    pub(super) target: (f64, f64),
-}
+    fn indent(self) -> f64 {
+        if matches!(self, LabelKind::Line(_)) { 0.0 } else { SAMPLE_WIDTH }
+    }
 
-impl MarginLabel {
-    fn target_y(&self) -> f64 {
-        let (_, y) = self.target;
-        y
+    fn wrap(self, text: &str, room: f64) -> Vec<String> {
+        self.font().wrap(text, room - self.indent(), MAX_LINES)
+    }
+
+    fn width(self, text: &str) -> f64 {
+        self.indent() + self.font().width(text)
     }
 }
 
-/// Draws the rings, and the label of each mark that has room for one. Returns the texts of rings that found no room, as
-/// margin labels.
-pub(super) fn draw_beside_marks(svg: &mut Svg, plot: &PlotArea, lines: &[FigureLine]) -> Vec<MarginLabel> {
-    let mut marks: Vec<(&ChartMark, Option<usize>)> =
-        lines.iter().flat_map(|line| line.drawn_marks().map(|mark| (mark, line.colour))).collect();
-    let is_cloud = marks.len() > MAX_LABELLED_MARKS;
-    marks.retain(|(mark, _)| mark.is_ringed || !is_cloud);
-    // The important labels choose their places first.
-    marks.order_by_key(|(mark, _)| (!mark.is_ringed, mark.is_pale));
+fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
+    let mut labels = Vec::new();
+    for line in panel.lines.iter().filter(|line| !line.leaves_plot) {
+        let Some(last) = line.drawn_marks().last() else { continue };
+        let kind = match (line.stroke, line.colour.zip(line.style)) {
+            (Stroke::Diamonds, _) => LabelKind::Diamond,
+            (Stroke::Dots, Some((colour, style))) if !panel.x.is_chosen => LabelKind::Symbols(colour, style),
+            _ => LabelKind::Line(line.colour),
+        };
+        labels.push(MarginLabel { text: &line.label, kind, target: last.point() });
+    }
+    for band in &panel.bands {
+        let Some(&(x, upper, lower)) = band.edges.last() else { continue };
+        let target = (x, f64::midpoint(upper, lower));
+        labels.push(MarginLabel { text: &band.label, kind: LabelKind::Band(band.rank), target });
+    }
+    labels.retain(|label| !label.text.is_empty());
+    labels
+}
 
-    let mut taken: Vec<TextBox> = Vec::new();
-    let mut unplaced = Vec::new();
-    for (mark, colour) in marks {
-        let (x, y) = plot.at(mark.point());
-        if mark.is_ringed {
-            svg.push(&format!("<circle class=\"ink\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"7\"/>"));
+/// Returns the width of the margin that holds the labels of all `panels`. `is_wide` is true if a panel fills its row.
+pub(super) fn margin_width(panels: &[FigurePanel], is_wide: bool) -> f64 {
+    let mut labels: Vec<MarginLabel<'_>> = panels.iter().flat_map(labels_of).collect();
+    // The label of a mark moves to the margin if it finds no room in the plot.
+    let marks = panels.iter().flat_map(FigurePanel::marks).filter(|mark| mark.is_ringed || mark.is_peak);
+    labels.extend(marks.map(label_of_mark));
+
+    let words = labels.iter().flat_map(|label| label.text.split(' ').map(|word| label.kind.width(word).ceil()));
+    let usual_room = words.fold(USUAL_WIDTH, f64::max).min(LONG_LABEL_WIDTH);
+    let room = if is_wide {
+        WIDE_PANEL_WIDTH
+    } else if labels.iter().any(|label| label.kind.wrap(label.text, usual_room).len() > USUAL_LINES) {
+        LONG_LABEL_WIDTH
+    } else {
+        usual_room
+    };
+
+    let mut width = MIN_WIDTH;
+    for MarginLabel { text, kind, .. } in &labels {
+        width = kind.wrap(text, room).iter().map(|line| kind.width(line) + 1.0).fold(width, f64::max);
+    }
+    width
+}
+
+fn label_of_mark(mark: &ChartMark) -> MarginLabel<'_> {
+    MarginLabel { text: &mark.label, kind: LabelKind::Line(None), target: mark.point() }
+}
+
+/// Wraps the labels. Those that have to be shortened stay different from each other.
+fn wrap_all(labels: &[MarginLabel<'_>], room: f64) -> Vec<Vec<String>> {
+    let names: Vec<&str> = labels.iter().map(|label| label.text).collect();
+    let as_lines = shortened_apart(&names, |name| LabelKind::Line(None).wrap(name, room));
+    let wrapped = labels.iter().zip(as_lines).map(|(label, lines)| match label.kind {
+        LabelKind::Line(_) => lines,
+        kind => kind.wrap(label.text, room),
+    });
+    wrapped.collect()
+}
+
+fn height(lines: &[String]) -> f64 {
+    LINE_HEIGHT * lines.len() as f64 + LABEL_GAP
+}
+
+/// Returns the height that the labels of a panel need in a margin that is `room` wide.
+pub(super) fn needed_height(panel: &FigurePanel, room: f64) -> f64 {
+    wrap_all(&labels_of(panel), room).iter().map(|lines| height(lines)).sum()
+}
+
+/// Draws the labels of the lines, the bands and the `marks`, each as near to its target as the others allow.
+pub(super) fn draw(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel, marks: &[&ChartMark], room: f64) {
+    let mut labels = labels_of(panel);
+    labels.extend(marks.iter().map(|mark| label_of_mark(mark)));
+    labels.order_by(|a, b| b.target.1.total_cmp(&a.target.1));
+
+    let texts = wrap_all(&labels, room);
+    let wanted: Vec<(f64, f64)> =
+        labels.iter().zip(&texts).map(|(label, lines)| (plot.y.at(label.target.1), height(lines))).collect();
+    let tops = spread(&wanted, plot.y.to - 4.0, plot.y.from + 4.0);
+    for ((label, lines), top) in labels.iter().zip(&texts).zip(tops) {
+        draw_label(svg, plot, label, lines, top);
+    }
+}
+
+fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[String], top: f64) {
+    let left = plot.x.to + LEADER;
+    let (x, y) = plot.at(label.target);
+    if !matches!(label.kind, LabelKind::Symbols(..)) {
+        // A long leader is dotted, so that it is not taken for a part of the curve.
+        if plot.x.to - x > EDGE_SHARE * (plot.x.to - plot.x.from) {
+            svg.path("pointer dotted", &format!("M{:.1} {y:.1}H{:.1}", x + 8.0, plot.x.to));
         }
-        if mark.label.is_empty() {
-            continue;
+        let middle = top + LINE_HEIGHT * lines.len() as f64 / 2.0;
+        svg.path("pointer", &format!("M{:.1} {y:.1}L{:.1} {middle:.1}", plot.x.to + 2.0, left - 3.0));
+    }
+
+    match label.kind {
+        LabelKind::Line(_) => {}
+        LabelKind::Band(rank) => {
+            svg.path(&format!("sample {}", loss_class(rank)), &format!("M{left:.1} {:.1}h9v9h-9z", top + 2.5));
         }
-
-        if let Some(place) = find_free_place(plot, lines, (x, y), &mark.label, &taken) {
-            let (class, colour) = if mark.is_pale { ("mid faint", None) } else { ("mid small", colour) };
-            coloured_text(svg, class, colour, (place.x, place.baseline), &mark.label);
-            taken.push(place);
-        } else if mark.is_ringed {
-            unplaced.push(MarginLabel { text: mark.label.clone(), colour, target: (x + 4.0, y) });
-        }
-    }
-    unplaced
-}
-
-/// Finds a place for `text` near the pixel (`x`, `y`): inside the plot, and clear of all lines and `taken` places.
-fn find_free_place(
-    plot: &PlotArea,
-    lines: &[FigureLine],
-    (x, y): (f64, f64),
-    text: &str,
-    taken: &[TextBox],
-) -> Option<TextBox> {
-    let half_width = width(text) / 2.0;
-    let sideways = half_width + 9.0;
-    // The places to try, in order: above the point, below it, and then at its four corners.
-    let offsets = [(0.0, -12.0), (0.0, 22.0), (-sideways, -6.0), (sideways, 16.0), (sideways, -6.0), (-sideways, 16.0)];
-    for (right, down) in offsets {
-        let place = TextBox { x: x + right, baseline: y + down, half_width };
-        let overlaps_text = taken.iter().any(|other| other.overlaps(&place));
-        if place.is_inside(plot) && !overlaps_text && !lines.iter().any(|line| place.hides(plot, line)) {
-            return Some(place);
-        }
-    }
-    None
-}
-
-/// The area that a centred text occupies.
-struct TextBox {
-    x: f64,
-    baseline: f64,
-    /// The distance from the centre to either end.
-    half_width: f64,
-}
-
-impl TextBox {
-    /// Returns true if the text would hide a part of the line.
-    fn hides(&self, plot: &PlotArea, line: &FigureLine) -> bool {
-        let pixels: Vec<(f64, f64)> = line.drawn_marks().map(|mark| plot.at(mark.point())).collect();
-        if matches!(line.stroke, Stroke::Dots | Stroke::Diamonds) {
-            pixels.into_iter().any(|pixel| self.covers(pixel))
-        } else {
-            pixels.windows(2).any(|ends| self.is_crossed_by(ends[0], ends[1]))
-        }
-    }
-
-    /// Returns true if the segment between two pixels runs through the text. Evenly spaced points of it are tested.
-    fn is_crossed_by(&self, (x0, y0): (f64, f64), (x1, y1): (f64, f64)) -> bool {
-        const STEPS: u32 = 40;
-
-        (0..=STEPS).any(|step| {
-            let share = f64::from(step) / f64::from(STEPS);
-            self.covers((x0 + share * (x1 - x0), y0 + share * (y1 - y0)))
-        })
-    }
-
-    /// Returns true if a pixel lies on the text or close to it. The middle of the text is 4 pixels above its baseline.
-    fn covers(&self, (x, y): (f64, f64)) -> bool {
-        let is_within_width = (x - self.x).abs() < self.half_width + 3.0;
-        let is_within_height = (y - self.baseline + 4.0).abs() < 8.0;
-        is_within_width && is_within_height
-    }
-
-    fn overlaps(&self, other: &TextBox) -> bool {
-        (self.x - other.x).abs() < self.half_width + other.half_width
-            && (self.baseline - other.baseline).abs() < LINE_HEIGHT
-    }
-
-    fn is_inside(&self, plot: &PlotArea) -> bool {
-        self.x - self.half_width > plot.x.from
-            && self.x + self.half_width < plot.x.to + 10.0
-            && self.baseline < plot.y.from
-    }
-}
-
-fn coloured_text(svg: &mut Svg, class: &str, colour: Option<usize>, (x, y): (f64, f64), text: &str) {
-    let Some(colour) = colour else { return svg.text(class, x, y, text) };
-    let text = escaped(text);
-    svg.push(&format!(
-        "<text class=\"{class} c{colour}\" x=\"{x:.1}\" y=\"{y:.1}\"><tspan fill=\"currentColor\">{text}</tspan></text>"
-    ));
-}
-
-fn label_height(lines: &[String]) -> f64 {
-    LINE_HEIGHT * lines.len() as f64 + 3.0
-}
-
-fn total_height(labels: &[Vec<String>]) -> f64 {
-    labels.iter().map(|lines| label_height(lines)).sum()
-}
-
-/// Returns the height that labels with these texts need in the margin.
-pub(super) fn needed_height<'a>(texts: impl Iterator<Item = &'a str>) -> f64 {
-    let wrapped_texts = texts.filter(|text| !text.is_empty()).map(|text| wrapped(text, LABEL_COLUMNS, SURE_LINES));
-    wrapped_texts.map(|lines| label_height(&lines)).sum()
-}
-
-/// Wraps each label into at most four lines. The limit is lowered until all labels together fit `max_height`, or until
-/// each has a single line.
-fn wrap_labels(labels: &[MarginLabel], max_height: f64) -> Vec<Vec<String>> {
-    let names: Vec<&str> = labels.iter().map(|label| label.text.as_str()).collect();
-    let mut texts = Vec::new();
-    for max_lines in [4, 3, 2, 1] {
-        texts = shortened_apart(&names, |name| wrapped(name, LABEL_COLUMNS, max_lines));
-        if total_height(&texts) <= max_height {
-            break;
+        LabelKind::Diamond => svg.path("ink", &format!("M{left:.1} {:.1}l4.5 -4.5 4.5 4.5 -4.5 4.5z", top + 7.0)),
+        LabelKind::Symbols(colour, style) => {
+            let place = format!("translate({:.1} {:.1})", left + 4.5, top + 7.0);
+            svg.push(&format!("<path class=\"bar c{colour}\" transform=\"{place}\" d=\"{}\"/>", symbol(style)));
         }
     }
-    texts
+
+    let class = match label.kind {
+        LabelKind::Line(Some(colour)) | LabelKind::Symbols(colour, _) => format!("small tinted c{colour}"),
+        LabelKind::Line(None) => "small".to_owned(),
+        LabelKind::Band(_) | LabelKind::Diamond => String::new(),
+    };
+    for (row, line) in lines.iter().enumerate() {
+        svg.text(&class, left + label.kind.indent(), top + 11.0 + LINE_HEIGHT * row as f64, line);
+    }
 }
 
-/// Draws each label as near to the height of its target as the others allow.
-pub(super) fn draw_in_margin(svg: &mut Svg, plot: &PlotArea, mut labels: Vec<MarginLabel>) {
-    labels.order_by(|a, b| a.target_y().total_cmp(&b.target_y()));
-    let ceiling = plot.y.to - 10.0;
-    let floor = plot.y.from + 30.0;
-    let texts = wrap_labels(&labels, floor - ceiling);
+/// Moves labels apart, and returns their upper edges. They are given from the top down, as the wanted centre and the
+/// height of each.
+fn spread(labels: &[(f64, f64)], ceiling: f64, floor: f64) -> Vec<f64> {
+    let heights: Vec<f64> = labels.iter().map(|&(_, height)| height).collect();
+    let wanted: Vec<f64> = labels.iter().map(|(centre, height)| centre - (height - LABEL_GAP) / 2.0).collect();
 
-    let mut next_free_y = ceiling;
-    let mut remaining_height = total_height(&texts);
-    let left = plot.x.to + 14.0;
-    for (label, lines) in labels.iter().zip(&texts) {
-        let (x, y) = label.target;
-        // Centre the label on its target, but leave room for the labels below, and do not overlap the label above.
-        let top = (y - LINE_HEIGHT / 2.0).min(floor - remaining_height).max(next_free_y);
-        let leader = format!("M{:.1} {y:.1}L{:.1} {:.1}", x + 3.0, left - 3.0, top + LINE_HEIGHT / 2.0);
-        svg.path(&format!("whisker dotted c{}", label.colour.unwrap_or(GREY)), &leader);
-        for (row, line) in lines.iter().enumerate() {
-            coloured_text(svg, "small", label.colour, (left, top + 10.5 + LINE_HEIGHT * row as f64), line);
-        }
-        next_free_y = top + label_height(lines);
-        remaining_height -= label_height(lines);
+    // Halfway between pushing all labels down and pushing them all up centres each cluster on its lines.
+    let lowered = push_down(wanted.clone(), &heights, f64::NEG_INFINITY);
+    let raised = push_up(wanted, &heights, f64::INFINITY);
+    let centred = lowered.into_iter().zip(raised).map(|(low, high)| f64::midpoint(low, high)).collect();
+    push_down(push_up(centred, &heights, floor), &heights, ceiling)
+}
+
+fn push_down(mut tops: Vec<f64>, heights: &[f64], mut first_free: f64) -> Vec<f64> {
+    for (top, height) in tops.iter_mut().zip(heights) {
+        *top = top.max(first_free);
+        first_free = *top + height;
     }
+    tops
+}
+
+fn push_up(mut tops: Vec<f64>, heights: &[f64], mut last_free: f64) -> Vec<f64> {
+    for (top, height) in tops.iter_mut().zip(heights).rev() {
+        *top = top.min(last_free - height);
+        last_free = *top;
+    }
+    tops
 }

@@ -1,24 +1,23 @@
 //! The lines of a panel. A "mark" is one value, and a "whisker" is the vertical line that shows its interval.
 
-use super::axis::{PlotArea, Point};
+use super::axis::{AxisRange, PlotArea, Point};
 use super::style::{self, GREY};
 use super::svg::Svg;
 use crate::report::render::xml::escaped;
 
-/// A line with more points is drawn without plain dots.
-const MAX_DOTS: usize = 24;
-/// The symbols of a line with more points are thinned out evenly.
-const MAX_SYMBOLS: usize = 40;
-/// A shorter interval would hide behind its dot.
-const SHORTEST_WHISKER: f64 = 9.0;
+/// On a line with more points, a symbol is left out if it is closer than `SYMBOL_GAP` pixels to the next.
+const MAX_SYMBOLS: usize = 16;
+const SYMBOL_GAP: f64 = 12.0;
+/// An interval that is a smaller share of the axis would hide behind its symbol.
+const SHORTEST_WHISKER: f64 = 0.039;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct FigureLine {
     /// Drawn to the right of the plot, at the height of the last mark. It may be empty.
     pub(crate) label: String,
-    /// The number of a class `c0` to `c24` of the style sheet, or `None` for grey.
+    /// The number of a colour class of the style sheet, or `None` for grey.
     pub(crate) colour: Option<usize>,
-    /// The style whose dashes and symbols the line has. Without one, it is solid and has plain dots.
+    /// The style whose symbols the line has. Without one, it has plain dots.
     pub(crate) style: Option<usize>,
     pub(crate) stroke: Stroke,
     /// The values, ascending if a stroke joins them.
@@ -44,6 +43,8 @@ pub(crate) struct ChartMark {
     pub(crate) is_pale: bool,
     /// True to circle the mark, as for the advised team.
     pub(crate) is_ringed: bool,
+    /// True to draw a vertical line from the mark down to the axis.
+    pub(crate) is_peak: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -53,14 +54,26 @@ pub(crate) enum Stroke {
     Solid,
     /// A solid line without dots, for a panel in which dots stand for measurements.
     Line,
-    /// A line without dots through many computed points, such as a fitted law.
+    /// A dotted line, for a fitted law.
     Fitted,
     /// A thin solid line, for one of many curves in the background.
     Thin,
+    /// A thin line through hollow symbols, for values that are guessed.
+    Guess,
+    /// A law.
     Dashed,
+    /// Dashes with dots, for a limit that is tighter than the law.
+    Limit,
     Dots,
     /// Hollow diamonds, for predictions.
     Diamonds,
+}
+
+impl Stroke {
+    /// Returns true for a law or a limit.
+    pub(crate) fn is_bound(self) -> bool {
+        matches!(self, Stroke::Dashed | Stroke::Limit)
+    }
 }
 
 impl ChartMark {
@@ -78,6 +91,11 @@ impl ChartMark {
         self.label = label;
     }
 
+    /// Returns the interval if it is long enough to be seen on an axis with this range.
+    pub(super) fn whisker(&self, range: AxisRange) -> Option<(f64, f64)> {
+        self.interval.filter(|&(low, high)| range.share(high) - range.share(low) >= SHORTEST_WHISKER)
+    }
+
     pub(super) fn point(&self) -> Point {
         (self.x, self.y)
     }
@@ -90,7 +108,7 @@ impl FigureLine {
         FigureLine { label: label.into(), stroke, marks, ..FigureLine::default() }
     }
 
-    /// Creates a line that has the colour, the dashes and the symbols of a style.
+    /// Creates a line that has the colour and the symbols of a style.
     pub(crate) fn series(label: impl Into<String>, style: usize, stroke: Stroke, marks: Vec<ChartMark>) -> FigureLine {
         FigureLine { marks, ..FigureLine::new(label, stroke, Vec::new()).styled(style) }
     }
@@ -104,7 +122,7 @@ impl FigureLine {
     }
 
     /// Returns the marks that have a place in a plot.
-    pub(super) fn drawn_marks(&self) -> impl Iterator<Item = &ChartMark> {
+    pub(super) fn drawn_marks(&self) -> impl Iterator<Item = &ChartMark> + Clone {
         self.marks.iter().filter(|mark| mark.x.is_finite() && mark.y.is_finite())
     }
 
@@ -113,45 +131,64 @@ impl FigureLine {
             return;
         }
 
-        let shape = self.style.map_or(String::new(), |style| style::shape_classes(style) + " ");
-        svg.push(&format!("<g class=\"{shape}c{}\">", self.colour.unwrap_or(GREY)));
+        let hollow = if self.stroke == Stroke::Guess { "hollow " } else { "" };
+        svg.push(&format!("<g class=\"{hollow}c{}\">", self.colour.unwrap_or(GREY)));
         for id in &self.curves {
             svg.push(&format!("<g data-curve=\"{id}\">"));
         }
 
         let path = plot.path(self.drawn_marks().map(ChartMark::point));
         match self.stroke {
-            Stroke::Solid | Stroke::Line | Stroke::Fitted => svg.path("line", &path),
-            Stroke::Thin => svg.path("whisker", &path),
+            Stroke::Solid | Stroke::Line => svg.path("line", &path),
+            Stroke::Fitted if self.colour.is_some() => svg.path("line fitted", &path),
+            Stroke::Fitted => svg.path("ink fitted", &path),
+            Stroke::Limit => svg.path("ink capped", &path),
+            Stroke::Thin | Stroke::Guess => svg.path("whisker", &path),
             Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
             Stroke::Dashed => svg.path("guide dashed", &path),
             Stroke::Dots | Stroke::Diamonds => {}
         }
 
-        self.draw_whiskers(svg, plot);
+        self.draw_verticals(svg, plot);
         match (self.stroke, self.style) {
-            (Stroke::Line | Stroke::Fitted | Stroke::Thin | Stroke::Dashed, _) => {}
+            (Stroke::Line | Stroke::Fitted | Stroke::Thin | Stroke::Dashed | Stroke::Limit, _) => {}
             (Stroke::Diamonds, _) => self.draw_diamonds(svg, plot),
             (_, Some(style)) => self.draw_symbols(svg, plot, style),
-            (Stroke::Solid, None) if self.marks.len() > MAX_DOTS => {}
             (_, None) => self.draw_dots(svg, plot),
         }
         svg.push(&"</g>".repeat(1 + self.curves.len()));
     }
 
-    fn draw_whiskers(&self, svg: &mut Svg, plot: &PlotArea) {
+    /// Draws the intervals, and the line below a peak.
+    fn draw_verticals(&self, svg: &mut Svg, plot: &PlotArea) {
         for mark in self.drawn_marks() {
-            let Some((low, high)) = mark.interval else { continue };
-            let bottom = plot.y.at(low);
-            let top = plot.y.at(high);
-            if bottom - top >= SHORTEST_WHISKER {
-                svg.path("whisker", &format!("M{:.1} {bottom:.1}V{top:.1}", plot.x.at(mark.x)));
+            let (x, y) = plot.at(mark.point());
+            if mark.is_peak {
+                svg.path("pointer", &format!("M{x:.1} {y:.1}V{:.1}", plot.y.from));
+            }
+            if let Some((low, high)) = mark.whisker(plot.y.range) {
+                svg.path("whisker", &format!("M{x:.1} {:.1}V{:.1}", plot.y.at(low), plot.y.at(high)));
             }
         }
     }
 
+    /// Returns the marks that get a symbol. On a long line, those that would overlap are left out.
+    fn spaced_marks(&self, plot: &PlotArea) -> Vec<&ChartMark> {
+        let mut marks: Vec<&ChartMark> = self.drawn_marks().collect();
+        let is_short = marks.len() <= MAX_SYMBOLS && self.stroke != Stroke::Diamonds;
+        if is_short || self.stroke == Stroke::Dots {
+            return marks;
+        }
+
+        // Starting at the right keeps the last mark, which the label refers to.
+        marks.reverse();
+        marks.dedup_by(|mark, kept| !mark.is_ringed && plot.x.at(kept.x) - plot.x.at(mark.x) < SYMBOL_GAP);
+        marks.reverse();
+        marks
+    }
+
     fn draw_dots(&self, svg: &mut Svg, plot: &PlotArea) {
-        for mark in self.drawn_marks() {
+        for mark in self.spaced_marks(plot) {
             let (x, y) = plot.at(mark.point());
             let class = mark.class();
             svg.push(&format!("<circle class=\"{class}\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\"/>"));
@@ -160,16 +197,14 @@ impl FigureLine {
 
     /// A diamond is large and hollow, so that it does not hide a dot in the same place.
     fn draw_diamonds(&self, svg: &mut Svg, plot: &PlotArea) {
-        for (x, y) in self.drawn_marks().map(|mark| plot.at(mark.point())) {
-            svg.path("ink", &format!("M{x:.1} {:.1}l7 7-7 7-7-7z", y - 7.0));
+        for (x, y) in self.spaced_marks(plot).iter().map(|mark| plot.at(mark.point())) {
+            svg.path("ink", &format!("M{x:.1} {:.1}l8 8 -8 8 -8 -8z", y - 8.0));
         }
     }
 
     fn draw_symbols(&self, svg: &mut Svg, plot: &PlotArea, style: usize) {
-        // The symbols of a long line would overlap.
-        let stride = if self.stroke == Stroke::Solid { self.marks.len().div_ceil(MAX_SYMBOLS) } else { 1 };
         let outline = style::symbol(style);
-        for mark in self.drawn_marks().step_by(stride) {
+        for mark in self.spaced_marks(plot) {
             let (x, y) = plot.at(mark.point());
             let class = mark.class();
             let tooltip =

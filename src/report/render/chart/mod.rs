@@ -10,10 +10,14 @@ pub(crate) mod figure;
 pub(crate) mod heat_map;
 mod labels;
 mod line;
-mod scaling;
+mod mark_labels;
+mod panel;
+mod plot;
+pub(crate) mod scaling;
 pub(crate) mod shares;
 pub(crate) mod style;
 pub(crate) mod svg;
+mod text;
 
 #[cfg(test)]
 pub(in crate::report) mod tests;

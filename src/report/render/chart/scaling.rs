@@ -1,59 +1,67 @@
 //! Lets the curves of a panel set its scale, and keeps them from hiding each other.
 
-use super::axis::AxisRange;
-use super::figure::FigurePanel;
+use super::axis::{AxisRange, ChartAxis};
 use super::line::{ChartMark, FigureLine, Stroke};
+use super::panel::FigurePanel;
 use crate::problem::listed;
 use crate::report::render::number;
 
-/// A law may stretch the axis to this multiple of the highest point of a curve.
+/// A law may stretch a linear axis to this multiple of the highest point of a curve.
 const MAX_LAW_STRETCH: f64 = 2.0;
-/// If a law leaves the plot, the axis ends at this multiple of the highest point that stays.
-const HEADROOM: f64 = 1.2;
 /// Curves share a line if they are nowhere further apart than this share of the axis.
 const SAME_LINE_SHARE: f64 = 0.01;
+/// A shared line names at most this many curves.
+const MAX_NAMED_CURVES: usize = 3;
+
+/// Returns the range of a y axis for curves with these `values`, and for the `guides` that do not flatten them. On a
+/// logarithmic axis, no guide does.
+pub(crate) fn range_with_guides(axis: &ChartAxis, values: &[f64], guides: &[&FigureLine], is_x_log: bool) -> AxisRange {
+    let lowest = values.iter().copied().fold(f64::INFINITY, f64::min);
+    let highest = values.iter().copied().fold(0.0, f64::max);
+    let peaks = guides.iter().map(|guide| guide.highest());
+    let near_peaks = peaks.filter(|&peak| is_x_log || peak <= MAX_LAW_STRETCH * highest);
+    axis.vertical_range(lowest, near_peaks.fold(highest, f64::max), is_x_log)
+}
+
+/// Gives the panels one y axis that suits their curves. Laws that would flatten the curves leave the plot, and curves that
+/// would hide each other are joined.
+pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
+    let Some(range) = panels.iter().map(FigurePanel::range_for_curves).reduce(AxisRange::union) else { return };
+    for panel in panels {
+        panel.y.range = Some(range);
+        panel.end_distant_laws(range.high);
+        panel.join_coinciding_curves(range);
+    }
+}
 
 impl FigurePanel {
-    /// Ends the dashed lines that would flatten the curves, and joins the curves that would hide each other.
-    pub(crate) fn fit_to_curves(&mut self) {
+    fn range_for_curves(&self) -> AxisRange {
+        let whole = self.y_range();
+        let (guides, curves): (Vec<&FigureLine>, Vec<&FigureLine>) =
+            self.lines.iter().partition(|line| line.stroke.is_bound());
+        let values: Vec<f64> = curves.into_iter().flat_map(FigureLine::drawn_marks).map(|mark| mark.y).collect();
+        let near = range_with_guides(&self.y, &values, &guides, whole.is_log);
+
         // Bands reach up to the law, so they need all of it.
-        if self.bands.is_empty() {
-            self.end_distant_laws();
-        }
-        self.join_coinciding_curves();
+        let has_distant_law = self.bands.is_empty() && guides.iter().any(|guide| guide.highest() > near.high);
+        if has_distant_law { near } else { whole }
     }
 
-    fn end_distant_laws(&mut self) {
-        let curves = self.lines.iter().filter(|line| !matches!(line.stroke, Stroke::Dashed | Stroke::Diamonds));
-        let reach = MAX_LAW_STRETCH * curves.map(FigureLine::highest).fold(0.0, f64::max);
-        let is_distant = |line: &FigureLine| line.stroke == Stroke::Dashed && line.highest() > reach;
-        if reach <= 0.0 || !self.lines.iter().any(is_distant) {
-            return;
-        }
-
-        let near_lines = self.lines.iter().filter(|line| !is_distant(line));
-        let top = HEADROOM * near_lines.map(FigureLine::highest).fold(0.0, f64::max);
-        self.y.range = Some(AxisRange { low: 0.0, high: top, is_log: false });
-
+    fn end_distant_laws(&mut self, top: f64) {
         // There is room for one label above the plot. It goes to the first line that leaves.
         let mut has_exit = false;
-        self.lines.retain_mut(|line| {
-            let Some(outside) = line.marks.iter().position(|mark| mark.y > top) else { return true };
-            if has_exit || outside == 0 {
-                return false;
+        for line in self.lines.iter_mut().filter(|line| line.stroke.is_bound()) {
+            line.end_at(top);
+            if line.leaves_plot && std::mem::replace(&mut has_exit, true) {
+                line.label.clear();
             }
-            has_exit = true;
-            line.end_at(outside, top);
-            true
-        });
+        }
     }
 
-    fn join_coinciding_curves(&mut self) {
-        let tolerance = SAME_LINE_SHARE * self.y_range().high;
+    fn join_coinciding_curves(&mut self, range: AxisRange) {
         let mut joined: Vec<(FigureLine, Vec<String>)> = Vec::new();
         for line in std::mem::take(&mut self.lines) {
-            let Some((first, names)) = joined.iter_mut().find(|(first, _)| first.coincides_with(&line, tolerance))
-            else {
+            let Some((first, names)) = joined.iter_mut().find(|(first, _)| first.coincides_with(&line, range)) else {
                 let name = line.label.clone();
                 joined.push((line, vec![name]));
                 continue;
@@ -64,7 +72,15 @@ impl FigurePanel {
             first.curves.extend(line.curves);
             names.push(line.label);
         }
-        self.lines = joined.into_iter().map(|(line, names)| FigureLine { label: listed(&names), ..line }).collect();
+        self.lines =
+            joined.into_iter().map(|(line, names)| FigureLine { label: joint_label(&names), ..line }).collect();
+    }
+}
+
+fn joint_label(names: &[String]) -> String {
+    match names {
+        [first, others @ ..] if names.len() > MAX_NAMED_CURVES => format!("{first} and {} others", others.len()),
+        _ => listed(names),
     }
 }
 
@@ -73,20 +89,26 @@ impl FigureLine {
         self.drawn_marks().map(|mark| mark.y).fold(0.0, f64::max)
     }
 
-    /// Ends the line at the height `top`, just before the mark with the index `outside`. Its label then says where the
-    /// line would have ended.
-    fn end_at(&mut self, outside: usize, top: f64) {
-        let (x0, y0) = self.marks[outside - 1].point();
-        let (x1, y1) = self.marks[outside].point();
-        self.label = format!("{} at {}", self.label, number::plain(self.marks[self.marks.len() - 1].x));
-        self.marks.truncate(outside);
+    /// Ends the line where it rises above `top`, if it does. Its label then names the size at which it has its last
+    /// value. A line that starts above `top` loses all its marks.
+    pub(crate) fn end_at(&mut self, top: f64) {
+        let Some(outside) = self.marks.iter().position(|mark| mark.y > top) else { return };
+        let cut_off = self.marks.split_off(outside);
+        let Some((x0, y0)) = self.marks.last().map(ChartMark::point) else { return };
+
+        let (x1, y1) = cut_off[0].point();
         self.marks.push(ChartMark::at((x0 + (x1 - x0) * (top - y0) / (y1 - y0), top)));
         self.leaves_plot = true;
+        if !self.label.is_empty() {
+            self.label = format!("{} at {}", self.label, number::plain(cut_off[cut_off.len() - 1].x));
+        }
     }
 
     /// Returns true for two solid lines whose marks are at the same sizes, and about equally high.
-    fn coincides_with(&self, other: &FigureLine, tolerance: f64) -> bool {
-        let is_close = |(a, b): (&ChartMark, &ChartMark)| a.x.total_cmp(&b.x).is_eq() && (a.y - b.y).abs() <= tolerance;
+    fn coincides_with(&self, other: &FigureLine, range: AxisRange) -> bool {
+        let is_close = |(a, b): (&ChartMark, &ChartMark)| {
+            a.x.total_cmp(&b.x).is_eq() && (range.share(a.y) - range.share(b.y)).abs() <= SAME_LINE_SHARE
+        };
         let are_solid = self.stroke == Stroke::Solid && other.stroke == Stroke::Solid;
         are_solid && self.marks.len() == other.marks.len() && self.marks.iter().zip(&other.marks).all(is_close)
     }

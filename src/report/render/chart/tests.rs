@@ -1,5 +1,6 @@
 use super::axis::{AxisUnit, ChartAxis};
 use super::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use super::text::Font;
 use crate::report::render::number;
 use crate::report::tests::assert_well_formed;
 
@@ -20,11 +21,13 @@ pub(in crate::report) fn assert_in_frame(svg: &str) {
         let shown = ["&lt;", "&gt;", "&quot;", "&amp;"]
             .iter()
             .fold(shown.to_owned(), |shown, entity| shown.replace(entity, "&"));
-        let wide = shown.chars().count() as f64 * 6.2;
         let x = attribute(text, "x").expect("x");
         let y = attribute(text, "y").expect("y");
         let tag = text.split('>').next().unwrap_or_default();
         let has_class = |class: &str| tag.split(['"', ' ']).any(|word| word == class);
+        let fonts = [("title", Font::TITLE), ("heading", Font::PANEL_TITLE), ("small", Font::LABEL)];
+        let wide =
+            fonts.iter().find(|(class, _)| has_class(class)).map_or(Font::PLAIN, |(_, font)| *font).width(&shown);
         let left = if has_class("end") {
             x - wide
         } else if has_class("mid") {
@@ -83,18 +86,15 @@ fn chart(points: &[(f64, f64)], bounds: &[(f64, f64)], is_chosen: bool) -> Figur
     FigurePanel { title, subtitle: "c".to_owned(), x, y, lines, ..FigurePanel::default() }.alone()
 }
 
-/// The columns of a figure on a phone, and on a slide.
-const COLUMNS: [usize; 2] = [1, 2];
-
 #[test]
 fn charts_stay_in_their_frame_without_overlapping_labels() {
     let curve =
         |n: u32, scale: f64| -> Vec<(f64, f64)> { (1..=n).map(|n| (f64::from(n), scale / f64::from(n))).collect() };
     for scale in [1e-9, 0.03, 1.0, 59.0, 3_599.0, 1e6, 1e15] {
-        for (n, columns) in [1, 2, 12, 13, 31, 64, 1_000].into_iter().zip(COLUMNS.into_iter().cycle()) {
+        for (n, is_narrow) in [1, 2, 12, 13, 31, 64, 1_000].into_iter().zip([true, false].into_iter().cycle()) {
             for is_chosen in [true, false] {
                 let bound = [(1.0, scale), (f64::from(n), 40.0 * scale)];
-                assert_in_frame(&chart(&curve(n, scale), &bound, is_chosen).to_svg(columns, true).expect("marks"));
+                assert_in_frame(&chart(&curve(n, scale), &bound, is_chosen).draw(is_narrow, true).expect("marks"));
             }
         }
     }
@@ -103,16 +103,16 @@ fn charts_stay_in_their_frame_without_overlapping_labels() {
         [vec![(-3.0, 0.0), (1e9, 0.0)], vec![(0.0, 1.0), (0.001, f64::NAN)], vec![(5.0, f64::INFINITY), (6.0, 1.0)]]
     {
         let chart = chart(&odd, &[(f64::NAN, 1.0), (0.0, f64::INFINITY)], true);
-        for columns in COLUMNS {
-            assert_in_frame(&chart.to_svg(columns, true).expect("marks"));
+        for is_narrow in [true, false] {
+            assert_in_frame(&chart.draw(is_narrow, true).expect("marks"));
         }
     }
-    assert!(chart(&[(1.0, f64::NAN)], &[], true).to_slide(true).is_none());
+    assert!(chart(&[(1.0, f64::NAN)], &[], true).to_svg(true).is_none());
 }
 
 fn draw(marks: Vec<ChartMark>) -> String {
     let lines = vec![FigureLine::series("", 0, Stroke::Dots, marks)];
-    FigurePanel { lines, ..FigurePanel::default() }.alone().to_slide(true).expect("marks")
+    FigurePanel { lines, ..FigurePanel::default() }.alone().to_svg(true).expect("marks")
 }
 
 #[test]

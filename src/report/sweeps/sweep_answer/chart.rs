@@ -2,13 +2,17 @@
 
 use crate::engine::SortedSet;
 use crate::experiment::PointResult;
+use crate::experiment::advice::TimeMetric;
 use crate::experiment::sweep::law_fits::{has_lead, predicted_speedup};
 use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::{self, STYLES};
 use crate::report::render::number;
+use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::figure::load::{self, LoadCurve, LoadPoint};
+use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::wording::conditions;
@@ -21,24 +25,94 @@ const MOST_BARS: usize = 30;
 /// points that form no curves.
 pub(super) fn to_svg(view: &SweepView<'_>, is_narrow: bool, is_file: bool) -> Option<String> {
     match curves(view) {
-        Some(panel) => panel.alone().to_svg(if is_narrow { 1 } else { 2 }, is_file),
+        Some(panel) => stream_figure(view).unwrap_or_else(|| with_caption(view, panel)).draw(is_narrow, is_file),
         None if (2..=MOST_BARS).contains(&view.sweep.rows.len()) => bars(view).to_svg(is_file),
         None => None,
     }
 }
 
-fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
-    if view.metric.ends_with("_s") { ChartAxis::time(view.title) } else { ChartAxis::new(view.title, view.show) }
+pub(super) fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
+    match view.metric.as_str() {
+        "quality" | "all_right" | "completed" => ChartAxis::share(view.title),
+        "speedup" => ChartAxis::speedup(view.title),
+        "cost" => ChartAxis::money(view.title),
+        metric if metric.ends_with("_s") => ChartAxis::time(view.title),
+        _ => ChartAxis::new(view.title, view.show),
+    }
 }
 
-/// Explains the whiskers and pale marks that occur.
+/// Makes a figure of a panel, with a caption that says what was simulated.
+pub(super) fn with_caption(view: &SweepView<'_>, panel: FigurePanel) -> Figure {
+    let summary = &view.findings.summary;
+    let figure = panel.alone();
+    let mut sentences = caption::subject(summary);
+    sentences.extend(caption::runs(summary, 0..summary.points));
+    sentences.extend(key(view, &figure.panels));
+    sentences.push(caption::source(summary.seed));
+    Figure { caption: sentences.join(" "), ..figure }
+}
+
+/// Explains the marks of some panels, and says what they leave out.
+pub(super) fn key(view: &SweepView<'_>, panels: &[FigurePanel]) -> Vec<String> {
+    let mut sentences = Vec::from_iter(caption::intervals(panels));
+    sentences.extend(caption::rings(&view.findings.summary, panels));
+    sentences.extend(unreliable_points(view).iter().map(|remark| conditions::capitalised(remark) + "."));
+    sentences.extend(omitted_curves(view));
+    sentences
+}
+
+pub(super) fn omitted_curves(view: &SweepView<'_>) -> Option<String> {
+    (view.curves.len() > STYLES).then(|| format!("Shown are {STYLES} of {} curves.", view.curves.len()))
+}
+
+/// Draws the response times of a stream, if they are the metric in question.
+fn stream_figure(view: &SweepView<'_>) -> Option<Figure> {
+    if view.metric != TimeMetric::Response.name() {
+        return None;
+    }
+    let requests = stream::request_rows(view)?;
+    let advised = view.advised_rows();
+
+    let mut curves = Vec::new();
+    for StyledCurve { label, style, rows } in styled_curves(view) {
+        let points = rows.iter().filter_map(|&row| {
+            let is_advised = advised.contains(&row);
+            Some(LoadPoint { x: view.x(row)?, row: &view.sweep.rows[row], requests: &requests[row], is_advised })
+        });
+        curves.push(LoadCurve { label, style, points: points.collect() });
+    }
+    let mut panel = load::panel(&curves, swept_axis(view, view.along?))?;
+    if let [row] = advised[..]
+        && let Some(time) = view.value(row)
+    {
+        panel.title = format!("With {}, the mean response time is {}", view.team(row), number::seconds(time.estimate));
+    }
+
+    let summary = &view.findings.summary;
+    let mut sentences = [caption::subject(summary), stream::describe_load(view), load::key(&curves, &panel)].concat();
+    sentences.extend(caption::rings(summary, std::slice::from_ref(&panel)));
+    sentences.extend(stream::overload_warning(view));
+    sentences.extend(omitted_curves(view));
+    sentences.push(caption::source(summary.seed));
+    Some(Figure { caption: sentences.join(" "), ..panel.alone() })
+}
+
+/// Explains the whiskers and the pale bars of a bar chart.
 fn subtitle(view: &SweepView<'_>) -> Vec<String> {
     let rows = view.curves.iter().flatten().copied();
     let mut parts = Vec::new();
     // `is_normal` excludes half-widths that are zero, infinite or NaN.
-    if rows.clone().filter_map(|row| view.value(row)).any(|value| value.half_width.is_normal()) {
+    if rows.filter_map(|row| view.value(row)).any(|value| value.half_width.is_normal()) {
         parts.push("whiskers: 95 % interval of the mean".to_owned());
     }
+    parts.extend(unreliable_points(view));
+    parts
+}
+
+/// Explains the pale marks, and counts the points that are left out.
+fn unreliable_points(view: &SweepView<'_>) -> Vec<String> {
+    let rows = view.curves.iter().flatten().copied();
+    let mut parts = Vec::new();
     let (drawn, left_out): (Vec<usize>, Vec<usize>) = rows.partition(|&row| view.value(row).is_some());
     if let Some(row) = drawn.into_iter().find(|&row| is_unreliable(view, row)) {
         let pale = if view.is_overloaded(row) { "pale: cannot keep up" } else { "pale: not all runs complete" };
@@ -55,6 +129,28 @@ fn is_unreliable(view: &SweepView<'_>, row: usize) -> bool {
     view.advice.outcomes[row].is_some_and(|team| !team.is_eligible)
 }
 
+/// A curve with its name and its look in a chart.
+pub(in crate::report) struct StyledCurve<'a> {
+    pub(in crate::report) label: String,
+    pub(in crate::report) style: usize,
+    pub(in crate::report) rows: &'a [usize],
+}
+
+/// Returns the curves that a chart draws, at most one per style.
+pub(super) fn styled_curves<'a>(view: &'a SweepView<'_>) -> Vec<StyledCurve<'a>> {
+    let mut drawn: Vec<&Vec<usize>> = view.curves.iter().collect();
+    if drawn.len() > STYLES {
+        // Curves with an advised point come first, so that they are kept.
+        let advised: SortedSet<usize> = view.advised_rows().into_iter().collect();
+        drawn.sort_by_cached_key(|curve| !curve.iter().any(|row| advised.contains(row)));
+        drawn.truncate(STYLES);
+    }
+
+    let examples: Vec<usize> = drawn.iter().map(|curve| curve[0]).collect();
+    let styled = drawn.into_iter().zip(view.styles(&examples, &view.across));
+    styled.map(|(rows, style)| StyledCurve { label: view.label(rows[0], &view.across), style, rows }).collect()
+}
+
 /// Builds the chart of the curves over the swept axis, with at most one curve per style. Returns `None` if no curve
 /// has several points.
 pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
@@ -63,29 +159,15 @@ pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
         return None;
     }
 
-    let sweep = view.sweep;
     let advised: SortedSet<usize> = view.advised_rows().into_iter().collect();
-    let mut drawn: Vec<&Vec<usize>> = view.curves.iter().collect();
-    let mut subtitle = subtitle(view);
-    if !advised.is_empty() {
-        subtitle.insert(0, "ring: advised".to_owned());
-    }
-    if drawn.len() > STYLES {
-        subtitle.push(format!("{STYLES} of {} curves", drawn.len()));
-        // Curves with an advised point come first, so that they are kept.
-        drawn.sort_by_cached_key(|curve| !curve.iter().any(|row| advised.contains(row)));
-        drawn.truncate(STYLES);
-    }
-    let architectures: Vec<&str> = drawn.iter().map(|curve| sweep.architecture(&sweep.rows[curve[0]])).collect();
-    let lines = drawn.iter().zip(style::for_architectures(&architectures)).map(|(curve, style)| {
-        let marks = curve.iter().filter_map(|&row| mark(view, row, axis, advised.contains(&row))).collect();
-        FigureLine::series(view.label(curve[0], &view.across), style, Stroke::Solid, marks)
+    let lines = styled_curves(view).into_iter().map(|StyledCurve { label, style, rows }| {
+        let marks = rows.iter().filter_map(|&row| mark(view, row, axis, advised.contains(&row))).collect();
+        FigureLine::series(label, style, Stroke::Solid, marks)
     });
 
     let name = name_in_words(view, axis);
     Some(FigurePanel {
-        title: format!("{} by {name}", view.title),
-        subtitle: subtitle.join("; "),
+        title: conditions::capitalised(&format!("{} by {name}", view.title)),
         x: swept_axis(view, axis),
         y: metric_axis(view),
         lines: lines.collect(),

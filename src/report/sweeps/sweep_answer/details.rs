@@ -24,8 +24,9 @@ const LEAST_NAMED_SHARE: f64 = 0.005;
 /// The kinds of consumption. Like all metrics, each is drawn only if it is above zero somewhere.
 const CONSUMPTION: [&str; 4] = ["tokens", "cost", "llm_calls", "messages_sent"];
 
-/// Returns the pictures as a part of a page. Points that form no curves get only bars of their use of time.
-pub(super) fn pictures(view: &SweepView<'_>) -> Document {
+/// Returns the pictures as a part of a page. Without `has_charts`, or if the points form no curves, there are only
+/// bars of the use of time.
+pub(super) fn pictures(view: &SweepView<'_>, has_charts: bool) -> Document {
     let mut page = Document::default();
     let key = time_key(&view.sweep.rows);
     if view.sweep.rows.iter().all(|row| row.completed == 0) {
@@ -38,7 +39,10 @@ pub(super) fn pictures(view: &SweepView<'_>) -> Document {
             if !name.is_empty() {
                 page.subheading(&name);
             }
-            page.markup(figure(&facet).to_html()).markup(key.clone()).markup(html::grid(&time_pictures(&facet)));
+            if has_charts {
+                page.markup(figure(&facet).to_html());
+            }
+            page.markup(key.clone()).markup(html::grid(&time_pictures(&facet)));
         }
     }
     page
@@ -70,11 +74,7 @@ fn figure(facet: &SweepView<'_>) -> Figure {
     panels.extend(CONSUMPTION.iter().filter_map(|metric| chart::curves(&facet.with_metric(metric))));
     panels.retain(|panel| panel.lines.iter().flat_map(|line| &line.marks).any(|mark| mark.y > 0.0));
 
-    // The first subtitle explains the marks of all panels.
-    let caption = panels.first().map(|panel| panel.subtitle.clone()).unwrap_or_default();
-    for panel in &mut panels {
-        panel.subtitle.clear();
-    }
+    let caption = chart::key(facet, &panels).join(" ");
     Figure { title: "Time, speedup and consumption".to_owned(), panels, caption }
 }
 

@@ -43,13 +43,14 @@ use crate::report::render::number;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
-use crate::report::sweeps::sweep_summary;
 use crate::report::sweeps::verdict_table::VerdictTable;
+use crate::report::sweeps::{figure, sweep_summary};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::grounds::{rests_on_line, tested};
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, outcome};
 use architectures::ArchitectureComparison;
+pub(in crate::report) use chart::StyledCurve;
 use view::SweepView;
 
 /// The answer to a sweep, for a terminal, a page or the playground.
@@ -276,12 +277,11 @@ impl<'a> SweepAnswer<'a> {
     #[doc(hidden)]
     pub fn figure_in_parts(&self, is_narrow: bool) -> [Option<String>; 2] {
         let measured_speedup = |row| self.measured_speedup(row);
-        let Some([first, others]) = sweep_summary::split_law_figure(self.summary(), &measured_speedup) else {
+        let Some([first, others]) = figure::split_law_figure(self.summary(), &measured_speedup) else {
             return [None, None];
         };
-        let column_count = if is_narrow { 1 } else { 2 };
         let is_file = false;
-        [self.with_proviso(first), Some(others)].map(|figure| figure?.to_svg(column_count, is_file))
+        [self.with_proviso(first), Some(others)].map(|figure| figure?.draw(is_narrow, is_file))
     }
 
     /// Returns what the screen says about the laws, and its findings, each with its remedies.
@@ -306,7 +306,7 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds a chart with a panel for each law and a panel for cost. The caller renders the chart.
     pub(crate) fn law_figure(&self) -> Option<Figure> {
-        self.with_proviso(sweep_summary::law_figure(self.summary(), &|row| self.measured_speedup(row))?)
+        self.with_proviso(figure::law_figure(self.summary(), &|row| self.measured_speedup(row))?)
     }
 
     fn measured_speedup(&self, row: usize) -> Option<f64> {
@@ -340,18 +340,34 @@ impl<'a> SweepAnswer<'a> {
     /// Draws the speedups beside Amdahl's or Gustafson's law, as a self-contained SVG. If the single agent never
     /// finishes, there are no speedups, and the main chart takes their place.
     pub(crate) fn speedup_chart(&self) -> Option<String> {
-        chart::speedups(&self.view).and_then(|panel| panel.alone().to_slide(true)).or_else(|| self.chart())
+        chart::speedups(&self.view)
+            .and_then(|panel| chart::with_caption(&self.view, panel).to_svg(true))
+            .or_else(|| self.chart())
     }
 
     /// Draws a chart for each of several metrics, and the use of time, as a part of a page.
     pub(crate) fn detail_pictures(&self) -> Document {
-        details::pictures(&self.view)
+        details::pictures(&self.view, true)
+    }
+
+    /// Draws how the teams use their time, as a part of a page.
+    pub(crate) fn time_use_pictures(&self) -> Document {
+        details::pictures(&self.view, false)
+    }
+
+    /// Returns the curves that a chart over team sizes draws; `None` if the size does not vary.
+    pub(in crate::report) fn curves_by_size(&self) -> Option<Vec<StyledCurve<'_>>> {
+        self.view.is_along_agents().then(|| chart::styled_curves(&self.view))
+    }
+
+    /// Says how many curves such a chart leaves out, if any.
+    pub(in crate::report) fn omitted_curves(&self) -> Option<String> {
+        chart::omitted_curves(&self.view)
     }
 
     /// Draws the main chart. `is_narrow` lays it out for a phone, and `is_file` makes the SVG self-contained.
     fn main_chart(&self, is_narrow: bool, is_file: bool) -> Option<String> {
-        let columns = is_narrow.then_some(1);
-        let overview = self.overview().and_then(|summary| sweep_summary::main_picture(summary, columns, is_file));
+        let overview = self.overview().and_then(|summary| sweep_summary::main_picture(summary, is_narrow, is_file));
         overview.or_else(|| chart::to_svg(&self.view, is_narrow, is_file))
     }
 

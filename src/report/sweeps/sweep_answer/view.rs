@@ -11,6 +11,7 @@ use crate::experiment::advice::{Policy, Subject, SweepAdvice, TeamChoice, TeamOu
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
 use crate::problem::one_line;
+use crate::report::render::chart::style;
 use crate::report::render::number;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, outcome, team_names};
@@ -193,6 +194,15 @@ impl<'a> SweepView<'a> {
     pub(super) fn label(&self, row: usize, axes: &[usize]) -> String {
         let parts: Vec<String> = axes.iter().map(|&axis| self.label_on_axis(row, axis)).collect();
         one_line(&parts.join(", ")).into_owned()
+    }
+
+    /// Returns the colour and the symbol of some curves that differ on `axes`, given one row of each.
+    pub(super) fn styles(&self, rows: &[usize], axes: &[usize]) -> Vec<usize> {
+        let mut curves = Vec::new();
+        for point in rows.iter().map(|&row| &self.sweep.rows[row]) {
+            curves.push((self.sweep.architecture(point), axes.iter().map(|&axis| point.axes[axis].as_str()).collect()));
+        }
+        style::for_curves(&curves)
     }
 
     fn label_on_axis(&self, row: usize, axis: usize) -> String {

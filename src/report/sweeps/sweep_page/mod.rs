@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use crate::engine::Digest;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::Focus;
+use crate::experiment::assumptions::Assumption;
 use crate::experiment::scenario_notes::unmodelled_effect;
 use crate::report::VERSION;
 use crate::report::answer::data;
@@ -26,8 +27,8 @@ pub(crate) use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
 pub(crate) use crate::report::sweeps::sweep_page::words::{endings, missing};
 use crate::report::sweeps::sweep_summary;
-use crate::report::wording::causes;
 use crate::report::wording::findings::ToldFinding;
+use crate::report::wording::{assumptions, causes};
 
 #[doc(hidden)]
 pub use crate::compat::paths::report_sweep_page::*;
@@ -107,8 +108,8 @@ impl SweepReport<'_> {
         digest
     }
 
-    /// Returns the page, given the answer to the sweep.
-    pub(crate) fn page_of(&self, answer: &SweepAnswer<'_>) -> Document {
+    /// Returns the page, given the answer to the sweep and the `defaults` that matter to it.
+    pub(crate) fn page_of(&self, answer: &SweepAnswer<'_>, defaults: &[Assumption]) -> Document {
         let missing_points = missing(self.sweep, &self.origin);
         let explorer =
             if missing_points.is_empty() { Explorer::new(answer, self.origin.command.as_deref()) } else { None };
@@ -120,7 +121,7 @@ impl SweepReport<'_> {
         } else {
             let is_large = answer.overview().is_some();
             if !is_large {
-                sections.push(Section::open("Details", answer.detail_pictures()));
+                sections.push(Section::open("Use of time", answer.time_use_pictures()));
             }
             let body = points::points(self.sweep, &answer.findings().focus);
             sections.push(Section { heading: "Points", body, is_folded: is_large });
@@ -131,9 +132,12 @@ impl SweepReport<'_> {
             page
         };
 
-        let mut assumptions = Document::default();
-        assumptions.list("", &words::list_assumptions(self.sweep, &self.origin));
-        sections.push(Section::open("What was assumed", assumptions));
+        let mut assumed = assumptions::with_effects(defaults);
+        assumed.extend(answer.tested_assumptions());
+        assumed.push(words::SIMULATED_AGENTS.to_owned());
+        sections.push(Section::open(assumptions::HEADING, list_of(&assumed)));
+        let method = list_of(&words::describe_method(self.sweep, &self.origin));
+        sections.push(Section { heading: "Method", body: method, is_folded: true });
         sections.push(Section::open("How to repeat it", self.how_to_repeat()));
         page.sections(sections);
         page
@@ -184,6 +188,12 @@ impl SweepReport<'_> {
     }
 }
 
+fn list_of(items: &[String]) -> Document {
+    let mut document = Document::default();
+    document.list("", items);
+    document
+}
+
 /// Returns the findings and headline sentences that are not on the `screen`, followed by background remarks.
 fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
     let mut shown: Vec<String> = screen.findings.iter().map(ToldFinding::joined).collect();
@@ -195,7 +205,6 @@ fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
     details.retain(|line| !shown.contains(line));
 
     details.extend(answer.remarks());
-    details.extend(answer.tested_assumptions());
     details.extend(sweep_summary::why_laws_are_untested(answer.summary()).map(str::to_owned));
     details
 }

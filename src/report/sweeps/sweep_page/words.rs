@@ -1,4 +1,4 @@
-//! The texts of a sweep's page: names of teams, how the runs ended, missing points and assumptions. Also picks the team
+//! The texts of a sweep's page: names of teams, how the runs ended, missing points and the method. Also picks the team
 //! that the page shows for each facet, a set of points that compete with each other.
 
 use crate::engine::OrderBy;
@@ -12,6 +12,9 @@ use crate::report::sweeps::sweep_page::provenance::Provenance;
 use crate::report::sweeps::sweep_table::unfinished;
 use crate::report::wording::advice::above_amdahl;
 
+/// The assumption behind every sweep.
+pub(super) const SIMULATED_AGENTS: &str =
+    "The agents are simulated, so the results are only as accurate as the times and rates in their profiles.";
 /// At most this many points are named one by one.
 const MOST_NAMED_POINTS: usize = 5;
 /// An axis with more values than this is described by its first and last value.
@@ -173,15 +176,12 @@ fn randomness_clause(origin: &Provenance) -> &'static str {
     }
 }
 
-/// Lists the assumptions, and the definitions of the figures.
-pub(super) fn list_assumptions(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
+/// Describes the runs, the figures, the rule behind the advice, and the axes.
+pub(super) fn describe_method(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
     let runs = runs_per_point(sweep);
     let randomness = randomness_clause(origin);
 
     let mut lines = vec![
-// The results are only as accurate as the profiles that describe the agents.
-        "The teams are simulated: their agents are as the scenario's profiles have them, and the figures are as good as these."
-            .to_owned(),
         format!(
             "{runs}{randomness}. Brackets and whiskers are 95 % confidence intervals of the mean; single runs vary \
              more."
@@ -209,7 +209,6 @@ pub(super) fn list_assumptions(sweep: &SweepResult, origin: &Provenance) -> Vec<
     );
 
     lines.extend(sweep.axes.iter().enumerate().map(|(index, path)| describe_axis(sweep, index, path)));
-    lines.push("All else is as the scenario has it.".to_owned());
     lines
 }
 

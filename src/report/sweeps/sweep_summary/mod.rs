@@ -1,14 +1,10 @@
 //! Renders the summary of a sweep: a document, JSON, and pictures.
 
 mod advice;
-mod bands;
 mod conclusion;
 mod condition_panels;
-mod curve_panels;
 mod curve_table;
-mod figure_words;
 mod json;
-mod law_figure;
 mod pictures;
 mod screen;
 mod sentences;
@@ -20,8 +16,6 @@ pub(crate) use advice::headline;
 pub(in crate::report) use conclusion::{conclusion, why_laws_are_untested};
 pub(crate) use curve_table::{curve_json, curve_table};
 pub(crate) use json::{json_with_words, to_json};
-pub(crate) use law_figure::law_figure;
-pub(in crate::report) use law_figure::split_law_figure;
 pub(crate) use pictures::main_picture;
 pub(crate) use screen::{document, largest_team, screen, whole_screen};
 pub(in crate::report) use sentences::serial_law;

@@ -7,26 +7,25 @@
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
+use crate::report::sweeps::figure::law_figure;
 use crate::report::sweeps::sweep_summary::condition_panels::by_condition;
-use crate::report::sweeps::sweep_summary::law_figure::law_figure;
 use crate::report::sweeps::sweep_summary::sentences::{figure_name, yardstick};
 use crate::report::sweeps::sweep_summary::tables::filled_cells;
 use crate::report::wording::conditions;
 
 /// Draws the first picture that the sweep has data for: the figure of the laws, the speedups by condition, or the heat
-/// map of the grid. A row has up to `columns` panels. If `is_file`, the SVG will stand alone, and includes a style
+/// map of the grid. `is_narrow` lays it out for a phone. If `is_file`, the SVG will stand alone, and includes a style
 /// sheet.
-pub(crate) fn main_picture(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
+pub(crate) fn main_picture(summary: &SweepSummary, is_narrow: bool, is_file: bool) -> Option<String> {
     let mut figure = law_figure(summary, &|_| None);
     // The laws do not predict the response times of a stream.
     if !summary.is_stream {
         figure = figure.or_else(|| by_condition(summary));
     }
 
-    match (figure, columns) {
-        (Some(figure), Some(columns)) => figure.to_svg(columns, is_file),
-        (Some(figure), None) => figure.to_slide(is_file),
-        (None, _) => Some(value_map(summary.parts.first()?)?.to_svg(is_file)),
+    match figure {
+        Some(figure) => figure.draw(is_narrow, is_file),
+        None => Some(value_map(summary.parts.first()?)?.to_svg(is_file)),
     }
 }
 

@@ -15,7 +15,7 @@ use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::sentences::serial_law;
 
 /// Returns the causes that occur at any size. The causes of the largest team come first, and `other` comes last.
-pub(super) fn causes_of(stack: &SpeedupStack) -> Vec<&Cause> {
+pub(in crate::report) fn causes_of(stack: &SpeedupStack) -> Vec<&Cause> {
     let mut causes: Vec<&Cause> = Vec::new();
     for (cause, _) in stack.sizes.iter().rev().flat_map(|size| &size.lost) {
         if !causes.contains(&cause) {
@@ -27,7 +27,7 @@ pub(super) fn causes_of(stack: &SpeedupStack) -> Vec<&Cause> {
 }
 
 /// Returns the speedup that one team size loses to a cause, or 0 if the cause does not occur.
-pub(super) fn part_of(size: &StackSize, cause: &Cause) -> f64 {
+pub(in crate::report) fn part_of(size: &StackSize, cause: &Cause) -> f64 {
     size.lost.iter().find(|(other, _)| other == cause).map_or(0.0, |(_, part)| *part)
 }
 

@@ -99,6 +99,11 @@ pub(crate) fn bound_label(kind: &BoundKind) -> String {
     }
 }
 
+/// Returns "allows", or "allow" after a bound whose name is a plural.
+pub(crate) fn allows(kind: &BoundKind) -> &'static str {
+    if matches!(kind, BoundKind::Capacity(cause) if cause.kind.key == "tests") { "allow" } else { "allows" }
+}
+
 /// Formats sigma or kappa with two significant digits.
 pub(crate) fn parameter(parameter: GuntherParameter) -> String {
     const MOST_DECIMALS: usize = 12;
@@ -202,8 +207,7 @@ impl FindingWords<'_> {
     /// Names the capacity or the critical path that allows less than the law.
     fn tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
         let ceiling = curve.ceiling_below_law()?;
-        let is_plural = matches!(&ceiling.kind, BoundKind::Capacity(cause) if cause.kind.key == "tests");
-        let verb = if is_plural { "allow" } else { "allows" };
+        let verb = allows(&ceiling.kind);
         let subject = conditions::capitalised(&bound_name(&ceiling.kind));
 
         let limit = curve.approached_limit().filter(|limit| limit.kind == ceiling.kind);

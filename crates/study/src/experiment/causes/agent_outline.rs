@@ -1,5 +1,6 @@
 //! The few facts about a team's agents that a report states beside its results.
 
+use crate::engine::Dist;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::Trial;
 use crate::scaling::stats::mean;
@@ -15,6 +16,8 @@ pub struct AgentOutline {
     pub profile: Option<String>,
     /// The mean time of one attempt at a task; `None` also for coding agents and learned policies.
     pub task_seconds: Option<f64>,
+    /// The distribution of the time of a task, scaled to a mean of 1; `None` also if it is constant or not stated.
+    pub task_spread: Option<Dist>,
     /// The output tokens a second, if the time of a call follows from its tokens.
     pub tokens_per_second: Option<f64>,
     pub error_rate: Option<f64>,
@@ -37,6 +40,7 @@ impl AgentOutline {
         AgentOutline {
             profile: if self.profile == other.profile { self.profile } else { None },
             task_seconds: if_equal(self.task_seconds, other.task_seconds),
+            task_spread: if self.task_spread == other.task_spread { self.task_spread } else { None },
             tokens_per_second: if_equal(self.tokens_per_second, other.tokens_per_second),
             error_rate: if_equal(self.error_rate, other.error_rate),
             conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
@@ -69,6 +73,7 @@ impl Subject<'_> {
             AgentOutline {
                 profile: (profile.name != UNNAMED_PROFILE).then(|| profile.name.clone()),
                 task_seconds: mean_task_seconds(&team, worker),
+                task_spread: task_spread(&team, worker),
                 tokens_per_second: output_speed(&team, worker),
                 error_rate: Some(profile.fallibility.error_rate),
                 conflict_probability: Some(profile.fallibility.conflict_probability),
@@ -93,6 +98,18 @@ fn deciding_latency(team: &Trial, worker: usize) -> Option<&Latency> {
 fn output_speed(team: &Trial, worker: usize) -> Option<f64> {
     match deciding_latency(team, worker)? {
         Latency::Tokens { tokens_per_second, .. } => Some(*tokens_per_second),
+        _ => None,
+    }
+}
+
+fn task_spread(team: &Trial, worker: usize) -> Option<Dist> {
+    match deciding_latency(team, worker)? {
+        Latency::PerTask { task, .. } if task.is_constant() => None,
+        // Scaling would leave rounding errors, which would make equal shapes differ.
+        Latency::PerTask { task: Dist::Lognormal { sigma, .. }, .. } => {
+            Some(Dist::Lognormal { mu: -sigma * sigma / 2.0, sigma: *sigma })
+        }
+        Latency::PerTask { task, .. } => Some(task.scaled(task.mean().recip())),
         _ => None,
     }
 }

@@ -137,7 +137,7 @@ pub(super) struct CurvePicker<'a> {
 }
 
 /// Groups the points of fixed or of scaled work into curves, each with one point per size in ascending order.
-fn collect_curves(store: &PointStore, is_scaled: bool) -> Vec<Vec<usize>> {
+pub(super) fn collect_curves(store: &PointStore, is_scaled: bool) -> Vec<Vec<usize>> {
     let is_usable = |&index: &usize| {
         let point = &store.points[index];
         point.is_scaled == is_scaled && point.speedup.is_some() && point.predicted.is_some()

@@ -21,6 +21,7 @@ pub mod declines;
 #[doc(hidden)]
 pub mod demand;
 mod failing;
+mod figure_facts;
 #[doc(hidden)]
 pub mod findings;
 mod gap;
@@ -85,6 +86,7 @@ const MAX_BARS: usize = 30;
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[doc(hidden)]
 pub struct SweepSummary {
+    pub seed: u64,
     pub points: usize,
     pub runs: u64,
     pub completed: u64,
@@ -121,6 +123,8 @@ pub struct SweepSummary {
     pub is_workflow: bool,
     /// True if the teams are judged by the time of the whole job, which is what the laws predict.
     is_about_whole_jobs: bool,
+    /// True if a ruling overrides the usual choice of the best teams.
+    has_ruling: bool,
     failing: Option<FailingPoint>,
     job: OnceLock<Option<JobFacts>>,
     agent_outline: OnceLock<Option<AgentOutline>>,
@@ -294,8 +298,7 @@ impl SweepSummary {
     /// Returns true if the speedups of some curves are over baselines that take clearly different times.
     pub fn has_different_baselines(&self) -> bool {
         let fixed_work = self.verdicts.judged().filter(|verdict| !verdict.is_scaled);
-        let seconds = fixed_work.filter_map(|verdict| Some(self.baseline_seconds(verdict.largest()?.point)));
-        seconds.clone().fold(0.0, f64::max) > (1.0 + law_test::HOLDS_WITHIN) * seconds.fold(f64::INFINITY, f64::min)
+        self.baselines_differ(fixed_work.filter_map(|verdict| Some(verdict.largest()?.point)))
     }
 
     /// Returns the share of a row's runs that finish.
@@ -397,6 +400,7 @@ impl SweepSummary {
 /// Collects the rows of a sweep for its summary.
 #[doc(hidden)]
 pub struct SummaryBuilder {
+    seed: u64,
     store: PointStore,
     focus: Focus,
     has_overloads: bool,
@@ -411,7 +415,7 @@ impl SummaryBuilder {
         let store = PointStore::new(head, focus, points);
         let focus = focus.clone();
         let unfinished = Spend::default();
-        SummaryBuilder { store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
+        SummaryBuilder { seed: head.seed, store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
     }
 
     fn of_sweep(sweep: &SweepResult, focus: &Focus) -> SummaryBuilder {
@@ -443,7 +447,7 @@ impl SummaryBuilder {
     }
 
     fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
-        let SummaryBuilder { mut store, focus, has_overloads, runs, completed, unfinished } = self;
+        let SummaryBuilder { seed, mut store, focus, has_overloads, runs, completed, unfinished } = self;
         store.arrange();
         let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
         let is_all_scaled = store.points.iter().all(|point| point.is_scaled);
@@ -481,6 +485,7 @@ impl SummaryBuilder {
         let highlights = Highlights::new(&store, law_curves, &focus);
 
         SweepSummary {
+            seed,
             points: store.points.len(),
             runs,
             completed,
@@ -501,6 +506,7 @@ impl SummaryBuilder {
             is_deterministic: store.is_deterministic,
             is_workflow: focus.subject.is_workflow(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
+            has_ruling: ruling.is_some(),
             failing: FailingPoint::new(&store),
             job: OnceLock::new(),
             agent_outline: OnceLock::new(),

@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
-use crate::report::render::chart::style::{colour_of, for_architectures};
+use crate::report::render::chart::axis::scale_note;
+use crate::report::render::chart::style::{colour_of, symbol};
 use crate::report::sweeps::point_grid::{PointFigures, PointMark};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
@@ -16,7 +17,6 @@ use crate::report::sweeps::sweep_answer::explorer::figures::{Figures, Measure, S
 use crate::report::sweeps::sweep_answer::explorer::grid::{ConditionRows, Grid, Levels};
 use crate::report::sweeps::sweep_answer::explorer::rerun::RerunCommand;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::sweeps::sweep_answer::{SweepAnswer, columns};
 use crate::report::sweeps::verdict_table::proviso;
 use crate::report::wording::conditions::{self, capitalised};
 use crate::report::wording::{logged_load, team_names};
@@ -91,7 +91,6 @@ impl<'a> Builder<'a> {
 
         let mut axes: Vec<ConditionAxis> = self.grid.axes.iter().map(|levels| self.axis(levels)).collect();
         let overview = self.overview(&mut axes, &mut conditions, is_thinned);
-        let is_verbose = true;
         ExplorerData {
             axes,
             x: self.steps(),
@@ -102,7 +101,6 @@ impl<'a> Builder<'a> {
             conditions,
             laws_note: self.basis.map(proviso).unwrap_or_default().to_owned(),
             points_note: [
-                columns::describe_precision(view, is_verbose),
                 logged_load::pale_points(self.answer.summary()),
                 logged_load::smaller_teams(self.answer.summary()),
             ]
@@ -190,12 +188,12 @@ impl<'a> Builder<'a> {
         let view = self.view();
         let axis = self.grid.steps.axes[0];
         let values = self.grid.steps.examples.iter().map(|&row| Step {
-            at: position(self.grid.scale.at(view.x(row).unwrap_or(0.0))),
+            at: position(self.grid.range.share(view.x(row).unwrap_or(0.0))),
             label: self.value_name(axis, row).to_owned(),
             title: capitalised(&view.label(row, &[axis])),
         });
         let label = capitalised(&self.axis_name(axis));
-        let scale = if self.grid.scale.range.is_log { " (log scale)" } else { "" };
+        let scale = scale_note(self.grid.range);
         ChartSteps { caption: format!("{label}{scale}"), label, values: values.collect() }
     }
 
@@ -212,14 +210,11 @@ impl<'a> Builder<'a> {
     }
 
     fn teams(&self) -> Vec<Team> {
-        let sweep = self.view().sweep;
-        let examples = self.grid.teams.examples.iter();
-        let architectures: Vec<&str> = examples.map(|&row| sweep.architecture(&sweep.rows[row])).collect();
-
+        let styles = self.view().styles(&self.grid.teams.examples, &self.grid.teams.axes);
         let mut teams = Vec::new();
-        for (team, style) in for_architectures(&architectures).into_iter().enumerate() {
+        for (team, style) in styles.into_iter().enumerate() {
             let label = self.team_name(team);
-            teams.push(Team { id: label.clone(), label, colour: colour_of(style) });
+            teams.push(Team { id: label.clone(), label, colour: colour_of(style), symbol: symbol(style) });
         }
         teams
     }
@@ -251,8 +246,7 @@ impl<'a> Builder<'a> {
     fn has_different_baselines(&self) -> bool {
         self.grid.conditions.iter().any(|condition| {
             let last_rows = condition.curves.iter().filter_map(|curve| *curve.last()?);
-            let seconds = last_rows.map(|row| self.answer.summary().baseline_seconds(row));
-            seconds.clone().fold(0.0, f64::max) > (1.0 + HOLDS_WITHIN) * seconds.fold(f64::INFINITY, f64::min)
+            self.answer.summary().baselines_differ(last_rows)
         })
     }
 

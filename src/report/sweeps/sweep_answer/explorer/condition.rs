@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
-use crate::report::render::chart::axis::MOST_STEPS;
+use crate::report::render::chart::axis::{AxisRange, scale_note};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
 use crate::report::sweeps::sweep_answer::explorer::data::{Condition, Curve, Position, Scale, Spark, position};
@@ -18,19 +18,14 @@ use crate::report::wording::advice;
 use crate::report::wording::conditions::capitalised;
 use crate::report::wording::job::unusual_baseline;
 
-/// A chart ends at this multiple of the highest value on it.
-const HEADROOM: f64 = 1.06;
-/// A law may stretch the chart to this multiple of the highest point. A higher law leaves it.
-const MAX_LAW_STRETCH: f64 = 2.0;
-
 impl Builder<'_> {
     /// Returns a condition without its tile, which depends on all other conditions.
     pub(super) fn condition(&self, condition: &ConditionRows, options: String) -> Condition {
         let is_scaled = self.is_scaled(condition);
         let laws: Vec<CurveLaws> = condition.curves.iter().map(|curve| self.laws(curve)).collect();
         let measures = &self.figures.measures;
-        let tops: Vec<f64> = measures.iter().map(|measure| top(measure, condition, &laws)).collect();
-        let scales = measures.iter().zip(&tops).map(|(measure, &top)| self.scale(measure, top, is_scaled));
+        let ranges: Vec<AxisRange> = measures.iter().map(|measure| self.range(measure, condition, &laws)).collect();
+        let scales = measures.iter().zip(&ranges).map(|(measure, &range)| self.scale(measure, range, is_scaled));
 
         let mut advice = self.advice(condition).into_iter();
         let headline = advice.next().unwrap_or_default();
@@ -56,7 +51,7 @@ impl Builder<'_> {
             options,
             heads: self.heads(is_scaled),
             verdict_heads: self.verdict_heads(condition),
-            curves: curves.map(|(team, (rows, laws))| self.curve(team, rows, laws, &tops)).collect(),
+            curves: curves.map(|(team, (rows, laws))| self.curve(team, rows, laws, &ranges)).collect(),
             tile: Vec::new(),
             spark: Spark::default(),
         }
@@ -108,7 +103,7 @@ impl Builder<'_> {
         groups.map(|names| format!("The times of {} coincide.", listed(names))).collect()
     }
 
-    fn scale(&self, measure: &Measure, top: f64, is_scaled: bool) -> Scale {
+    fn scale(&self, measure: &Measure, range: AxisRange, is_scaled: bool) -> Scale {
         let view = self.view();
         let is_workflow = view.terms().is_workflow;
         let baseline = if is_workflow {
@@ -131,10 +126,15 @@ impl Builder<'_> {
             _ => measure.label.clone(),
         };
 
-        let mut ticks = vec![(0, "0".to_owned())];
-        let steps = measure.axis.steps(0.0, top, MOST_STEPS).into_iter().skip(1);
-        ticks.extend(steps.map(|value| (position(value / top), measure.axis.label(value))));
-        Scale { title, ticks }
+        let ticks = measure.axis.labelled_ticks(range).into_iter();
+        let ticks = ticks.map(|(value, label)| (position(range.share(value)), label)).collect();
+        Scale { title: title + scale_note(range), ticks }
+    }
+
+    fn range(&self, measure: &Measure, condition: &ConditionRows, laws: &[CurveLaws]) -> AxisRange {
+        let laws = if measure.key == SPEEDUP { laws } else { &[] };
+        let guides = laws.iter().flat_map(|curve| &curve.lines).collect::<Vec<_>>();
+        measure.range(&condition.rows, &guides, self.grid.range.is_log)
     }
 
     fn laws(&self, curve: &[Option<usize>]) -> CurveLaws {
@@ -166,16 +166,16 @@ impl Builder<'_> {
         cells
     }
 
-    /// `tops` has the highest value on the chart of each measure.
-    fn curve(&self, team: usize, rows: &[Option<usize>], laws: &CurveLaws, tops: &[f64]) -> Curve {
+    /// `ranges` has the range of the chart of each measure.
+    fn curve(&self, team: usize, rows: &[Option<usize>], laws: &CurveLaws, ranges: &[AxisRange]) -> Curve {
         let mut plots = Vec::new();
         let mut guides = Vec::new();
-        for (measure, &top) in self.figures.measures.iter().zip(tops) {
-            plots.push(rows.iter().map(|row| row.map(|row| plot(measure, row, top)).unwrap_or_default()).collect());
+        for (measure, &range) in self.figures.measures.iter().zip(ranges) {
+            plots.push(rows.iter().map(|row| row.map(|row| plot(measure, row, range)).unwrap_or_default()).collect());
             if measure.key == SPEEDUP {
                 // The interval of the speedup stands between the figures and the laws.
                 let first_column = self.figures.columns.len() + 1;
-                guides = laws.guides(&self.grid.scale, top, first_column, self.figures.show_speedup);
+                guides = laws.guides(self.grid.range, range, first_column);
             }
         }
 
@@ -225,19 +225,8 @@ impl Builder<'_> {
     }
 }
 
-/// Returns the value at the upper edge of a chart.
-fn top(measure: &Measure, condition: &ConditionRows, laws: &[CurveLaws]) -> f64 {
-    let highest = measure.highest(&condition.rows);
-    let mut top = highest;
-    if measure.key == SPEEDUP {
-        let near_laws = laws.iter().flat_map(CurveLaws::peaks).filter(|&law| law <= MAX_LAW_STRETCH * highest);
-        top = near_laws.fold(highest, f64::max);
-    }
-    if top > 0.0 { HEADROOM * top } else { 1.0 }
-}
-
 /// Returns the position of a row's mean, followed by the ends of its interval.
-fn plot(measure: &Measure, row: usize, top: f64) -> Vec<Position> {
+fn plot(measure: &Measure, row: usize, range: AxisRange) -> Vec<Position> {
     let values = measure.means[row].into_iter().chain(measure.interval(row).into_iter().flatten());
-    values.map(|value| position(value / top)).collect()
+    values.map(|value| position(range.share(value))).collect()
 }

@@ -10,7 +10,7 @@ export interface Option {
 export interface Data {
   axes: (Option & { values: (Option & { heading: string; tick: string })[] })[];
   x: { label: string; caption: string; values: { at: number; label: string; title: string }[] };
-  teams: (Option & { colour: number })[];
+  teams: (Option & { colour: number; symbol: string })[];
   metrics: (Option & { column: number; hasLaws: boolean; note: string })[];
   start: { at: number[]; metric: number };
   overview: Overview | null;
@@ -59,8 +59,8 @@ export interface Curve {
 }
 
 export interface Guide {
-  kind: 'law' | 'fit' | 'prediction';
+  kind: 'law' | 'limit' | 'fit' | 'prediction';
   label: string;
-  column: number;
+  column: number | null;
   points: Point[];
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 /// A position in thousandths of a plot, from its left or lower edge.
 pub(super) type Position = u16;
 /// The position of the right or upper edge.
-pub(super) const EDGE: Position = 1000;
+const EDGE: Position = 1000;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -66,6 +66,8 @@ pub(super) struct Team {
     pub(super) label: String,
     /// The number of a colour class of the charts.
     pub(super) colour: usize,
+    /// The path data of its symbol.
+    pub(super) symbol: &'static str,
 }
 
 /// A figure that the chart can show.
@@ -178,8 +180,8 @@ pub(super) struct Curve {
 pub(super) struct Guide {
     pub(super) kind: GuideKind,
     pub(super) label: String,
-    /// The index of its column in the table of points.
-    pub(super) column: usize,
+    /// The index of its column in the table of points, if it has one.
+    pub(super) column: Option<usize>,
     pub(super) points: Vec<(Position, Position)>,
 }
 
@@ -188,6 +190,8 @@ pub(super) struct Guide {
 pub(super) enum GuideKind {
     /// Amdahl's or Gustafson's law.
     Law,
+    /// A capacity or the critical path, which allows less than the law.
+    Limit,
     /// Gunther's law, fitted to all sizes.
     Fit,
     /// Gunther's law, fitted to the smaller teams, at the larger ones.

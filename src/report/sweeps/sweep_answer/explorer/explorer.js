@@ -19,10 +19,6 @@ const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.
 const data = JSON.parse(byId('sweep').textContent);
 const conditionsByPlace = new Map(data.conditions.map((condition) => [condition.at.join(), condition]));
 
-const SHAPES = [
-  'M-4 0a4 4 0 1 0 8 0a4 4 0 1 0-8 0', 'M-3.6-3.6h7.2v7.2h-7.2z', 'M0-5l4.8 8.4h-9.6z',
-  'M0 5l4.8-8.4h-9.6z', 'M-5 0l8.4 4.8v-9.6z', 'M5 0l-8.4 4.8v-9.6z',
-];
 /** The position of the right or upper edge of a plot. */
 const EDGE = 1000;
 /** The pixels between two labels in the margin, and the width of one of their characters. */
@@ -78,7 +74,7 @@ const colour = (/** @type {number} */ team) => `c${item(data.teams, team).colour
 const teamName = (/** @type {number} */ team) => item(data.teams, team).label;
 /** @type {(team: number, x: number, y: number, isOpen?: boolean) => Element} */
 const mark = (team, x, y, isOpen) =>
-  svg('path', { class: isOpen ? 'dot open' : 'dot', d: item(SHAPES, team % SHAPES.length), transform: `translate(${x} ${y})` });
+  svg('path', { class: isOpen ? 'dot open' : 'dot', d: item(data.teams, team).symbol, transform: `translate(${x} ${y})` });
 const symbol = (/** @type {number} */ team) =>
   svg('svg', { class: `symbol ${colour(team)}`, viewBox: '-6 -6 12 12', 'aria-hidden': true }, mark(team, 0, 0));
 
@@ -286,9 +282,10 @@ function drawAxes(/** @type {Plot} */ { width, height, left, right, bottom, y, s
   const parts = [
     svg('text', { x: 0, y: 12 }, scale.title),
     svg('text', { class: 'mid', x: (left + right) / 2, y: height - 4 }, data.x.caption),
+    svg('path', { class: 'base', d: `M${left} ${bottom}H${right}` }),
   ];
   for (const [position, label] of scale.ticks) {
-    parts.push(svg('path', { class: position > 0 ? 'level' : 'base', d: `M${left} ${y(position)}H${right}` }));
+    if (position > 0) parts.push(svg('path', { class: 'level', d: `M${left} ${y(position)}H${right}` }));
     parts.push(svg('text', { class: 'end', x: left - 6, y: y(position) + 4 }, label));
   }
 
@@ -426,7 +423,7 @@ function moveCursor(/** @type {number | null} */ step) {
     html('strong', {}, item(data.x.values, step).title),
     labelledCurves().map((curve) =>
       entry([symbol(curve.team), teamName(curve.team)], item(curve.rows, step)[column], curve === chosen ? 'strong' : '')),
-    shownGuides().map((guide) => entry(chosenCondition().heads[guide.column], item(chosen.rows, step)[guide.column], 'faint')));
+    shownGuides().map((guide) => guide.column !== null && entry(chosenCondition().heads[guide.column], item(chosen.rows, step)[guide.column], 'faint')));
 
   const { width, top, bottom, steps } = measurePlot();
   const x = item(steps, step);

@@ -1,8 +1,11 @@
 //! The figures of each point: the columns of the screen's table, and those of them that the chart can show.
 
-use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::axis::{AxisRange, ChartAxis};
+use crate::report::render::chart::figure::FigureLine;
+use crate::report::render::chart::scaling::range_with_guides;
 use crate::report::render::number;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, speedup_format};
+use crate::report::sweeps::sweep_answer::chart::metric_axis;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::capitalised;
 
@@ -29,12 +32,12 @@ impl Measure {
     fn new(view: &SweepView<'_>, index: usize, column: &FigureColumn) -> Option<Measure> {
         let axis = match column.key {
             TIME => ChartAxis::time(""),
-            SPEEDUP => ChartAxis::new("", |speedup| number::plain(speedup) + "x"),
+            SPEEDUP => ChartAxis::speedup(""),
             "cost" => ChartAxis::money(""),
             "tokens" => ChartAxis::new("", number::tokens),
             "calls" => ChartAxis::new("", number::plain),
-            "quality" | "completed" => ChartAxis::new("", number::percent),
-            "metric" => ChartAxis::new("", view.show),
+            "quality" | "completed" => ChartAxis::share(""),
+            "metric" => metric_axis(view),
             _ => return None,
         };
 
@@ -62,9 +65,10 @@ impl Measure {
         Some([(mean - half_width).max(0.0), mean + half_width])
     }
 
-    /// Returns the highest mean among some rows, or 0 if they have none.
-    pub(super) fn highest(&self, rows: &[usize]) -> f64 {
-        rows.iter().filter_map(|&row| self.means[row]).fold(0.0, f64::max)
+    /// Returns the range of a chart that shows some rows beside the `guides`.
+    pub(super) fn range(&self, rows: &[usize], guides: &[&FigureLine], is_x_log: bool) -> AxisRange {
+        let means: Vec<f64> = rows.iter().filter_map(|&row| self.means[row]).collect();
+        range_with_guides(&self.axis, &means, guides, is_x_log)
     }
 }
 

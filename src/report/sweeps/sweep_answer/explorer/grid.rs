@@ -5,13 +5,8 @@
 use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::group_rows;
-use crate::report::render::chart::axis::{AxisRange, AxisScale};
+use crate::report::render::chart::axis::{AxisRange, is_logarithmic};
 use crate::report::sweeps::sweep_answer::view::SweepView;
-
-/// Steps that span at least this factor get a logarithmic scale.
-const LOG_SCALE_RATIO: f64 = 64.0;
-/// Steps that are this many are evenly spaced as a rule, and keep a linear scale.
-const MANY_STEPS: usize = 32;
 
 /// The values that the rows have on some axes.
 pub(super) struct Levels {
@@ -58,8 +53,8 @@ pub(super) struct Grid {
     /// The conditions that vary, each with a single axis.
     pub(super) axes: Vec<Levels>,
     pub(super) conditions: Vec<ConditionRows>,
-    /// Maps a value along the curves to a share of the chart's width.
-    pub(super) scale: AxisScale,
+    /// The range of the steps.
+    pub(super) range: AxisRange,
 }
 
 impl Grid {
@@ -74,8 +69,7 @@ impl Grid {
 
         let low = x(by_step.first()?);
         let high = x(by_step.last()?);
-        let is_log = low > 0.0 && high >= LOG_SCALE_RATIO * low && steps.count() < MANY_STEPS;
-        let scale = AxisScale { range: AxisRange { low, high, is_log }, from: 0.0, to: 1.0 };
+        let range = AxisRange { low, high, is_log: is_logarithmic(low, high) };
 
         let (team_axes, condition_axes): (Vec<usize>, Vec<usize>) =
             view.across.iter().partition(|axis| view.advice.choices.contains(axis));
@@ -95,7 +89,7 @@ impl Grid {
             let at = axes.iter().map(|axis| axis.of_row[rows[0]]).collect();
             conditions.push(ConditionRows { at, rows, curves });
         }
-        Some(Grid { steps, teams, axes, conditions, scale })
+        Some(Grid { steps, teams, axes, conditions, range })
     }
 
     /// Returns the team and the step of a row.

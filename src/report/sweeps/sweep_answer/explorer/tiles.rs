@@ -217,18 +217,18 @@ impl Builder<'_> {
     /// Returns the small curve of each tile. All tiles with the same kind of work share their scale.
     fn sparks(&self) -> Vec<Spark> {
         let measure = &self.figures.measures[self.first_measure()];
-        let mut tops = [f64::MIN_POSITIVE; 2];
-        for condition in &self.grid.conditions {
-            let top = &mut tops[usize::from(self.is_scaled(condition))];
-            *top = top.max(measure.highest(&condition.rows));
-        }
+        let ranges = [false, true].map(|is_scaled| {
+            let conditions = self.grid.conditions.iter().filter(|condition| self.is_scaled(condition) == is_scaled);
+            let rows: Vec<usize> = conditions.flat_map(|condition| condition.rows.iter().copied()).collect();
+            measure.range(&rows, &[], self.grid.range.is_log)
+        });
 
         let mut sparks = Vec::new();
         for condition in &self.grid.conditions {
-            let top = tops[usize::from(self.is_scaled(condition))];
+            let range = ranges[usize::from(self.is_scaled(condition))];
             let place = |row: usize| {
-                let x = 100.0 * self.grid.scale.at(self.view().x(row)?);
-                Some(format!("{x:.0},{:.0}", 100.0 - 100.0 * measure.means[row]? / top))
+                let x = 100.0 * self.grid.range.share(self.view().x(row)?);
+                Some(format!("{x:.0},{:.0}", 100.0 - 100.0 * range.share(measure.means[row]?)))
             };
             let line: Vec<String> = self.first_curve(condition).iter().filter_map(|&row| place(row?)).collect();
             let dot = if self.shows_advice() { self.tile_row(condition).and_then(place) } else { None };

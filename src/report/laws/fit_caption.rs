@@ -1,0 +1,128 @@
+//! The title and the caption of the figure of `brooks fit`.
+
+use crate::problem::plural;
+use crate::report::laws::fit_overview::CurveView;
+use crate::report::laws::fit_parameters::{estimate_with_interval, serial_share_with_interval};
+use crate::report::laws::fit_verdict::VerdictWords;
+use crate::report::render::number;
+use crate::report::wording::conditions::capitalised;
+use crate::report::wording::findings::laws::GUNTHER;
+use crate::report::wording::outcome::between;
+use crate::scaling::curve_features::{Linearity, PeakEvidence};
+use crate::scaling::study::Fitted;
+use crate::scaling::{MeasurementKind, Study};
+
+/// Names a law, given its key.
+pub(super) fn law_name(key: &str) -> &str {
+    match key {
+        "usl" => GUNTHER,
+        "amdahl" => "Amdahl's law",
+        "gustafson" => "Gustafson's law",
+        "power" => "power law",
+        "linear" => "linear scaling",
+        other => other,
+    }
+}
+
+/// Returns the size at the peak of the law that a curve follows, if the measurements show that peak.
+pub(super) fn measured_peak(curve: &CurveView<'_>) -> Option<u64> {
+    curve.law()?;
+    let peak = curve.study.follows()?.fit.peak()?;
+    matches!(PeakEvidence::at(curve.study, peak.n), PeakEvidence::Measured).then_some(peak.agents)
+}
+
+/// States the verdict on one curve, or the range of several. `x` names the sizes.
+pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
+    let [curve] = curves else {
+        let gains = curves.iter().map(CurveView::gain);
+        let lowest = gains.clone().fold(f64::INFINITY, f64::min);
+        let range = between(lowest, gains.fold(0.0, f64::max), |gain| number::speedup(gain, 1));
+        return format!("At their best sizes, the {} curves are {range} as fast as at their smallest", curves.len());
+    };
+    if let Some(reason) = curve.withheld() {
+        return capitalised(reason);
+    }
+
+    let study = curve.study;
+    let verdict = match curve.law() {
+        _ if !study.superlinear().is_empty() => "rise faster than any scaling law allows".to_owned(),
+        Some("linear") if study.linearity() == Linearity::Sublinear => "do not single out a law".to_owned(),
+        Some("linear") if study.linearity() == Linearity::AlmostLinear => "scale almost linearly".to_owned(),
+        Some("linear") => "scale linearly".to_owned(),
+        Some("saturation") if study.levels_off() => "level off".to_owned(),
+        Some("saturation") => "may level off".to_owned(),
+        Some("power") => "follow a power law".to_owned(),
+        Some(law) => format!("follow {}", law_name(law)),
+        None => "do not single out a law".to_owned(),
+    };
+    let words = VerdictWords { x };
+    match measured_peak(curve) {
+        Some(peak) => format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak)),
+        None => {
+            let fastest = words.size_in_words(study.fastest_point().n as u64);
+            format!("The measurements {verdict}; the fastest size measured is {fastest}")
+        }
+    }
+}
+
+/// Describes the data and the fitted laws of the drawn curves. `x` names the sizes, and `y` the measurements.
+pub(super) fn sentences(curves: &[&CurveView<'_>], x: &str, y: &str) -> Vec<String> {
+    let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
+    let measurements = plural(number::count(count as u64), "measurement");
+    let mut sentences = vec![format!("{measurements} ({y}); a symbol stands for all those at one size.")];
+    if curves.iter().any(|curve| curve.omits_lead()) {
+        sentences.push("The sizes do not count a lead.".to_owned());
+    }
+
+    if let [curve] = curves {
+        sentences.extend(baseline(curve.study));
+        match curve.law().and(curve.study.follows()) {
+            Some(fitted) => sentences.extend(parameters(curve, fitted)),
+            None => sentences.push("The solid line only joins the measurements.".to_owned()),
+        }
+        sentences.extend(curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
+    } else {
+        sentences.push("A dotted line is the law that its label names.".to_owned());
+        if curves.iter().any(|curve| curve.law().is_none()) {
+            sentences.push("A solid line only joins measurements that follow no law.".to_owned());
+        }
+        if curves.iter().any(|curve| baseline(curve.study).is_some()) {
+            sentences.push(
+                "Each curve's speedup is over its own size 1, which is estimated if it was not measured.".to_owned(),
+            );
+        }
+    }
+    sentences
+}
+
+/// Says what the speedups are relative to, if they were computed from times.
+fn baseline(study: &Study) -> Option<String> {
+    let kind = study.sample.kind;
+    if !matches!(kind, MeasurementKind::Time | MeasurementKind::Response) {
+        return None;
+    }
+    let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
+    Some(format!(
+        "Speedups are over size 1, where the {origin} value is {}.",
+        number::plain(kind.convert(1.0, study.one))
+    ))
+}
+
+fn parameters(curve: &CurveView<'_>, fitted: &Fitted) -> Option<String> {
+    let estimate = |name| estimate_with_interval(fitted, name);
+    let mut text = match fitted.fit.law.name {
+        "usl" => format!("{GUNTHER} has contention σ {} and coherency κ {}", estimate("sigma"), estimate("kappa")),
+        "amdahl" | "gustafson" => format!("The fitted serial share is {}", serial_share_with_interval(fitted)),
+        "power" => format!("The fitted exponent is {}", estimate("exponent")),
+        _ => return None,
+    };
+    if let Some((peak, interval)) = measured_peak(curve).zip(curve.study.peak)
+        && interval.high.is_finite()
+    {
+        let [low, high] = [interval.low, interval.high].map(number::significant);
+        text = format!("{text}, and peaks at {peak} [{low}, {high}]");
+    }
+
+    let has_intervals = fitted.intervals.iter().any(Option::is_some);
+    Some(text + if has_intervals { ". Brackets hold 95 % intervals." } else { "." })
+}

@@ -1,0 +1,189 @@
+//! Draws one panel into its place in a figure. Lengths are in pixels.
+
+use super::axis::{AxisScale, PlotArea, scale_note};
+use super::line::{FigureLine, Stroke};
+use super::panel::{FigureBand, FigurePanel, ShadedRange};
+use super::style::loss_class;
+use super::svg::Svg;
+use super::text::Font;
+use super::{labels, mark_labels};
+use crate::engine::OrderBy;
+
+/// The height of a plot, unless its labels need more.
+const PLOT_HEIGHT: f64 = 230.0;
+/// The room above a plot without titles, and below the titles of any other plot.
+const TOP_MARGIN: f64 = 16.0;
+/// The room above the titles of a panel.
+const TITLE_GAP: f64 = 6.0;
+const TITLE_LINE_HEIGHT: f64 = 16.0;
+const MAX_TITLE_LINES: usize = 2;
+/// The room below a plot, for the x axis.
+const BOTTOM_MARGIN: f64 = 44.0;
+/// The room left of the values of the y axis, for its title.
+const Y_TITLE_WIDTH: f64 = 24.0;
+const MIN_TICK_WIDTH: f64 = 20.0;
+/// The least space between two labels of the x axis.
+const TICK_GAP: f64 = 5.0;
+
+/// The place of a panel.
+#[derive(Clone, Copy)]
+pub(super) struct PanelFrame {
+    left: f64,
+    top: f64,
+    width: f64,
+    plot_top: f64,
+    plot_bottom: f64,
+    /// The room for the labels right of the plot.
+    label_width: f64,
+}
+
+impl PanelFrame {
+    /// Returns a frame that is high enough for every panel of a `row`, so that their plots line up.
+    pub(super) fn new(row: &[FigurePanel], (left, top): (f64, f64), width: f64, label_width: f64) -> PanelFrame {
+        let title_height = match row.iter().map(|panel| title_lines(panel, width).len()).max() {
+            Some(lines @ 1..) => TITLE_GAP + TITLE_LINE_HEIGHT * lines as f64,
+            _ => 0.0,
+        };
+        let has_exit = row.iter().flat_map(|panel| &panel.lines).any(|line| line.leaves_plot);
+        let plot_top = top + title_height + TOP_MARGIN + if has_exit { TITLE_GAP } else { 0.0 };
+        let height = row.iter().map(|panel| labels::needed_height(panel, label_width)).fold(PLOT_HEIGHT, f64::max);
+        PanelFrame { left, top, width, plot_top, plot_bottom: plot_top + height, label_width }
+    }
+
+    pub(super) fn moved_right(self, distance: f64) -> PanelFrame {
+        PanelFrame { left: self.left + distance, ..self }
+    }
+
+    pub(super) fn bottom(&self) -> f64 {
+        self.plot_bottom + BOTTOM_MARGIN
+    }
+}
+
+/// Returns the lines of the title and the subtitle, each with its class.
+fn title_lines(panel: &FigurePanel, width: f64) -> Vec<(&'static str, String)> {
+    let title = Font::PANEL_TITLE.wrap(&panel.title, width, MAX_TITLE_LINES);
+    let subtitle = Font::PLAIN.wrap(&panel.subtitle, width, MAX_TITLE_LINES);
+    title.into_iter().map(|line| ("heading", line)).chain(subtitle.into_iter().map(|line| ("faint", line))).collect()
+}
+
+/// Draws a panel. One without points gets only its titles.
+pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
+    for (row, (class, line)) in title_lines(panel, frame.width).iter().enumerate() {
+        svg.text(class, frame.left, frame.top + TITLE_GAP + TITLE_LINE_HEIGHT * (row + 1) as f64, line);
+    }
+
+    let Some(x_range) = panel.x_range() else { return };
+    let y_range = panel.y_range();
+    let y_ticks = panel.y.labelled_ticks(y_range);
+    let tick_width = y_ticks.iter().map(|(_, label)| Font::PLAIN.width(label)).fold(MIN_TICK_WIDTH, f64::max);
+    let right = frame.left + frame.width;
+    let plot = PlotArea {
+        x: AxisScale {
+            range: x_range,
+            from: frame.left + Y_TITLE_WIDTH + tick_width,
+            to: right - frame.label_width - labels::LEADER,
+        },
+        y: AxisScale { range: y_range, from: frame.plot_bottom, to: frame.plot_top },
+    };
+
+    draw_y_axis(svg, &plot, &y_ticks);
+    let y_title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0) + scale_note(y_range);
+    svg.upright(frame.left + 10.0, f64::midpoint(plot.y.from, plot.y.to), &y_title);
+    if let Some(shaded) = &panel.shaded {
+        draw_shaded(svg, &plot, shaded);
+    }
+    for band in &panel.bands {
+        draw_band(svg, &plot, band);
+    }
+    draw_x_axis(svg, &plot, panel);
+
+    // The rings lie below all symbols, so that they hide none.
+    mark_labels::draw_rings(svg, &plot, panel);
+    for line in bottom_to_top(&panel.lines) {
+        line.draw(svg, &plot);
+        if line.leaves_plot
+            && let Some(exit) = line.marks.last()
+        {
+            // A leader along the top edge would look like a plateau, so the label stands where the line leaves.
+            let x = plot.x.at(exit.x).min(right - Font::LABEL.width(&line.label));
+            svg.text("small", x, plot.y.to - 7.0, &line.label);
+        }
+    }
+
+    let unplaced = mark_labels::draw(svg, &plot, panel);
+    labels::draw(svg, &plot, panel, &unplaced, frame.label_width);
+}
+
+/// Orders the lines for drawing. Laws lie on top of the curves, so that they stay visible on a curve that reaches them.
+/// Among the curves, the first and the advised one lie on top.
+fn bottom_to_top(lines: &[FigureLine]) -> Vec<&FigureLine> {
+    let mut lines: Vec<&FigureLine> = lines.iter().rev().collect();
+    lines.order_by_key(|line| {
+        let layer = match line.stroke {
+            Stroke::Thin => 0,
+            Stroke::Solid | Stroke::Line | Stroke::Guess => 1,
+            Stroke::Dashed | Stroke::Limit | Stroke::Fitted => 2,
+            Stroke::Dots | Stroke::Diamonds => 3,
+        };
+        (layer, line.marks.iter().any(|mark| mark.is_ringed))
+    });
+    lines
+}
+
+fn draw_y_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, ticks: &[(f64, String)]) {
+    for (tick, label) in ticks {
+        svg.path("gridline", &format!("M{:.1} {:.1}H{:.1}", x.from, y.at(*tick), x.to));
+        svg.text("end faint", x.from - 5.0, y.at(*tick) + 4.0, label);
+    }
+}
+
+/// Draws every tick. The first one is labelled, and then the others from the right, as far as there is room.
+fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &FigurePanel) {
+    svg.path("axis", &format!("M{:.1} {:.1}H{:.1}", x.from, y.from, x.to));
+
+    let ticks = panel.x_ticks(x.range);
+    let mut taken: Vec<(f64, f64)> = Vec::new();
+    for &tick in ticks.iter().take(1).chain(ticks.iter().skip(1).rev()) {
+        let place = x.at(tick);
+        svg.path("axis", &format!("M{place:.1} {:.1}v4", y.from));
+
+        let label = panel.x.label(tick);
+        let reach = f64::midpoint(Font::PLAIN.width(&label), TICK_GAP);
+        if taken.iter().all(|(other, other_reach)| (place - other).abs() >= reach + other_reach) {
+            svg.text("mid faint", place, y.from + 17.0, &label);
+            taken.push((place, reach));
+        }
+    }
+
+    let title = Font::PLAIN.cut(&panel.x.title, x.to - x.from) + scale_note(x.range);
+    svg.text("mid faint", f64::midpoint(x.from, x.to), y.from + 34.0, &title);
+}
+
+fn draw_band(svg: &mut Svg, plot: &PlotArea, band: &FigureBand) {
+    let upper = band.edges.iter().map(|&(x, upper, _)| (x, upper));
+    let lower = band.edges.iter().rev().map(|&(x, _, lower)| (x, lower));
+    svg.path(&format!("loss {}", loss_class(band.rank)), &(plot.path(upper.chain(lower)) + "z"));
+}
+
+fn draw_shaded(svg: &mut Svg, PlotArea { x, y }: &PlotArea, shaded: &ShadedRange) {
+    /// In a narrower range, the label stands upright.
+    const MIN_LABEL_WIDTH: f64 = 70.0;
+    const MAX_LINES: usize = 6;
+
+    let edge = x.at(shaded.edge);
+    let end = if shaded.is_at_left { x.from } else { x.to };
+    svg.path(
+        &format!("loss {}", loss_class(None)),
+        &format!("M{end:.1} {:.1}H{edge:.1}V{:.1}H{end:.1}z", y.to, y.from),
+    );
+
+    let room = (edge - end).abs();
+    let centre = f64::midpoint(edge, end);
+    let middle = f64::midpoint(y.from, y.to);
+    if room < MIN_LABEL_WIDTH {
+        return svg.upright(centre + 4.0, middle, &Font::PLAIN.cut(&shaded.label, y.from - y.to));
+    }
+    for (row, line) in Font::LABEL.wrap(&shaded.label, room, MAX_LINES).iter().enumerate() {
+        svg.text("mid small", centre, middle + labels::LINE_HEIGHT * row as f64, line);
+    }
+}

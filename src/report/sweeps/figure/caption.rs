@@ -1,0 +1,108 @@
+//! The sentences that the captions of figures share: what was simulated, how often, what the marks mean, and the source.
+
+use crate::engine::{Dist, ROUNDING_ERROR, math};
+use crate::experiment::summary::SweepSummary;
+use crate::report::VERSION;
+use crate::report::render::chart::figure::FigurePanel;
+use crate::report::render::number;
+use crate::report::wording::job::{agents_line, job_line, swept_line};
+use crate::report::wording::logged_load;
+use crate::report::wording::outcome::between;
+
+/// The panels and their labels show up to this many axes, including the size. The caption lists any more.
+const MOST_SHOWN_AXES: usize = 3;
+
+/// Returns the screen's lines on the job and the agents, and the spread of the task times. A workflow has its own.
+pub(in crate::report) fn subject(summary: &SweepSummary) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if !summary.is_workflow {
+        sentences.extend(job_line(summary));
+        sentences.extend(agents_line(summary));
+        sentences.extend(summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?)));
+    }
+    if summary.varied_axes().len() > MOST_SHOWN_AXES {
+        sentences.push(swept_line(summary));
+    }
+    sentences
+}
+
+/// Describes a distribution whose mean is 1.
+fn task_spread(times: &Dist) -> Option<String> {
+    let shape = match *times {
+        Dist::Constant(_) => return None,
+        Dist::Uniform { high, .. } => format!("uniform, within {} of their mean", number::percent(high - 1.0)),
+        Dist::Exponential { .. } => "exponential".to_owned(),
+        Dist::Lognormal { sigma, .. } => {
+            format!("lognormal with a cv of {}", number::plain((math::exp(sigma * sigma) - 1.0).sqrt()))
+        }
+        Dist::Gamma { shape, .. } => format!("gamma-distributed with a cv of {}", number::plain(shape.sqrt().recip())),
+        Dist::Weibull { shape, .. } => format!("Weibull-distributed with a shape of {}", number::plain(shape)),
+        Dist::Empirical(_) => "drawn from observed values".to_owned(),
+    };
+    Some(format!("Task times are {shape}."))
+}
+
+/// Says how many runs lie behind the drawn `rows`, and whether all runs finished.
+pub(in crate::report) fn runs(summary: &SweepSummary, rows: impl Iterator<Item = usize>) -> Vec<String> {
+    let counts: Vec<u32> = rows.map(|row| summary.runs_of(row)).collect();
+    let Some((&fewest, &most)) = counts.iter().min().zip(counts.iter().max()) else { return Vec::new() };
+
+    let mut sentences = vec![if most > 1 {
+        format!("Means of {} simulated runs.", between(fewest.into(), most.into(), |runs| number::count(runs as u64)))
+    } else if summary.is_deterministic {
+        "One simulated run for each point, as nothing is random.".to_owned()
+    } else {
+        "One simulated run for each point, so the noise is unknown.".to_owned()
+    }];
+    if summary.completed < summary.runs {
+        let [completed, runs] = [summary.completed, summary.runs].map(number::count);
+        sentences.push(format!("Only {completed} of {runs} runs finished, and the means leave out the others."));
+    }
+    sentences
+}
+
+/// Explains the whiskers, or why there are none although the values have intervals.
+pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
+    if panels.iter().any(FigurePanel::has_whiskers) {
+        return Some("Whiskers are 95 % intervals.".to_owned());
+    }
+    let mut intervals = panels.iter().flat_map(FigurePanel::marks).filter_map(|mark| mark.interval);
+    let has_noise = intervals.any(|(low, high)| high - low > ROUNDING_ERROR);
+    has_noise.then(|| "The 95 % intervals are smaller than the symbols.".to_owned())
+}
+
+/// Explains the rings, if there are any.
+pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -> Option<String> {
+    let most_rings = panels.iter().map(|panel| panel.marks().filter(|mark| mark.is_ringed).count()).max()?;
+    let advice = match summary.plain_rule_tolerance() {
+        _ if summary.is_workflow => "the advised concurrency".to_owned(),
+        Some(tolerance) => format!("the cheapest team within {} of the fastest", number::percent(tolerance)),
+        None => "the advised team".to_owned(),
+    };
+    match most_rings {
+        0 => None,
+        1 => Some(format!("A ring marks {advice}.")),
+        _ => Some(format!("Rings mark {advice} under each condition.")),
+    }
+}
+
+/// Explains the whiskers, the rings, the pale points and the bands that some panels have.
+pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Vec<String> {
+    let mut sentences = Vec::from_iter(intervals(panels));
+    sentences.extend(rings(summary, panels));
+    sentences.extend(logged_load::pale_points(summary));
+
+    let mut bands = panels.iter().flat_map(|panel| &panel.bands).peekable();
+    if bands.peek().is_some() {
+        sentences.push("A band is one cause's share of the gap, which is not what removing it would gain.".to_owned());
+    }
+    if bands.any(|band| band.label.is_empty()) {
+        sentences.push("A grey band stands for smaller causes.".to_owned());
+    }
+    sentences
+}
+
+/// Names the version and the seed.
+pub(in crate::report) fn source(seed: u64) -> String {
+    format!("brooks\u{a0}{VERSION}, seed\u{a0}{seed}.")
+}

@@ -1,0 +1,188 @@
+//! The panels that compare the curves of one kind of work: one panel for all, or one for each value of a condition.
+
+use crate::engine::OrderBy;
+use crate::experiment::summary::shown_curve::ShownCurve;
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::sweeps::figure::curves::{DrawnCurves, row_of};
+use crate::report::wording::conditions::{self, PARALLEL_FRACTION};
+use crate::report::wording::findings::laws::bounding_law;
+
+/// Curves have the same law if their parallel fractions differ by at most this much.
+const SAME_FRACTION: f64 = 0.002;
+/// With more laws than this in a panel, only the caption names them.
+const MOST_LABELLED_LAWS: usize = 3;
+
+pub(super) struct Comparison<'a> {
+    work: &'a DrawnCurves<'a>,
+    /// The curves of each panel.
+    groups: Vec<Vec<&'a ShownCurve>>,
+    /// Speedups over different baselines do not show which curve is faster, so such curves are drawn as times.
+    pub(super) shows_times: bool,
+}
+
+impl<'a> Comparison<'a> {
+    /// Returns `None` if there is only one curve, or if there are too many.
+    pub(super) fn new(work: &'a DrawnCurves<'a>) -> Option<Comparison<'a>> {
+        let mut groups: Vec<Vec<&ShownCurve>> = Vec::new();
+        for curve in &work.all {
+            match groups.iter_mut().find(|group| work.panel_value(group[0]) == work.panel_value(curve)) {
+                Some(group) => group.push(curve),
+                None => groups.push(vec![curve]),
+            }
+        }
+        if groups.is_empty() {
+            return None;
+        }
+
+        let mut comparison = Comparison { work, groups, shows_times: false };
+        if comparison.is_by_serial_share() {
+            comparison.groups.order_by(|a, b| b[0].parallel_fraction.total_cmp(&a[0].parallel_fraction));
+        }
+        let is_measured = work.all.iter().any(|curve| work.measurements(curve).is_some());
+        // Panels by condition are about the laws, so they keep their speedups unless they rank teams.
+        let is_about_time = work.panel_axis.is_none() || comparison.ranks_teams();
+        comparison.shows_times = is_about_time && !is_measured && comparison.has_different_baselines();
+        Some(comparison)
+    }
+
+    fn is_by_serial_share(&self) -> bool {
+        self.work.panel_axis.is_some_and(|axis| self.work.summary.curve_axes()[axis].name == PARALLEL_FRACTION)
+    }
+
+    fn ranks_teams(&self) -> bool {
+        let kind = |curve: &ShownCurve| self.work.summary.kind(row_of(curve));
+        self.groups.iter().any(|group| group.iter().any(|curve| kind(curve) != kind(group[0])))
+    }
+
+    fn has_different_baselines(&self) -> bool {
+        let summary = self.work.summary;
+        let mut rows_by_panel = self.groups.iter().map(|group| group.iter().map(|curve| row_of(curve)));
+        !self.work.law.typical.is_scaled && rows_by_panel.any(|rows| summary.baselines_differ(rows))
+    }
+
+    pub(super) fn panels(&self) -> Vec<FigurePanel> {
+        self.groups.iter().map(|group| self.panel(group)).collect()
+    }
+
+    /// Returns the sentences that the caption needs for these panels.
+    pub(super) fn notes(&self) -> Vec<String> {
+        if self.shows_times {
+            return Vec::new();
+        }
+
+        let mut notes = Vec::new();
+        if self.work.summary.has_different_baselines() {
+            notes.push("Each curve's speedup is over its own baseline.".to_owned());
+        }
+        let law_counts = self.groups.iter().map(|group| one_for_each_law(&self.work.named_beside(group[0])).len());
+        if law_counts.max() > Some(MOST_LABELLED_LAWS) {
+            let law = bounding_law(self.work.law.typical.is_scaled);
+            notes.push(format!("Dashes are {law} for the curve of the same colour."));
+        }
+        notes
+    }
+
+    fn panel(&self, group: &[&ShownCurve]) -> FigurePanel {
+        let work = self.work;
+        let named = work.named_beside(group[0]);
+        let mut panel = work.empty_panel(&self.title(group[0]));
+        if self.shows_times {
+            panel.y = ChartAxis::time("mean time");
+        } else {
+            panel.lines = self.bounds(&named);
+        }
+
+        for curve in group {
+            let line = self.line(curve);
+            if named.iter().any(|other| row_of(other) == row_of(curve)) {
+                panel.lines.push(FigureLine { label: work.label(curve), ..line });
+                panel.lines.extend(work.measurements(curve));
+            } else {
+                let points = line.marks.iter().map(|mark| (mark.x, mark.y)).collect();
+                panel.lines.push(FigureLine { curves: line.curves, ..FigureLine::new("", Stroke::Thin, points) });
+            }
+        }
+
+        if named.len() < group.len() {
+            panel.subtitle = format!("Grey: the other {} of {} curves", group.len() - named.len(), group.len());
+            let (shared, _) = work.shared_and_own_settings(named[0]);
+            if !shared.is_empty() {
+                panel.subtitle = format!("In colour: {}. {}", conditions::chart_label(&shared), panel.subtitle);
+            }
+        }
+        panel
+    }
+
+    fn title(&self, curve: &ShownCurve) -> String {
+        let work = self.work;
+        let axes = work.summary.curve_axes();
+        match work.panel_axis.zip(work.panel_value(curve)) {
+            Some((_, value)) if self.is_by_serial_share() => {
+                format!("{} of the work is serial", conditions::value(PARALLEL_FRACTION, value))
+            }
+            Some(_) => format!("With {}", conditions::chart_label(&work.shared_and_own_settings(curve).0)),
+            None => {
+                let subject = match (self.shows_times, work.summary.parts.len() > 1, curve.is_scaled) {
+                    (true, ..) => "Time by",
+                    (_, true, true) => "The growing job, by",
+                    (_, true, false) => "The fixed job, by",
+                    _ => "By",
+                };
+                format!("{subject} {}", conditions::chart_names(axes.iter().map(|axis| axis.name.as_str())))
+            }
+        }
+    }
+
+    fn line(&self, curve: &ShownCurve) -> FigureLine {
+        let mut line = self.work.speedups(curve, String::new());
+        if self.shows_times {
+            for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
+                let seconds = self.work.summary.baseline_seconds(team.point) / mark.y;
+                *mark = ChartMark { y: seconds, interval: None, ..mark.clone() };
+            }
+        }
+        line
+    }
+
+    /// Returns the laws of some curves, and a limit if it holds for all of them. Several laws have the colours of their
+    /// curves.
+    fn bounds(&self, curves: &[&ShownCurve]) -> Vec<FigureLine> {
+        let guide = |curve, stroke| self.work.guides(curve).into_iter().find(|line| line.stroke == stroke);
+
+        let mut lines = Vec::new();
+        let examples = one_for_each_law(curves);
+        for &curve in &examples {
+            let Some(mut law) = guide(curve, Stroke::Dashed) else { continue };
+            if examples.len() > 1 {
+                law.colour = self.work.line_through(curve, Vec::new()).colour;
+            }
+            if examples.len() > MOST_LABELLED_LAWS {
+                law.label.clear();
+            }
+            lines.push(law);
+        }
+
+        let limits: Option<Vec<FigureLine>> = curves.iter().map(|&curve| guide(curve, Stroke::Limit)).collect();
+        if let Some([first, others @ ..]) = limits.as_deref()
+            && others.iter().all(|other| other.label == first.label)
+        {
+            lines.push(first.clone());
+        }
+        lines
+    }
+}
+
+/// Picks a curve for each serial share. It is the one with the highest law, because a lead lowers the law of its team.
+fn one_for_each_law<'a>(curves: &[&'a ShownCurve]) -> Vec<&'a ShownCurve> {
+    let mut by_law = curves.to_vec();
+    by_law.order_by(|a, b| b.largest().law.total_cmp(&a.largest().law));
+
+    let mut examples: Vec<&ShownCurve> = Vec::new();
+    for curve in by_law {
+        if examples.iter().all(|known| (known.parallel_fraction - curve.parallel_fraction).abs() > SAME_FRACTION) {
+            examples.push(curve);
+        }
+    }
+    examples
+}

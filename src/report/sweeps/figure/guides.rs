@@ -1,0 +1,88 @@
+//! The lines that are drawn beside a simulated curve: its law, a tighter limit, and Gunther's fit and predictions. The
+//! figure and the explorer both take them from here.
+
+use crate::experiment::summary::verdict::{BoundKind, JudgedTeam, LawVerdict};
+use crate::report::render::chart::axis::Point;
+use crate::report::render::chart::figure::{FigureLine, Stroke};
+use crate::report::wording::findings::FindingWords;
+use crate::report::wording::findings::laws::{allows, bound_label, bound_line_name, drawn_fit};
+
+/// Gunther's fit is evaluated this many times between two team sizes, unless the sizes are many.
+const FIT_STEPS: u32 = 4;
+const MANY_SIZES: usize = 16;
+
+/// A capacity or the critical path, if it allows the largest team less than the law does.
+pub(super) struct TighterLimit<'a> {
+    pub(super) kind: &'a BoundKind,
+    pub(super) speedup: f64,
+    /// True if the speedup is a bound on teams of any size. Otherwise the bound may rise with the team.
+    is_level: bool,
+}
+
+impl TighterLimit<'_> {
+    pub(super) fn new(curve: &LawVerdict) -> Option<TighterLimit<'_>> {
+        let ceiling = curve.ceiling_below_law()?;
+        let law = curve.largest()?.law?;
+        let for_any_size = curve.approached_limit().filter(|limit| limit.kind == ceiling.kind);
+        let level = for_any_size.map(|limit| limit.speedup.estimate).filter(|&level| level < law);
+        Some(TighterLimit { kind: &ceiling.kind, speedup: level.unwrap_or(ceiling.speedup), is_level: level.is_some() })
+    }
+}
+
+/// Returns the lines that a curve has. Their strokes tell them apart.
+pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) -> Vec<FigureLine> {
+    let mut lines = Vec::from_iter(law(words, curve));
+    lines.extend(limit(words, curve));
+    if curve.is_telling() {
+        lines.extend(fit(curve));
+        lines.extend(prediction(words, curve));
+    }
+    lines
+}
+
+/// Returns Amdahl's or Gustafson's law, at every size at which some run finishes.
+fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+    let summary = words.summary;
+    let rows = curve.points.iter().filter(|&&row| summary.finished_share(row) > 0.0);
+    let points: Vec<Point> =
+        rows.filter_map(|&row| Some((summary.agents(row).into(), summary.law_at(row)?.0))).collect();
+    let &(_, highest) = points.last()?;
+    Some(FigureLine::new(format!("{} {}", bound_line_name(curve), words.speedup(highest)), Stroke::Dashed, points))
+}
+
+/// Returns the bound that the screen names below the law. It starts at the last size at which the law is the lower one.
+fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+    let limit = TighterLimit::new(curve)?;
+    let height = |team: &JudgedTeam| if limit.is_level { Some(limit.speedup) } else { team.ceiling };
+    let first = curve.teams.iter().rposition(|team| team.law <= height(team)).unwrap_or(0);
+    let points = curve.teams[first..].iter().filter_map(|team| Some((team.agents.into(), height(team)?)));
+
+    let label = format!("{} {} {}", bound_label(limit.kind), allows(limit.kind), words.speedup(limit.speedup));
+    Some(FigureLine::new(label, Stroke::Limit, points.collect()))
+}
+
+/// Returns Gunther's fit at the sizes of the curve, and at a few values between them.
+fn fit(curve: &LawVerdict) -> Option<FigureLine> {
+    let law = drawn_fit(curve)?.law;
+    let steps = if curve.teams.len() < MANY_SIZES { FIT_STEPS } else { 1 };
+
+    let mut sizes = Vec::new();
+    for pair in curve.teams.windows(2) {
+        let from = f64::from(pair[0].agents);
+        let width = f64::from(pair[1].agents - pair[0].agents);
+        sizes.extend((0..steps).map(|step| from + width * f64::from(step) / f64::from(steps)));
+    }
+    sizes.push(curve.largest()?.agents.into());
+    // Leads do no tasks, so the fitted law starts at the first size that has a worker.
+    sizes.retain(|&size| size >= f64::from(law.smallest_team()));
+
+    let points = sizes.into_iter().filter_map(|size| Some((size, law.speedup(size)?)));
+    Some(FigureLine::new("Gunther's fit", Stroke::Fitted, points.collect()))
+}
+
+fn prediction(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+    let prediction = curve.quoted_prediction()?;
+    let points = curve.teams.iter().filter_map(|team| Some((team.agents.into(), prediction.speedup(team.agents)?)));
+    let label = format!("Gunther's prediction from {}", words.fitted_sizes(prediction));
+    Some(FigureLine::new(label, Stroke::Diamonds, points.collect()))
+}

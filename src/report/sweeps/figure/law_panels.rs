@@ -1,0 +1,123 @@
+//! The panels that show one curve beside a law: the typical curve with its bands, and a falling one with Gunther's fit.
+
+use crate::experiment::summary::findings::{Claim, of_sweep};
+use crate::experiment::summary::shown_curve::ShownCurve;
+use crate::problem::plural;
+use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
+use crate::report::render::number;
+use crate::report::sweeps::figure::bands::bands;
+use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
+use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
+use crate::report::wording::findings::under;
+use crate::report::wording::{conditions, ranking};
+
+/// Builds the panel of the typical curve: its bounds, its speedups, and a band for each cause of the gap between them.
+pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
+    let curve = &work.law.typical;
+    let mut panel = work.empty_panel(match (curve.is_scaled, work.summary.is_workflow) {
+        (true, _) => "Gustafson: the job grows with the team",
+        (false, true) => "Amdahl: the same request, more steps at once",
+        (false, false) => "Amdahl: the same job, more agents",
+    });
+    panel.bands = bands(curve);
+
+    let name = conditions::chart_label(&work.settings(curve));
+    let is_beside_its_rivals = !work.all.is_empty() && work.summary.parts.len() == 1;
+    if !is_beside_its_rivals {
+        panel.subtitle = name;
+    } else if panel.bands.is_empty() {
+        panel.title = format!("{} with {name}", bounding_law(curve.is_scaled));
+    } else {
+        panel.title = format!("What is lost with {name}");
+    }
+
+    let mut line = simulated(work, curve);
+    for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
+        mark.label = format!("use {}", mark.x);
+    }
+    panel.lines = work.guides(curve);
+    panel.lines.retain(|line| line.stroke.is_bound());
+    panel.lines.push(line);
+    panel.lines.extend(work.measurements(curve));
+    panel
+}
+
+/// Returns the sentences of the caption on the typical curve: how it was chosen, and what holds it back.
+pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Vec<String> {
+    let summary = work.summary;
+    let curve = &work.law.typical;
+
+    let mut notes = Vec::new();
+    if work.all.is_empty() && work.law.curves > 1 {
+        let curves = plural(number::count(summary.verdicts.curves.len() as u64), "curve");
+        notes.push(format!(
+            "Of the {curves}, a typical one has the best kind of team and the median of each condition."
+        ));
+    }
+    if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && !bands(curve).is_empty() {
+        notes.push("The bands of some smaller teams are interpolated.".to_owned());
+    }
+    if let Some(losses) = work.verdict(curve).and_then(|verdict| summary.shown_losses(verdict))
+        && let Some(clause) = ranking::clause(&losses.ranking, finding_words(summary).terms)
+    {
+        notes.push(under(&summary.curve_settings(losses.ranking.row), &clause) + ".");
+    }
+    if curve.has_lead {
+        notes.push("The laws do not count the lead.".to_owned());
+    }
+    notes
+}
+
+/// Returns the line of a curve's speedups, for a panel that has no other curve.
+fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> FigureLine {
+    let speedup = finding_words(work.summary).speedup(curve.largest().speedup.estimate);
+    work.speedups(curve, format!("simulated {speedup}"))
+}
+
+/// Returns the panel of a curve that falls, and the caption's words on Gunther's law. A single curve that rises gets
+/// only one sentence, and only if the law was tested on it.
+pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<String>) {
+    let words = finding_words(work.summary);
+    let Some((curve, peak)) = falling_curve(work) else {
+        let verdict = work
+            .verdict(&work.law.typical)
+            .filter(|verdict| work.law.curves == 1 && verdict.is_telling() && verdict.quoted_prediction().is_some());
+        let claim = verdict.and_then(|verdict| words.gunther_claim(verdict));
+        return (None, claim.map(|claim| format!("{GUNTHER} (not drawn): {claim}.")));
+    };
+
+    let mut guides = work.guides(curve);
+    guides.retain(|line| !line.stroke.is_bound());
+    let sentence =
+        if guides.is_empty() { None } else { work.verdict(curve).and_then(|verdict| words.gunther(verdict)) };
+
+    let mut line = simulated(work, curve);
+    if guides.iter().any(|guide| guide.stroke == Stroke::Fitted) {
+        // A line through the symbols would hide the fit.
+        line.stroke = Stroke::Dots;
+    }
+    for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
+        mark.is_ringed = false;
+        mark.is_peak = team.agents == peak;
+        if mark.is_peak {
+            mark.label = format!("peak at {peak}");
+        }
+    }
+
+    let title = if guides.is_empty() { "More agents can be slower" } else { "Gunther: more agents can be slower" };
+    let mut panel = work.empty_panel(title);
+    panel.subtitle = conditions::chart_label(&work.settings(curve));
+    panel.lines = guides;
+    panel.lines.push(line);
+    let scope = if work.law.curves > 1 { " on the falling curve" } else { "" };
+    (Some(panel), sentence.map(|sentence| format!("{GUNTHER}{scope}: {sentence}")))
+}
+
+/// Returns the curve that falls most with the size of its fastest team, if a finding reports that fall.
+fn falling_curve<'a>(work: &DrawnCurves<'a>) -> Option<(&'a ShownCurve, u32)> {
+    let (curve, peak) = work.law.falling.as_ref()?;
+    let is_reported = of_sweep(work.summary, None)
+        .iter()
+        .any(|finding| matches!(finding.claim, Claim::Slower { .. }) && finding.rows[0] == row_of(curve));
+    is_reported.then_some((&**curve, *peak))
+}

@@ -1,0 +1,130 @@
+//! The figure of requests: their times over a swept value, such as the size of a pool, and where they overload it.
+//! Streams and workflows share it.
+
+use crate::experiment::PointResult;
+use crate::experiment::requests::RequestFigure;
+use crate::problem::plural;
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, ShadedRange, Stroke};
+use crate::report::render::chart::style::for_value;
+use crate::report::render::number;
+use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::request_table::RequestRow;
+use crate::report::wording::outcome::between;
+
+pub(in crate::report) struct LoadCurve<'a> {
+    pub(in crate::report) label: String,
+    pub(in crate::report) style: usize,
+    /// Ascending in `x`.
+    pub(in crate::report) points: Vec<LoadPoint<'a>>,
+}
+
+pub(in crate::report) struct LoadPoint<'a> {
+    pub(in crate::report) x: f64,
+    pub(in crate::report) row: &'a PointResult,
+    pub(in crate::report) requests: &'a RequestRow,
+    pub(in crate::report) is_advised: bool,
+}
+
+impl LoadPoint<'_> {
+    /// Returns a time of the requests. That of an overloaded point depends on the length of its runs, so it has none.
+    pub(in crate::report) fn seconds(&self, figure: RequestFigure) -> Option<f64> {
+        self.requests.if_stable(self.requests.times[figure as usize])
+    }
+
+    fn is_unsettled(&self) -> bool {
+        !self.requests.is_overloaded && self.row.steadiness().is_some_and(|found| !found.is_steady)
+    }
+
+    fn mark(&self, figure: RequestFigure) -> Option<ChartMark> {
+        let interval = self.row.request_figure(figure).map(|estimate| (estimate.low, estimate.high));
+        Some(ChartMark {
+            interval: interval.filter(|(low, high)| (high - low).is_finite()),
+            is_ringed: self.is_advised && figure == self.requests.judged,
+            is_pale: self.is_unsettled(),
+            ..ChartMark::at((self.x, self.seconds(figure)?))
+        })
+    }
+}
+
+impl LoadCurve<'_> {
+    fn line(&self, label: &str, style: usize, figure: RequestFigure) -> FigureLine {
+        let marks = self.points.iter().filter_map(|point| point.mark(figure));
+        FigureLine::series(label, style, Stroke::Solid, marks.collect())
+    }
+}
+
+pub(in crate::report) fn figure_name(figure: RequestFigure) -> &'static str {
+    if figure == RequestFigure::P95 { "p95" } else { "mean" }
+}
+
+fn points<'a>(curves: &'a [LoadCurve<'a>]) -> impl Iterator<Item = &'a LoadPoint<'a>> + Clone {
+    curves.iter().flat_map(|curve| &curve.points)
+}
+
+/// Draws the p95 and the mean of a single curve, or the judged time of several. Returns `None` if no point has a time.
+/// The title of the panel gives the range of the times.
+pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option<FigurePanel> {
+    let judged = points(curves).next()?.requests.judged;
+    let times = points(curves).filter_map(|point| point.seconds(judged));
+    let range = between(times.clone().reduce(f64::min)?, times.reduce(f64::max)?, number::seconds);
+    let name = format!("{} response time", figure_name(judged));
+
+    let shaded = overloaded_range(curves, x.unit);
+    let scope = if points(curves).any(|point| point.requests.is_overloaded) { " without overload" } else { "" };
+    let title = format!("The {name} is {range} at the points tried{scope}");
+    let mut panel = FigurePanel { title, x, y: ChartAxis::time(name), shaded, ..FigurePanel::default() };
+    let [curve] = curves else {
+        panel.lines = curves.iter().map(|curve| curve.line(&curve.label, curve.style, judged)).collect();
+        return Some(panel);
+    };
+
+    panel.y = ChartAxis::time("response time");
+    for (rank, figure) in [RequestFigure::P95, RequestFigure::Mean].into_iter().enumerate() {
+        let mut line = curve.line(figure_name(figure), for_value(rank, 2), figure);
+        for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
+            mark.label = format!("use {}", panel.x.label(mark.x));
+        }
+        panel.lines.push(line);
+    }
+    Some(panel)
+}
+
+/// Returns the end of the axis at which every curve is overloaded, if there is one.
+fn overloaded_range(curves: &[LoadCurve<'_>], unit: AxisUnit) -> Option<ShadedRange> {
+    let (overloaded, stable): (Vec<_>, Vec<_>) = points(curves).partition(|point| point.requests.is_overloaded);
+    let overloaded = overloaded.iter().map(|point| point.x);
+    let below: Vec<f64> = overloaded.clone().filter(|&x| stable.iter().all(|point| x < point.x)).collect();
+    let above: Vec<f64> = overloaded.filter(|&x| stable.iter().all(|point| x > point.x)).collect();
+
+    // Nothing lies between two whole sizes, so the shade may reach halfway to the next.
+    let reach = if unit == AxisUnit::Whole { 0.5 } else { 0.0 };
+    let label = "overloaded".to_owned();
+    if let Some(last) = below.iter().copied().reduce(f64::max) {
+        return Some(ShadedRange { label, edge: last + reach, is_at_left: true, values: below });
+    }
+    let first = above.iter().copied().reduce(f64::min)?;
+    Some(ShadedRange { label, edge: first - reach, is_at_left: false, values: above })
+}
+
+/// Returns the sentences of the caption on the runs, the intervals, and the points that are pale or left out.
+pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> Vec<String> {
+    let stable = points(curves).filter(|point| !point.requests.is_overloaded);
+    let runs =
+        plural(number::count(stable.clone().map(|point| point.row.runs as u64).min().unwrap_or(0)), "simulated run");
+    let is_steady = stable.clone().any(|point| point.row.steadiness().is_some_and(|found| found.is_steady));
+
+    let state = if is_steady { "those of the steady state, " } else { "" };
+    let mut sentences = vec![format!("Times are {state}from at least {runs}.")];
+    sentences.extend(caption::intervals(std::slice::from_ref(panel)));
+    if stable.clone().any(LoadPoint::is_unsettled) {
+        sentences.push("The times of pale points have not settled.".to_owned());
+    }
+
+    let shaded = panel.shaded.as_ref().map_or(0, |shaded| shaded.values.len());
+    let left_out = points(curves).count() - stable.count();
+    if left_out > shaded {
+        sentences.push(format!("Left out: {}.", plural(left_out, "overloaded point")));
+    }
+    sentences
+}

@@ -1,0 +1,149 @@
+//! The figure of a sweep. This file chooses the panels of a sweep over team sizes; `load.rs` draws arriving work.
+//!
+//! | sweep | panels |
+//! |---|---|
+//! | one curve | its bands, after Gunther's fit if it falls |
+//! | two short axes besides the size | one for each value of one axis |
+//! | any other | all curves, unless they are too many; the bands of the typical curve; Gunther's fit to a falling one |
+//!
+//! Finished runs and quality follow if they vary. Cost follows if it varies and completes a row.
+
+mod bands;
+pub(in crate::report) mod caption;
+mod comparison;
+mod curves;
+pub(in crate::report) mod guides;
+mod law_panels;
+pub(in crate::report) mod load;
+mod outcome_panels;
+mod title;
+
+use crate::experiment::summary::SweepSummary;
+use crate::report::render::chart::figure::{Figure, FigurePanel};
+use crate::report::render::chart::scaling::fit_to_curves;
+use comparison::Comparison;
+use curves::{DrawnCurves, MeasuredSpeedups};
+
+/// The panels of a figure, with the words that they need.
+struct Parts {
+    title: String,
+    panels: Vec<FigurePanel>,
+    /// The number of panels, from the first on, that the title refers to.
+    main_panels: usize,
+    /// What was simulated, and how often.
+    subject: Vec<String>,
+    /// Sentences on single panels, each with the index of its panel.
+    notes: Vec<(usize, String)>,
+}
+
+/// Builds the figure with the panels for which the sweep has data; `None` without a curve to compare with a law.
+pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>) -> Option<Figure> {
+    Some(Parts::new(summary, measured)?.into_figure(summary))
+}
+
+/// Builds the same figure in two parts: the title with the panels that it refers to, and all other panels.
+pub(in crate::report) fn split_law_figure(
+    summary: &SweepSummary,
+    measured: MeasuredSpeedups<'_>,
+) -> Option<[Figure; 2]> {
+    let mut main = Parts::new(summary, measured)?;
+    let count = main.main_panels;
+    let panels = main.panels.split_off(count);
+    let mut sentences = caption::key(summary, &panels);
+    sentences.extend(main.notes.extract_if(.., |(panel, _)| *panel >= count).map(|(_, note)| note));
+    Some([main.into_figure(summary), Figure { title: String::new(), panels, caption: sentences.join(" ") }])
+}
+
+impl Parts {
+    fn new(summary: &SweepSummary, measured: MeasuredSpeedups<'_>) -> Option<Parts> {
+        let laws = summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1);
+        let works: Vec<DrawnCurves<'_>> = laws.map(|law| DrawnCurves::new(summary, law, measured)).collect();
+        let first = works.first()?;
+
+        let mut parts = Parts {
+            title: title::of_curve(summary, &first.law.typical),
+            panels: Vec::new(),
+            main_panels: 1,
+            subject: caption::subject(summary),
+            notes: Vec::new(),
+        };
+        parts.subject.extend(caption::runs(summary, works.iter().flat_map(DrawnCurves::rows)));
+
+        // A peak is the main result of a single curve.
+        let is_single = first.law.curves == 1;
+        if is_single {
+            parts.add_gunther(first);
+        }
+        for (index, work) in works.iter().enumerate() {
+            parts.add_speedups(work, index == 0);
+        }
+        if !is_single {
+            parts.add_gunther(first);
+        }
+
+        parts.add_each(outcome_panels::finished_runs(first));
+        parts.add_each(outcome_panels::quality(first));
+        if !parts.panels.len().is_multiple_of(2) {
+            parts.add_each(outcome_panels::cost(first));
+        }
+        Some(parts)
+    }
+
+    /// Adds the panels of fixed or of scaled work. The first kind of work gives the figure its title.
+    fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool) {
+        let start = self.panels.len();
+        let mut first_speedup = start;
+        let mut needs_typical_curve = true;
+        if let Some(comparison) = Comparison::new(work) {
+            let panels = comparison.panels();
+            if is_first {
+                self.title = title::of_comparison(work, comparison.shows_times);
+                self.main_panels = panels.len();
+                self.notes.extend(comparison.notes().into_iter().map(|note| (start, note)));
+            }
+            needs_typical_curve = comparison.shows_times || !panels.len().is_multiple_of(2);
+            self.panels.extend(panels);
+            if comparison.shows_times {
+                fit_to_curves(&mut self.panels[start..]);
+                first_speedup = self.panels.len();
+            }
+        }
+
+        if needs_typical_curve {
+            let place = self.panels.len();
+            if is_first {
+                self.notes.extend(law_panels::notes_on_typical_curve(work).into_iter().map(|note| (place, note)));
+            }
+            self.panels.push(law_panels::typical_curve(work));
+        }
+        // The speedups of one job share a scale.
+        fit_to_curves(&mut self.panels[first_speedup..]);
+    }
+
+    fn add_gunther(&mut self, work: &DrawnCurves<'_>) {
+        let (panel, note) = law_panels::gunther(work);
+        self.notes.extend(note.map(|note| (self.panels.len(), note)));
+        self.add_each(panel);
+    }
+
+    /// Adds panels that each have a scale of their own.
+    fn add_each(&mut self, panels: impl IntoIterator<Item = FigurePanel>) {
+        for mut panel in panels {
+            fit_to_curves(std::slice::from_mut(&mut panel));
+            self.panels.push(panel);
+        }
+    }
+
+    fn into_figure(mut self, summary: &SweepSummary) -> Figure {
+        // A figure of one panel needs only one title.
+        if let [panel] = &mut self.panels[..] {
+            panel.title.clear();
+        }
+
+        let mut sentences = self.subject;
+        sentences.extend(caption::key(summary, &self.panels));
+        sentences.extend(self.notes.into_iter().map(|(_, note)| note));
+        sentences.push(caption::source(summary.seed));
+        Figure { title: self.title, panels: self.panels, caption: sentences.join(" ") }
+    }
+}

@@ -1,0 +1,93 @@
+//! The panels that follow the speedups: finished runs, quality and cost. Each is left out if its figure does not vary.
+
+use crate::experiment::advice::QUALITY_TOLERANCE;
+use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel};
+use crate::report::render::number;
+use crate::report::sweeps::figure::curves::DrawnCurves;
+use crate::report::wording::conditions;
+
+/// Teams cost about the same if the highest cost is within this factor of the lowest.
+const SAME_COST_FACTOR: f64 = 1.02;
+
+/// Draws the share of the runs that finish, for the curve with the lowest share and those of its panel.
+pub(super) fn finished_runs(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+    let summary = work.summary;
+    let marks = |curve: &ShownCurve| {
+        let rows = work.verdict(curve).into_iter().flat_map(|verdict| &verdict.points);
+        rows.map(|&row| ChartMark::at((summary.agents(row).into(), summary.finished_share(row)))).collect()
+    };
+    let panel =
+        panel(work, "How many runs finish", ChartAxis::share("finished runs"), lowest_curve(work, &marks), &marks);
+    let (lowest, _) = extremes(&panel);
+    (lowest < 1.0).then_some(panel)
+}
+
+/// Draws the quality, for the curve with the lowest quality and those of its panel.
+pub(super) fn quality(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+    let marks = |curve: &ShownCurve| marks_of(work, curve, |team| team.quality);
+    let axis = ChartAxis::share("share of right results");
+    let panel = panel(work, "Quality: how much is right", axis, lowest_curve(work, &marks), &marks);
+    let (lowest, highest) = extremes(&panel);
+    (highest - lowest > QUALITY_TOLERANCE).then_some(panel)
+}
+
+/// Draws the cost of the typical curve and those of its panel, unless the only costs are tokens that nobody stated.
+pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+    let summary = work.summary;
+    let (name, axis) = if summary.parts.first()?.best.has_prices {
+        ("Cost", ChartAxis::money("cost per run"))
+    } else if summary.states_tokens() {
+        ("Tokens", ChartAxis::new("tokens per run", number::tokens))
+    } else {
+        return None;
+    };
+
+    let title = if summary.parts.len() > 1 { format!("{name} of the same job") } else { name.to_owned() };
+    let mut panel = panel(work, &title, axis, &work.law.typical, &|curve| marks_of(work, curve, |team| team.cost));
+    if let [line] = &mut panel.lines[..] {
+        line.label.push_str(" a run");
+    }
+    let (lowest, highest) = extremes(&panel);
+    (highest > SAME_COST_FACTOR * lowest).then_some(panel)
+}
+
+type MarksOfCurve<'a> = &'a dyn Fn(&ShownCurve) -> Vec<ChartMark>;
+
+/// Draws a curve and the named curves of its panel. A single line is labelled with its last value.
+fn panel(
+    work: &DrawnCurves<'_>,
+    title: &str,
+    y: ChartAxis,
+    curve: &ShownCurve,
+    marks: MarksOfCurve<'_>,
+) -> FigurePanel {
+    let curves = work.named_beside(curve);
+    let mut lines = Vec::new();
+    for curve in &curves {
+        let line = work.line_through(curve, marks(curve));
+        let label = match line.marks.last() {
+            Some(last) if curves.len() == 1 => y.label(last.y),
+            _ => work.label(curve),
+        };
+        lines.push(FigureLine { label, ..line });
+    }
+
+    let (shared, _) = work.shared_and_own_settings(curves[0]);
+    FigurePanel { subtitle: conditions::chart_label(&shared), y, lines, ..work.empty_panel(title) }
+}
+
+fn marks_of(work: &DrawnCurves<'_>, curve: &ShownCurve, value: fn(&ShownTeam) -> Option<f64>) -> Vec<ChartMark> {
+    curve.teams.iter().filter_map(|team| Some(work.mark(team, value(team)?))).collect()
+}
+
+fn lowest_curve<'a>(work: &'a DrawnCurves<'_>, marks: MarksOfCurve<'_>) -> &'a ShownCurve {
+    let lowest = |curve| marks(curve).iter().map(|mark| mark.y).fold(f64::INFINITY, f64::min);
+    work.all.iter().min_by(|&a, &b| lowest(a).total_cmp(&lowest(b))).unwrap_or(&work.law.typical)
+}
+
+/// Returns the lowest and the highest value of a panel.
+fn extremes(panel: &FigurePanel) -> (f64, f64) {
+    panel.marks().fold((f64::INFINITY, 0.0), |(lowest, highest), mark| (lowest.min(mark.y), highest.max(mark.y)))
+}

@@ -1,0 +1,106 @@
+//! The title of a sweep's figure. It states what the labels of the first panels show.
+
+use crate::engine::OrderBy;
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
+use crate::experiment::summary::verdict::LawVerdict;
+use crate::problem::plural;
+use crate::report::render::number;
+use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
+use crate::report::sweeps::figure::guides;
+use crate::report::sweeps::sweep_summary::serial_law;
+use crate::report::wording::conditions;
+use crate::report::wording::findings::gain_reason;
+use crate::report::wording::findings::laws::{allows, bound_name, reaches_law};
+use crate::report::wording::job::unusual_baseline;
+
+/// States a team's speedup and its tightest bound: "8 agents are 3.1x as fast as one, 66 % of Amdahl's 4.7x".
+pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
+    let verdict = summary.verdicts.of_row(row_of(curve));
+    let judged = verdict.and_then(|verdict| verdict.above_law.or(verdict.largest().copied()));
+    let team = judged.and_then(|judged| curve.teams.iter().find(|team| team.point == judged.point));
+    let team = team.unwrap_or(curve.largest());
+
+    let reached = finding_words(summary).speedup(team.speedup.estimate);
+    let claim = speedup_claim(summary, curve, team.agents, &reached);
+    let bound =
+        verdict.filter(|verdict| verdict.is_telling()).and_then(|verdict| against_bound(summary, verdict, team));
+    let scope = if summary.curve_settings(team.point).is_empty() { "" } else { "on a typical curve, " };
+    conditions::capitalised(&format!("{scope}{claim}{}", bound.unwrap_or_default()))
+}
+
+/// States the range of the curves: "64 agents are 3.2x to 12.7x as fast as one, depending on the rate limit".
+pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String {
+    let summary = work.summary;
+    let words = finding_words(summary);
+    let agents = work.all.iter().map(|curve| curve.largest().agents).max().unwrap_or(0);
+    let value = |curve: &ShownCurve| {
+        let speedup = curve.largest().speedup.estimate;
+        if shows_times { summary.baseline_seconds(row_of(curve)) / speedup } else { speedup }
+    };
+
+    let mut curves: Vec<&ShownCurve> = work.all.iter().filter(|curve| curve.largest().agents == agents).collect();
+    curves.order_by(|a, b| value(a).total_cmp(&value(b)));
+    let [lowest, .., highest] = curves[..] else { return of_curve(summary, &work.law.typical) };
+    let [low, high] = [lowest, highest]
+        .map(|curve| if shows_times { number::seconds(value(curve)) } else { words.speedup(value(curve)) });
+
+    let claim = |figure: &str| {
+        if shows_times {
+            let takes = if summary.is_workflow { "takes" } else { "take" };
+            format!("{} {takes} {figure}", words.terms.in_words(agents, ""))
+        } else {
+            speedup_claim(summary, highest, agents, figure)
+        }
+    };
+    let axes = summary.curve_axes();
+    let names = conditions::chart_names(axes.iter().map(|axis| axis.name.as_str()));
+    conditions::capitalised(&if low == high {
+        format!("{}, whatever the {names}", claim(&low))
+    } else if axes.len() == 1 && summary.architectures.len() > 1 {
+        format!("{} with {}, and {low} with {}", claim(&high), work.label(highest), work.label(lowest))
+    } else {
+        format!("{}, depending on the {names}", claim(&format!("{low} to {high}")))
+    })
+}
+
+fn speedup_claim(summary: &SweepSummary, curve: &ShownCurve, agents: u32, speedup: &str) -> String {
+    let baseline = unusual_baseline(summary).unwrap_or("one");
+    let team = plural(number::count(agents.into()), "agent");
+    if summary.is_workflow {
+        format!("a concurrency of {agents} is {speedup} as fast as 1")
+    } else if curve.is_scaled {
+        format!("{team} do {speedup} as much work per hour as {baseline}")
+    } else {
+        format!("{team} are {speedup} as fast as {baseline}")
+    }
+}
+
+/// Compares a team with the peak of its curve, or else with its tightest bound.
+fn against_bound(summary: &SweepSummary, verdict: &LawVerdict, team: &ShownTeam) -> Option<String> {
+    let words = finding_words(summary);
+    let name = serial_law(verdict.is_scaled);
+    let law = words.speedup(team.law);
+    let is_linear = verdict.serial_share == Some(0.0);
+    let bound = if is_linear { "linear speedup".to_owned() } else { format!("{name}'s {law}") };
+    let speedup = team.speedup.estimate;
+
+    if verdict.above_law.is_some() {
+        let reason = summary.reason_above_law(verdict).map(|cause| format!(": {}", gain_reason(&cause)));
+        Some(format!(", above {bound}{}", reason.unwrap_or_default()))
+    } else if !verdict.is_scaled && verdict.fit.is_some_and(|fit| fit.peak.is_some()) {
+        let best = verdict.best()?;
+        Some(format!(", down from {} at {}", words.speedup(best.speedup.estimate), best.agents))
+    } else if let Some(limit) = guides::TighterLimit::new(verdict) {
+        Some(format!(
+            "; {} {} no more than {}",
+            bound_name(limit.kind),
+            allows(limit.kind),
+            words.speedup(limit.speedup)
+        ))
+    } else if reaches_law(verdict) && words.speedup(speedup) == law {
+        Some(if is_linear { ", a linear speedup".to_owned() } else { format!(", as much as {name}'s law allows") })
+    } else {
+        (speedup < team.law).then(|| format!(", {} of {bound}", number::percent(speedup / team.law)))
+    }
+}
