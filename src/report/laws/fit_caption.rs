@@ -69,7 +69,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
 pub(super) fn sentences(curves: &[&CurveView<'_>], x: &str, y: &str) -> Vec<String> {
     let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
     let measurements = plural(number::count(count as u64), "measurement");
-    let mut sentences = vec![format!("{measurements} ({y}); a symbol stands for all those at one size.")];
+    let mut sentences = vec![format!("{measurements} of \"{y}\", with one symbol for each size.")];
     if curves.iter().any(|curve| curve.omits_lead()) {
         sentences.push("The sizes do not count a lead.".to_owned());
     }

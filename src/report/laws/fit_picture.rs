@@ -45,7 +45,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     let y = if kind == MeasurementKind::Throughput {
         ChartAxis::new(y_title, number::plain)
     } else {
-        ChartAxis::speedup(y_title)
+        ChartAxis::speedup(if report.x == "agents" { "speedup over one agent".to_owned() } else { y_title })
     };
     let lines = match curves[..] {
         [curve] => only_curve(curve),

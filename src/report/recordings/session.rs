@@ -29,7 +29,7 @@ use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::wording::ledger;
+use crate::report::wording::{assumptions, ledger};
 use crate::trace::ledger::Ledger;
 
 /// Up to this many curves get a table each.
@@ -252,6 +252,9 @@ impl SessionReport<'_> {
                 let caption = if curves.len() > 1 { curve.name() } else { "" };
                 document.captioned_table(caption, self.teams.table(curve), TableFit::Drop(MAIN_COLUMNS.to_vec())).gap();
             }
+        }
+        if detail.is_page() {
+            document.heading(assumptions::HEADING);
         }
         document.paragraphs([self.teams.describe_learning()]).list("Assumed:", &self.assumptions());
     }

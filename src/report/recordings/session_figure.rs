@@ -35,7 +35,7 @@ pub(crate) fn build(
     let times =
         guesses.panel("Time", ChartAxis::time("time of a run"), recorded.seconds, |row| mean(row, "makespan_s"))?;
     let cost = guesses.panel("Cost", ChartAxis::money("cost per run"), recorded.cost, |row| mean(row, "cost"));
-    let tokens = guesses.panel("Tokens", ChartAxis::new("tokens per run", number::tokens), recorded.tokens, |row| {
+    let tokens = guesses.panel("Tokens", ChartAxis::tokens("tokens per run"), recorded.tokens, |row| {
         Some(mean(row, "input_tokens")? + mean(row, "output_tokens")?)
     });
 

@@ -100,13 +100,9 @@ pub(in crate::report) fn chart_label(settings: &[String]) -> String {
     labels.collect::<Vec<_>>().join(", ")
 }
 
-/// Lists axes for the title of a chart: `serial share and conflicts`.
+/// Lists axes for the title of a chart: `serial share and rate limit`.
 pub(in crate::report) fn chart_names<'a>(axes: impl Iterator<Item = &'a str>) -> String {
-    let names = axes.map(|axis| match axis {
-        "conflict_probability" => "conflicts".to_owned(),
-        _ if rate_limit_unit(axis).is_some() => "rate limit".to_owned(),
-        _ => name(axis),
-    });
+    let names = axes.map(|axis| if rate_limit_unit(axis).is_some() { "rate limit".to_owned() } else { name(axis) });
     listed(&names.collect::<Vec<_>>())
 }
 

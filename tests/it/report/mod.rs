@@ -12,6 +12,7 @@ mod law_lines;
 mod lesson_causes;
 mod lesson_exercises;
 mod lesson_guesses;
+mod paper_figures;
 mod screen;
 mod search_verdicts;
 mod seeds;

@@ -146,6 +146,15 @@ impl ChartAxis {
         ChartAxis::new(title, |speedup| number::plain(speedup) + "x")
     }
 
+    /// An axis of numbers of tokens. Round values have no decimals, so that `8 k` matches `10 k`.
+    pub(crate) fn tokens(title: impl Into<String>) -> ChartAxis {
+        ChartAxis::new(title, |tokens| match tokens {
+            1e6.. => number::plain(tokens / 1e6) + " M",
+            1e3.. => number::plain(tokens / 1e3) + " k",
+            _ => number::plain(tokens),
+        })
+    }
+
     /// An axis of shares, in percent.
     pub(crate) fn share(title: impl Into<String>) -> ChartAxis {
         ChartAxis { unit: AxisUnit::Share, ..ChartAxis::new(title, number::percent_of) }

@@ -31,6 +31,8 @@ const EDGE_SHARE: f64 = 0.06;
 enum LabelKind {
     /// A line, with its colour.
     Line(Option<usize>),
+    /// The law of the curve with this colour.
+    LawOfCurve(usize),
     /// A band, with the rank of its cause.
     Band(Option<usize>),
     Diamond,
@@ -51,7 +53,7 @@ impl LabelKind {
     }
 
     fn indent(self) -> f64 {
-        if matches!(self, LabelKind::Line(_)) { 0.0 } else { SAMPLE_WIDTH }
+        if matches!(self, LabelKind::Line(_) | LabelKind::LawOfCurve(_)) { 0.0 } else { SAMPLE_WIDTH }
     }
 
     fn wrap(self, text: &str, room: f64) -> Vec<String> {
@@ -70,6 +72,7 @@ fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
         let kind = match (line.stroke, line.colour.zip(line.style)) {
             (Stroke::Diamonds, _) => LabelKind::Diamond,
             (Stroke::Dots, Some((colour, style))) if !panel.x.is_chosen => LabelKind::Symbols(colour, style),
+            (Stroke::Dashed, _) => line.colour.map_or(LabelKind::Line(None), LabelKind::LawOfCurve),
             _ => LabelKind::Line(line.colour),
         };
         labels.push(MarginLabel { text: &line.label, kind, target: last.point() });
@@ -87,7 +90,7 @@ fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
 pub(super) fn margin_width(panels: &[FigurePanel], is_wide: bool) -> f64 {
     let mut labels: Vec<MarginLabel<'_>> = panels.iter().flat_map(labels_of).collect();
     // The label of a mark moves to the margin if it finds no room in the plot.
-    let marks = panels.iter().flat_map(FigurePanel::marks).filter(|mark| mark.is_ringed || mark.is_peak);
+    let marks = panels.iter().flat_map(FigurePanel::marks).filter(|mark| mark.is_important());
     labels.extend(marks.map(label_of_mark));
 
     let words = labels.iter().flat_map(|label| label.text.split(' ').map(|word| label.kind.width(word).ceil()));
@@ -159,7 +162,7 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
     }
 
     match label.kind {
-        LabelKind::Line(_) => {}
+        LabelKind::Line(_) | LabelKind::LawOfCurve(_) => {}
         LabelKind::Band(rank) => {
             svg.path(&format!("sample {}", loss_class(rank)), &format!("M{left:.1} {:.1}h9v9h-9z", top + 2.5));
         }
@@ -172,6 +175,7 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
 
     let class = match label.kind {
         LabelKind::Line(Some(colour)) | LabelKind::Symbols(colour, _) => format!("small tinted c{colour}"),
+        LabelKind::LawOfCurve(colour) => format!("tinted c{colour}"),
         LabelKind::Line(None) => "small".to_owned(),
         LabelKind::Band(_) | LabelKind::Diamond => String::new(),
     };

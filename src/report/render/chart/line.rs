@@ -96,6 +96,11 @@ impl ChartMark {
         self.interval.filter(|&(low, high)| range.share(high) - range.share(low) >= SHORTEST_WHISKER)
     }
 
+    /// Returns true for a ring or a peak, which is always drawn and labelled.
+    pub(super) fn is_important(&self) -> bool {
+        self.is_ringed || self.is_peak
+    }
+
     pub(super) fn point(&self) -> Point {
         (self.x, self.y)
     }
@@ -161,7 +166,7 @@ impl FigureLine {
 
     /// Draws the intervals, and the line below a peak.
     fn draw_verticals(&self, svg: &mut Svg, plot: &PlotArea) {
-        for mark in self.drawn_marks() {
+        for mark in self.spaced_marks(plot) {
             let (x, y) = plot.at(mark.point());
             if mark.is_peak {
                 svg.path("pointer", &format!("M{x:.1} {y:.1}V{:.1}", plot.y.from));
@@ -182,7 +187,7 @@ impl FigureLine {
 
         // Starting at the right keeps the last mark, which the label refers to.
         marks.reverse();
-        marks.dedup_by(|mark, kept| !mark.is_ringed && plot.x.at(kept.x) - plot.x.at(mark.x) < SYMBOL_GAP);
+        marks.dedup_by(|mark, kept| !mark.is_important() && plot.x.at(kept.x) - plot.x.at(mark.x) < SYMBOL_GAP);
         marks.reverse();
         marks
     }

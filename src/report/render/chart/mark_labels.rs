@@ -37,9 +37,9 @@ pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel) {
 pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a FigurePanel) -> Vec<&'a ChartMark> {
     let is_cloud = panel.marks().count() > MAX_LABELLED_MARKS;
     let mut marks: Vec<&ChartMark> = panel.marks().filter(|mark| !mark.label.is_empty()).collect();
-    marks.retain(|mark| is_important(mark) || !is_cloud);
+    marks.retain(|mark| mark.is_important() || !is_cloud);
     // The important labels choose their places first.
-    marks.order_by_key(|mark| (!is_important(mark), mark.is_pale));
+    marks.order_by_key(|mark| (!mark.is_important(), mark.is_pale));
 
     let mut taken: Vec<TextBox> = Vec::new();
     let mut unplaced = Vec::new();
@@ -47,15 +47,11 @@ pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a FigurePanel) -
         if let Some(place) = find_free_place(plot, panel, mark, &taken) {
             svg.text(if mark.is_pale { "mid faint" } else { "mid small" }, place.x, place.baseline, &mark.label);
             taken.push(place);
-        } else if is_important(mark) {
+        } else if mark.is_important() {
             unplaced.push(mark);
         }
     }
     unplaced
-}
-
-fn is_important(mark: &ChartMark) -> bool {
-    mark.is_ringed || mark.is_peak
 }
 
 /// Finds a place near a mark for its label: inside the plot, and clear of all lines and `taken` places.
@@ -70,12 +66,18 @@ fn find_free_place(plot: &PlotArea, panel: &FigurePanel, mark: &ChartMark, taken
     // Bands lie above the curve, so their panel tries the places below it first.
     let [first, second] = if panel.bands.is_empty() { [ABOVE, BELOW] } else { [BELOW, ABOVE] };
     let near = [first, second].into_iter().flat_map(|down| [(0.0, down), (-half_width, down), (half_width, down)]);
-    let further = [BESIDE, first, second].into_iter().flat_map(|down| [(sideways, down), (-sideways, down)]);
+    let beside = [BESIDE, first, second].into_iter().flat_map(|down| [(sideways, down), (-sideways, down)]);
+    // A ring shows which mark is meant, so its label may stand further away.
+    let distant =
+        if mark.is_ringed { vec![(0.0, BELOW + 10.0), (-half_width - 4.0, BELOW + 10.0)] } else { Vec::new() };
 
-    near.chain(further).map(|(right, down)| TextBox { x: x + right, baseline: y + down, half_width }).find(|place| {
-        let overlaps_text = taken.iter().any(|other| other.overlaps(place));
-        place.is_inside(plot) && !overlaps_text && !panel.lines.iter().any(|line| place.hides(plot, line))
-    })
+    near.chain(beside)
+        .chain(distant)
+        .map(|(right, down)| TextBox { x: x + right, baseline: y + down, half_width })
+        .find(|place| {
+            let overlaps_text = taken.iter().any(|other| other.overlaps(place));
+            place.is_inside(plot) && !overlaps_text && !panel.lines.iter().any(|line| place.hides(plot, line))
+        })
 }
 
 /// The area that a centred text occupies.

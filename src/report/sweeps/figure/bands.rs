@@ -14,7 +14,7 @@ use crate::report::wording::causes;
 /// A difference is visible if it is at least this share of the law's speedup for the largest team.
 const MIN_VISIBLE_SHARE: f64 = 0.02;
 /// The grey band is drawn without a label if it reaches this share of a visible difference.
-const MIN_DRAWN_REST: f64 = 0.25;
+const MIN_DRAWN_REST: f64 = 0.5;
 /// A cause that has vanished at the largest size is still named if it once makes up this share of the widest gap.
 const MIN_VANISHED_SHARE: f64 = 0.33;
 /// There are no bands if the gains amount to this share of the gap or more.

@@ -61,6 +61,11 @@ impl<'a> Comparison<'a> {
         !self.work.law.typical.is_scaled && rows_by_panel.any(|rows| summary.baselines_differ(rows))
     }
 
+    /// Returns the highest number of different laws in one panel.
+    pub(super) fn most_laws(&self) -> usize {
+        self.groups.iter().map(|group| one_for_each_law(&self.work.named_beside(group[0])).len()).max().unwrap_or(0)
+    }
+
     pub(super) fn panels(&self) -> Vec<FigurePanel> {
         self.groups.iter().map(|group| self.panel(group)).collect()
     }
@@ -75,8 +80,7 @@ impl<'a> Comparison<'a> {
         if self.work.summary.has_different_baselines() {
             notes.push("Each curve's speedup is over its own baseline.".to_owned());
         }
-        let law_counts = self.groups.iter().map(|group| one_for_each_law(&self.work.named_beside(group[0])).len());
-        if law_counts.max() > Some(MOST_LABELLED_LAWS) {
+        if self.most_laws() > MOST_LABELLED_LAWS {
             let law = bounding_law(self.work.law.typical.is_scaled);
             notes.push(format!("Dashes are {law} for the curve of the same colour."));
         }

@@ -8,7 +8,6 @@ use crate::report::render::number;
 use crate::report::sweeps::figure::bands::bands;
 use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
-use crate::report::wording::findings::under;
 use crate::report::wording::{conditions, ranking};
 
 /// Builds the panel of the typical curve: its bounds, its speedups, and a band for each cause of the gap between them.
@@ -31,7 +30,9 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
         panel.title = format!("What is lost with {name}");
     }
 
-    let mut line = simulated(work, curve);
+    // The curve has the same ring as in the panel that compares it with the others.
+    let compared = work.all.iter().find(|other| row_of(other) == row_of(curve));
+    let mut line = simulated(work, compared.unwrap_or(curve));
     for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
         mark.label = format!("use {}", mark.x);
     }
@@ -60,7 +61,9 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Vec<String> {
     if let Some(losses) = work.verdict(curve).and_then(|verdict| summary.shown_losses(verdict))
         && let Some(clause) = ranking::clause(&losses.ranking, finding_words(summary).terms)
     {
-        notes.push(under(&summary.curve_settings(losses.ranking.row), &clause) + ".");
+        let name = conditions::chart_label(&work.settings(curve));
+        let scope = if name.is_empty() { name } else { format!("with {name}, ") };
+        notes.push(conditions::capitalised(&format!("{scope}{clause}.")));
     }
     if curve.has_lead {
         notes.push("The laws do not count the lead.".to_owned());

@@ -114,8 +114,10 @@ pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> V
         plural(number::count(stable.clone().map(|point| point.row.runs as u64).min().unwrap_or(0)), "simulated run");
     let is_steady = stable.clone().any(|point| point.row.steadiness().is_some_and(|found| found.is_steady));
 
-    let state = if is_steady { "those of the steady state, " } else { "" };
-    let mut sentences = vec![format!("Times are {state}from at least {runs}.")];
+    // The steady state has long runs of its own, whose number is not kept.
+    let source =
+        if is_steady { "long simulated runs, in the steady state".to_owned() } else { format!("at least {runs}") };
+    let mut sentences = vec![format!("Times are from {source}.")];
     sentences.extend(caption::intervals(std::slice::from_ref(panel)));
     if stable.clone().any(LoadPoint::is_unsettled) {
         sentences.push("The times of pale points have not settled.".to_owned());

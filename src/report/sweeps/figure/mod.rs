@@ -71,15 +71,16 @@ impl Parts {
 
         // A peak is the main result of a single curve.
         let is_single = first.law.curves == 1;
+        let (mut gunther_panel, gunther_note) = law_panels::gunther(first);
         if is_single {
-            parts.add_gunther(first);
+            parts.add_each(gunther_panel.take());
         }
         for (index, work) in works.iter().enumerate() {
             parts.add_speedups(work, index == 0);
         }
-        if !is_single {
-            parts.add_gunther(first);
-        }
+        let gunther_place = if is_single { 0 } else { parts.panels.len() };
+        parts.notes.extend(gunther_note.map(|note| (gunther_place, note)));
+        parts.add_each(gunther_panel);
 
         parts.add_each(outcome_panels::finished_runs(first));
         parts.add_each(outcome_panels::quality(first));
@@ -103,7 +104,8 @@ impl Parts {
             }
             needs_typical_curve = comparison.shows_times || !panels.len().is_multiple_of(2);
             self.panels.extend(panels);
-            if comparison.shows_times {
+            // With another serial share, a curve is about another job.
+            if comparison.shows_times || comparison.most_laws() > 1 {
                 fit_to_curves(&mut self.panels[start..]);
                 first_speedup = self.panels.len();
             }
@@ -118,12 +120,6 @@ impl Parts {
         }
         // The speedups of one job share a scale.
         fit_to_curves(&mut self.panels[first_speedup..]);
-    }
-
-    fn add_gunther(&mut self, work: &DrawnCurves<'_>) {
-        let (panel, note) = law_panels::gunther(work);
-        self.notes.extend(note.map(|note| (self.panels.len(), note)));
-        self.add_each(panel);
     }
 
     /// Adds panels that each have a scale of their own.

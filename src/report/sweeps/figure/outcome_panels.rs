@@ -4,7 +4,6 @@ use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel};
-use crate::report::render::number;
 use crate::report::sweeps::figure::curves::DrawnCurves;
 use crate::report::wording::conditions;
 
@@ -39,7 +38,7 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
     let (name, axis) = if summary.parts.first()?.best.has_prices {
         ("Cost", ChartAxis::money("cost per run"))
     } else if summary.states_tokens() {
-        ("Tokens", ChartAxis::new("tokens per run", number::tokens))
+        ("Tokens", ChartAxis::tokens("tokens per run"))
     } else {
         return None;
     };

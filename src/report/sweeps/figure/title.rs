@@ -40,8 +40,8 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
     };
 
     let mut curves: Vec<&ShownCurve> = work.all.iter().filter(|curve| curve.largest().agents == agents).collect();
-    curves.order_by(|a, b| value(a).total_cmp(&value(b)));
-    let [lowest, .., highest] = curves[..] else { return of_curve(summary, &work.law.typical) };
+    curves.order_by(|a, b| value(b).total_cmp(&value(a)));
+    let [highest, .., lowest] = curves[..] else { return of_curve(summary, &work.law.typical) };
     let [low, high] = [lowest, highest]
         .map(|curve| if shows_times { number::seconds(value(curve)) } else { words.speedup(value(curve)) });
 

@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::experiment::advice::Focus;
+use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::sentences;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::demand::Demand;
@@ -313,10 +313,13 @@ impl<'a> SweepAnswer<'a> {
         self.findings().measured.as_ref()?.value(row, "speedup")
     }
 
-    /// Adds a warning to the title of a figure that measurements contradict. Returns `None` if the laws must not be shown.
+    /// Adds a warning to the title of a figure that measurements contradict, or that is only a guess.
+    /// Returns `None` if the laws must not be shown.
     fn with_proviso(&self, mut figure: Figure) -> Option<Figure> {
         if self.findings().verdict_basis()? == VerdictBasis::Contradicted {
             figure.title.push_str(" (simulated; the measurements contradict it)");
+        } else if matches!(self.findings().focus.subject, Subject::Session { .. }) {
+            figure.title.push_str(" (a guess from one recorded run)");
         }
         Some(figure)
     }

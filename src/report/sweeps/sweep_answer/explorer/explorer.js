@@ -333,10 +333,11 @@ function drawAdvice(/** @type {Plot} */ plot) {
     if (!point) return null;
     const x = plot.x(point[0]);
     const y = plot.y(point[1]);
+    const isBelow = point[1] > 0.9 * EDGE || (point[1] > 0.1 * EDGE && shownGuides().some(({ kind }) => kind === 'limit'));
     const anchor = point[0] > 0.93 * EDGE ? 'end' : point[0] < 0.03 * EDGE ? '' : 'mid';
     return [
       svg('circle', { class: 'ring', cx: x, cy: y, r: advised.length > 1 ? 7 : 9 }),
-      flag && svg('text', { class: `advised ${anchor}`, x, y: y + (point[1] > 0.9 * EDGE ? 26 : -16) }, flag),
+      flag && svg('text', { class: `advised ${anchor}`, x, y: y + (isBelow ? 26 : -16) }, flag),
     ];
   });
 }

@@ -34,7 +34,7 @@ impl Measure {
             TIME => ChartAxis::time(""),
             SPEEDUP => ChartAxis::speedup(""),
             "cost" => ChartAxis::money(""),
-            "tokens" => ChartAxis::new("", number::tokens),
+            "tokens" => ChartAxis::tokens(""),
             "calls" => ChartAxis::new("", number::plain),
             "quality" | "completed" => ChartAxis::share(""),
             "metric" => metric_axis(view),

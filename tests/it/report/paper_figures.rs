@@ -1,0 +1,147 @@
+//! The figures of sweeps, fits, loads and recordings, and the pages that show them.
+
+use tempfile::TempDir;
+
+use crate::support::binary::brooks;
+
+/// Two chains of three tasks, which allow a speedup of 2.
+const CHAINS: &str = "
+workload:
+  tasks:
+    - {id: a}
+    - {id: b, depends_on: [a]}
+    - {id: c, depends_on: [b]}
+    - {id: x}
+    - {id: y, depends_on: [x]}
+    - {id: z, depends_on: [y]}
+team: {profile: {latency: 10s}}
+";
+
+/// A request arrives every 4 s and takes 10 s, so 2.5 workers are busy.
+const POOL: &str = "
+workload:
+  workflow: [{role: answer, time: 10s}]
+  requests: {interarrival: 4s, slots: 4}
+";
+
+struct Saved {
+    figure: String,
+    page: String,
+}
+
+/// Runs the commands beside a file `input.yaml`. The last one saves its sweep.
+fn saved(input: &str, commands: &[&str]) -> Saved {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("input.yaml"), input).expect("a file");
+    let (sweep, earlier) = commands.split_last().expect("a command");
+    for command in earlier {
+        brooks(*command).within(&folder).run().done();
+    }
+    brooks(&format!("{sweep} -r 2 -o out")).within(&folder).run().done();
+
+    let [figure, page] = ["out/curve.svg", "out/report.html"]
+        .map(|name| std::fs::read_to_string(folder.path().join(name)).expect("a file").replace('\u{a0}', " "));
+    Saved { figure, page }
+}
+
+fn title(svg: &str) -> &str {
+    svg.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>")).expect("a title").0
+}
+
+fn panels(svg: &str) -> Vec<&str> {
+    let (drawing, _) = svg.split_once("<g class=\"figure-caption\">").expect("a caption");
+    drawing.split("<g class=\"figure-panel\">").skip(1).collect()
+}
+
+#[test]
+fn figure_and_explorer_draw_the_critical_path() {
+    let Saved { figure, page } = saved(CHAINS, &["sweep input.yaml -n 1,2,4,6"]);
+
+    assert_eq!(title(&figure), "6 agents are 2.0x as fast as one; the critical path allows no more than 2.0x");
+    assert!(figure.contains("viewBox=\"0 0 800 "));
+    assert_eq!(panels(&figure).len(), 1);
+    assert!(figure.contains(">critical path allows 2.0x<") && figure.contains(">dependencies between tasks<"));
+    assert!(page.contains("\"kind\":\"limit\",\"label\":\"Critical path allows 2.0x\""));
+}
+
+#[test]
+fn figure_and_explorer_switch_both_axes_to_logarithmic_above_64() {
+    for (largest, logarithmic_axes) in [(64, 0), (65, 2)] {
+        let Saved { figure, page } = saved("", &[&format!("sweep --tasks 65 --latency 10s -n 1,8,{largest}")]);
+        assert_eq!(figure.matches("(log scale)").count(), logarithmic_axes);
+        let titles = ["\"Agents (log scale)\"", "\"Speedup over one agent (log scale)\""];
+        assert_eq!(titles.iter().filter(|title| page.contains(**title)).count(), logarithmic_axes);
+    }
+}
+
+#[test]
+fn two_axes_give_one_panel_per_serial_share() {
+    let command = "sweep --tasks 20 --serial 20%,0 --latency 10s --conflict-probability 0,0.3 -n 1,2,4";
+    let figure = saved("", &[command]).figure;
+
+    let panels = panels(&figure);
+    assert_eq!(panels.len(), 2);
+    for (panel, share) in panels.iter().zip(["0 %", "20 %"]) {
+        assert!(panel.contains(&format!(">{share} of the work is serial<")), "{panel}");
+        assert_eq!(panel.matches("data-curve").count(), 2);
+        // The panels share their scale.
+        assert!(panel.contains(">4x<"), "{panel}");
+    }
+}
+
+#[test]
+fn curves_with_different_baselines_are_compared_by_time() {
+    let figure = saved("", &["sweep --tasks 8 --latency 10s,20s -n 1,2,4"]).figure;
+    assert_eq!(title(&figure), "4 agents take 20.0 s to 40.0 s, depending on the task time");
+}
+
+#[test]
+fn a_loss_that_vanishes_at_the_largest_size_is_still_named() {
+    let figure = saved("", &["sweep --tasks 10 --latency 10s -n 1,2,8,10"]).figure;
+    assert!(figure.contains(">uneven division of tasks<"), "{figure}");
+}
+
+#[test]
+fn pool_figure_shows_the_overload_and_whether_smaller_sizes_were_tried() {
+    let Saved { figure, page } = saved(POOL, &["sweep input.yaml --axis requests.slots=2,4,6"]);
+    assert!(title(&figure).starts_with("At 15 requests a minute, 4 workers answer 95 % within 10.0 s"), "{figure}");
+    assert!(title(&figure).ends_with("of the sizes tried"));
+    assert!(figure.contains(">use 4<") && figure.contains("2.5<") && figure.contains("p95 with no queue 10.0 s"));
+    assert!(page.contains(title(&figure)));
+
+    let figure = saved(POOL, &["sweep input.yaml --axis requests.slots=2,3,6"]).figure;
+    assert!(title(&figure).ends_with("3 workers answer 95 % within 10.0 s"), "{figure}");
+}
+
+#[test]
+fn recording_page_has_one_table_and_marks_the_recorded_team() {
+    let commands = ["run input.yaml -n 2 --trace-out run.steps.jsonl", "sweep run.steps.jsonl -n 1,2,3"];
+    let Saved { figure, page } = saved(CHAINS, &commands);
+
+    assert!(title(&figure).starts_with("2 agents took 30.0 s; from this one run"), "{figure}");
+    assert!(figure.contains(">recorded<") && figure.contains("class=\"hollow "));
+    assert!(page.contains(title(&figure)) && page.contains(">recorded time<"));
+    assert_eq!(page.matches("<table>").count(), 1);
+}
+
+#[test]
+fn page_has_one_section_on_assumptions_with_the_defaults() {
+    let page = saved("", &["sweep --tasks 12 --latency 10s --error-rate 0.3 -n 1,4,12"]).page;
+
+    assert_eq!(page.to_lowercase().matches("assumed</h2>").count(), 1);
+    let section = page.split_once("What was assumed</h2>").and_then(|(_, rest)| rest.split_once("</section>"));
+    assert!(section.expect("a section").0.contains("team.profile.detection"));
+}
+
+#[test]
+fn fit_figure_names_the_law_and_its_peak() {
+    // With a sigma of 0 and a kappa of 0.01, the peak is at 10 agents.
+    let rows = [1.0, 2.0, 4.0, 8.0, 16.0, 24.0, 32.0].map(|n: f64| format!("{n},{}\n", (100.0 + n * (n - 1.0)) / n));
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("times.csv"), format!("agents,seconds\n{}", rows.concat())).expect("a file");
+    brooks("fit times.csv --resamples 20 --svg fit.svg").within(&folder).run().done();
+
+    let figure = std::fs::read_to_string(folder.path().join("fit.svg")).expect("a figure");
+    assert_eq!(title(&figure), "The measurements follow Gunther's law, with a peak at 10 agents");
+    assert!(figure.contains(">peak at 10<") && figure.contains(">speedup over one agent<") && !figure.contains("usl"));
+}
