@@ -3,14 +3,16 @@
 use crate::problem::plural;
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_parameters::{estimate_with_interval, serial_share_with_interval};
-use crate::report::laws::fit_verdict::VerdictWords;
+use crate::report::laws::fit_verdict::{VerdictWords, labelled};
 use crate::report::render::number;
 use crate::report::wording::conditions::capitalised;
 use crate::report::wording::findings::laws::GUNTHER;
 use crate::report::wording::outcome::between;
 use crate::scaling::curve_features::{Linearity, PeakEvidence};
-use crate::scaling::study::Fitted;
 use crate::scaling::{MeasurementKind, Study};
+
+/// The caption gives the parameters of at most this many curves.
+const MOST_DESCRIBED: usize = 4;
 
 /// Names a law, given its key.
 pub(super) fn law_name(key: &str) -> &str {
@@ -76,21 +78,24 @@ pub(super) fn sentences(curves: &[&CurveView<'_>], x: &str, y: &str) -> Vec<Stri
 
     if let [curve] = curves {
         sentences.extend(baseline(curve.study));
-        match curve.law().and(curve.study.follows()) {
-            Some(fitted) => sentences.extend(parameters(curve, fitted)),
-            None => sentences.push("The solid line only joins the measurements.".to_owned()),
+        sentences.extend(parameters(curve));
+        if curve.law().is_none() {
+            sentences.push("The solid line only joins the measurements.".to_owned());
         }
         sentences.extend(curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
     } else {
-        sentences.push("A dotted line is the law that its label names.".to_owned());
-        if curves.iter().any(|curve| curve.law().is_none()) {
-            sentences.push("A solid line only joins measurements that follow no law.".to_owned());
+        sentences.push("Dashes and dots are fitted laws; a solid line only joins measurements.".to_owned());
+        if curves.len() <= MOST_DESCRIBED {
+            sentences.extend(curves.iter().filter_map(|curve| Some(labelled(curve.name(), &parameters(curve)?))));
         }
         if curves.iter().any(|curve| baseline(curve.study).is_some()) {
             sentences.push(
                 "Each curve's speedup is over its own size 1, which is estimated if it was not measured.".to_owned(),
             );
         }
+    }
+    if curves.len() <= MOST_DESCRIBED && curves.iter().any(|curve| parameters(curve).is_some()) {
+        sentences.push("Brackets hold 95 % intervals.".to_owned());
     }
     sentences
 }
@@ -108,7 +113,8 @@ fn baseline(study: &Study) -> Option<String> {
     ))
 }
 
-fn parameters(curve: &CurveView<'_>, fitted: &Fitted) -> Option<String> {
+fn parameters(curve: &CurveView<'_>) -> Option<String> {
+    let fitted = curve.law().and(curve.study.follows())?;
     let estimate = |name| estimate_with_interval(fitted, name);
     let mut text = match fitted.fit.law.name {
         "usl" => format!("{GUNTHER} has contention σ {} and coherency κ {}", estimate("sigma"), estimate("kappa")),
@@ -122,7 +128,5 @@ fn parameters(curve: &CurveView<'_>, fitted: &Fitted) -> Option<String> {
         let [low, high] = [interval.low, interval.high].map(number::significant);
         text = format!("{text}, and peaks at {peak} [{low}, {high}]");
     }
-
-    let has_intervals = fitted.intervals.iter().any(Option::is_some);
-    Some(text + if has_intervals { ". Brackets hold 95 % intervals." } else { "." })
+    Some(text + ".")
 }

@@ -8,7 +8,7 @@ use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_verdict::labelled;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
-use crate::report::render::chart::scaling::fit_to_curves;
+use crate::report::render::chart::scaling::{fit_to_curves, spread_short_times};
 use crate::report::render::number;
 use crate::report::sweeps::figure::caption;
 use crate::scaling::{Fit, MeasurementKind, Study};
@@ -41,7 +41,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     let title = fit_caption::title(&all_curves, &report.x);
     let curves = choose_curves(&mut all_curves);
 
-    let y_title = axis(kind, &report.y);
+    let y_title = axis(kind, &report.y).replace('_', " ");
     let y = if kind == MeasurementKind::Throughput {
         ChartAxis::new(y_title, number::plain)
     } else {
@@ -52,9 +52,14 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
         // The index of a curve selects its colour and its symbol.
         _ => curves.iter().enumerate().flat_map(|(style, curve)| one_of_several(curve, style)).collect(),
     };
-    let x = ChartAxis::chosen(&report.x, AxisUnit::Number);
-    let mut panels = vec![FigurePanel { x, y, lines, ..FigurePanel::default() }];
+    let mut panels = vec![FigurePanel { x: size_axis(report), y, lines, ..FigurePanel::default() }];
     fit_to_curves(&mut panels);
+    // Each speedup is over its own baseline, so only the times show which curve is faster.
+    if curves.len() > 1 && kind == MeasurementKind::Time {
+        "Speedup and fitted law".clone_into(&mut panels[0].title);
+        panels.push(measured_times(report, &curves));
+        spread_short_times(&mut panels[1..]);
+    }
 
     let mut sentences = fit_caption::sentences(&curves, &report.x, &report.y);
     if curves.len() < report.curves.len() {
@@ -106,8 +111,7 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
             "usl" => "Gunther's fit".to_owned(),
             _ => format!("{}, fitted", law_name(law)),
         };
-        let stroke = if matches!(law, "amdahl" | "gustafson" | "linear") { Stroke::Dashed } else { Stroke::Fitted };
-        let mut line = FigureLine::new(label, stroke, fitted_points(study, fit));
+        let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
         if is_followed && let Some(peak) = measured_peak(curve) {
             let top = ChartMark::at((peak as f64, fit.throughput(peak as f64) * scale(study)));
             let place = line.marks.partition_point(|mark| mark.x < top.x);
@@ -123,11 +127,34 @@ fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
     let study = curve.study;
     let line = match curve.law().zip(study.follows()) {
         Some((law, fitted)) => {
-            FigureLine::new(labelled(curve.name(), law_name(law)), Stroke::Fitted, fitted_points(study, &fitted.fit))
+            FigureLine::new(labelled(curve.name(), law_name(law)), stroke_of(law), fitted_points(study, &fitted.fit))
         }
         None => FigureLine::new(labelled(curve.name(), curve.class()), Stroke::Line, measured_points(study)),
     };
     [line, FigureLine::new("", Stroke::Dots, measured_points(study))].map(|line| line.styled(style))
+}
+
+/// The laws that are bounds have dashes, as in the figure of a sweep.
+fn stroke_of(law: &str) -> Stroke {
+    if matches!(law, "amdahl" | "gustafson" | "linear") { Stroke::Dashed } else { Stroke::Fitted }
+}
+
+fn size_axis(report: &FitReport) -> ChartAxis {
+    ChartAxis::chosen(report.x.replace('_', " "), AxisUnit::Number)
+}
+
+fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel {
+    let lines = curves.iter().enumerate().map(|(style, curve)| {
+        let times = curve.study.sample.points.iter().map(|point| (point.n, point.x.recip()));
+        FigureLine::new(curve.name(), Stroke::Solid, times.collect()).styled(style)
+    });
+    FigurePanel {
+        title: "Measured times".to_owned(),
+        x: size_axis(report),
+        y: ChartAxis::new(report.y.replace('_', " "), number::plain),
+        lines: lines.collect(),
+        ..FigurePanel::default()
+    }
 }
 
 fn measured_points(study: &Study) -> Vec<Point> {

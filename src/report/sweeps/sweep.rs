@@ -174,7 +174,7 @@ mod tests {
     fn chart_shows_each_architecture_beside_the_law() {
         let svg = SweepAnswer::without_diagnosis(&sweep()).speedup_chart().expect("there are points");
         assert_in_frame(&svg);
-        for text in ["speedup by agents", "preassigned", "self_claim", "Amdahl's law 3.1x"] {
+        for text in ["Speedup by agents", "preassigned", "self_claim", "Amdahl's law 3.1x"] {
             assert!(svg.contains(text), "{text}");
         }
     }

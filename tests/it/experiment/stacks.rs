@@ -149,7 +149,7 @@ fn speedup_stack_losses_sum_to_the_speedup_gap() {
     }
     let read = |name: &str| std::fs::read_to_string(folder.path().join("out").join(name)).expect("a file");
     assert_eq!(read("stacks.csv").lines().count(), 7);
-    assert_eq!(read("curve.svg").matches(">conflicts</tspan>").count(), 2);
+    assert_eq!(read("curve.svg").matches(">conflicts</text>").count(), 2);
     assert_eq!(sweep["laws"][0]["cause"], "conflicts");
 }
 

@@ -123,7 +123,7 @@ fn stream_output_files_mark_overloaded_teams() {
     let picture = read("curve.svg");
     let cells: Vec<&str> = table.lines().map(|line| line.split(',').nth(8).unwrap()).collect();
     assert_eq!(cells, ["overload", "1.25", "", ""]);
-    assert!(picture.contains("1 overloaded point left out") && !picture.contains("Amdahl"), "{picture}");
+    assert!(picture.contains(">overloaded<") && !picture.contains("Amdahl"), "{picture}");
     let grid = "sweep - -t 1 -r 2 -n 2..8 --axis latency=15s,25s --axis error_rate=0,0.1,0.2 -o grid";
     brooks(grid).stdin(stream.as_bytes()).within(&folder).run().done();
     assert!(!read("../grid/curve.svg").contains("Amdahl"));

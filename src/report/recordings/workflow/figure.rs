@@ -6,7 +6,7 @@ use crate::experiment::requests::{Bottleneck, RequestFigure};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::what_if::{SlotAdvice, WorkflowAnswer};
 use crate::problem::one_line;
-use crate::report::recordings::workflow::load::{describe_overload, name_slots, per_minute, request_rows};
+use crate::report::recordings::workflow::load::{name_slots, per_minute, request_rows};
 use crate::report::recordings::workflow::notes;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
@@ -46,12 +46,27 @@ struct RequestTimes<'a> {
 pub(super) fn build(answer: &WorkflowAnswer, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<Figure> {
     let advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
     let mut figure = sweep.law_figure().or_else(|| RequestTimes::new(answer)?.figure(&advised))?;
+    mark_recorded_concurrency(answer, &mut figure);
 
     let mut sentences = Vec::from_iter(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
     sentences.extend(doubts);
     sentences.push(figure.caption);
     figure.caption = sentences.join(" ");
     Some(figure)
+}
+
+/// Labels the point that simulates the recording, if nothing but the concurrency differs from it.
+fn mark_recorded_concurrency(answer: &WorkflowAnswer, figure: &mut Figure) {
+    let Some(recorded) = &answer.recorded else { return };
+    if answer.is_changed || answer.curves.len() > 1 || answer.rows.iter().any(|row| row.rate.is_some()) {
+        return;
+    }
+
+    let lines = figure.panels.iter_mut().flat_map(|panel| &mut panel.lines);
+    let mut marks = lines.filter(|line| line.stroke == Stroke::Solid).flat_map(|line| &mut line.marks);
+    if let Some(mark) = marks.find(|mark| mark.x as u32 == recorded.reproduction.agents) {
+        mark.label.push_str(if mark.label.is_empty() { "as recorded" } else { ", as recorded" });
+    }
 }
 
 impl<'a> RequestTimes<'a> {
@@ -99,7 +114,6 @@ impl<'a> RequestTimes<'a> {
         if panel.marks().any(|mark| mark.is_ringed) {
             sentences.push(self.ring_sentence());
         }
-        sentences.extend(describe_overload(answer));
         if count < groups.len() {
             sentences.push(format!("Shown are {count} of {} curves.", groups.len()));
         }

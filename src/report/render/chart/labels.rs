@@ -72,7 +72,7 @@ fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
         let kind = match (line.stroke, line.colour.zip(line.style)) {
             (Stroke::Diamonds, _) => LabelKind::Diamond,
             (Stroke::Dots, Some((colour, style))) if !panel.x.is_chosen => LabelKind::Symbols(colour, style),
-            (Stroke::Dashed, _) => line.colour.map_or(LabelKind::Line(None), LabelKind::LawOfCurve),
+            (Stroke::Dashed, None) => line.colour.map_or(LabelKind::Line(None), LabelKind::LawOfCurve),
             _ => LabelKind::Line(line.colour),
         };
         labels.push(MarginLabel { text: &line.label, kind, target: last.point() });

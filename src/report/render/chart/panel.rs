@@ -68,11 +68,7 @@ impl FigurePanel {
             return self.x.range;
         }
         if is_logarithmic(lowest, highest) {
-            return Some(AxisRange {
-                low: lowest / LOG_MARGIN_FACTOR,
-                high: highest * LOG_MARGIN_FACTOR,
-                is_log: true,
-            });
+            return Some(logarithmic_x_range(lowest, highest));
         }
 
         let margin = linear_margin(lowest, highest);
@@ -127,6 +123,10 @@ impl FigurePanel {
         values.dedup();
         self.x.ticks(&values, range)
     }
+}
+
+pub(super) fn logarithmic_x_range(lowest: f64, highest: f64) -> AxisRange {
+    AxisRange { low: lowest / LOG_MARGIN_FACTOR, high: highest * LOG_MARGIN_FACTOR, is_log: true }
 }
 
 /// Returns the margin at both ends of a linear x axis. Values that lie close together get a margin in proportion to

@@ -1,8 +1,8 @@
 //! Lets the curves of a panel set its scale, and keeps them from hiding each other.
 
-use super::axis::{AxisRange, ChartAxis};
+use super::axis::{AxisRange, ChartAxis, is_logarithmic};
 use super::line::{ChartMark, FigureLine, Stroke};
-use super::panel::FigurePanel;
+use super::panel::{FigurePanel, logarithmic_x_range};
 use crate::problem::listed;
 use crate::report::render::number;
 
@@ -31,6 +31,21 @@ pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
         panel.y.range = Some(range);
         panel.end_distant_laws(range.high);
         panel.join_coinciding_curves(range);
+    }
+}
+
+/// Makes both axes logarithmic if the times of the panels differ so much that the short ones would lie on the x axis.
+pub(crate) fn spread_short_times(panels: &mut [FigurePanel]) {
+    let extremes = |value: fn(&ChartMark) -> f64| {
+        let values = panels.iter().flat_map(FigurePanel::marks).map(value);
+        values.fold((f64::INFINITY, 0.0_f64), |(lowest, highest), value| (lowest.min(value), highest.max(value)))
+    };
+    let (shortest, longest) = extremes(|mark| mark.y);
+    let (smallest, largest) = extremes(|mark| mark.x);
+    if is_logarithmic(shortest, longest) {
+        for panel in panels {
+            panel.x.range = Some(logarithmic_x_range(smallest, largest));
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use crate::engine::OrderBy;
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::scaling::spread_short_times;
 use crate::report::sweeps::figure::curves::{DrawnCurves, row_of};
 use crate::report::wording::conditions::{self, PARALLEL_FRACTION};
 use crate::report::wording::findings::laws::bounding_law;
@@ -67,7 +68,11 @@ impl<'a> Comparison<'a> {
     }
 
     pub(super) fn panels(&self) -> Vec<FigurePanel> {
-        self.groups.iter().map(|group| self.panel(group)).collect()
+        let mut panels: Vec<FigurePanel> = self.groups.iter().map(|group| self.panel(group)).collect();
+        if self.shows_times {
+            spread_short_times(&mut panels);
+        }
+        panels
     }
 
     /// Returns the sentences that the caption needs for these panels.

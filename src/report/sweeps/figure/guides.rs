@@ -47,7 +47,9 @@ fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
     let points: Vec<Point> =
         rows.filter_map(|&row| Some((summary.agents(row).into(), summary.law_at(row)?.0))).collect();
     let &(_, highest) = points.last()?;
-    Some(FigureLine::new(format!("{} {}", bound_line_name(curve), words.speedup(highest)), Stroke::Dashed, points))
+    // Without serial work, the law is just the number of workers.
+    let value = if curve.serial_share == Some(0.0) { format!("{highest:.0}x") } else { words.speedup(highest) };
+    Some(FigureLine::new(format!("{} {value}", bound_line_name(curve)), Stroke::Dashed, points))
 }
 
 /// Returns the bound that the screen names below the law. It starts at the last size at which the law is the lower one.

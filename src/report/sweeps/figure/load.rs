@@ -118,6 +118,9 @@ pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> V
     let source =
         if is_steady { "long simulated runs, in the steady state".to_owned() } else { format!("at least {runs}") };
     let mut sentences = vec![format!("Times are from {source}.")];
+    if !is_steady && stable.clone().any(|point| point.requests.rate.is_some()) {
+        sentences.push("Each run starts with an empty queue, so the steady state may be slower.".to_owned());
+    }
     sentences.extend(caption::intervals(std::slice::from_ref(panel)));
     if stable.clone().any(LoadPoint::is_unsettled) {
         sentences.push("The times of pale points have not settled.".to_owned());
@@ -125,6 +128,11 @@ pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> V
 
     let shaded = panel.shaded.as_ref().map_or(0, |shaded| shaded.values.len());
     let left_out = points(curves).count() - stable.count();
+    if left_out > 0 {
+        sentences.push(
+            "An overloaded point cannot keep up with the arrivals, so it has no lasting response time.".to_owned(),
+        );
+    }
     if left_out > shaded {
         sentences.push(format!("Left out: {}.", plural(left_out, "overloaded point")));
     }

@@ -19,7 +19,7 @@ mod outcome_panels;
 mod title;
 
 use crate::experiment::summary::SweepSummary;
-use crate::report::render::chart::figure::{Figure, FigurePanel};
+use crate::report::render::chart::figure::{Figure, FigurePanel, Stroke};
 use crate::report::render::chart::scaling::fit_to_curves;
 use comparison::Comparison;
 use curves::{DrawnCurves, MeasuredSpeedups};
@@ -94,6 +94,7 @@ impl Parts {
     fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool) {
         let start = self.panels.len();
         let mut first_speedup = start;
+        let typical = law_panels::typical_curve(work);
         let mut needs_typical_curve = true;
         if let Some(comparison) = Comparison::new(work) {
             let panels = comparison.panels();
@@ -102,7 +103,10 @@ impl Parts {
                 self.main_panels = panels.len();
                 self.notes.extend(comparison.notes().into_iter().map(|note| (start, note)));
             }
-            needs_typical_curve = comparison.shows_times || !panels.len().is_multiple_of(2);
+            // Without bands or a limit, the typical curve's own panel would only repeat the comparison.
+            let adds_something =
+                !typical.bands.is_empty() || typical.lines.iter().any(|line| line.stroke == Stroke::Limit);
+            needs_typical_curve = comparison.shows_times || (adds_something && !panels.len().is_multiple_of(2));
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.
             if comparison.shows_times || comparison.most_laws() > 1 {
@@ -116,7 +120,7 @@ impl Parts {
             if is_first {
                 self.notes.extend(law_panels::notes_on_typical_curve(work).into_iter().map(|note| (place, note)));
             }
-            self.panels.push(law_panels::typical_curve(work));
+            self.panels.push(typical);
         }
         // The speedups of one job share a scale.
         fit_to_curves(&mut self.panels[first_speedup..]);

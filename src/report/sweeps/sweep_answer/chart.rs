@@ -91,7 +91,6 @@ fn stream_figure(view: &SweepView<'_>) -> Option<Figure> {
     let summary = &view.findings.summary;
     let mut sentences = [caption::subject(summary), stream::describe_load(view), load::key(&curves, &panel)].concat();
     sentences.extend(caption::rings(summary, std::slice::from_ref(&panel)));
-    sentences.extend(stream::overload_warning(view));
     sentences.extend(omitted_curves(view));
     sentences.push(caption::source(summary.seed));
     Some(Figure { caption: sentences.join(" "), ..panel.alone() })

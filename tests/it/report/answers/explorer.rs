@@ -75,7 +75,7 @@ fn fit_and_prediction_have_different_labels() {
     let data = data(&page);
     let guides = &data["conditions"][0]["curves"][0]["guides"];
 
-    assert_eq!(guides[0]["label"], "Amdahl's law reaches 16.7x at 48");
+    assert_eq!(guides[0]["label"], "Amdahl's law 16.7x at 48");
     assert_eq!(guides[1]["label"], "Gunther's fit to all sizes, within 1 %");
     assert_eq!(guides[2]["label"], "Gunther's prediction from 1 to 24 agents");
     for label in [">Gunther's fit to all<", ">Gunther's prediction<"] {

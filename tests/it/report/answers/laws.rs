@@ -213,8 +213,8 @@ fn law_summary_blames_task_granularity_for_uneven_stage() {
 fn charts_draw_one_law_per_parallel_fraction() {
     let folder = TempDir::new().expect("a folder");
     for (more, labels) in [
-        ("", ["law 1.60x<", "law 3.1x<"]),
-        ("--axis team.profile.error_rate=0,0.01,0.02,0.03", ["law 1.60x<", "law 3.1x<"]),
+        ("", ["law 1.6x<", "law 3.1x<"]),
+        ("--axis team.profile.error_rate=0,0.01,0.02,0.03", ["law 1.6x<", "law 3.1x<"]),
     ] {
         let line = format!("sweep amdahl -n 1,2,4 --set workload.amdahl.tasks=20 {more} -o out --html page.html");
         brooks(&line).within(&folder).run().done();

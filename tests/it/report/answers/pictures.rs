@@ -14,10 +14,10 @@ fn page(line: &str, stdin: &str) -> String {
 #[ignore = "left to CI: runs many commands"]
 fn main_chart_shows_the_relevant_metric() {
     for (line, title) in [
-        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one (self_claim)"),
-        ("hello -n 1,2 -r 3 --set metric=cost", "cost by agents"),
-        ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "mean time by latency"),
-        ("published/chen-votes -r 2", "quality by agreement.of"),
+        ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one with self_claim, and 0.84x with lead_dynamic"),
+        ("hello -n 1,2 -r 3 --set metric=cost", "Cost by agents"),
+        ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "Mean time by latency"),
+        ("published/chen-votes -r 2", "Quality by agreement.of"),
         ("lost-update", "quality"),
         ("load-balancing -r 2", "response time"),
     ] {
@@ -34,9 +34,9 @@ fn details_have_a_chart_for_each_metric_and_bars_for_each_team() {
     let page = page("compare hello -n 1,2 -r 2 -a self_claim,preassigned --set diagnosis.runs=0", "");
 
     let (_, details) = page.split_once("<h2>Details</h2>").expect("a section");
-    for metric in ["mean time", "speedup", "token use", "cost", "call count"] {
+    for metric in ["Mean time", "Speedup", "Token use", "Cost", "Call count"] {
         // There is one panel for wide screens, and one for phones.
-        assert_eq!(details.matches(&format!(">{metric} by agents</tspan>")).count(), 2, "{metric}");
+        assert_eq!(details.matches(&format!(">{metric} by agents</text>")).count(), 2, "{metric}");
     }
     assert!(details.contains("Amdahl's law 1.60x"));
     // Both architectures have a bar for each of the two sizes.
