@@ -170,6 +170,16 @@ test('without JavaScript, the page has the answer, the figure and the table', ()
   assert.ok(await page.locator('#explorer').isHidden());
 }));
 
+test('the table in the header is not clipped on a laptop', async () => {
+  const architectures = 'self_claim,preassigned,lead_dynamic,hierarchical,work_stealing,contract_net';
+  sweep('hello', '-a', architectures, '-n', '1,2,3,4,8', ...QUICK, '-o', 'six');
+  await visit('six', { viewport: { width: 1280, height: 800 } }, async (page) => {
+    const region = page.locator('header .wide');
+    assert.equal(await region.locator('th').count(), 7);
+    assert.equal(await region.evaluate((node) => node.scrollWidth - node.clientWidth), 0);
+  });
+});
+
 test('in print, the figure precedes the explorer', () => visit('grid', {}, async (page) => {
   await page.emulateMedia({ media: 'print' });
   const [answer, figure, chart] = await Promise.all(['header .v', '.broad svg', '#plot'].map((part) => page.locator(part).first().boundingBox()));

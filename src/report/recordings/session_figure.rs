@@ -7,6 +7,7 @@ use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, Figure
 use crate::report::render::chart::style::for_architecture;
 use crate::report::render::number;
 use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::figure::outcome_panels::has_varying_cost;
 use crate::report::sweeps::sweep_answer::{StyledCurve, SweepAnswer};
 use crate::report::wording::outcome::between;
 
@@ -47,7 +48,7 @@ pub(crate) fn build(
     sentences.push(caption::source(answer.sweep().seed));
     Some(Figure {
         title: title(&times, recorded)?,
-        panels: [times].into_iter().chain(cost.or(tokens)).collect(),
+        panels: [times].into_iter().chain(cost.or(tokens).filter(has_varying_cost)).collect(),
         caption: sentences.join(" "),
     })
 }

@@ -36,7 +36,8 @@ enum LabelKind {
     /// A band, with the rank of its cause.
     Band(Option<usize>),
     Diamond,
-    /// The symbols of a scatter plot, with their colour and style.
+    /// The symbols of a scatter plot or of a curve that ends early, with their colour and style. A long leader would
+    /// look like a plateau, so they get a sample instead.
     Symbols(usize, usize),
 }
 
@@ -66,12 +67,16 @@ impl LabelKind {
 }
 
 fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
+    let sizes = panel.marks().map(|mark| mark.x).chain(panel.shaded_values().iter().copied());
+    let right_end = sizes.fold(f64::NEG_INFINITY, f64::max);
+
     let mut labels = Vec::new();
     for line in panel.lines.iter().filter(|line| !line.leaves_plot) {
         let Some(last) = line.drawn_marks().last() else { continue };
         let kind = match (line.stroke, line.colour.zip(line.style)) {
             (Stroke::Diamonds, _) => LabelKind::Diamond,
             (Stroke::Dots, Some((colour, style))) if !panel.x.is_chosen => LabelKind::Symbols(colour, style),
+            (_, Some((colour, style))) if last.x < right_end => LabelKind::Symbols(colour, style),
             (Stroke::Dashed, None) => line.colour.map_or(LabelKind::Line(None), LabelKind::LawOfCurve),
             _ => LabelKind::Line(line.colour),
         };
@@ -152,12 +157,18 @@ pub(super) fn draw(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel, marks: &
 fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[String], top: f64) {
     let left = plot.x.to + LEADER;
     let (x, y) = plot.at(label.target);
-    if !matches!(label.kind, LabelKind::Symbols(..)) {
+    let middle = top + LINE_HEIGHT * lines.len() as f64 / 2.0;
+    let has_leader = match label.kind {
+        LabelKind::Symbols(..) => false,
+        // Steep leaders would bunch up, and the sample identifies the band anyway.
+        LabelKind::Band(_) => (middle - y).abs() <= LINE_HEIGHT,
+        _ => true,
+    };
+    if has_leader {
         // A long leader is dotted, so that it is not taken for a part of the curve.
         if plot.x.to - x > EDGE_SHARE * (plot.x.to - plot.x.from) {
             svg.path("pointer dotted", &format!("M{:.1} {y:.1}H{:.1}", x + 8.0, plot.x.to));
         }
-        let middle = top + LINE_HEIGHT * lines.len() as f64 / 2.0;
         svg.path("pointer", &format!("M{:.1} {y:.1}L{:.1} {middle:.1}", plot.x.to + 2.0, left - 3.0));
     }
 

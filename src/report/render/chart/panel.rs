@@ -55,7 +55,7 @@ impl FigurePanel {
         self.marks().any(|mark| mark.whisker(range).is_some())
     }
 
-    fn shaded_values(&self) -> &[f64] {
+    pub(super) fn shaded_values(&self) -> &[f64] {
         self.shaded.as_ref().map_or(&[], |shaded| &shaded.values)
     }
 

@@ -24,7 +24,7 @@ text.heading{font-size:13px;font-weight:600}text.tinted{fill:currentColor}.gridl
 path.fitted{stroke-width:1.8;stroke-dasharray:.1 4;stroke-linecap:round}\
 .loss{fill:currentColor;stroke:#fff;stroke-width:.7}path.sample{fill:currentColor;stroke:#9aa1ac;stroke-width:.6}\
 .l0{color:#d9ac4f}.l1{color:#ecd197}.l2{color:#faefd3}.l3{color:#dfe2e7}\
-.c25{color:#081f45}.c26{color:#0d4487}.c27{color:#1268bd}.c28{color:#2589d4}.c29{color:#4aa9e4}\
+.c25{color:#0a2868}.c26{color:#0e4898}.c27{color:#1268bd}.c28{color:#2589d4}.c29{color:#4aa9e4}\
 .p0{fill:#0072b2}.p1{fill:#3fae8f}.p2{fill:#7cc4ee}.p3{fill:#d3d7de}.p4{fill:#b7a5de}.p5{fill:#dfc06a}.p6{fill:#a7aeb9}\
 .p7{fill:#c3b9ad}.p8{fill:#a9d8d0}.p9{fill:#efdcc0}.p10{fill:#6b7280}.p11{fill:#eef0f3}.p12{fill:#e1e4e9}.p13{fill:#e07b2f}\
 .p14{fill:#d99ac0}\

@@ -34,13 +34,27 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
     let compared = work.all.iter().find(|other| row_of(other) == row_of(curve));
     let mut line = simulated(work, compared.unwrap_or(curve));
     for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
-        mark.label = format!("use {}", mark.x);
+        mark.label = format!("use {}", number::count(mark.x as u64));
     }
     panel.lines = work.guides(curve);
     panel.lines.retain(|line| line.stroke.is_bound());
     panel.lines.push(line);
     panel.lines.extend(work.measurements(curve));
     panel
+}
+
+/// Returns true if a panel has a limit, or bands that are wide enough to read. Otherwise it would only repeat one curve
+/// of a comparison.
+pub(super) fn explains_a_gap(panel: &FigurePanel) -> bool {
+    /// All bands together must somewhere take this share of the panel's highest value.
+    const MIN_GAP_SHARE: f64 = 0.05;
+
+    let highest = panel.marks().map(|mark| mark.y).fold(0.0, f64::max);
+    let has_wide_bands = panel.bands.first().zip(panel.bands.last()).is_some_and(|(top, bottom)| {
+        let mut sections = top.edges.iter().zip(&bottom.edges);
+        sections.any(|((_, upper, _), (.., lower))| upper - lower >= MIN_GAP_SHARE * highest)
+    });
+    has_wide_bands || panel.lines.iter().any(|line| line.stroke == Stroke::Limit)
 }
 
 /// Returns the sentences of the caption on the typical curve: how it was chosen, and what holds it back.

@@ -71,8 +71,12 @@ pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option
     let name = format!("{} response time", figure_name(judged));
 
     let shaded = overloaded_range(curves, x.unit);
-    let scope = if points(curves).any(|point| point.requests.is_overloaded) { " without overload" } else { "" };
-    let title = format!("The {name} is {range} at the points tried{scope}");
+    let scope = if points(curves).any(|point| point.requests.is_overloaded) {
+        " at the points that are not overloaded"
+    } else {
+        ""
+    };
+    let title = format!("The {name} is {range}{scope}");
     let mut panel = FigurePanel { title, x, y: ChartAxis::time(name), shaded, ..FigurePanel::default() };
     let [curve] = curves else {
         panel.lines = curves.iter().map(|curve| curve.line(&curve.label, curve.style, judged)).collect();

@@ -15,11 +15,11 @@ mod curves;
 pub(in crate::report) mod guides;
 mod law_panels;
 pub(in crate::report) mod load;
-mod outcome_panels;
+pub(in crate::report) mod outcome_panels;
 mod title;
 
 use crate::experiment::summary::SweepSummary;
-use crate::report::render::chart::figure::{Figure, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{Figure, FigurePanel};
 use crate::report::render::chart::scaling::fit_to_curves;
 use comparison::Comparison;
 use curves::{DrawnCurves, MeasuredSpeedups};
@@ -103,9 +103,7 @@ impl Parts {
                 self.main_panels = panels.len();
                 self.notes.extend(comparison.notes().into_iter().map(|note| (start, note)));
             }
-            // Without bands or a limit, the typical curve's own panel would only repeat the comparison.
-            let adds_something =
-                !typical.bands.is_empty() || typical.lines.iter().any(|line| line.stroke == Stroke::Limit);
+            let adds_something = law_panels::explains_a_gap(&typical);
             needs_typical_curve = comparison.shows_times || (adds_something && !panels.len().is_multiple_of(2));
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.

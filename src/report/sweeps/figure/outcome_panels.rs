@@ -48,8 +48,13 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
     if let [line] = &mut panel.lines[..] {
         line.label.push_str(" a run");
     }
-    let (lowest, highest) = extremes(&panel);
-    (highest > SAME_COST_FACTOR * lowest).then_some(panel)
+    has_varying_cost(&panel).then_some(panel)
+}
+
+/// Returns false if all points of a panel of costs or tokens are about equally high.
+pub(in crate::report) fn has_varying_cost(panel: &FigurePanel) -> bool {
+    let (lowest, highest) = extremes(panel);
+    highest > SAME_COST_FACTOR * lowest
 }
 
 type MarksOfCurve<'a> = &'a dyn Fn(&ShownCurve) -> Vec<ChartMark>;
