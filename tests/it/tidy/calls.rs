@@ -2,6 +2,8 @@
 
 use syn::visit::{self, Visit};
 
+use super::source::Source;
+
 /// Questions for the subject of a scenario, which only `commands::Job` asks.
 pub(super) const SUBJECTS: [&str; 3] = [".workflow", ".pilot", ".question_to"];
 
@@ -83,15 +85,24 @@ impl Visit<'_> for Calls {
     }
 }
 
+/// Returns the line and name of every call in a file.
+pub(super) fn in_file(file: &syn::File) -> Vec<(usize, String)> {
+    let mut calls = Calls::default();
+    calls.visit_file(file);
+    calls.0
+}
+
+/// Whether a call is the name itself, or a path that ends in it.
+fn has_name(call: &str, name: &str) -> bool {
+    call.strip_suffix(name).is_some_and(|start| start.is_empty() || start.ends_with("::"))
+}
+
 /// Returns the calls of these names in some files, as `file:line: name`.
-pub(super) fn of(files: &[(String, String)], names: &[&str]) -> Vec<String> {
+pub(super) fn of(files: &[&Source], names: &[&str]) -> Vec<String> {
     let mut offences = Vec::new();
-    for (path, text) in files {
-        let mut calls = Calls::default();
-        calls.visit_file(&syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}")));
-        let is_named = |call: &str| names.iter().any(|name| call == *name || call.ends_with(&format!("::{name}")));
-        let found = calls.0.into_iter().filter(|(_, call)| is_named(call));
-        offences.extend(found.map(|(line, call)| format!("{path}:{line}: {call}")));
+    for file in files {
+        let found = file.syntax().calls.iter().filter(|(_, call)| names.iter().any(|name| has_name(call, name)));
+        offences.extend(found.map(|(line, call)| format!("{}:{line}: {call}", file.path)));
     }
     offences
 }
@@ -99,12 +110,12 @@ pub(super) fn of(files: &[(String, String)], names: &[&str]) -> Vec<String> {
 #[test]
 fn lint_finds_forbidden_calls_in_code_and_macros_but_not_in_tests() {
     let text = "fn f() {\n file\n.workflow();\n format!(\"{}\", crate::Sweep::new(x));\n}\nmod tests { fn g() { a.pilot(); } }";
-    let found = of(&[("a.rs".to_owned(), text.to_owned())], &[&SUBJECTS[..], &ADVICE].concat());
+    let found = of(&[&Source::new("a.rs", text)], &[&SUBJECTS[..], &ADVICE].concat());
     assert_eq!(found, ["a.rs:3: .workflow", "a.rs:4: crate::Sweep::new"]);
 }
 
 #[test]
 fn lint_finds_forbidden_calls_through_fields_that_hold_functions() {
     let text = "fn f() {\n (importer.sniff)(head);\n (self.read)(x);\n file.read(y);\n}";
-    assert_eq!(of(&[("a.rs".to_owned(), text.to_owned())], &IMPORTER_FIELDS), ["a.rs:2: (.sniff)"]);
+    assert_eq!(of(&[&Source::new("a.rs", text)], &IMPORTER_FIELDS), ["a.rs:2: (.sniff)"]);
 }

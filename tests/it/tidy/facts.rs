@@ -27,7 +27,7 @@ pub(super) enum Def {
 }
 
 /// The names of a module or of a block.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Scope {
     /// The enclosing scope of a block, or the enclosing module of an inline module.
     pub parent: Option<usize>,
@@ -45,7 +45,7 @@ pub(super) enum Form {
 }
 
 /// A path as written, from the scope where it is written.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Reference {
     pub line: usize,
     pub scope: usize,
@@ -53,7 +53,7 @@ pub(super) struct Reference {
     pub form: Form,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Facts {
     /// The first is that of the file.
     pub scopes: Vec<Scope>,
@@ -63,9 +63,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Reads the text of a file.
-    pub(super) fn of(path: &str, text: &str) -> Self {
-        let mut file = syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}"));
+    pub(super) fn new(path: &str, mut file: syn::File) -> Self {
         for item in &mut file.items {
             // `settings!` declares the struct that it is given.
             if let syn::Item::Macro(call) = item

@@ -7,15 +7,17 @@ mod planted;
 mod resolve;
 mod rules;
 mod sentences;
+mod source;
 mod thresholds;
 mod words;
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::OnceLock;
 
 use resolve::Tree;
 use rules::Layers;
+use source::{ALL_FOLDERS, Source, sources, sources_and_tests};
 
 use crate::support::files::root;
 
@@ -23,40 +25,18 @@ fn page() -> String {
     std::fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("the page")
 }
 
-/// Reads Rust files. Those of a member crate are named as within that crate, such as `src/engine/time.rs`.
-fn read_folder(folder: &Path, into: &mut Vec<(String, String)>) {
-    let mut entries: Vec<PathBuf> =
-        std::fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()).collect();
-    entries.sort();
-    for path in entries {
-        if path.is_dir() {
-            read_folder(&path, into);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            let name = path.strip_prefix(root()).expect("below the root").display().to_string().replace('\\', "/");
-            let name = match name.strip_prefix("crates/").and_then(|rest| rest.split_once('/')) {
-                Some((_, inside)) => inside.to_owned(),
-                None => name,
-            };
-            into.push((name, std::fs::read_to_string(&path).expect("readable")));
-        }
-    }
-}
-
 /// The modules of all crates as one tree. Each crate imports the modules below it under their own names.
 fn tree() -> &'static Tree {
     static TREE: OnceLock<Tree> = OnceLock::new();
     TREE.get_or_init(|| {
-        let mut files = Vec::new();
-        read_folder(&root().join("src"), &mut files);
-        read_folder(&root().join("crates"), &mut files);
+        let mut files = sources_and_tests(&["src", "crates"]);
         // The deprecated aliases point across layers by their nature.
-        files.retain(|(name, _)| !name.starts_with("src/compat/") && name != "src/lib.rs");
-        for (_, text) in &mut files {
-            *text = text.replace("pub use crate::compat::", "#[cfg(test)] pub use crate::compat::");
-        }
-        let modules: BTreeSet<&str> = files.iter().filter_map(|(name, _)| rules::module_of(name)).collect();
-        let library = modules.iter().map(|module| format!("pub mod {module};")).collect::<Vec<_>>().concat();
-        files.push(("src/lib.rs".to_owned(), library));
+        files.retain(|file| !file.path.starts_with("src/compat/") && file.path != "src/lib.rs");
+
+        let modules: BTreeSet<&str> = files.iter().filter_map(|file| rules::module_of(&file.path)).collect();
+        let declarations: Vec<String> = modules.iter().map(|module| format!("pub mod {module};")).collect();
+        let library = Source::new("src/lib.rs", &declarations.concat());
+        files.push(&library);
         Tree::new(&files)
     })
 }
@@ -124,16 +104,6 @@ fn files_have_no_import_cycles() {
     assert_none(&graph::circles(tree()));
 }
 
-/// Returns the sources in some folders, without the files of tests.
-fn sources(folders: &[&str]) -> Vec<(String, String)> {
-    let mut files = Vec::new();
-    for folder in folders {
-        read_folder(&root().join(folder), &mut files);
-    }
-    files.retain(|(name, _)| !name.ends_with("/tests.rs"));
-    files
-}
-
 #[test]
 fn front_ends_do_not_branch_on_input_kind() {
     assert_none(&calls::of(&sources(&["src/cli", "python/src", "web/src"]), &calls::SUBJECTS));
@@ -149,8 +119,8 @@ fn front_ends_run_sweeps_only_through_the_job_type() {
 
 #[test]
 fn only_the_trace_module_calls_importers() {
-    let mut files = sources(&["src", "crates", "python/src", "web/src"]);
-    files.retain(|(name, _)| !name.starts_with("src/trace/"));
+    let mut files = sources(&ALL_FOLDERS);
+    files.retain(|file| !file.path.starts_with("src/trace/"));
     assert_none(&calls::of(&files, &calls::IMPORTER_FIELDS));
 }
 
@@ -164,7 +134,7 @@ fn code_does_not_search_the_text_of_its_own_messages() {
     let list = std::fs::read_to_string(root().join("tests/it/tidy/text_readers.txt")).expect("the list");
     let readers: Vec<&str> = list.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
 
-    let mut offences = sentences::searches(&sources(&["src", "crates", "python/src", "web/src"]));
+    let mut offences = sentences::searches(&sources(&ALL_FOLDERS));
     for reader in readers {
         let before = offences.len();
         offences.retain(|offence| !offence.starts_with(reader));
@@ -176,7 +146,7 @@ fn code_does_not_search_the_text_of_its_own_messages() {
 #[test]
 fn reports_do_not_run_simulations() {
     let mut files = sources(&["src/commands"]);
-    files.retain(|(name, _)| name == "src/commands/rendering.rs");
+    files.retain(|file| file.path == "src/commands/rendering.rs");
     assert_eq!(files.len(), 1);
     files.extend(sources(&["src/report"]));
 

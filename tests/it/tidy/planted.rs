@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::graph;
 use super::resolve::Tree;
 use super::rules::{self, Layers};
+use super::source::Source;
 
 /// Parses a small crate; modules that nobody declares are declared at the end of their parent's file.
 fn tree(files: &[(&str, &str)]) -> Tree {
@@ -24,7 +25,8 @@ fn tree(files: &[(&str, &str)]) -> Tree {
             parent.extend(["\npub mod ", name, ";"]);
         }
     }
-    Tree::new(&texts.into_iter().collect::<Vec<_>>())
+    let sources: Vec<Source> = texts.iter().map(|(path, text)| Source::new(path, text)).collect();
+    Tree::new(&sources.iter().collect::<Vec<_>>())
 }
 
 #[track_caller]

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::facts::{Def, Facts, Kind, Reference, Scope};
+use super::source::Source;
 
 /// Place of a scope: its file and its number there.
 pub(super) type At = (usize, usize);
@@ -25,17 +26,9 @@ pub(super) struct Tree {
 }
 
 impl Tree {
-    /// Parses files given as path and text.
-    pub(super) fn new(files: &[(String, String)]) -> Self {
-        let parse = |files: &[(String, String)]| files.iter().map(|(path, text)| Facts::of(path, text)).collect();
-        let (first, second) = files.split_at(files.len() / 2);
-        let facts = std::thread::scope(|threads| {
-            let second = threads.spawn(|| parse(second));
-            let mut facts: Vec<Facts> = parse(first);
-            facts.append(&mut second.join().expect("every file parses"));
-            facts
-        });
-        let paths = files.iter().map(|(path, _)| path.clone()).collect();
+    pub(super) fn new(files: &[&Source]) -> Self {
+        let paths = files.iter().map(|file| file.path.clone()).collect();
+        let facts = files.iter().map(|file| file.syntax().facts.clone()).collect();
         let mut tree = Self { paths, facts, library: None, parents: BTreeMap::new() };
         tree.library = tree.file("src/lib.rs");
         for root in tree.library.into_iter().chain(tree.file("src/main.rs")) {

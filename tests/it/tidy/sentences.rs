@@ -3,6 +3,8 @@
 use syn::punctuated::Punctuated;
 use syn::visit::{self, Visit};
 
+use super::source::Source;
+
 const METHODS: [&str; 14] = [
     "contains",
     "ends_with",
@@ -68,13 +70,20 @@ fn is_wording(pattern: &str) -> bool {
     has_word || pattern.starts_with("--") || pattern == " ("
 }
 
-/// Returns such calls in some files, as `file:line: "pattern"`.
-pub(super) fn searches(files: &[(String, String)]) -> Vec<String> {
+/// Returns the line and pattern of every search for wording in a file.
+pub(super) fn in_file(file: &syn::File) -> Vec<(usize, String)> {
+    let mut searches = Searches::default();
+    searches.visit_file(file);
+    searches.0
+}
+
+/// Returns the searches for wording in some files, as `file:line: "pattern"`.
+pub(super) fn searches(files: &[&Source]) -> Vec<String> {
     let mut offences = Vec::new();
-    for (path, text) in files {
-        let mut searches = Searches::default();
-        searches.visit_file(&syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}")));
-        offences.extend(searches.0.iter().map(|(line, pattern)| format!("{path}:{line}: {pattern:?}")));
+    for file in files {
+        for (line, pattern) in &file.syntax().searches {
+            offences.push(format!("{}:{line}: {pattern:?}", file.path));
+        }
     }
     offences
 }
@@ -88,6 +97,6 @@ fn lint_finds_string_searches_for_prose_outside_test_code() {
     }
     mod tests { fn g() { text.contains("two words"); } }"#;
 
-    let found = searches(&[("a.rs".to_owned(), text.to_owned())]);
+    let found = searches(&[&Source::new("a.rs", text)]);
     assert_eq!(found, [r#"a.rs:2: "Try ""#, r#"a.rs:3: "under {name}""#]);
 }

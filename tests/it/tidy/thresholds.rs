@@ -3,8 +3,9 @@
 
 use syn::visit::{self, Visit};
 
+use super::assert_none;
 use super::sentences::arguments;
-use super::{assert_none, sources};
+use super::source::{Source, sources};
 use crate::support::files::root;
 
 /// A whole number with such a name demands an amount of something. Most others cap the length of a list.
@@ -66,9 +67,9 @@ impl Visit<'_> for NumberKind {
     fn visit_type_bare_fn(&mut self, _: &syn::TypeBareFn) {}
 }
 
-fn limits_in(text: &str) -> Vec<String> {
+pub(super) fn in_file(file: &syn::File) -> Vec<String> {
     let mut limits = Limits::default();
-    limits.visit_file(&syn::parse_file(text).expect("valid Rust"));
+    limits.visit_file(file);
     limits.0
 }
 
@@ -79,14 +80,14 @@ fn reports_have_only_limits_of_layout_rounding_and_mention() {
         list.lines().filter(|line| !line.starts_with('#')).flat_map(str::split_whitespace).collect();
 
     let mut unlisted = Vec::new();
-    for (path, text) in sources(&["src/report"]) {
-        let path = path.trim_start_matches("src/report/");
-        unlisted.extend(limits_in(&text).into_iter().map(|limit| (format!("{path}:{limit}"), limit)));
+    for file in sources(&["src/report"]) {
+        let path = file.path.trim_start_matches("src/report/");
+        unlisted.extend(file.syntax().limits.iter().map(|limit| (format!("{path}:{limit}"), limit)));
     }
     let mut offences = Vec::new();
     for entry in entries {
         let before = unlisted.len();
-        unlisted.retain(|(place, limit)| limit != entry && !place.starts_with(entry));
+        unlisted.retain(|(place, limit)| *limit != entry && !place.starts_with(entry));
         if unlisted.len() == before {
             offences.push(format!("{entry} is gone; remove it from report_limits.txt"));
         }
@@ -104,5 +105,5 @@ fn lint_finds_named_and_unnamed_limits_outside_test_code() {
     fn f() { format!("{}", share > 0.5 && share < 1.0); }
     mod tests { const CLOSE: f64 = 0.1; }"#;
 
-    assert_eq!(limits_in(text), ["SLOWER", "MIN_RUNS", "0.5"]);
+    assert_eq!(Source::new("src/report/a.rs", text).syntax().limits, ["SLOWER", "MIN_RUNS", "0.5"]);
 }

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use syn::visit::{self, Visit};
 
+use super::assert_none;
 use super::sentences::arguments;
-use super::{assert_none, sources};
+use super::source::{ALL_FOLDERS, Source, sources};
 use crate::support::files::root;
 
 /// Each retired word, with the word to use instead.
@@ -72,20 +73,28 @@ fn is_exempt(path: &str) -> bool {
     EXEMPT.iter().any(|start| path.starts_with(start))
 }
 
-fn offences_in_code(path: &str, text: &str) -> Vec<String> {
-    // Parsing is slow, and most files have none of the words.
-    if is_exempt(path) || retired_words(text).is_empty() {
+/// Returns a line and a remark for each retired word in the string literals of a file.
+pub(super) fn in_file(file: &syn::File, text: &str) -> Vec<(usize, String)> {
+    // Parsing the arguments of macros is slow, and most files have none of the words.
+    if retired_words(text).is_empty() {
         return Vec::new();
     }
     let mut literals = Literals::default();
-    literals.visit_file(&syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}")));
+    literals.visit_file(file);
 
-    let mut offences = Vec::new();
+    let mut remarks = Vec::new();
     // On its own, `makespan` is a key of scenarios and profiles.
     for (line, literal) in literals.0.iter().filter(|(_, literal)| literal != "makespan") {
-        offences.extend(retired_words(literal).iter().map(|remark| format!("{path}:{line}: {remark}")));
+        remarks.extend(retired_words(literal).into_iter().map(|remark| (*line, remark)));
     }
-    offences
+    remarks
+}
+
+fn offences_in_code(file: &Source) -> Vec<String> {
+    if is_exempt(&file.path) {
+        return Vec::new();
+    }
+    file.syntax().retired_words.iter().map(|(line, remark)| format!("{}:{line}: {remark}", file.path)).collect()
 }
 
 fn offences_in_pages(place: &Path) -> Vec<String> {
@@ -108,8 +117,7 @@ fn offences_in_pages(place: &Path) -> Vec<String> {
 
 #[test]
 fn messages_use_no_retired_words() {
-    let files = sources(&["src", "crates", "python/src", "web/src"]);
-    assert_none(&files.iter().flat_map(|(path, text)| offences_in_code(path, text)).collect::<Vec<_>>());
+    assert_none(&sources(&ALL_FOLDERS).into_iter().flat_map(offences_in_code).collect::<Vec<_>>());
 }
 
 /// The help is checked too, because docs/commands.md is generated from it.
@@ -129,5 +137,5 @@ fn lint_finds_retired_words_in_messages_but_not_in_keys() {
     }"#;
 
     let expected = [r#"a.rs:5: write "time" for "makespan""#, r#"a.rs:5: write "Gunther's law" for "USL""#];
-    assert_eq!(offences_in_code("a.rs", text), expected);
+    assert_eq!(offences_in_code(&Source::new("a.rs", text)), expected);
 }
