@@ -83,8 +83,18 @@ steps() {
     make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
 }
 
+# optimising COMMAND.. is for the build that the tests and scorers run. Cargo keeps its crates apart from those of a plain
+# build, and shares the dependencies. Without the data sets, too little runs to make up for the longer build.
+optimising() {
+    if [ -n "${BROOKS_WITHOUT_DATA:-}" ]; then
+        "$@"
+    else
+        RUSTC_WORKSPACE_WRAPPER="$BROOKS_ROOT/.ci/optimising-rustc" "$@"
+    fi
+}
+
 # run_tests ARGUMENT.. is cargo test with the same random cases each time.
-run_tests() { PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" cargo test --locked --no-fail-fast "$@"; }
+run_tests() { PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" optimising cargo test --locked --no-fail-fast "$@"; }
 
 # checking COMMAND.. is for builds without machine code. They share their dependencies, and do not wait for the other builds.
 checking() { CARGO_TARGET_DIR="$BROOKS_ROOT/target/check" CARGO_PROFILE_DEV_OPT_LEVEL=0 "$@"; }
