@@ -58,13 +58,11 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
         None => "do not single out a law".to_owned(),
     };
     let words = VerdictWords { x };
-    match measured_peak(curve) {
-        Some(peak) => format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak)),
-        None => {
-            let fastest = words.size_in_words(study.fastest_point().n as u64);
-            format!("The measurements {verdict}; the fastest size measured is {fastest}")
-        }
+    if let Some(peak) = measured_peak(curve) {
+        return format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak));
     }
+    let fastest = words.size_in_words(study.fastest_point().n as u64);
+    format!("The measurements {verdict}; the fastest size measured is {fastest}")
 }
 
 /// Describes the data and the fitted laws of the drawn curves. `x` names the sizes, and `y` the measurements.
