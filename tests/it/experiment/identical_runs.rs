@@ -59,22 +59,26 @@ impl Architecture for Counted {
 
 #[test]
 fn many_identical_runs_take_the_decisions_of_one() {
-    let scenario = scenario(&job(23, 0.9, 3, "self_claim"));
-    let counted = Arc::new(Counted { protocol: Arc::clone(&scenario.architecture), decisions: AtomicUsize::new(0) });
-    let scenario = scenario.with_architecture("counted", counted.clone());
+    // `solo` is the baseline of a sweep from flags.
+    for architecture in ["self_claim", "solo"] {
+        let scenario = scenario(&job(23, 0.9, 3, architecture));
+        let counted =
+            Arc::new(Counted { protocol: Arc::clone(&scenario.architecture), decisions: AtomicUsize::new(0) });
+        let scenario = scenario.with_architecture("counted", counted.clone());
 
-    let [one, many] = [1, RUNS].map(|runs| {
-        Replications::run(&scenario, 0..runs, &Samplers::default());
-        counted.decisions.swap(0, Ordering::Relaxed)
-    });
+        let [one, many] = [1, RUNS].map(|runs| {
+            Replications::run(&scenario, 0..runs, &Samplers::default());
+            counted.decisions.swap(0, Ordering::Relaxed)
+        });
 
-    assert!(one >= 23, "{one}");
-    assert_eq!(many, one);
+        assert!(one >= 23, "{one}");
+        assert_eq!(many, one, "{architecture}");
+    }
 }
 
 #[test]
 fn equal_agents_on_equal_tasks_repeat_their_first_run() {
-    for architecture in ["{ self_claim: { claims: at_decision } }", "preassigned"] {
+    for architecture in ["{ self_claim: { claims: at_decision } }", "preassigned", "solo"] {
         for (tasks, parallel_fraction) in [(1, 1.0), (7, 1.0), (23, 0.9), (29, 0.5), (12, 0.0)] {
             for agents in [1, 2, 3, 5, 8, 40] {
                 assert!(!assert_equal_to_single_runs(&job(tasks, parallel_fraction, agents, architecture)));

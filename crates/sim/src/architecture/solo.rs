@@ -13,6 +13,10 @@ impl Architecture for Solo {
         view.ready().first().map_or(Action::Wait(WaitFor::Ready), Action::Work)
     }
 
+    fn is_indifferent_to_order(&self) -> bool {
+        true
+    }
+
     fn spec(&self) -> ProtocolSpec {
         ProtocolSpec { alone: true, informs: true, ..ProtocolSpec::default() }
     }
