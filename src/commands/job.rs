@@ -27,7 +27,7 @@ use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, RunPicker, WorkflowAnswer};
+use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, RunPicker, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
@@ -391,7 +391,7 @@ impl Job {
 
     /// Builds the answer in the terms of the input: a workflow, a recorded session, or plain teams of agents.
     fn answer_with_focus(&self, sweep: &Sweep<'_>, result: SweepResult, focus: &Focus) -> Result<Answer<'_>, Problems> {
-        if let Some(workflow) = WorkflowAnswer::new(&self.file, sweep, &result)? {
+        if let Some(workflow) = WorkflowSweep::new(&self.file, sweep, &result)? {
             return Ok(self.answer_for_workflow(workflow, focus));
         }
         match &self.session {
@@ -402,7 +402,7 @@ impl Job {
     }
 
     /// Builds the answer that advises a concurrency for a workflow.
-    fn answer_for_workflow(&self, workflow: WorkflowAnswer, focus: &Focus) -> Answer<'_> {
+    fn answer_for_workflow(&self, workflow: WorkflowSweep, focus: &Focus) -> Answer<'_> {
         let advice = self.workflow_advice(workflow, focus);
         let findings = advice.findings.clone();
         Answer::new(advice, &self.command).with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows()
@@ -459,7 +459,7 @@ impl Job {
         mut rows: Vec<PointResult>,
         variant: Option<&Variant>,
         replications: u64,
-    ) -> Result<Option<WorkflowAnswer>, Problems> {
+    ) -> Result<Option<WorkflowSweep>, Problems> {
         if !self.subject.is_workflow() || rows.is_empty() {
             return Ok(None);
         }
@@ -474,7 +474,7 @@ impl Job {
         let file = self.scenario_over_sizes(&rows, variant)?;
         let sweep = Sweep::new(&file, replications);
         let result = SweepResult { rows, ..sweep.head() };
-        let Some(mut answer) = WorkflowAnswer::new(&file, &sweep, &result)? else { return Ok(None) };
+        let Some(mut answer) = WorkflowSweep::new(&file, &sweep, &result)? else { return Ok(None) };
 
         // The speed of a model is unknown if a setting or an axis uses a model whose speed was not recorded. The
         // rebuilt scenario has lost the job's other axes, so such models are looked up on the original axes.
@@ -495,7 +495,7 @@ impl Job {
     }
 
     /// Builds the advice and the report for the answer about a workflow.
-    pub(super) fn workflow_advice(&self, answer: WorkflowAnswer, focus: &Focus) -> WorkflowAdvice {
+    pub(super) fn workflow_advice(&self, answer: WorkflowSweep, focus: &Focus) -> WorkflowAdvice {
         let findings = Findings::of_workflow(&answer, focus);
         WorkflowAdvice { report: WorkflowReport::new(answer, &findings, self.command.clone()), findings }
     }

@@ -9,7 +9,7 @@ use crate::commands::job::Job;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::causes::Subject;
 use crate::experiment::{LoggedRun, doubts, solo_baseline};
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{Note, Problems};
 use crate::record::{Ending, Log, RunLanes, Stats, step_outcomes};
 use crate::report::DiagnosedRun;
@@ -220,7 +220,7 @@ impl Job {
     }
 
     /// Returns the answer about a workflow at the concurrency of this run, or `None` for any other input.
-    fn workflow_of_run(&self, report: &RunReport, terms: Terms) -> Result<Option<WorkflowAnswer>, Problems> {
+    fn workflow_of_run(&self, report: &RunReport, terms: Terms) -> Result<Option<WorkflowSweep>, Problems> {
         let replications = self.file.replications();
         let mut rows = Vec::new();
         if terms.is_workflow

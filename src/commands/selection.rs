@@ -29,7 +29,7 @@ use crate::experiment::requests::Bottleneck;
 use crate::experiment::sweep::{describe, label};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant, doubts};
 use crate::prediction::answer::{Findings, workflow_policy};
-use crate::prediction::what_if::{Capacity, WorkflowAnswer};
+use crate::prediction::what_if::{Capacity, WorkflowSweep};
 use crate::problem::{Note, Problems};
 use crate::report::answer::{Advice, WorkflowView};
 use crate::report::recordings::workflow::CapacityReport;
@@ -99,7 +99,7 @@ struct PendingDiagnosis {
 #[derive(Default)]
 struct WorkflowOutcome {
     /// `None` if the input is not a workflow, or if the variant has no rows.
-    answer: Option<WorkflowAnswer>,
+    answer: Option<WorkflowSweep>,
     /// True if the input is a workflow and only its default variants are compared, so that only the concurrency varies.
     has_default_variants: bool,
 }
@@ -111,7 +111,7 @@ struct SelectionAdvice {
     /// The index of the advised team among the selection's teams; `None` if nothing is advised.
     advised_index: Option<usize>,
     /// `None` unless the input is a workflow.
-    workflow: Option<WorkflowAnswer>,
+    workflow: Option<WorkflowSweep>,
     /// True if the report on the workflow replaces the report on the selection.
     shows_workflow: bool,
 }
@@ -202,7 +202,7 @@ impl Job {
         variants: &[Variant],
         rows: &[PointResult],
         replications: u64,
-    ) -> Result<Option<WorkflowAnswer>, Problems> {
+    ) -> Result<Option<WorkflowSweep>, Problems> {
         let Some((path, slots)) = compared_slots(variants) else { return Ok(None) };
         let mut sizes: Vec<u32> = rows.iter().map(|row| row.agents).collect();
         sizes.sort_unstable();
@@ -220,7 +220,7 @@ impl Job {
         let sizes_alone = ("sweep".to_owned(), format!("{{ agents: {sizes:?} }}"));
         let file = self.file.with(&[sizes_alone])?.with_axis(path, &slots.join(", "))?;
         let sweep = Sweep::new(&file, replications);
-        WorkflowAnswer::new(&file, &sweep, &SweepResult { rows: grid, ..sweep.head() })
+        WorkflowSweep::new(&file, &sweep, &SweepResult { rows: grid, ..sweep.head() })
     }
 
     /// Converts comparisons to the rows of a sweep, so that the policy of a sweep can be applied to them.
@@ -461,7 +461,7 @@ impl Job {
     /// the report on the workflow replaces that command's own report.
     pub(super) fn workflow_view(
         &self,
-        workflow: Option<WorkflowAnswer>,
+        workflow: Option<WorkflowSweep>,
         shows_workflow: bool,
         focus: &Focus,
     ) -> WorkflowView {
@@ -503,7 +503,7 @@ fn settings_at_size(variant: &Variant, size: Option<Node>) -> Vec<(String, Node)
 fn comparison_findings(
     result: &SweepResult,
     focus: &Focus,
-    workflow: Option<&WorkflowAnswer>,
+    workflow: Option<&WorkflowSweep>,
     shows_workflow: bool,
 ) -> Arc<Findings> {
     let focus = &focus.with_all_overloads(result);
@@ -539,7 +539,7 @@ fn selected_team_index(result: &OptimalResult) -> Option<usize> {
 fn selection_policy(
     result: &OptimalResult,
     selected: Option<usize>,
-    workflow: Option<&WorkflowAnswer>,
+    workflow: Option<&WorkflowSweep>,
     subject: Subject,
 ) -> Policy {
     if selected.is_none() {
@@ -628,12 +628,12 @@ fn diagnose(team: &PendingDiagnosis) -> Option<Diagnosis> {
     DiagnosedTeam { file: &team.file, point: &point, compared: &compared, runs: team.runs }.diagnose_row(team.team_runs)
 }
 
-fn advised_size(workflow: &WorkflowAnswer) -> Option<u32> {
+fn advised_size(workflow: &WorkflowSweep) -> Option<u32> {
     workflow.advised().next().map(|row| workflow.result.rows[row].agents)
 }
 
 /// Returns how the simulation differs from the recording, if that makes the answer on the workflow unreliable.
-fn mismatch(workflow: Option<&WorkflowAnswer>) -> Option<Mismatch> {
+fn mismatch(workflow: Option<&WorkflowSweep>) -> Option<Mismatch> {
     let unreliable = workflow.filter(|workflow| workflow.is_unreliable())?;
     Some(unreliable.recorded.as_ref()?.reproduction.as_mismatch())
 }
@@ -647,7 +647,7 @@ fn is_default_question(question: &OptimalQuestion) -> bool {
 ///
 /// For the default question, the workflow keeps its own advice, unless the selection found that the advised size
 /// completes too rarely. In every other case, the advice is changed to the size of the selected team.
-fn reconcile_with_selection(workflow: &mut WorkflowAnswer, result: &OptimalResult, selected_index: usize) -> bool {
+fn reconcile_with_selection(workflow: &mut WorkflowSweep, result: &OptimalResult, selected_index: usize) -> bool {
     let advised_size_fails = advised_size(workflow).is_some_and(|size| fails_at(result, size));
     if is_default_question(&result.question) && !advised_size_fails {
         return true;

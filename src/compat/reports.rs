@@ -9,7 +9,7 @@ use crate::experiment::measured_curves::TableLayout;
 use crate::report::analyze::AnalyzeReport;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Report};
-use crate::report::laws::fit::{self, FitAnswer, FitReport};
+use crate::report::laws::fit::{self, FitReport, PrintedFit};
 use crate::report::render::table::Table;
 use crate::report::replay::ReplayReport;
 use crate::report::sweep_answer::SweepAnswer;
@@ -136,7 +136,7 @@ impl FitReport {
     /// Returns the page of all curves with their picture, an SVG.
     #[deprecated(note = "use `brooks fit --html`")]
     pub fn page(&self, title: &str, picture: Option<String>, footer: String) -> AnswerPage {
-        let page = fit::page(&FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }, title, picture);
+        let page = fit::page(&PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }, title, picture);
         AnswerPage { footer, ..page.into_outline() }
     }
 }

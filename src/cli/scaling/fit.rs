@@ -17,7 +17,7 @@ use crate::experiment::{SweepResult, load_test, swept_curves};
 use crate::problem::{Note, plural};
 use crate::report;
 use crate::report::document::Report;
-use crate::report::fit::{FitAnswer, FitReport};
+use crate::report::fit::{FitReport, PrintedFit};
 use crate::report::laws::fit_of_sweep::FitOfSweep;
 use crate::report::laws::growth::GrowthReport;
 use crate::report::laws::infer_p::{TwoSizes, TwoTimes};
@@ -200,7 +200,7 @@ fn print_fit(
     let report = FitReport { x, y, curves, predict: args.predict.clone() };
     // Plots are drawn only on a terminal. The inner value says whether they are in colour.
     let plots = console.is_terminal.then_some(console.color);
-    let answer = FitAnswer { fit: &report, layout: &layout, plots };
+    let answer = PrintedFit { fit: &report, layout: &layout, plots };
     if !console.is_prose() {
         for warning in answer.warnings() {
             console.tell(warning);
@@ -275,7 +275,7 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
 fn write_picture_and_page(
     console: &Console,
     args: &FitArgs,
-    answer: &FitAnswer<'_>,
+    answer: &PrintedFit<'_>,
     printed: &dyn Report,
     seed: u64,
 ) -> CommandResult {

@@ -62,23 +62,23 @@ impl FitReport {
     /// Returns text for a terminal, with character plots if `pictures`.
     pub fn to_text(&self, pictures: bool, color: bool) -> String {
         let plots = if pictures { Some(color) } else { None };
-        let answer = FitAnswer { fit: self, layout: &TableLayout::default(), plots };
+        let answer = PrintedFit { fit: self, layout: &TableLayout::default(), plots };
         answer.document(Detail::terminal(usize::MAX).verbose(true)).to_text(color, usize::MAX)
     }
 
     /// Returns Markdown.
     pub fn to_markdown(&self) -> String {
-        FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }.document(Detail::MARKDOWN).to_markdown()
+        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.document(Detail::MARKDOWN).to_markdown()
     }
 
     /// Returns the points of all curves as CSV.
     pub fn to_csv(&self) -> String {
-        FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }.csv()
+        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.csv()
     }
 
     /// Returns JSON for programs: the figures of the only curve, or of each under `curves`.
     pub fn to_json(&self) -> Map<String, Value> {
-        FitAnswer { fit: self, layout: &TableLayout::default(), plots: None }.to_json()
+        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.to_json()
     }
 
     fn words(&self) -> VerdictWords<'_> {
@@ -175,7 +175,7 @@ pub(in crate::report) fn axis(kind: MeasurementKind, y: &str) -> String {
 }
 
 /// A fit as the command prints it.
-pub(crate) struct FitAnswer<'a> {
+pub(crate) struct PrintedFit<'a> {
     pub(crate) fit: &'a FitReport,
     pub(crate) layout: &'a TableLayout,
     /// `None` leaves out the character plots. `Some(true)` draws them in colour, and `Some(false)` without colour.
@@ -192,11 +192,11 @@ pub fn table_json(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>,
 #[doc(hidden)]
 pub fn table_json_and_notes(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>, Vec<Note>) {
     let MeasuredCurves { x, y, curves, .. } = table.measured;
-    let answer = FitAnswer { fit: &FitReport { x, y, curves, predict }, layout: &table.layout, plots: None };
+    let answer = PrintedFit { fit: &FitReport { x, y, curves, predict }, layout: &table.layout, plots: None };
     (answer.to_json(), [table.layout.notes.clone(), answer.warnings()].concat())
 }
 
-impl FitAnswer<'_> {
+impl PrintedFit<'_> {
     pub(super) fn curves(&self) -> Vec<CurveView<'_>> {
         let curves = self.fit.curves.iter().enumerate();
         curves
@@ -405,7 +405,7 @@ impl FitAnswer<'_> {
     }
 }
 
-impl Report for FitAnswer<'_> {
+impl Report for PrintedFit<'_> {
     fn document(&self, detail: Detail) -> Document {
         let curves = self.curves();
         let mut document = Document::default();

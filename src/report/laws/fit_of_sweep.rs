@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use crate::problem::Note;
 use crate::report::document::{Detail, Document, Report};
-use crate::report::laws::fit::FitAnswer;
+use crate::report::laws::fit::PrintedFit;
 
 /// The judgement of a sweep, in each format.
 pub(crate) trait SweepJudgement {
@@ -18,7 +18,7 @@ pub(crate) trait SweepJudgement {
 
 pub(crate) struct FitOfSweep<'a> {
     pub(crate) sweep: &'a dyn SweepJudgement,
-    pub(crate) fits: &'a FitAnswer<'a>,
+    pub(crate) fits: &'a PrintedFit<'a>,
 }
 
 impl Report for FitOfSweep<'_> {

@@ -2,7 +2,7 @@
 
 use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
-use crate::report::laws::fit::{FitAnswer, FitReport, axis};
+use crate::report::laws::fit::{FitReport, PrintedFit, axis};
 use crate::report::laws::fit_caption::{self, law_name, measured_peak};
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_verdict::labelled;
@@ -27,7 +27,7 @@ pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
 }
 
 /// Returns an SVG of the curves, under the names that their table gives them. Its title states the verdict.
-pub(crate) fn of_answer(answer: &FitAnswer<'_>, seed: u64) -> Option<String> {
+pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64) -> Option<String> {
     let figure = figure(answer.fit, answer.curves())?;
     Figure { caption: format!("{} {}", figure.caption, caption::source(seed)), ..figure }.to_svg(true)
 }

@@ -11,7 +11,7 @@ pub(super) const SUBJECTS: [&str; 3] = [".workflow", ".pilot", ".question_to"];
 pub(super) const ADVICE: [&str; 7] = [
     "Sweep::new",
     "SweepAnswer::new",
-    "WorkflowAnswer::new",
+    "WorkflowSweep::new",
     "PilotSweep::of",
     "workflow_answer",
     "sweep_pilot",
@@ -27,7 +27,7 @@ pub(super) const SIMULATIONS: [&str; 21] = [
     "Simulator::new",
     "Replications::run",
     "runner::run",
-    "WorkflowAnswer::new",
+    "WorkflowSweep::new",
     ".run",
     ".stream",
     ".diagnose",

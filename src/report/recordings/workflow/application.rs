@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::{SlowRequests, SlowStep, WorkflowAnswer};
+use crate::prediction::what_if::{SlowRequests, SlowStep, WorkflowSweep};
 use crate::problem::one_line;
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
 use crate::report::render::number;
@@ -18,7 +18,7 @@ const MANY_CALLS_FACTOR: f64 = 1.25;
 
 /// Returns the row that the summary describes. There is a summary only for a recording whose current row has
 /// percentiles, no load, and few enough failures.
-pub(super) fn summarised_row(answer: &WorkflowAnswer) -> Option<usize> {
+pub(super) fn summarised_row(answer: &WorkflowSweep) -> Option<usize> {
     answer.recorded.as_ref()?;
     let row = answer.current_row()?;
     let current = &answer.rows[row];
@@ -26,7 +26,7 @@ pub(super) fn summarised_row(answer: &WorkflowAnswer) -> Option<usize> {
 }
 
 /// Returns the time, cost and failures of the requests, and what makes the slow ones slow.
-pub(super) fn summary(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn summary(answer: &WorkflowSweep) -> Vec<String> {
     let Some(first_line) = describe_requests(answer) else { return Vec::new() };
     let mut lines = vec![first_line];
 
@@ -40,7 +40,7 @@ pub(super) fn summary(answer: &WorkflowAnswer) -> Vec<String> {
 
 /// Describes the time, cost and failures of the requests, beside the recorded figures where those differ. For example:
 /// "Requests take 8 s (median) and 21 s (p95), and cost $0.04 on average. None of 50 failed."
-fn describe_requests(answer: &WorkflowAnswer) -> Option<String> {
+fn describe_requests(answer: &WorkflowSweep) -> Option<String> {
     let row = summarised_row(answer)?;
     let recorded = answer.recorded.as_ref()?;
     let now = answer.rows[row].figures;
@@ -76,7 +76,7 @@ fn describe_requests(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Returns the subject of the summary, which says how the simulated requests differ from the recorded ones.
-fn name_requests(answer: &WorkflowAnswer, concurrency: u32, recorded_concurrency: u32) -> String {
+fn name_requests(answer: &WorkflowSweep, concurrency: u32, recorded_concurrency: u32) -> String {
     let has_parallel_steps = answer.widest != 1;
     let names_concurrency = concurrency != recorded_concurrency && has_parallel_steps;
     if answer.is_changed && names_concurrency {

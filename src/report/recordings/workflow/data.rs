@@ -3,14 +3,14 @@
 use serde_json::{Value, json};
 
 use crate::experiment::requests::LOAD_COLUMNS;
-use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowAnswer, WorkflowRow};
+use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::{application, servers, suggestions};
 use crate::report::sweeps::rows::{self, Series};
 use crate::report::wording::{causes, ledger};
 
 /// Returns the columns that a workflow adds to the rows of a sweep. In the CSV they come before the flags.
-fn workflow_columns(answer: &WorkflowAnswer) -> Vec<Series> {
+fn workflow_columns(answer: &WorkflowSweep) -> Vec<Series> {
     let mut columns = vec![
         column(answer, "failed_share".to_owned(), &|row| Some(row.figures.failed_share)),
         column(answer, "sustained_requests_per_minute".to_owned(), &WorkflowRow::sustained),
@@ -22,19 +22,19 @@ fn workflow_columns(answer: &WorkflowAnswer) -> Vec<Series> {
 
 /// Returns the range of each time over everything that the recording leaves open, such as shared servers. In the CSV
 /// these columns follow the flags `order_unknown` and `unreliable`.
-fn bound_columns(answer: &WorkflowAnswer) -> Vec<Series> {
+fn bound_columns(answer: &WorkflowSweep) -> Vec<Series> {
     range_columns(answer, ["range_low", "range_high"], WorkflowRow::all_bounds)
 }
 
-fn utilisation_column(answer: &WorkflowAnswer) -> Series {
+fn utilisation_column(answer: &WorkflowSweep) -> Series {
     column(answer, "utilisation".to_owned(), &|row| row.tightest()?.utilisation)
 }
 
-fn column(answer: &WorkflowAnswer, name: String, read: &dyn Fn(&WorkflowRow) -> Option<f64>) -> Series {
+fn column(answer: &WorkflowSweep, name: String, read: &dyn Fn(&WorkflowRow) -> Option<f64>) -> Series {
     Series { name, values: rows::Values::Real(answer.rows.iter().map(read).collect()) }
 }
 
-fn flag_column(answer: &WorkflowAnswer, name: &str, read: &dyn Fn(&WorkflowRow) -> bool) -> Series {
+fn flag_column(answer: &WorkflowSweep, name: &str, read: &dyn Fn(&WorkflowRow) -> bool) -> Series {
     Series {
         name: name.to_owned(),
         values: rows::Values::Text(answer.rows.iter().map(|row| read(row).to_string()).collect()),
@@ -43,7 +43,7 @@ fn flag_column(answer: &WorkflowAnswer, name: &str, read: &dyn Fn(&WorkflowRow) 
 
 /// Returns two columns for each time in [`RANGED`]: the low and the high end of its range.
 fn range_columns(
-    answer: &WorkflowAnswer,
+    answer: &WorkflowSweep,
     [low, high]: [&str; 2],
     ranges: fn(&WorkflowRow) -> TimeRanges,
 ) -> Vec<Series> {
@@ -57,7 +57,7 @@ fn range_columns(
 }
 
 /// Returns the columns of any sweep, and then those of a workflow.
-pub(super) fn csv(answer: &WorkflowAnswer) -> String {
+pub(super) fn csv(answer: &WorkflowSweep) -> String {
     let mut series = rows::series(&answer.result);
     rows::clear_costs(&mut series, &answer.is_unpriced);
     // Programs rely on the positions of the columns, and the workflow's own columns are older than these.
@@ -82,7 +82,7 @@ pub(super) fn csv(answer: &WorkflowAnswer) -> String {
 }
 
 /// Adds the figures of a workflow to the JSON of a sweep.
-pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     extend_rows(document, answer);
 
     document["ledger"] = answer.ledger.as_ref().map_or(Value::Null, ledger::to_json);
@@ -111,7 +111,7 @@ fn json_rows(document: &mut Value) -> impl Iterator<Item = &mut Value> {
 }
 
 /// Adds the flags and the workflow's columns to each row, and clears the costs of unpriced rows.
-fn extend_rows(document: &mut Value, answer: &WorkflowAnswer) {
+fn extend_rows(document: &mut Value, answer: &WorkflowSweep) {
     for (values, row) in json_rows(document).zip(&answer.rows) {
         values["order_unknown"] = row.doubt.is_some().into();
         values["overloaded"] = row.is_overloaded().into();
@@ -135,7 +135,7 @@ fn extend_rows(document: &mut Value, answer: &WorkflowAnswer) {
     }
 }
 
-fn recorded_json(answer: &WorkflowAnswer, recorded: &RecordedWorkflow) -> Value {
+fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {
     let (recorded_s, simulated_s) = recorded.reproduction.seconds;
     let figures = &recorded.figures;
     json!({

@@ -4,7 +4,7 @@
 //! concurrency is then "in doubt", and is given as a range.
 
 use crate::engine::Time;
-use crate::prediction::what_if::{Doubt, WorkflowAnswer, WorkflowRow};
+use crate::prediction::what_if::{Doubt, WorkflowRow, WorkflowSweep};
 use crate::problem::{Note, one_line};
 use crate::report::listed;
 use crate::report::recordings::reproduction::unreliable;
@@ -19,7 +19,7 @@ const POOL_REMEDY: &str = "Record the agent of each call, or add --set workload.
                            as_recorded for chains.";
 
 /// Returns the sentence that takes the place of the advice if the simulation misses the recorded time.
-pub(super) fn unreproduced_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn unreproduced_sentence(answer: &WorkflowSweep) -> Option<String> {
     let recorded = answer.recorded.as_ref()?;
     answer.is_unreliable().then(|| unreliable(&recorded.reproduction, "a concurrency of"))
 }
@@ -35,7 +35,7 @@ pub(crate) fn speed_doubt(models: &[String]) -> Option<Note> {
 }
 
 /// Says that the models of an answer's roles do not change its times, if any role has a model of unknown speed.
-pub(super) fn speed_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn speed_sentence(answer: &WorkflowSweep) -> Option<String> {
     if answer.recorded.is_some() || answer.unknown_speeds.is_empty() {
         return unknown_speeds(&answer.unknown_speeds);
     }
@@ -63,13 +63,13 @@ fn model_names(models: &[String]) -> String {
 
 /// Chooses the row whose doubt is reported: one of the best rows if possible, and else the last row that is in doubt.
 /// Overloaded rows are skipped.
-fn find_doubtful_row(answer: &WorkflowAnswer) -> Option<(usize, Doubt)> {
+fn find_doubtful_row(answer: &WorkflowSweep) -> Option<(usize, Doubt)> {
     let candidates = answer.best_rows().chain((0..answer.rows.len()).rev());
     candidates.filter(|&row| !answer.rows[row].is_overloaded()).find_map(|row| Some((row, answer.rows[row].doubt?)))
 }
 
 /// Says what the recording cannot show about the order of steps, the range of times that follows, and how to find out.
-pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn unknown_order_sentence(answer: &WorkflowSweep) -> Option<String> {
     let Some((row, doubt)) = find_doubtful_row(answer) else {
         let sentence = format!("{POOL_OR_CHAINS}; in a pool, a higher concurrency would help. {POOL_REMEDY}");
         return answer.reading.may_have_pools.then_some(sentence);
@@ -109,7 +109,7 @@ pub(super) fn unknown_order_sentence(answer: &WorkflowAnswer) -> Option<String> 
 }
 
 /// Returns the kind of the doubt that `stamps_sentence` words.
-pub(super) fn stamps_kind(answer: &WorkflowAnswer) -> &'static str {
+pub(super) fn stamps_kind(answer: &WorkflowSweep) -> &'static str {
     let is_coarse = answer.ledger.as_ref().and_then(|ledger| ledger.stamps).is_some_and(Stamps::is_coarse);
     if is_coarse { "coarse_stamps" } else { "uncertain_stamps" }
 }
@@ -130,7 +130,7 @@ fn describe_flaw(stamps: Stamps) -> (String, &'static str) {
 }
 
 /// Says why the time stamps are uncertain, and which range of times follows for one of the best rows.
-pub(super) fn stamps_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn stamps_sentence(answer: &WorkflowSweep) -> Option<String> {
     let stamps = answer.ledger.as_ref()?.stamps.filter(|stamps| stamps.is_uncertain())?;
     let (flaw, remedy) = describe_flaw(stamps);
 

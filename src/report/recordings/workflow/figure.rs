@@ -4,7 +4,7 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, group_rows};
 use crate::experiment::requests::{Bottleneck, RequestFigure};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
-use crate::prediction::what_if::{SlotAdvice, WorkflowAnswer};
+use crate::prediction::what_if::{SlotAdvice, WorkflowSweep};
 use crate::problem::one_line;
 use crate::report::recordings::workflow::load::{name_slots, per_minute, request_rows};
 use crate::report::recordings::workflow::notes;
@@ -33,7 +33,7 @@ enum Along<'a> {
 }
 
 struct RequestTimes<'a> {
-    answer: &'a WorkflowAnswer,
+    answer: &'a WorkflowSweep,
     requests: Vec<RequestRow>,
     along: Along<'a>,
     /// The index of the horizontal axis among the axes of the sweep.
@@ -43,7 +43,7 @@ struct RequestTimes<'a> {
 }
 
 /// Builds the figure. The `doubts` follow the description of the job in its caption.
-pub(super) fn build(answer: &WorkflowAnswer, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<Figure> {
+pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<Figure> {
     let advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
     let mut figure = sweep.law_figure().or_else(|| RequestTimes::new(answer)?.figure(&advised))?;
     mark_recorded_concurrency(answer, &mut figure);
@@ -56,7 +56,7 @@ pub(super) fn build(answer: &WorkflowAnswer, sweep: &SweepAnswer<'_>, doubts: Ve
 }
 
 /// Labels the point that simulates the recording, if nothing but the concurrency differs from it.
-fn mark_recorded_concurrency(answer: &WorkflowAnswer, figure: &mut Figure) {
+fn mark_recorded_concurrency(answer: &WorkflowSweep, figure: &mut Figure) {
     let Some(recorded) = &answer.recorded else { return };
     if answer.is_changed || answer.curves.len() > 1 || answer.rows.iter().any(|row| row.rate.is_some()) {
         return;
@@ -71,7 +71,7 @@ fn mark_recorded_concurrency(answer: &WorkflowAnswer, figure: &mut Figure) {
 
 impl<'a> RequestTimes<'a> {
     /// Returns `None` if no axis with numbers varies.
-    fn new(answer: &'a WorkflowAnswer) -> Option<RequestTimes<'a>> {
+    fn new(answer: &'a WorkflowSweep) -> Option<RequestTimes<'a>> {
         let result = &answer.result;
         let mut others: Vec<usize> =
             (0..result.axes.len()).filter(|&axis| group_rows(result, &[axis]).len() > 1).collect();
@@ -236,7 +236,7 @@ impl<'a> RequestTimes<'a> {
 }
 
 /// Returns true if the value on an axis decides how many requests arrive per minute.
-fn sets_rate(answer: &WorkflowAnswer, axis: usize) -> bool {
+fn sets_rate(answer: &WorkflowSweep, axis: usize) -> bool {
     let rate = |row: usize| answer.rows[row].rate.filter(|rate| rate.is_finite()).map(per_minute);
     let groups = group_rows(&answer.result, &[axis]);
     let is_decided =

@@ -8,7 +8,7 @@
 
 use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
-use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow, is_same};
+use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
 use crate::report::recordings::workflow::{application, doubt, load, reading, remarks};
 use crate::report::render::number;
@@ -17,7 +17,7 @@ use crate::report::wording::conditions::tied_points;
 
 /// Turns the answer to a sweep of a workflow into sentences.
 pub(super) struct WorkflowWording<'a> {
-    pub(super) answer: &'a WorkflowAnswer,
+    pub(super) answer: &'a WorkflowSweep,
     /// The advice from measurements, if they contradict the simulation. It replaces the simulation's advice.
     pub(super) measured_advice: Option<&'a [String]>,
 }

@@ -6,7 +6,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestFigure};
 use crate::experiment::result::is_agents;
-use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowAnswer, WorkflowRow};
+use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowRow, WorkflowSweep};
 use crate::problem::{Note, one_line, plural};
 use crate::record::IncidentKind;
 use crate::report::render::number;
@@ -23,16 +23,16 @@ pub(super) fn per_minute(rate: f64) -> String {
 }
 
 /// Describes the requests of each row for the table and the sentences that streams have too.
-pub(super) fn request_rows(answer: &WorkflowAnswer) -> Vec<RequestRow> {
+pub(super) fn request_rows(answer: &WorkflowSweep) -> Vec<RequestRow> {
     answer.rows.iter().zip(&answer.result.rows).map(|(row, point)| request_row(answer, row, point)).collect()
 }
 
 /// Returns the time and the cost of a row under load, for a headline.
-pub(super) fn figures(answer: &WorkflowAnswer, row: usize) -> String {
+pub(super) fn figures(answer: &WorkflowSweep, row: usize) -> String {
     request_sentences::figures(&request_row(answer, &answer.rows[row], &answer.result.rows[row]), NOUN)
 }
 
-fn request_row(answer: &WorkflowAnswer, row: &WorkflowRow, point: &PointResult) -> RequestRow {
+fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -> RequestRow {
     let judged = if row.has_percentiles { RequestFigure::P95 } else { RequestFigure::Mean };
     let mut requests = RequestRow::new(point, judged);
 
@@ -101,7 +101,7 @@ pub(crate) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
 }
 
 /// States the load and the capacity, as far as all rows share them and the warning of an overload does not.
-pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_capacity(answer: &WorkflowSweep) -> Option<String> {
     let rows = request_rows(answer);
     let mut sentences = Vec::from_iter(request_sentences::describe_load(&rows, NOUN));
     // Only the advice on slots for a single condition under load names the cost.
@@ -117,12 +117,12 @@ pub(super) fn describe_capacity(answer: &WorkflowAnswer) -> Option<String> {
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-pub(super) fn are_all_beyond_capacity(answer: &WorkflowAnswer) -> bool {
+pub(super) fn are_all_beyond_capacity(answer: &WorkflowSweep) -> bool {
     answer.rows.iter().all(WorkflowRow::exceeds_capacity)
 }
 
 /// Names the fewest slots that keep up in the least overloaded row, if the same pool or tool is overloaded in all rows.
-pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn suggest_slots(answer: &WorkflowSweep) -> Option<String> {
     if !are_all_beyond_capacity(answer) || !answer.slots.advice.is_empty() {
         return None;
     }
@@ -152,18 +152,18 @@ pub(super) fn suggest_slots(answer: &WorkflowAnswer) -> Option<String> {
     ))
 }
 
-pub(super) fn describe_overload(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_overload(answer: &WorkflowSweep) -> Option<String> {
     request_sentences::describe_overload(&request_rows(answer), NOUN, &|row| condition_clause(answer, row))
 }
 
 /// Returns the warning that some times have not settled, or else that a stated count hides a slower steady state.
-pub(super) fn steady_state_warning(answer: &WorkflowAnswer) -> Option<Note> {
+pub(super) fn steady_state_warning(answer: &WorkflowSweep) -> Option<Note> {
     let unsettled = request_sentences::describe_unsettled(&answer.result.rows, &|row| name_by_resource(answer, row));
     unsettled.or_else(|| answer.diagnosis.as_ref()?.stream.clone())
 }
 
 /// Names a row as in ` with 11 workers` if only the slots vary, and otherwise by all that varies.
-fn name_by_resource(answer: &WorkflowAnswer, row: usize) -> String {
+fn name_by_resource(answer: &WorkflowSweep, row: usize) -> String {
     let point = &answer.result.rows[row];
     let has_one_concurrency = answer.result.rows.iter().all(|other| other.agents == point.agents);
     if let [(axis, bottleneck)] = &answer.slots.axes[..]
@@ -177,7 +177,7 @@ fn name_by_resource(answer: &WorkflowAnswer, row: usize) -> String {
 }
 
 /// Returns ` with KEY = VALUE` for the axes that vary, other than slots and the concurrency; or nothing.
-pub(super) fn condition_clause(answer: &WorkflowAnswer, row: usize) -> String {
+pub(super) fn condition_clause(answer: &WorkflowSweep, row: usize) -> String {
     let result = &answer.result;
     let mut parts = Vec::new();
     for axis in answer.slots.conditions(result) {
@@ -190,7 +190,7 @@ pub(super) fn condition_clause(answer: &WorkflowAnswer, row: usize) -> String {
 }
 
 /// Names the values of a row on the axes other than the concurrency, as in `items = 8, rounds = 2`.
-pub(super) fn describe_settings(answer: &WorkflowAnswer, row: usize) -> String {
+pub(super) fn describe_settings(answer: &WorkflowSweep, row: usize) -> String {
     let values = answer.result.axes.iter().zip(&answer.result.rows[row].axes).filter(|(path, _)| !is_agents(path));
     let parts = values.map(|(path, value)| format!("{} = {value}", short_axis_path(path)));
     parts.collect::<Vec<_>>().join(", ")
@@ -202,12 +202,12 @@ pub(super) fn short_axis_path(path: &str) -> &str {
 }
 
 /// Names the diagnosed row, if there is one.
-pub(super) fn diagnosed_point(answer: &WorkflowAnswer) -> String {
+pub(super) fn diagnosed_point(answer: &WorkflowSweep) -> String {
     answer.focus_row().map(|row| name_point(answer, row)).unwrap_or_default()
 }
 
 /// Names a row by what varies: ` at a concurrency of 8 with KEY = VALUE`. Empty if it is the only row.
-fn name_point(answer: &WorkflowAnswer, row: usize) -> String {
+fn name_point(answer: &WorkflowSweep, row: usize) -> String {
     let agents = answer.result.rows[row].agents;
 
     let mut parts = Vec::new();
@@ -249,7 +249,7 @@ pub(super) fn failure_clause(row: &WorkflowRow) -> String {
 
 /// Reports the highest share of failed requests among the best rows. For example:
 /// "4 % of the requests fail, and the time leaves them out. A call has 3 attempts."
-pub(super) fn describe_failures(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_failures(answer: &WorkflowSweep) -> Option<String> {
     let failed_share = |row: usize| answer.rows[row].figures.failed_share;
     let row = answer
         .best_rows()

@@ -33,7 +33,7 @@ use self::headline::WorkflowWording;
 pub(crate) use self::load::{bottleneck_name, name_slots};
 use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
@@ -57,14 +57,14 @@ const CHART_TITLE: &str = "Time of a request";
 const OVERLOADED_SLOTS: &str = "overloaded_slots";
 
 pub(crate) struct WorkflowReport {
-    pub(crate) answer: WorkflowAnswer,
+    pub(crate) answer: WorkflowSweep,
     pub(crate) command: String,
     /// The advice from measurements, if they contradict the simulation.
     measured_advice: Option<Vec<String>>,
 }
 
 impl WorkflowReport {
-    pub(crate) fn new(mut answer: WorkflowAnswer, findings: &Findings, command: String) -> WorkflowReport {
+    pub(crate) fn new(mut answer: WorkflowSweep, findings: &Findings, command: String) -> WorkflowReport {
         answer.widest_measured = findings.measured.as_ref().and_then(|measured| {
             let rows = &measured.with_added(&answer.result).rows;
             measured.rows.keys().map(|&row| rows[row].agents).max()

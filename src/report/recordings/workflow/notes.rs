@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::experiment::requests::RequestFigure;
-use crate::prediction::what_if::{RecordedWorkflow, WorkflowAnswer};
+use crate::prediction::what_if::{RecordedWorkflow, WorkflowSweep};
 use crate::problem::{first_few, one_line, plural};
 use crate::report::recordings::workflow::servers;
 use crate::report::render::number;
@@ -16,7 +16,7 @@ const MAX_ROLES: usize = 8;
 const ENOUGH_REQUESTS: usize = 20;
 
 /// Describes the job of a handwritten workflow. Returns `None` under load, where a run has many requests.
-pub(super) fn describe_job(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_job(answer: &WorkflowSweep) -> Option<String> {
     if answer.recorded.is_some() || answer.rows.iter().any(|row| row.rate.is_some()) {
         return None;
     }
@@ -52,7 +52,7 @@ impl Basis {
 
 /// Compares a run with few items and a run with many, in each of which the concurrency equals the number of items. By
 /// Gustafson's law the runs take equally long, so the throughput grows with the number of items.
-fn describe_gustafson_check(answer: &WorkflowAnswer) -> Option<String> {
+fn describe_gustafson_check(answer: &WorkflowSweep) -> Option<String> {
     let check = answer.gustafson.as_ref()?;
     let [few_items, many_items] = check.items;
     let [few_items_seconds, many_items_seconds] = check.seconds;
@@ -71,7 +71,7 @@ fn describe_gustafson_check(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Collects the check of Gustafson's law and the assumptions. A line on the servers replaces the usual assumption.
-pub(super) fn basis(answer: &WorkflowAnswer) -> Basis {
+pub(super) fn basis(answer: &WorkflowSweep) -> Basis {
     let mut lines = Vec::new();
     lines.extend(describe_gustafson_check(answer));
 
@@ -88,7 +88,7 @@ pub(super) fn basis(answer: &WorkflowAnswer) -> Basis {
 }
 
 /// Returns a line that lists the names that `roles.NAME` accepts, if there are any.
-pub(super) fn list_roles(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn list_roles(answer: &WorkflowSweep) -> Option<String> {
     let roles = first_few(answer.roles.iter().map(|role| one_line(role)), MAX_ROLES);
     (!roles.is_empty())
         .then(|| format!("Roles: {}. Change one with --set roles.NAME.time_factor=0.5.", roles.join(", ")))
@@ -96,7 +96,7 @@ pub(super) fn list_roles(answer: &WorkflowAnswer) -> Option<String> {
 
 /// Describes the recording, if there is one. For example:
 /// "Recorded: one run of 9 calls in 40 s at a concurrency of 1 (simulated: 41 s)."
-pub(super) fn describe_recording(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     let recorded = answer.recorded.as_ref()?;
     let reproduction = recorded.reproduction;
     let calls = plural(one_decimal(recorded.calls), "call");
@@ -144,7 +144,7 @@ pub(super) fn describe_recording(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Warns if only some of the recorded requests are simulated, or else if too few were recorded for percentiles.
-fn small_sample_warning(answer: &WorkflowAnswer, recorded: &RecordedWorkflow) -> Option<String> {
+fn small_sample_warning(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Option<String> {
     let without_load = answer.rows.iter().zip(&answer.result.rows).filter(|(row, _)| row.rate.is_none());
     let fewest_simulated = without_load.map(|(_, point)| point.runs).min();
     if let Some(runs) = fewest_simulated

@@ -1,20 +1,20 @@
 //! Sentences on a handwritten workflow whose requests take different paths, through routes and loops.
 
-use crate::prediction::what_if::{WorkflowAnswer, is_same};
+use crate::prediction::what_if::{WorkflowSweep, is_same};
 use crate::report::recordings::workflow::load;
 use crate::report::render::number;
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::streams::rare_step_warning;
 
 /// Warns that the runs drew a step too rarely, although it matters.
-pub(super) fn describe_rare_step(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_rare_step(answer: &WorkflowSweep) -> Option<String> {
     let stable_rows = answer.rows.iter().filter(|row| !row.is_overloaded());
     let step = stable_rows.filter_map(|row| row.rare_step.as_ref()).min_by(|a, b| a.draws.total_cmp(&b.draws))?;
     Some(rare_step_warning(step))
 }
 
 /// Reports how far the least precise mean or p95 of a handwritten workflow may be off, if that is notable.
-pub(super) fn describe_noise(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_noise(answer: &WorkflowSweep) -> Option<String> {
     if answer.recorded.is_some() {
         return None;
     }
@@ -24,7 +24,7 @@ pub(super) fn describe_noise(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Describes the mean time and cost if only one concurrency was tried. A p95 alone would cover only the slowest path.
-pub(super) fn describe_means(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_means(answer: &WorkflowSweep) -> Option<String> {
     let has_one_concurrency = answer.curves.iter().all(|(curve, _)| curve.len() == 1);
     let are_single_requests =
         answer.rows.iter().all(|row| row.has_percentiles && row.rate.is_none() && !row.is_overloaded());
@@ -42,7 +42,7 @@ pub(super) fn describe_means(answer: &WorkflowAnswer) -> Option<String> {
 
 /// Describes the fastest and the slowest row, or the cheapest and the most expensive row if all times are the same.
 /// `means` holds the mean time of each row.
-fn describe_extreme_rows(answer: &WorkflowAnswer, means: &[f64]) -> Option<String> {
+fn describe_extreme_rows(answer: &WorkflowSweep, means: &[f64]) -> Option<String> {
     let has_one_time = means.iter().all(|mean| is_same(*mean, means[0]));
     let rank = |row: usize| if has_one_time { answer.rows[row].figures.cost.unwrap_or(0.0) } else { means[row] };
     let lowest = (0..means.len()).min_by(|&a, &b| rank(a).total_cmp(&rank(b)))?;
@@ -57,7 +57,7 @@ fn describe_extreme_rows(answer: &WorkflowAnswer, means: &[f64]) -> Option<Strin
 
 /// Returns a text such as "12 s and costs $0.10", or only the time if the row has no cost. A time that failures may
 /// have shortened comes with their share.
-fn time_and_cost(answer: &WorkflowAnswer, row: usize, mean_seconds: f64) -> String {
+fn time_and_cost(answer: &WorkflowSweep, row: usize, mean_seconds: f64) -> String {
     let time = format!("{}{}", number::seconds(mean_seconds), load::failure_clause(&answer.rows[row]));
     match answer.rows[row].figures.cost {
         Some(cost) => format!("{time} and costs {}", number::money(cost)),
@@ -66,7 +66,7 @@ fn time_and_cost(answer: &WorkflowAnswer, row: usize, mean_seconds: f64) -> Stri
 }
 
 /// Reports the share of the requests in which a loop is stopped by its cap.
-pub(super) fn describe_capped_loops(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_capped_loops(answer: &WorkflowSweep) -> Option<String> {
     let shares = answer.rows.iter().filter_map(|row| row.cut_off_share);
     let max_share = shares.clone().reduce(f64::max).filter(|share| *share > 0.0)?;
     let min_share = shares.fold(max_share, f64::min);

@@ -5,7 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 
@@ -14,7 +14,7 @@ const MAX_ROLES: usize = 4;
 
 /// Returns the "if" clause that opens advice which rests on a guess, such as "If the 8 calls of worker do not depend on
 /// each other". The clause names the guess with the most calls, or the first such guess in a tie.
-pub(super) fn independence_clause(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn independence_clause(answer: &WorkflowSweep) -> Option<String> {
     let guesses = &answer.reading.guesses;
     let main = guesses.iter().rev().max_by_key(|guess| guess.calls)?;
     let roles: Vec<_> = main.roles.iter().take(MAX_ROLES).map(|role| one_line(role)).collect();
@@ -28,14 +28,14 @@ pub(super) fn independence_clause(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Returns a warning if nothing but their times suggests which calls waited for which.
-pub(super) fn guessed_order_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn guessed_order_sentence(answer: &WorkflowSweep) -> Option<String> {
     let sentence = "No column ties the calls into requests or agents, so their order is a guess, and so is the critical \
                     path. If they are independent, sweep a profile instead: brooks calibrate LOG -o profile.yaml";
     answer.ledger.as_ref()?.has_guessed_order().then(|| sentence.to_owned())
 }
 
 /// Returns warnings on recorded waits, which every row repeats although another concurrency may not have them.
-pub(super) fn wait_warnings(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
     let late = answer.reading.late_starts.as_ref().map(|(seconds, role)| {
         format!(
             "Branches such as {} started late although a slot was free, and the recording does not show what they \
@@ -56,7 +56,7 @@ pub(super) fn wait_warnings(answer: &WorkflowAnswer) -> Vec<String> {
     late.into_iter().chain(retries).collect()
 }
 
-pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     let guesses = answer.reading.guesses.iter();
     let guesses = guesses.map(|guess| json!({ "roles": guess.roles, "items": guess.items, "calls": guess.calls }));
     document["answer"]["assumes_independent"] = guesses.collect();

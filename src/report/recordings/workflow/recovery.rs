@@ -1,13 +1,13 @@
 //! The answer to a sweep over the timeouts, hedges or fallbacks of a workflow, and the calls that they divert.
 
 use crate::experiment::requests::RequestFigure;
-use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowAnswer};
+use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowSweep};
 use crate::report::recordings::workflow::load;
 use crate::report::render::number;
 use crate::report::wording::conditions::tied_points;
 
 /// Explains a rate limit that is used beyond its capacity without being overloaded.
-pub(super) fn describe_diversion(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_diversion(answer: &WorkflowSweep) -> Option<String> {
     let mut demands = answer.rows.iter().filter(|row| !row.is_overloaded()).flat_map(|row| &row.demands);
     let exceeded = demands.find(|demand| demand.is_diverted && demand.utilisation.is_some_and(|used| used > 1.0))?;
     Some(format!(
@@ -17,7 +17,7 @@ pub(super) fn describe_diversion(answer: &WorkflowAnswer) -> Option<String> {
     ))
 }
 
-pub(super) fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_choice(answer: &WorkflowSweep) -> Option<String> {
     let choice = RecoveryChoice::new(&answer.result, &answer.rows)?;
     let bound = number::whole_percent(MAX_ADVISED_FAILURES);
     let settings = load::describe_settings(answer, choice.best);
@@ -47,7 +47,7 @@ pub(super) fn describe_choice(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Returns a text such as "a p95 of 20.1 s and a mean of 8.2 s, for $0.006 a request".
-fn describe_figures(answer: &WorkflowAnswer, row: usize) -> Option<String> {
+fn describe_figures(answer: &WorkflowSweep, row: usize) -> Option<String> {
     let figures = &answer.rows[row].figures;
     // Under load, `figures.mean()` is the time of the whole run.
     let mean = answer.result.rows[row].request_figure(RequestFigure::Mean)?.value;

@@ -1,13 +1,13 @@
 //! The sentences that precede, replace or follow the advice on the concurrency.
 
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::report::recordings::workflow::{doubt, load, paths, reading, recovery, servers, slots, steps};
 
 const UNKNOWN_QUALITY: &str =
     "The quality of the answers is not predicted; test it before you change a model or a loop.";
 
 /// Returns the sentences that come before the advice, because no concurrency makes up for what they report.
-pub(super) fn alarms(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn alarms(answer: &WorkflowSweep) -> Vec<String> {
     let mut alarms = Vec::from_iter(servers::describe_missing_load(answer));
     if load::are_all_beyond_capacity(answer) {
         alarms.extend(load::describe_overload(answer));
@@ -19,7 +19,7 @@ pub(super) fn alarms(answer: &WorkflowAnswer) -> Vec<String> {
 }
 
 /// Returns the sentence that takes the place of the advice, if there is one.
-pub(super) fn replacement_advice(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
     servers::unknown_sharing_sentence(answer)
         .or_else(|| slots::advice(answer))
         .or_else(|| recovery::describe_choice(answer))
@@ -27,7 +27,7 @@ pub(super) fn replacement_advice(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Returns the sentences that follow the advice.
-pub(super) fn caveats(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
     let mut caveats = Vec::from_iter(reading::guessed_order_sentence(answer));
     caveats.extend(servers::describe_slowdowns(answer));
     caveats.extend(steps::remarks(answer));
@@ -55,7 +55,7 @@ pub(super) fn caveats(answer: &WorkflowAnswer) -> Vec<String> {
 }
 
 /// Suggests a higher concurrency if the advised one is the highest that was tried.
-fn higher_concurrency(answer: &WorkflowAnswer) -> Option<String> {
+fn higher_concurrency(answer: &WorkflowSweep) -> Option<String> {
     let rows = &answer.result.rows;
     let widest = answer.widest;
     let highest = rows.iter().map(|row| row.agents).max().unwrap_or(1);

@@ -5,7 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::doubt;
 use crate::report::render::shell::shell_word;
@@ -16,12 +16,12 @@ use crate::spec::ServerSpec;
 const MAX_SERVERS: usize = 3;
 
 /// Describes the servers that were fitted to the recording.
-pub(super) fn describe_slowdowns(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn describe_slowdowns(answer: &WorkflowSweep) -> Vec<String> {
     answer.servers.fitted.iter().take(MAX_SERVERS).map(|model| describe_slowdown(answer, model)).collect()
 }
 
 /// Returns the servers of the scenario, and the models that may have one.
-pub(super) fn to_json(answer: &WorkflowAnswer) -> Value {
+pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
     let findings = &answer.servers;
     let basis = if findings.fitted.is_empty() { "stated" } else { "fitted" };
     let known = findings.servers.iter().map(|ServerSpec { model, server }| {
@@ -35,7 +35,7 @@ pub(super) fn to_json(answer: &WorkflowAnswer) -> Value {
 
 /// Returns ` to MODEL`, to follow the word "calls". The text is empty unless `models` holds exactly one named model
 /// and the recording has other models too.
-fn to_model_clause(answer: &WorkflowAnswer, models: &[ModelSharing]) -> String {
+fn to_model_clause(answer: &WorkflowSweep, models: &[ModelSharing]) -> String {
     match models {
         [ModelSharing { model: Some(model), .. }] if answer.servers.model_count > 1 => {
             format!(" to {}", one_line(model))
@@ -46,7 +46,7 @@ fn to_model_clause(answer: &WorkflowAnswer, models: &[ModelSharing]) -> String {
 
 /// Describes how the recorded calls to a model slowed each other down. For example:
 /// "Calls slowed each other down, as on a server with one slot. More concurrency will not help."
-fn describe_slowdown(answer: &WorkflowAnswer, model: &ModelSharing) -> String {
+fn describe_slowdown(answer: &WorkflowSweep, model: &ModelSharing) -> String {
     let server = model.server().server;
     let findings = &answer.servers;
     let kind = match (server.slots, server.contention) {
@@ -75,7 +75,7 @@ fn describe_slowdown(answer: &WorkflowAnswer, model: &ModelSharing) -> String {
 }
 
 /// Returns the sentence that takes the place of the advice if the time depends on sharing that may or may not exist.
-pub(super) fn unknown_sharing_sentence(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn unknown_sharing_sentence(answer: &WorkflowSweep) -> Option<String> {
     let (models, index) = answer.servers.open.as_ref()?;
     let row = &answer.rows[*index];
     let time = if row.has_percentiles { "p95" } else { "the time" };
@@ -129,7 +129,7 @@ fn describe_better_recording(models: &[ModelSharing]) -> String {
 
 /// Explains why the times are below the recorded ones, if requests waited for each other in the recording but do not
 /// here.
-pub(super) fn describe_missing_load(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_missing_load(answer: &WorkflowSweep) -> Option<String> {
     let recorded_concurrency = answer.recorded.as_ref()?.reproduction.agents as usize;
     let had_load = answer.servers.fitted.iter().any(|model| model.overlap > recorded_concurrency);
     (had_load && answer.rows.iter().all(|row| row.rate.is_none())).then(|| {
@@ -139,7 +139,7 @@ pub(super) fn describe_missing_load(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// States which servers the simulation of a recording has, and where they come from. Returns `None` if it has none.
-pub(super) fn describe_servers(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn describe_servers(answer: &WorkflowSweep) -> Option<String> {
     let findings = &answer.servers;
     let setting = one_line(&servers_text(&findings.servers)).into_owned();
     if let Some(overlap) = findings.fitted.iter().map(|sharing| sharing.overlap).min() {
@@ -151,7 +151,7 @@ pub(super) fn describe_servers(answer: &WorkflowAnswer) -> Option<String> {
 }
 
 /// Completes "Assumed: " for a recording for which no server is stated or fitted.
-pub(super) fn assumption(answer: &WorkflowAnswer) -> &'static str {
+pub(super) fn assumption(answer: &WorkflowSweep) -> &'static str {
     let is_question_open = answer.servers.open.is_some();
     let sweep_varies_servers = answer.servers.is_on_axis;
     if is_question_open {
@@ -164,7 +164,7 @@ pub(super) fn assumption(answer: &WorkflowAnswer) -> &'static str {
 }
 
 /// Says whether the recording agrees with the stated servers, which `setting` spells out.
-fn describe_stated_servers(answer: &WorkflowAnswer, setting: &str) -> String {
+fn describe_stated_servers(answer: &WorkflowSweep, setting: &str) -> String {
     let recording_contradicts_servers = answer.servers.is_of_other_server;
     if !recording_contradicts_servers {
         return format!("Stated: servers={setting}, on which the recording is taken to be made.");
@@ -186,7 +186,7 @@ fn describe_stated_servers(answer: &WorkflowAnswer, setting: &str) -> String {
 
 /// Returns a sentence to append on what the fitted servers cannot predict, or an empty text. `overlap` is the peak
 /// number of simultaneous calls in the recording, for the fitted model with the lowest peak.
-fn fit_caveat(answer: &WorkflowAnswer, overlap: usize) -> String {
+fn fit_caveat(answer: &WorkflowSweep, overlap: usize) -> String {
     let has_one_slot = answer.servers.servers.iter().any(|spec| spec.server.slots == Some(1));
     // The fit is trusted up to twice as many simultaneous calls as were recorded.
     let max_trusted_overlap = 2 * overlap;

@@ -9,7 +9,7 @@
 use serde_json::{Value, json};
 
 use crate::experiment::requests::Bottleneck;
-use crate::prediction::what_if::{SlotAdvice, WorkflowAnswer, is_same};
+use crate::prediction::what_if::{SlotAdvice, WorkflowSweep, is_same};
 use crate::report::listed;
 use crate::report::recordings::workflow::load::{self, condition_clause};
 use crate::report::render::number;
@@ -26,7 +26,7 @@ fn name_slots(owner: &Bottleneck, count: &str) -> String {
 }
 
 /// Names the swept slots of a row, and its concurrency if that is swept too.
-fn describe_slots(answer: &WorkflowAnswer, row: usize) -> String {
+fn describe_slots(answer: &WorkflowSweep, row: usize) -> String {
     let point = &answer.result.rows[row];
     let mut parts: Vec<String> =
         answer.slots.axes.iter().map(|(axis, owner)| name_slots(owner, &point.axes[*axis])).collect();
@@ -37,7 +37,7 @@ fn describe_slots(answer: &WorkflowAnswer, row: usize) -> String {
 }
 
 /// Advises how many slots to use: in full for one condition, briefly for a few, and by a pointer to the table for many.
-pub(super) fn advice(answer: &WorkflowAnswer) -> Option<String> {
+pub(super) fn advice(answer: &WorkflowSweep) -> Option<String> {
     let by_condition = &answer.slots.advice;
     if by_condition.iter().all(|advice| advice.advised.is_none()) {
         let is_overloaded = !by_condition.is_empty() && load::are_all_beyond_capacity(answer);
@@ -64,7 +64,7 @@ pub(super) fn advice(answer: &WorkflowAnswer) -> Option<String> {
 
 /// Returns the advice for a single condition, with the times that support it. For example:
 /// "Use 8 workers: a request takes 12 s. The time is the same without a limit and 20 s with 4 workers."
-fn advice_in_full(answer: &WorkflowAnswer, advice: &SlotAdvice) -> Option<String> {
+fn advice_in_full(answer: &WorkflowSweep, advice: &SlotAdvice) -> Option<String> {
     let row = advice.advised?;
     let seconds = answer.rows[row].seconds?;
     let has_percentiles = answer.rows[row].has_percentiles;
@@ -100,7 +100,7 @@ fn advice_in_full(answer: &WorkflowAnswer, advice: &SlotAdvice) -> Option<String
 
 /// Adds the advice on slots, and the demand on each resource in each row. Each row also gets its `cut_off_share`, the share of
 /// the requests in which a loop is stopped by its cap.
-pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     for (row, values) in document["rows"].as_array_mut().into_iter().flatten().enumerate() {
         values["cut_off_share"] = answer.rows.get(row).and_then(|row| row.cut_off_share).into();
     }

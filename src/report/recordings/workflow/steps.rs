@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::{WorkflowAnswer, is_same};
+use crate::prediction::what_if::{WorkflowSweep, is_same};
 use crate::problem::one_line;
 use crate::report::listed;
 use crate::report::render::number;
@@ -24,7 +24,7 @@ pub(super) const HINT: &str =
     "Change a model's step with --set roles.NAME.time_factor=0.5, and any other with tools.NAME.time_factor.";
 
 /// Returns true if the table of steps replaces the table of simulated points, because all points take the same time.
-pub(super) fn replaces_points_table(answer: &WorkflowAnswer) -> bool {
+pub(super) fn replaces_points_table(answer: &WorkflowSweep) -> bool {
     let has_one_time = answer.rows.iter().all(|row| match (row.seconds, answer.rows[0].seconds) {
         (Some(seconds), Some(first_seconds)) => is_same(seconds, first_seconds),
         _ => false,
@@ -34,14 +34,14 @@ pub(super) fn replaces_points_table(answer: &WorkflowAnswer) -> bool {
 }
 
 /// Returns true if the short terminal report shows the table of steps.
-pub(super) fn are_on_screen(answer: &WorkflowAnswer) -> bool {
+pub(super) fn are_on_screen(answer: &WorkflowSweep) -> bool {
     replaces_points_table(answer) && answer.recorded.as_ref().is_some_and(|recorded| recorded.runs <= FEW_REQUESTS)
 }
 
 /// Returns the time that shares refer to: the total time of all steps, or the time of a request if that is longer.
 ///
 /// The steps are recorded totals and the request is a simulated mean, so the request alone can fall short of their sum.
-fn whole_time(answer: &WorkflowAnswer, overall: StepTotal) -> f64 {
+fn whole_time(answer: &WorkflowSweep, overall: StepTotal) -> f64 {
     let request = if replaces_points_table(answer) { answer.rows[0].figures.mean() } else { None };
     // The lower limit prevents a division by zero.
     request.unwrap_or(0.0).max(overall.seconds).max(f64::MIN_POSITIVE)
@@ -52,7 +52,7 @@ fn sum<'a>(steps: impl Iterator<Item = &'a StepEntry>) -> StepTotal {
 }
 
 /// Returns the share of a request's time that halving a step saves, if that was simulated.
-fn saving(answer: &WorkflowAnswer, step: &NamedStep) -> Option<f64> {
+fn saving(answer: &WorkflowSweep, step: &NamedStep) -> Option<f64> {
     let (_, effect) = answer.diagnosis.as_ref()?.roles.iter().find(|(other, _)| other == step)?;
     Some(effect.time.estimate.max(0.0))
 }
@@ -109,7 +109,7 @@ fn kind_name(step: &NamedStep) -> &'static str {
 }
 
 /// Returns the caption and the table of steps, or `None` without a recording or without totals of steps.
-pub(super) fn table(answer: &WorkflowAnswer, max_rows: usize) -> Option<(String, Table)> {
+pub(super) fn table(answer: &WorkflowSweep, max_rows: usize) -> Option<(String, Table)> {
     let totals = answer.steps.as_ref()?;
     let recorded = answer.recorded.as_ref()?;
 
@@ -119,7 +119,7 @@ pub(super) fn table(answer: &WorkflowAnswer, max_rows: usize) -> Option<(String,
 }
 
 /// Builds a row for each step that `select_steps` chooses, and one for the rest. Columns without values are dropped.
-fn build_table(answer: &WorkflowAnswer, totals: &StepTotals, max_rows: usize) -> Table {
+fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> Table {
     let overall = sum(totals.steps.iter());
 
     let mut columns = vec![Column::text("step", "step"), Column::text("kind", "kind")];
@@ -158,7 +158,7 @@ fn build_table(answer: &WorkflowAnswer, totals: &StepTotals, max_rows: usize) ->
 
 /// Names the longest and the most expensive step if no steps run side by side, and reports a sudden growth of the
 /// prompt.
-pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<String> {
+pub(super) fn remarks(answer: &WorkflowSweep) -> Vec<String> {
     let Some(totals) = &answer.steps else { return Vec::new() };
     let measure = if totals.has_prices { "cost" } else { "tokens" };
     let is_table_of_one_time = are_on_screen(answer) && !answer.rows[0].has_percentiles;
@@ -174,7 +174,7 @@ pub(super) fn remarks(answer: &WorkflowAnswer) -> Vec<String> {
 
 /// Names the longest step, and the most expensive step if that is another one and does not use all tokens. `measure`
 /// is "cost" or "tokens".
-fn largest_steps(answer: &WorkflowAnswer, totals: &StepTotals, measure: &str) -> Option<String> {
+fn largest_steps(answer: &WorkflowSweep, totals: &StepTotals, measure: &str) -> Option<String> {
     let (step, total) = totals.steps.first()?;
     let overall = sum(totals.steps.iter());
     let saving_clause =
@@ -219,7 +219,7 @@ fn prompt_jump(PromptJump { after, tokens: (from, to), share }: &PromptJump, mea
     )
 }
 
-pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     let steps = answer.steps.as_ref().map(|totals| {
         let entries = totals.steps.iter().map(|(step, total)| {
             json!({

@@ -4,9 +4,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::{
-    RequestFigures, Suggestion, Suggestions, WorkflowAnswer, WorkflowChange, WorkflowRow,
-};
+use crate::prediction::what_if::{RequestFigures, Suggestion, Suggestions, WorkflowChange, WorkflowRow, WorkflowSweep};
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::steps;
 use crate::report::render::number;
@@ -66,12 +64,12 @@ fn select_entries<'a>(list: &[&'a Suggestion], max_rows: usize) -> Vec<&'a Sugge
 }
 
 /// Returns true if the table of steps already shows what halving each step saves.
-fn is_halving_among_steps(answer: &WorkflowAnswer) -> bool {
+fn is_halving_among_steps(answer: &WorkflowSweep) -> bool {
     steps::are_on_screen(answer) && answer.diagnosis.as_ref().is_some_and(|diagnosis| !diagnosis.roles.is_empty())
 }
 
 /// Returns the share of the time that halving a step saves, for each step that has such a figure in the [`table`].
-pub(super) fn savings_of_halving(answer: &WorkflowAnswer) -> Vec<(String, Interval)> {
+pub(super) fn savings_of_halving(answer: &WorkflowSweep) -> Vec<(String, Interval)> {
     let Some(Suggestions { row, list, .. }) = &answer.suggestions else { return Vec::new() };
     let base = &answer.rows[*row];
     if is_halving_among_steps(answer) || base.fails_too_often() {
@@ -89,7 +87,7 @@ pub(super) fn savings_of_halving(answer: &WorkflowAnswer) -> Vec<(String, Interv
 }
 
 /// Returns the caption and the table of at most `max_rows` entries, if any change helps.
-pub(super) fn table(answer: &WorkflowAnswer, max_rows: usize) -> Option<(String, Table)> {
+pub(super) fn table(answer: &WorkflowSweep, max_rows: usize) -> Option<(String, Table)> {
     let Suggestions { row, list, .. } = answer.suggestions.as_ref()?;
     let mut list: Vec<&Suggestion> = list.iter().collect();
     if is_halving_among_steps(answer) {
@@ -125,7 +123,7 @@ fn columns(base: &WorkflowRow) -> Vec<Column> {
 }
 
 /// Returns a caption such as "What to try (each simulated alone at -n 4; 6 of 9, -v shows all)".
-fn caption(answer: &WorkflowAnswer, base_row: usize, shown: &[&Suggestion], total_count: usize) -> String {
+fn caption(answer: &WorkflowSweep, base_row: usize, shown: &[&Suggestion], total_count: usize) -> String {
     let (first_curve, _) = &answer.curves[0];
     let concurrency_matters = first_curve.len() > 1 && answer.widest > 1;
     let concurrency =
@@ -174,7 +172,7 @@ fn effect_cell(is_comparable: bool, new: Option<f64>, old: Option<f64>) -> Cell 
     if is_comparable { Cell::optional(relative_change(new, old), Cell::text) } else { Cell::none() }
 }
 
-pub(super) fn to_json(answer: &WorkflowAnswer) -> Value {
+pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
     let Some(Suggestions { row, list, is_sampled, .. }) = &answer.suggestions else { return Value::Null };
     let changes: Value = list.iter().map(|suggestion| suggestion_json(suggestion, &answer.rows[*row])).collect();
     json!({ "row": row, "sampled": is_sampled, "changes": changes })

@@ -5,7 +5,7 @@
 
 use crate::experiment::advice::TimeMetric;
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow};
+use crate::prediction::what_if::{WorkflowRow, WorkflowSweep};
 use crate::report::measured;
 use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
@@ -21,7 +21,7 @@ use crate::report::wording::terms::Terms;
 const ALL_REQUESTS: f64 = 1.0 - 1e-9;
 
 /// Builds the columns of the table, which has a row for each simulated point of the sweep.
-pub(super) fn points<'a>(answer: &'a WorkflowAnswer, findings: &Findings) -> PointFigures<'a> {
+pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> PointFigures<'a> {
     let mut requests = load::request_rows(answer);
     // Where timeouts decide, small shares of failures matter. The success is left out if it is only their complement.
     let shows_exact_failures = answer.rows.iter().any(|row| row.fails_by_design);
@@ -63,7 +63,7 @@ fn has_speedup(row: &WorkflowRow) -> bool {
 }
 
 /// Returns the range of each time that the recording leaves in doubt.
-fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
+fn range_column(answer: &WorkflowSweep) -> FigureColumn {
     let ranges = answer.rows.iter().map(|row| if row.is_overloaded() { None } else { doubt::format_range(row) });
     FigureColumn::new(
         "range",
@@ -74,21 +74,21 @@ fn range_column(answer: &WorkflowAnswer) -> FigureColumn {
 }
 
 /// Returns the fallbacks that run in a request, if any do.
-fn fallback_column(answer: &WorkflowAnswer) -> Option<FigureColumn> {
+fn fallback_column(answer: &WorkflowSweep) -> Option<FigureColumn> {
     let counts = answer.rows.iter().map(|row| Some(row.fallbacks));
     let has_fallbacks = answer.rows.iter().any(|row| row.fallbacks > 0.0);
     has_fallbacks.then(|| FigureColumn::of(("fallbacks", "fallbacks a request"), Kept, counts, number::plain))
 }
 
 /// Returns the share of the requests that fail, if any do.
-fn failure_column(answer: &WorkflowAnswer, show: fn(f64) -> String) -> Option<FigureColumn> {
+fn failure_column(answer: &WorkflowSweep, show: fn(f64) -> String) -> Option<FigureColumn> {
     let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
     let has_failures = answer.rows.iter().any(|row| row.figures.failed_share > 0.0);
     has_failures.then(|| FigureColumn::of(("failed", "failed"), Kept, shares, show))
 }
 
 /// Marks the advised and the overloaded rows.
-fn marks(answer: &WorkflowAnswer, findings: &Findings) -> Vec<PointMark> {
+fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
     let mut marks = vec![PointMark::None; answer.rows.len()];
 
     // If slots are swept, their advice includes the concurrency.
@@ -122,7 +122,7 @@ fn marks(answer: &WorkflowAnswer, findings: &Findings) -> Vec<PointMark> {
 }
 
 /// Explains the marks of the table.
-pub(super) fn legend(answer: &WorkflowAnswer, findings: &Findings, points: &PointFigures<'_>) -> Vec<String> {
+pub(super) fn legend(answer: &WorkflowSweep, findings: &Findings, points: &PointFigures<'_>) -> Vec<String> {
     let is_certain = answer.reading.guesses.is_empty() || findings.decision.is_overruled();
     points.legend(if is_certain { "advised" } else { "best if independent" })
 }

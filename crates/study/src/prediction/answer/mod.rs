@@ -16,7 +16,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::variant::settings_of_row;
 use crate::experiment::{PointResult, SweepResult};
-use crate::prediction::what_if::WorkflowAnswer;
+use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
 use crate::scaling::Ranged;
 
@@ -110,7 +110,7 @@ impl Findings {
     }
 
     /// Adopts the decision on a workflow that `answer` already holds.
-    pub fn of_workflow(answer: &WorkflowAnswer, focus: &Focus) -> Arc<Findings> {
+    pub fn of_workflow(answer: &WorkflowSweep, focus: &Focus) -> Arc<Findings> {
         let policy = workflow_policy(answer, answer.curves.clone());
         let mut findings = Findings::decide(&answer.result, focus, policy);
         let has_uncertain_times = answer.rows.iter().any(|row| row.range().is_some());
@@ -363,7 +363,7 @@ fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
 
 /// Returns the policy that advises the rows which `curves` has already chosen for a workflow.
 #[doc(hidden)]
-pub fn workflow_policy(answer: &WorkflowAnswer, curves: Vec<Contest>) -> Policy {
+pub fn workflow_policy(answer: &WorkflowSweep, curves: Vec<Contest>) -> Policy {
     let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
     Policy::Concurrency { metric: if has_percentiles { "request_p95_s" } else { "makespan_s" }, curves }
 }

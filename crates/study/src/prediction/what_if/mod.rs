@@ -35,7 +35,7 @@ pub(crate) use workflow::advise_rows;
 pub use workflow::{
     Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED, RecordedWorkflow,
     RecoveryChoice, RequestFigures, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion, Suggestions,
-    TOLERATED_FAILURES, TimeRanges, WorkflowAnswer, WorkflowChange, WorkflowRow, is_same,
+    TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

@@ -93,7 +93,7 @@ pub struct Capacity {
     pub p95_range: Option<[f64; 2]>,
     /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
     pub if_shared: Option<(Vec<ModelSharing>, f64)>,
-    /// The models whose speed is unknown, as in [`WorkflowAnswer`](super::WorkflowAnswer).
+    /// The models whose speed is unknown, as in [`WorkflowSweep`](super::WorkflowSweep).
     pub unknown_speeds: Vec<String>,
     pub servers: Vec<ServerSpec>,
     /// True if `servers` are the servers that the recording shows.

@@ -66,9 +66,9 @@ use std::sync::Arc;
 /// Relative differences below this read as "the same".
 const SAME_TOLERANCE: f64 = 0.005;
 
-/// The answer to a sweep of a workflow.
+/// The rows of a sweep of a workflow with the conclusions from them.
 #[doc(hidden)]
-pub struct WorkflowAnswer {
+pub struct WorkflowSweep {
     pub result: SweepResult,
     /// In the order of the result's rows.
     pub rows: Vec<WorkflowRow>,
@@ -94,9 +94,9 @@ pub struct WorkflowAnswer {
     pub affects_quality: bool,
     /// The models that a role is moved to or from, and of which no call was recorded.
     pub unknown_speeds: Vec<String>,
-    /// The diagnosis of the [`WorkflowAnswer::focus_row`].
+    /// The diagnosis of the [`WorkflowSweep::focus_row`].
     pub diagnosis: Option<Diagnosis>,
-    /// What to try on the [`WorkflowAnswer::current_row`].
+    /// What to try on the [`WorkflowSweep::current_row`].
     pub suggestions: Option<Suggestions>,
     pub slow_requests: Option<SlowRequests>,
     /// The time and cost of each step, if only the concurrency varies.
@@ -121,7 +121,7 @@ pub struct GustafsonCheck {
     pub seconds: [f64; 2],
 }
 
-impl WorkflowAnswer {
+impl WorkflowSweep {
     /// Interprets the result of a sweep, with a few more simulations. Returns `None` if the scenario is not a workflow.
     ///
     /// # Errors
@@ -131,7 +131,7 @@ impl WorkflowAnswer {
         file: &ScenarioFile,
         sweep: &Sweep<'_>,
         result: &SweepResult,
-    ) -> Result<Option<WorkflowAnswer>, Problems> {
+    ) -> Result<Option<WorkflowSweep>, Problems> {
         let Some(workflow) = file.workflow() else { return Ok(None) };
         let question = Question { file, sweep };
         let recording = workflow.recording();
@@ -152,7 +152,7 @@ impl WorkflowAnswer {
         let replications = result.rows.iter().map(|row| row.runs).min().unwrap_or(1);
         let varies_only_concurrency = result.axes.iter().all(|path| is_agents(path));
         let recorded_items = recording.and_then(|runs| runs.likely().find_map(Workflow::items));
-        let mut answer = WorkflowAnswer {
+        let mut answer = WorkflowSweep {
             result: result.clone(),
             rows,
             curves,
@@ -350,7 +350,7 @@ fn add_stamp_ranges(runs: &RecordedRuns, ledger: &Ledger, result: &SweepResult, 
     }
 }
 
-/// The values for the fields of `WorkflowAnswer` with the same names.
+/// The values for the fields of `WorkflowSweep` with the same names.
 struct CurveChoices {
     curves: Vec<(Vec<usize>, Option<usize>)>,
     best: Vec<Option<usize>>,
