@@ -82,7 +82,7 @@ pub(super) fn sentences(curves: &[&CurveView<'_>], x: &str, y: &str) -> Vec<Stri
         }
         sentences.extend(curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
     } else {
-        sentences.push("Dashes and dots are fitted laws; a solid line only joins measurements.".to_owned());
+        sentences.push("Broken lines are fitted laws; a solid line only joins measurements.".to_owned());
         if curves.len() <= MOST_DESCRIBED {
             sentences.extend(curves.iter().filter_map(|curve| Some(labelled(curve.name(), &parameters(curve)?))));
         }

@@ -96,6 +96,23 @@ fn curves_with_different_baselines_are_compared_by_time() {
 }
 
 #[test]
+fn panels_get_their_own_scales_if_one_would_be_flattened() {
+    let figure =
+        saved("", &["sweep --tasks 32 --serial 0,50% --latency 10s -a self_claim,preassigned -n 1,4,16"]).figure;
+    let has_high_tick: Vec<bool> = panels(&figure).iter().map(|panel| panel.contains(">10x<")).collect();
+    assert_eq!(has_high_tick, [true, false]);
+    assert!(figure.contains("The panels have different scales."));
+}
+
+#[test]
+fn panel_of_times_draws_the_limit_that_holds_a_curve_back() {
+    let figure = saved(CHAINS, &["sweep input.yaml --latency 10s,15s -n 1,2,4"]).figure;
+    for time in ["30.0 s", "45.0 s"] {
+        assert!(figure.contains(&format!("critical path: at least {time}")), "{figure}");
+    }
+}
+
+#[test]
 fn a_loss_that_vanishes_at_the_largest_size_is_still_named() {
     let figure = saved("", &["sweep --tasks 10 --latency 10s -n 1,2,8,10"]).figure;
     assert!(figure.contains(">uneven division of tasks<"), "{figure}");

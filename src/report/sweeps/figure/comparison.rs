@@ -5,9 +5,11 @@ use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::scaling::spread_short_times;
+use crate::report::render::number;
 use crate::report::sweeps::figure::curves::{DrawnCurves, row_of};
+use crate::report::sweeps::figure::guides::TighterLimit;
 use crate::report::wording::conditions::{self, PARALLEL_FRACTION};
-use crate::report::wording::findings::laws::bounding_law;
+use crate::report::wording::findings::laws::{bound_label, bounding_law};
 
 /// Curves have the same law if their parallel fractions differ by at most this much.
 const SAME_FRACTION: f64 = 0.002;
@@ -98,6 +100,7 @@ impl<'a> Comparison<'a> {
         let mut panel = work.empty_panel(&self.title(group[0]));
         if self.shows_times {
             panel.y = ChartAxis::time("mean time");
+            panel.lines = self.shortest_times(&named);
         } else {
             panel.lines = self.bounds(&named);
         }
@@ -152,6 +155,24 @@ impl<'a> Comparison<'a> {
             }
         }
         line
+    }
+
+    /// Returns the limits of some curves as times, unless they are too many to label.
+    fn shortest_times(&self, curves: &[&ShownCurve]) -> Vec<FigureLine> {
+        let mut lines: Vec<FigureLine> = Vec::new();
+        for curve in curves {
+            let limit = self.work.verdict(curve).and_then(TighterLimit::new);
+            let line = self.work.guides(curve).into_iter().find(|line| line.stroke == Stroke::Limit);
+            let Some((limit, line)) = limit.zip(line) else { continue };
+
+            let alone = self.work.summary.baseline_seconds(row_of(curve));
+            let label = format!("{}: at least {}", bound_label(limit.kind), number::seconds(alone / limit.speedup));
+            if lines.iter().all(|known| known.label != label) {
+                let points = line.marks.iter().map(|mark| (mark.x, alone / mark.y));
+                lines.push(FigureLine::new(label, Stroke::Limit, points.collect()));
+            }
+        }
+        if lines.len() > MOST_LABELLED_LAWS { Vec::new() } else { lines }
     }
 
     /// Returns the laws of some curves, and a limit if it holds for all of them. Several laws have the colours of their

@@ -20,7 +20,7 @@ mod title;
 
 use crate::experiment::summary::SweepSummary;
 use crate::report::render::chart::figure::{Figure, FigurePanel};
-use crate::report::render::chart::scaling::fit_to_curves;
+use crate::report::render::chart::scaling::{can_share_y_axis, fit_to_curves};
 use comparison::Comparison;
 use curves::{DrawnCurves, MeasuredSpeedups};
 
@@ -120,8 +120,16 @@ impl Parts {
             }
             self.panels.push(typical);
         }
-        // The speedups of one job share a scale.
-        fit_to_curves(&mut self.panels[first_speedup..]);
+
+        let speedups = &mut self.panels[first_speedup..];
+        if can_share_y_axis(speedups) {
+            fit_to_curves(speedups);
+        } else {
+            speedups.chunks_mut(1).for_each(fit_to_curves);
+            if is_first {
+                self.notes.push((first_speedup + 1, "The panels have different scales.".to_owned()));
+            }
+        }
     }
 
     /// Adds panels that each have a scale of their own.
