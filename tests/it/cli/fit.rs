@@ -156,7 +156,7 @@ fn slow_the_fit_command_gives_the_same_result_for_every_table_format() {
     let piped = brooks("fit - --format json --svg deep/a.svg").within(&folder).stdin(table.as_bytes()).run();
     assert_eq!(figures(&piped.json()), expected);
     let svg = std::fs::read_to_string(folder.path().join("deep/a.svg")).expect("a picture");
-    assert!(svg.starts_with("<svg") && svg.contains("Amdahl's law") && svg.contains(">load<"));
+    assert!(svg.starts_with("<svg") && svg.contains("Amdahl's law") && svg.contains(">load (log scale)<"));
 }
 
 #[test]

@@ -66,7 +66,7 @@ fn each_curve_has_its_own_laws() {
         .map(|curve| &curve["guides"][0]["label"])
         .collect();
     // The laws do not count a lead.
-    assert_eq!(labels, ["Linear speedup 4.0x", "Linear speedup 3.0x", "Amdahl's law 3.1x", "Amdahl's law 2.5x"]);
+    assert_eq!(labels, ["Linear speedup 4x", "Linear speedup 3x", "Amdahl's law 3.1x", "Amdahl's law 2.5x"]);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn fit_and_prediction_have_different_labels() {
     assert_eq!(guides[0]["label"], "Amdahl's law 16.7x at 48");
     assert_eq!(guides[1]["label"], "Gunther's fit to all sizes, within 1 %");
     assert_eq!(guides[2]["label"], "Gunther's prediction from 1 to 24 agents");
-    for label in [">Gunther's fit to all<", ">Gunther's prediction<"] {
+    for label in [">Gunther's fit<", ">prediction from 1<"] {
         assert!(figure.contains(label), "{label}: {figure}");
     }
     assert!(data["overview"].is_null());

@@ -43,7 +43,7 @@ fn amdahl_bound_counts_only_workers_except_in_csv() {
     assert!(last_row(&text, 9).contains("]   8.00x"), "{text}");
 
     let page = fs::read_to_string(folder.path().join("out/report.html")).unwrap();
-    assert!(page.contains("linear speedup 8.0x") && !page.contains("inear speedup 9.0x"));
+    assert!(page.contains("linear speedup 8x") && !page.contains("inear speedup 9x"));
     assert_eq!(run("sweep job.yaml --format json").json()["rows"][5]["amdahl_bound"], 9.0);
 }
 
