@@ -52,7 +52,7 @@ test('Sweep opens on a speedup stack that three sliders reshape', async () => {
   await page.locator('#chart svg').waitFor();
   await finished(page);
   assert.match(await text(page, 'laws'), /(limits 64 agents to|64 agents reach).* without conflicts/s);
-  const bands = () => page.locator('#chart path.bar').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
+  const bands = () => page.locator('#chart path.loss').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
     const before = await bands();
     await press(page, control, 'ArrowLeft');
