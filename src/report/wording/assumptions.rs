@@ -12,8 +12,10 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::render::number;
 use crate::report::wording::conditions::capitalised;
 
-/// A screen names at most this many assumptions.
+/// A screen describes at most this many assumptions.
 const MOST_NAMED: usize = 3;
+/// At most this many further assumptions are mentioned by their keys alone.
+const MOST_BARE_KEYS: usize = 3;
 pub(crate) const LABEL: &str = "Assumed:";
 /// The heading of a page's section on assumptions.
 pub(crate) const HEADING: &str = "What was assumed";
@@ -55,7 +57,23 @@ pub(crate) fn assumed_line(assumptions: &[Assumption]) -> Option<String> {
     }
 
     let named = largest_with_keys(assumptions);
-    Some(format!("{LABEL} {}.{}", named.join("; "), hint_on_others(assumptions)))
+    Some(format!("{LABEL} {}.{}", named.join("; "), hint_with_keys(assumptions)))
+}
+
+/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect.
+fn hint_with_keys(assumptions: &[Assumption]) -> String {
+    let others = assumptions.get(MOST_NAMED..).unwrap_or_default();
+    let large = others.iter().filter(|assumption| assumption.has_large_effect());
+    let keys: Vec<String> =
+        large.take(MOST_BARE_KEYS).map(|assumption| one_line(assumption.key()).to_string()).collect();
+
+    if keys.is_empty() {
+        hint_on_others(assumptions)
+    } else if keys.len() == others.len() {
+        format!(" -v also lists {}.", listed(&keys))
+    } else {
+        format!(" -v lists {} more, including {}.", others.len(), listed(&keys))
+    }
 }
 
 /// Returns " -v lists 2 more.", or an empty string if a screen names all assumptions.

@@ -13,7 +13,7 @@ const MIN_NOTABLE_CHANGE: f64 = 0.10;
 /// The confidence interval must rule out a change this small, so that noise alone never counts as a change.
 const NEGLIGIBLE_CHANGE: f64 = 0.04;
 /// A change counts as small once the confidence interval rules out a change this large.
-const LARGE_CHANGE: f64 = 0.15;
+pub(super) const LARGE_CHANGE: f64 = 0.15;
 /// A change is precise enough to be ranked once its margin of error is at most this fraction of the change.
 const MAX_RELATIVE_MARGIN: f64 = 0.4;
 

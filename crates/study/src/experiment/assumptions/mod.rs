@@ -95,6 +95,11 @@ impl AssumptionEffect {
         (self.after - self.before).abs() / scale
     }
 
+    fn is_large(&self) -> bool {
+        let scale = if self.figure.is_share() { 1.0 } else { self.before };
+        (self.after - self.before).abs() >= comparison::LARGE_CHANGE * scale
+    }
+
     /// Orders effects by their size, the largest first. Tokens without a price come last, as no advice rests on them.
     fn rank(&self, other: &AssumptionEffect) -> Ordering {
         let by_kind = (self.figure == MovedFigure::Tokens).cmp(&(other.figure == MovedFigure::Tokens));
@@ -134,6 +139,12 @@ impl Assumption {
     /// one.
     pub fn effects(&self) -> &[AssumptionEffect] {
         &self.effects
+    }
+
+    /// Returns true if the other value makes a large change to a figure on which advice can rest.
+    #[doc(hidden)]
+    pub fn has_large_effect(&self) -> bool {
+        self.effects.iter().any(|effect| effect.figure != MovedFigure::Tokens && effect.is_large())
     }
 
     /// Returns the other value in words, and its largest effect on the time, if this default decides the order of the
