@@ -157,11 +157,12 @@ def rare(seed: int) -> list[Json]:
         sweep(amdahl(20, 0.8, "after"), steady, {**sizes, "network.delay": ["1s", "2s"]}),
         sweep(amdahl(20, 0.8, "after"), steady, {**sizes, "architecture": ["self_claim", "preassigned", "hybrid"]}),
         sweep(amdahl(40, 0.9, "after"), {}, sizes, limits={"time": "18m"}),
+        # The curve must fall clearly with every seed, or there is no finding on Gunther's law to check.
         sweep(
             amdahl(32, 1, "after"),
             {"conflict_probability": 0.15},
             {"agents": [1, 2, 3, 4, 6, 8, 12, 16]},
-            servers=[{"slots": 16, "contention": 0.15}],
+            servers=[{"slots": 16, "contention": 0.4}],
         ),
     ]
 

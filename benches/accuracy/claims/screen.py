@@ -166,12 +166,16 @@ def has_figure(finding: Json) -> bool:
 
 
 def quoted_causes(law: Json, sweep: Sweep) -> list[Json]:
-    """Returns the causes of a curve, without the dependencies if those are the serial share of Amdahl's workload."""
+    """Returns the causes of a curve, without those that repeat the serial share of Amdahl's workload."""
     causes: list[Json] = law["causes"] or []
     joint = 2 if causes and "together_with" in causes[0] else 0
     if "amdahl" not in sweep.scenario["workload"] or law["beats_law"]:
         return causes
-    return causes[:joint] + [cause for cause in causes[joint:] if cause["cause"] != "dependencies"]
+    if all(cause["cause"] != "dependencies" for cause in causes[joint:]):
+        return causes
+    # Splitting the tasks also splits the serial ones.
+    repeated = ("dependencies", "too_few_tasks")
+    return causes[:joint] + [cause for cause in causes[joint:] if cause["cause"] not in repeated]
 
 
 def quotes_ranking(text: str, sweep: Sweep) -> bool:
