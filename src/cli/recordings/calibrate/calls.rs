@@ -86,7 +86,7 @@ pub(super) fn write(
 
     console.write(&args.output, profile.to_yaml(name, origin).as_bytes())?;
     let file = args.output.display().to_string();
-    console.emit_with_footer(&CallReport { profile, file: &file }, None, None)
+    console.emit_with_footer(&CallReport { profile, name, file: &file }, None, None)
 }
 
 fn refusal(args: &CalibrateArgs, why: &UnusableCalls) -> Failure {

@@ -14,9 +14,10 @@ use crate::team::Prices;
 /// The suggested sweep has as many tasks as the log has answered calls, but few enough to finish in seconds.
 const MOST_SUGGESTED_TASKS: usize = 1000;
 
-/// A profile with the name of the file that it was written to.
+/// A profile with its name, and the file that it was written to.
 pub(crate) struct CallReport<'a> {
     pub(crate) profile: &'a CallProfile,
+    pub(crate) name: &'a str,
     pub(crate) file: &'a str,
 }
 
@@ -191,6 +192,8 @@ impl Report for CallReport<'_> {
                 "best_minute": profile.log.best_minute,
                 "calls_per_task": profile.log.calls_per_task,
             },
+            // Scripts written for 0.10.0 expect the keys of a tool loop for an application with tools.
+            "scenario": self.name, "verdict": self.headline(), "pooled": false, "tool_loop": null, "self_check": null,
         })
     }
 
