@@ -157,6 +157,24 @@ fn a_task_of_an_application_with_tools_is_a_request() {
 }
 
 #[test]
+fn the_report_on_an_application_has_every_key_of_the_report_on_a_tool_loop() {
+    let (folder, report) = learned(&application());
+    let former = run(&folder, "calibrate calls.csv -o loop.yaml --method tool-loop --format json").json();
+    for key in former.as_object().unwrap().keys() {
+        assert!(report.get(key).is_some(), "{key}");
+    }
+    assert_eq!(report["scenario"], "mine");
+}
+
+#[test]
+fn the_load_of_a_log_is_not_tested_as_an_assumption() {
+    let (folder, _) = learned(&application());
+    let sweep = run(&folder, "sweep --tasks 8 --profile mine.yaml -n 1,4 -r 4 --format json").json();
+    let tested = sweep["answer"]["tested_assumptions"].to_string();
+    assert!(tested.contains("team.profile.latency.task") && !tested.contains(".log."), "{tested}");
+}
+
+#[test]
 fn the_method_chooses_single_calls_or_a_tool_loop_for_an_application() {
     let folder = project(&[("calls.csv", &application()), ("flat.csv", &bursts("my-llama", false))]);
     let single = run(&folder, "calibrate calls.csv -o mine.yaml --method parametric --format json").json();

@@ -114,6 +114,10 @@ impl Collector<'_> {
         if is_descriptive(path) || is_listed(SKIPPED_SECTIONS, path.split('.').next()) || is_listed(SKIPPED_KEYS, key) {
             return;
         }
+        // These numbers describe the log behind a profile, and do not change any run.
+        if path.ends_with(".profile.log") {
+            return;
+        }
 
         match &value.kind {
             NodeKind::Map(entries) => {
