@@ -1,6 +1,7 @@
 //! The figure of a recorded session: the recorded run as a filled symbol, and the guesses for other teams as hollow ones.
 
 use crate::experiment::PointResult;
+use crate::experiment::summary::SweepSummary;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
@@ -31,7 +32,7 @@ pub(crate) fn build(
 ) -> Option<Figure> {
     let curves = answer.curves_by_size()?;
     let rows = &answer.sweep().rows;
-    let guesses = Guesses { rows, curves: &curves, recorded };
+    let guesses = Guesses { rows, summary: answer.summary(), curves: &curves, recorded };
 
     let times =
         guesses.panel("Time", ChartAxis::time("time of a run"), recorded.seconds, |row| mean(row, "makespan_s"))?;
@@ -76,6 +77,7 @@ fn title(times: &FigurePanel, recorded: &RecordedTeam<'_>) -> Option<String> {
 
 struct Guesses<'a> {
     rows: &'a [PointResult],
+    summary: &'a SweepSummary,
     curves: &'a [StyledCurve<'a>],
     recorded: &'a RecordedTeam<'a>,
 }
@@ -97,7 +99,9 @@ impl Guesses<'_> {
                 Some(&(_, last)) if self.curves.len() == 1 => format!("guess {}", y.label(last)),
                 _ => curve.label.clone(),
             };
-            lines.push(FigureLine::new(label, Stroke::Guess, points).styled(curve.style));
+            let verdict = curve.rows.iter().find_map(|&row| self.summary.verdicts.of_row(row));
+            let curves = Vec::from_iter(verdict.map(|verdict| verdict.id));
+            lines.push(FigureLine { curves, ..FigureLine::new(label, Stroke::Guess, points).styled(curve.style) });
         }
         if lines.iter().flat_map(|line| &line.marks).all(|mark| mark.y <= 0.0) {
             return None;

@@ -137,6 +137,7 @@ fn recording_page_has_one_table_and_marks_the_recorded_team() {
 
     assert!(title(&figure).starts_with("2 agents took 30.0 s; from this one run"), "{figure}");
     assert!(figure.contains(">recorded<") && figure.contains("class=\"hollow "));
+    assert!(figure.contains("data-curve="), "{figure}");
     assert!(page.contains(title(&figure)) && page.contains(">recorded time<"));
     assert_eq!(page.matches("<table>").count(), 1);
 }
