@@ -3,7 +3,7 @@
 //! The change of an amount, such as the time, is relative: 0.1 means 10 % more. The change of a share, such as the
 //! quality, is absolute: 0.1 means 10 percentage points more.
 
-use crate::experiment::assumptions::MovedFigure;
+use crate::experiment::assumptions::{LARGE_CHANGE, MovedFigure};
 use crate::experiment::causes::TrialRun;
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
@@ -12,8 +12,6 @@ use crate::scaling::stats::{paired_difference, paired_ratio};
 const MIN_NOTABLE_CHANGE: f64 = 0.10;
 /// The confidence interval must rule out a change this small, so that noise alone never counts as a change.
 const NEGLIGIBLE_CHANGE: f64 = 0.04;
-/// A change counts as small once the confidence interval rules out a change this large.
-pub(super) const LARGE_CHANGE: f64 = 0.15;
 /// A change is precise enough to be ranked once its margin of error is at most this fraction of the change.
 const MAX_RELATIVE_MARGIN: f64 = 0.4;
 

@@ -15,6 +15,9 @@ use crate::engine::OrderBy;
 
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
+/// A change of at least this much is large. A change counts as small once its confidence interval rules that out.
+const LARGE_CHANGE: f64 = 0.15;
+
 /// A default that the scenario leaves unset, and that moves its answer.
 #[derive(Clone, Debug)]
 pub struct Assumption {
@@ -97,7 +100,7 @@ impl AssumptionEffect {
 
     fn is_large(&self) -> bool {
         let scale = if self.figure.is_share() { 1.0 } else { self.before };
-        (self.after - self.before).abs() >= comparison::LARGE_CHANGE * scale
+        (self.after - self.before).abs() >= LARGE_CHANGE * scale
     }
 
     /// Orders effects by their size, the largest first. Tokens without a price come last, as no advice rests on them.
