@@ -79,6 +79,10 @@ impl Allowance {
 /// Returns the width of the interval in which the delays of the stamps lie, or zero if the margin of `stamps` covers
 /// them.
 pub(super) fn estimate(requests: &[WrittenRequest], stamps: Stamps, has_both_stamps: bool) -> Time {
+    // Among nested requests, a few are flat because they failed early. They are too few to speak for the whole log.
+    let nested_steps = requests.iter().filter(|request| request.is_nested).flat_map(|request| &request.steps);
+    let nested_calls = nested_steps.filter(|step| step.is_call).count();
+
     let flat_requests = requests.iter().filter(|request| !request.is_nested);
     let requests: Vec<Vec<Call>> = flat_requests.map(sorted_calls).filter(|calls| calls.len() > 1).collect();
     let allowance = Allowance {
@@ -91,7 +95,7 @@ pub(super) fn estimate(requests: &[WrittenRequest], stamps: Stamps, has_both_sta
 
     // Coarse stamps blur the calls of one role too much to show a delay.
     if !stamps.is_coarse() {
-        let calls: usize = requests.iter().map(Vec::len).sum();
+        let calls = nested_calls + requests.iter().map(Vec::len).sum::<usize>();
         for handovers in [after_lone_calls, in_smallest_pool(&requests, allowance)] {
             if MAX_CALLS_PER_HANDOVER * handovers.len() >= calls {
                 delay = delay.max(implied_delay(&handovers, WITHIN_ROLE, allowance));
@@ -205,4 +209,36 @@ fn implied_delay(handovers: &[Handover], burden: Burden, allowance: Allowance) -
     // An overlap is the difference of two delays. The longest of four is about half as long as the delays can be.
     let shortfall = (2.0 / (overlaps as f64).sqrt()).min(1.0);
     (1.0 + shortfall) * (longest - allowance.rounding)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::trace::import::times::evidence::precision;
+
+    /// Returns a request whose calls have one role, and these starts and ends in seconds.
+    fn request(times: &[(f64, f64)], is_nested: bool) -> WrittenRequest {
+        let steps = times.iter().enumerate().map(|(position, &(start, end))| WrittenStep {
+            role: 0,
+            start: Time::from_secs(start),
+            end: Time::from_secs(end),
+            is_stamped_at_end: false,
+            position,
+            tokens: [100, 10],
+            is_call: true,
+            has_failed: false,
+            is_untimed: false,
+        });
+        WrittenRequest { steps: steps.collect(), is_nested }
+    }
+
+    #[test]
+    fn overlaps_in_a_few_flat_requests_show_no_delay_in_a_log_of_nested_ones() {
+        let overlapping = [(0.001, 3.212), (2.953, 6.107), (5.871, 9.034), (8.762, 12.019)];
+        let mut requests = vec![request(&overlapping, false)];
+        assert!(estimate(&requests, precision(&requests), true) > Time::ZERO);
+
+        requests.extend((0..20).map(|_| request(&[(0.001, 3.212), (3.213, 6.107)], true)));
+        assert_eq!(estimate(&requests, precision(&requests), true), Time::ZERO);
+    }
 }
