@@ -151,8 +151,12 @@ def shapes(sweep: Sweep) -> Iterator[Claim]:
             yield "a peak in JSON is one", times[max(times)] > times[size], f"at {size}, but the largest is no slower"
 
 
-def has_figure(finding: Json) -> bool:
+def has_figure(finding: Json, sweep: Sweep) -> bool:
     """Returns true if the text shows the figure: as a speedup, as a percentage, or as the range that it lies in."""
+    if finding.get("goal") == "time" and sweep.rows[finding["rows"][0]].get("overloaded"):
+        # The time of an overloaded stream depends on the length of the run, so the text must not quote a saving.
+        return not re.search(r"% (?:shorter|less time)", finding["text"])
+
     numbers = re.findall(NUMBER, finding["text"])
     if finding["kind"] in ("ceiling", "law_beaten"):
         values = finding.get("reached", [finding["value"]])
@@ -213,7 +217,8 @@ def findings(sweep: Sweep) -> Iterator[Claim]:
         yield "the screen has only figures of findings", is_known, f"{others} in {point!r}"
 
     for finding in found:
-        yield "a finding's text has its figure", has_figure(finding), f"{finding['value']} in {finding['text']!r}"
+        is_shown = has_figure(finding, sweep)
+        yield "a finding's text has its figure", is_shown, f"{finding['value']} in {finding['text']!r}"
         if finding["kind"] == "ceiling" and not finding["critical_path"] and not finding["resource"]:
             row = sweep.rows[finding["rows"][0]]
             # A team that exceeds the critical path shows that it is no bound.
