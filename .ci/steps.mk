@@ -1,6 +1,6 @@
 # The steps of .ci/run, .ci/without-data and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint small-scores data-scores langgraph baselines acceptance
-release := optimised steady-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
+release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
 needs-data := data-scores acceptance
 
 .PHONY: run without-data release $(run) $(release)
@@ -15,7 +15,7 @@ web: playground book
 python: web
 # The cases have a time limit, so they run alone.
 acceptance: python small-scores data-scores lint langgraph baselines
-small-module install instructions frameworks full-scores steady-cases: optimised
+small-module install instructions frameworks full-scores slow-cases: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
 
