@@ -236,9 +236,8 @@ fn runs_with_a_person_or_a_reviewer_replay_exactly() {
 }
 
 #[test]
-#[ignore = "needs BROOKS_DATA"]
 fn simulating_a_recorded_agent_team_produces_no_lost_claims() {
-    let folder = crate::data("faults/claude_agent_team");
+    let folder = crate::support::files::faults().join("claude_agent_team");
     let run = brooks("run . --format json").within(folder).run().json();
     assert_eq!((&run["agents"], &run["metrics"]["lost_claims"]), (&3.into(), &0.into()), "{run}");
     // Three sessions of 30 s overlap, and end after 40 s.

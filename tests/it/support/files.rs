@@ -16,6 +16,11 @@ pub(crate) fn samples() -> PathBuf {
     crate::data("samples")
 }
 
+/// Returns the folder of recordings and tables that are easy to misread.
+pub(crate) fn faults() -> PathBuf {
+    root().join("benches/accuracy/faults")
+}
+
 /// Returns a file in memory, as an importer takes it.
 pub(crate) fn file(path: &str, bytes: impl Into<Vec<u8>>) -> SourceFile {
     SourceFile { path: path.to_owned(), bytes: bytes.into() }

@@ -1,4 +1,4 @@
-//! Kinds of recordings that were once read wrongly: each synthetic, and, where `BROOKS_DATA` points to them, as reported.
+//! Kinds of recordings that were once read wrongly: as built by the tests, and as reported.
 
 #![expect(clippy::float_cmp, reason = "times and counts are small whole numbers")]
 

@@ -1,8 +1,9 @@
-//! The reported recordings themselves, and public samples with the counts of independent readers: `BROOKS_DATA`.
+//! The recordings in `benches/accuracy/faults`, and public samples with the counts of independent readers.
 
 use std::path::{Path, PathBuf};
 
 use crate::support::binary::{Ran, brooks};
+use crate::support::files::faults;
 use crate::support::notes::Notes;
 
 fn data(path: &str) -> PathBuf {
@@ -33,7 +34,6 @@ fn imported(path: &Path) -> Expected {
 }
 
 #[test]
-#[ignore = "needs BROOKS_DATA"]
 fn import_counts_the_calls_and_tokens_in_recordings_from_bug_reports() {
     let expected: &[(&str, Expected)] = &[
         ("agent_beside_its_calls", (1, 3, 1, 2, Some(370), Some(60))),
@@ -51,13 +51,12 @@ fn import_counts_the_calls_and_tokens_in_recordings_from_bug_reports() {
         ("otlp_bare_resource_spans/wrapped_pretty_twice.json", (1, 1, 1, 1, Some(100), Some(10))),
     ];
     for (path, expected) in expected {
-        let folder = data(&format!("faults/{path}"));
+        let folder = faults().join(path);
         assert_eq!(imported(&folder), *expected, "{path}");
     }
 }
 
 #[test]
-#[ignore = "needs BROOKS_DATA"]
 fn import_separates_work_from_waiting_in_recordings_from_bug_reports() {
     // Seconds of work, and the share of waiting for a person.
     for (path, work, person) in [
@@ -69,7 +68,7 @@ fn import_separates_work_from_waiting_in_recordings_from_bug_reports() {
         ("claude_failed_calls_are_work", 28.8, 0.0),
         ("claude_failed_calls_control", 28.8, 0.0),
     ] {
-        let folder = data(&format!("faults/{path}"));
+        let folder = faults().join(path);
         let run = &run("replay", &folder, "--format json").json()["runs"][0];
         let time = |agent: &serde_json::Value, key: &str| agent[key].as_f64().unwrap_or(0.0);
         let sum = |key: &str| run["agents"].as_array().into_iter().flatten().map(|agent| time(agent, key)).sum::<f64>();
@@ -81,9 +80,8 @@ fn import_separates_work_from_waiting_in_recordings_from_bug_reports() {
 }
 
 #[test]
-#[ignore = "needs BROOKS_DATA"]
 fn commands_read_valid_files_and_explain_faulty_ones_from_bug_reports() {
-    let folder = data("faults");
+    let folder = faults();
     let p = |file: &str, flags: &str| {
         let fitted = run("fit", &folder.join(file), &format!("--format json {flags}")).json();
         fitted["laws"]["amdahl"]["parameters"]["p"]["estimate"].as_f64().expect("an estimate")
