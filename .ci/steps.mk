@@ -1,20 +1,20 @@
-# The steps of .ci/run, .ci/without-data and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools semver test python playground book web lint small-scores data-scores langgraph baselines acceptance
+# The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
+run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph baselines acceptance
 release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
-needs-data := data-scores acceptance
+# .ci/run exports BROOKS_DATA wherever it finds other people's data.
+left-out := $(if $(BROOKS_DATA),,outside-data)
 
-.PHONY: run without-data release $(run) $(release)
-run: $(run)
-without-data: $(filter-out $(needs-data),$(run))
+.PHONY: run release $(run) $(release)
+run: $(filter-out $(left-out),$(run))
 release: $(release)
 
-test playground lint python book web data-scores acceptance: install-tools
-python web small-scores data-scores acceptance langgraph baselines: readme
+test playground lint python book web outside-data acceptance: install-tools
+python web small-scores outside-data acceptance langgraph baselines: readme
 web: playground book
 # Ray gives up if its nodes start slowly, as they can beside a browser.
 python: web
 # The cases have a time limit, so they run alone.
-acceptance: python small-scores data-scores lint langgraph baselines
+acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph baselines)
 small-module install instructions frameworks full-scores slow-cases: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
@@ -25,7 +25,7 @@ python: test
 playground book: semver
 langgraph baselines: web
 # The Python tests leave a core free, and often both.
-lint small-scores data-scores: web test
+lint small-scores outside-data: web test
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
 semver-planted: library

@@ -77,16 +77,16 @@ save_dependencies() {
     mv "$dependencies.new" "$dependencies"
 }
 
-# steps run|without-data|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
+# steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
 steps() {
     need_debian make
     make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
 }
 
 # optimising COMMAND.. is for the build that the tests and scorers run. Cargo keeps its crates apart from those of a plain
-# build, and shares the dependencies. Without the data sets, too little runs to make up for the longer build.
+# build, and shares the dependencies. BROOKS_PLAIN_BUILD=1 selects the plain build.
 optimising() {
-    if [ -n "${BROOKS_WITHOUT_DATA:-}" ]; then
+    if [ -n "${BROOKS_PLAIN_BUILD:-}" ]; then
         "$@"
     else
         RUSTC_WORKSPACE_WRAPPER="$BROOKS_ROOT/.ci/optimising-rustc" "$@"
@@ -121,11 +121,22 @@ need_binary() {
     [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run .ci/readme, or set BROOKS_BIN"
 }
 
+# has_data succeeds if other people's data was named, or is beside the checkout.
+has_data() { [ -n "${BROOKS_DATA:-}" ] || [ -d ../shared/data ]; }
+
 need_data() {
-    export BROOKS_DATA="${BROOKS_DATA:-$PWD/../shared/data}"
+    BROOKS_DATA="$(realpath -m "${BROOKS_DATA:-../shared/data}")"
+    export BROOKS_DATA
     local name
-    for name in applications call-logs causes experiments faults outcomes paper paper-all plan-corpus plans samples \
-        scaling-tables servers teams trace-corpus verification votes workflows; do
+    for name in call-logs experiments findings outcomes paper paper-all plan-corpus plans recorded-teams samples \
+        scaling-tables teams trace-corpus verification votes; do
         [ -d "$BROOKS_DATA/$name" ] || fail "the data set $BROOKS_DATA/$name is missing: set BROOKS_DATA"
     done
+}
+
+# data_tests prints the full names of the tests that are marked "needs BROOKS_DATA". It reads the sources, because the test
+# harness cannot select by that reason. A test that it misses fails in .ci/test.
+data_tests() {
+    grep -r -A 1 -xF '#[ignore = "needs BROOKS_DATA"]' tests/it |
+        sed -nE 's,/mod\.rs-,.rs-,; s,/,::,g; s,^tests::it::(.*)\.rs-fn (\w+).*,\1::\2,p'
 }

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/check
   checks:
-    # ubuntu-latest changes its Python, and .ci/requirements.txt pins the versions of packages.
+    # ubuntu-latest changes its Python, and Ray may have no wheel for a new one.
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
@@ -35,4 +35,6 @@ jobs:
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - uses: Swatinem/rust-cache@v2
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/without-data
+      - run: .ci/run
+        env:
+          BROOKS_WITHOUT_ROOT: 1
