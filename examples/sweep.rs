@@ -1,19 +1,14 @@
-//! Sweeps the team size of a scenario and prints its scaling curve: `cargo run --example sweep`.
+//! Sweeps the team size of a job, and prints the advice, the curve and its scaling law: `cargo run --example sweep`.
 
-use brooks::{Problems, ScenarioFile, Sweep, no_files};
-
-const SCENARIO: &str = "
-workload: { amdahl: { tasks: 24, parallel_fraction: 0.8 } }
-team: { profile: { base: plain, error_rate: 0.1 } }
-sweep: { agents: [1, 2, 4, 8] }
-";
-
-fn main() -> Result<(), Problems> {
-    let scenario = ScenarioFile::parse("example.yaml", SCENARIO.as_bytes(), &no_files())?;
-    for row in Sweep::new(&scenario, 100).run(&|_| ())?.rows {
-        if let Some(speedup) = row.speedup {
-            println!("team of {}: speedup {:.2}, at most {:.2}", row.agents, speedup.estimate, row.laws.work_span);
-        }
+fn main() -> Result<(), brooks::Problems> {
+    let tasks = brooks::EqualTasks::new(200).serial(0.1);
+    let job = tasks.latency("30s").error_rate(0.1).conflict_probability(0.02).job()?;
+    let answer = job.sweep()?;
+    println!("{}", answer.headline()[0]);
+    for row in answer.rows() {
+        println!("team of {}: {:.1}x", row.agents, row.speedup.map_or(f64::NAN, |speedup| speedup.estimate));
     }
+    let laws = &answer.laws()[0];
+    println!("follows {:?}\nσ: {:.3?}\nκ: {:.5?}", laws.follows, laws.sigma, laws.kappa);
     Ok(())
 }

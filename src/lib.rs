@@ -1,14 +1,31 @@
 //! A deterministic simulator for teams of LLM agents. It answers how many agents should work on a job, how they should
 //! be organised, and what that will cost.
 //!
-//! You describe the work and the agents in a *scenario*. brooks simulates it many times for each team size, and
-//! compares the resulting curve with the scaling laws of Amdahl, Gustafson and Gunther. No model is called, and the
-//! same scenario and seed give the same numbers on every platform.
+//! This job has 200 tasks of 30 seconds, a tenth of which must run first, one after another:
+//!
+//! ```
+//! let tasks = brooks::EqualTasks::new(200).serial(0.1);
+//! let job = tasks.latency("30s").error_rate(0.1).conflict_probability(0.02).job()?;
+//! let answer = job.sweep()?;
+//! println!("{}", answer.headline()[0]);
+//! for row in answer.rows() {
+//!     println!("team of {}: {:.1}x", row.agents, row.speedup.map_or(f64::NAN, |speedup| speedup.estimate));
+//! }
+//! let laws = &answer.laws()[0];
+//! println!("follows {:?}\nσ: {:.3?}\nκ: {:.5?}", laws.follows, laws.sigma, laws.kappa);
+//! # assert_eq!(answer.advised_size(), Some(32));
+//! # Ok::<(), brooks::Problems>(())
+//! ```
+//!
+//! brooks simulates the job many times for each team size, advises 32 agents, and compares the curve with the scaling
+//! laws of Amdahl, Gustafson and Gunther. No model is called, and the same job and seed give the same numbers on every
+//! platform. For any other kind of work, describe the tasks and the agents in a *scenario*.
 //!
 //! | to | start with | longer example |
 //! |---|---|---|
+//! | get advice on a job of equal tasks | [`EqualTasks`] | `examples/sweep.rs` |
 //! | [run a scenario](#run-a-scenario) | [`ScenarioFile`], [`simulate`] | |
-//! | [sweep the team size](#sweep-the-team-size) | [`Sweep`] | `examples/sweep.rs` |
+//! | [sweep the team size](#sweep-the-team-size) | [`Sweep`] | |
 //! | [get advice](#get-advice) on a scenario, a recording or a plan | [`Job`], [`Answer`] | `examples/advise.rs` |
 //! | [fit a law](#fit-a-scaling-law) to your own measurements | [`fit_law`], [`Fit`] | |
 //! | [write a protocol](#write-a-protocol) and check it | [`Protocol`], [`explore`] | `examples/token_ring.rs` |
@@ -221,7 +238,7 @@ pub use {
 #[doc(inline)]
 pub use crate::{
     architecture::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult, Registry},
-    commands::{Answer, Job},
+    commands::{Answer, EqualTasks, Job},
     engine::{MODEL_VERSION, Time, VERSION},
     experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure},
     experiment::{LoggedRun, PointResult, Sweep, SweepResult, advice::AdviceGoal},
@@ -242,7 +259,7 @@ pub use crate::{
 // The types that the items above name directly.
 #[doc(no_inline)]
 pub use types::{
-    Agent, AgentRandom, Architecture, Axis, Baseline, Bound, Changes, Choice, Consistency, Control, Curve,
+    Agent, AgentRandom, Architecture, Axis, Baseline, Bound, Changes, Choice, Consistency, Control, Curve, CurveLaws,
     DependencyCheck, Digest, Estimate, FTest, Facts, FaultBudget, Finished, FinishedTasks, FitError, Focus,
     GraphSource, GuidedRun, History, IncidentCounts, Law, Laws, Learned, Limits, Log, Mechanisms, MinuteLimits, Node,
     Pacing, Peak, PlanEstimates, PlanTag, PointAccumulator, PriceFile, Prices, Property, Quota, ReadFile, Reading,

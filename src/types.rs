@@ -5,7 +5,7 @@
 #[doc(inline)]
 pub use crate::architecture::{AgentRandom, Architecture, ProtocolSpec};
 #[doc(inline)]
-pub use crate::commands::Changes;
+pub use crate::commands::{Changes, CurveLaws, FollowedLaw};
 #[doc(inline)]
 pub use crate::engine::{Digest, Dist, Sampler, Samplers, Stream};
 #[doc(inline)]
@@ -33,7 +33,9 @@ pub use crate::report::render::table::{Align, Cell, Column, Table, Tint};
 #[doc(inline)]
 pub use crate::scaling::recalibration::TeamGroup;
 #[doc(inline)]
-pub use crate::scaling::{Estimate, FTest, FitError, Law, Parameter, Peak, Precision, ScalingLaw, Shape, Welford};
+pub use crate::scaling::{
+    Estimate, FTest, FitError, Law, Parameter, Peak, Precision, Ranged, ScalingLaw, Shape, Welford,
+};
 #[doc(inline)]
 pub use crate::scenario::{
     Axis, Baseline, MinuteLimits, Node, NodeKey, NodeKind, PriceFile, PriceMatch, Quota, SharedFiles,

@@ -5,13 +5,13 @@ use std::path::PathBuf;
 use clap::{CommandFactory, Parser};
 
 use crate::cli::args::{self, Global};
-use crate::cli::choosing::{compare, diff, optimal, optimal_job};
-use crate::cli::input::agent_flags;
+use crate::cli::choosing::{compare, diff, optimal};
+use crate::cli::input::{agent_flags, job_flags};
 use crate::cli::planning::forecast::ForecastArgs;
 use crate::cli::planning::plan;
 use crate::cli::recordings::{calibrate, replay};
 use crate::cli::regressions::{baseline, check};
-use crate::cli::scaling::sweep;
+use crate::cli::scaling::{new_job, sweep};
 use crate::cli::teaching::{explore, lesson, run};
 use crate::cli::{accepted, help};
 
@@ -44,7 +44,7 @@ pub(super) fn definition() -> clap::Command {
             new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
         })
         .mut_subcommand("calibrate", calibrate::method::declare)
-        .mut_subcommand("sweep", sweep::with_optional_scenario)
-        .mut_subcommand("optimal", |optimal| optimal_job::with_help(sweep::with_optional_scenario(optimal)));
+        .mut_subcommand("new", new_job::declare);
+    let root = job_flags::declare(root);
     help::grouped(agent_flags::declare(accepted::describe(root)).mut_subcommand("sweep", help::with_sweep_headings))
 }

@@ -1,4 +1,4 @@
-//! The short help of `brooks` and of `brooks sweep`, and `brooks --help` with all commands, grouped by task.
+//! The short help of `brooks`, and `brooks --help` with all commands, grouped by task.
 
 use std::fmt::Write as _;
 use std::io::IsTerminal;
@@ -40,35 +40,6 @@ pub(super) fn short() -> String {
          `brooks --help` lists all commands, such as `optimal` and `forecast`.\n"
     )
 }
-
-/// The help of `brooks sweep -h`, which fits the same terminal.
-pub(super) const SHORT_SWEEP: &str = "\
-Simulate each team size and architecture many times, and advise a team
-
-Usage: brooks sweep --tasks N [OPTIONS]
-       brooks sweep SCENARIO [OPTIONS]    a file, a built-in name or a recording
-
-The job without a scenario, and the agents (a list such as 0,0.1 tries each):
-      --tasks N                 Number of equal tasks
-      --serial SHARE            Share of them that must run first, in turn: 10%
-      --latency TIME            Per task: 30s, 'lognormal(median=30s, p95=90s)'
-      --error-rate P            Chance that an attempt is wrong and is redone
-      --conflict-probability P  Chance of a clash with each task done meanwhile
-      --profile NAME|FILE       A built-in profile, or one from `calibrate`
-The cost (the model, and a task's tokens in and out):
-  --set prices.model=gpt-5.2 --set tokens.system=6000 --set workload.size=800
-The teams, any other setting (see `brooks explain KEY`), and the results:
-  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8
-  -a, --architecture NAMES      self_claim, lead_dynamic and others, or all
-      --set KEY=VALUE           Change a setting: requests_per_minute=50
-      --axis KEY=VALUES         Sweep a setting: scaling=fixed,scaled
-  -r, --reps N                  Runs of each team
-  -o, --output DIR              Save tables, a chart and an HTML report
-      --format FORMAT           table, json, csv or markdown
-
-For a deadline or a budget, give the job and the agents to `brooks optimal`.
-`brooks sweep --help` lists all options.
-";
 
 /// Headings with their commands. Commands that are not named here go under the last heading.
 const GROUPS: [(&str, &[&str]); 7] = [

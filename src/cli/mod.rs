@@ -15,6 +15,7 @@ mod planning;
 mod recordings;
 mod regressions;
 mod scaling;
+mod short_help;
 mod stored;
 mod teaching;
 mod terminal;
@@ -105,9 +106,7 @@ fn execute() -> u8 {
 fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
     let mut definition = command_line::definition();
     if !arguments::all().any(|word| word == "--help") {
-        definition = definition
-            .override_help(help::short())
-            .mut_subcommand("sweep", |sweep| sweep.override_help(help::SHORT_SWEEP));
+        definition = short_help::apply(definition.override_help(help::short()));
     }
     let matches = agent_flags::parse(definition, arguments::all().collect())?;
 
@@ -173,7 +172,7 @@ fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> Co
         AnyCommand::List { table } => list::list(console, *table),
         AnyCommand::Explain { word } => explain::explain(console, &word.join(" ")),
         AnyCommand::Schema => pages::schema(console),
-        AnyCommand::New { path, from } => new::new(console, path, from),
+        AnyCommand::New { path, from } => new::new(console, path, from, matches),
         AnyCommand::Completions { shell } => pages::completions(console, *shell),
         AnyCommand::Man { output } => pages::man(console, output),
     }

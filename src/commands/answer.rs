@@ -7,14 +7,15 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
+use crate::commands::curve_laws::CurveLaws;
 use crate::commands::grounds::Grounds;
 use crate::commands::rendering::Rendering;
 use crate::commands::reruns::{CauseVisibility, Reruns, Studies};
-use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts;
 use crate::experiment::measured::{PaperGap, PaperReproduction};
+use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
 use crate::report::VERSION;
@@ -150,6 +151,18 @@ impl<'a> Answer<'a> {
     /// sweep covers several conditions.
     pub fn advised_size(&self) -> Option<u32> {
         self.advice.advised_size()
+    }
+
+    /// Returns one row for each simulated team. There are none if the answer needed no sweep, as for most pilots.
+    pub fn rows(&self) -> &[PointResult] {
+        self.advice.sweep().map_or(&[], |answer| &answer.sweep().rows)
+    }
+
+    /// Returns how each curve compares with the scaling laws. There are no curves for a single team size, for sampled
+    /// points, or for work that keeps arriving.
+    pub fn laws(&self) -> Vec<CurveLaws> {
+        let Some(answer) = self.advice.sweep() else { return Vec::new() };
+        answer.summary().verdicts.curves.iter().map(CurveLaws::new).collect()
     }
 
     /// Returns about one screen of text.

@@ -6,6 +6,7 @@
 //! The rule of precedence between settings and axes is in `scenario/file/precedence.rs`.
 
 use crate::architecture::organisation;
+use crate::experiment::result::is_agents;
 use crate::experiment::{Variant, named_architecture};
 use crate::problem::{Note, Problems};
 use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
@@ -13,6 +14,14 @@ use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
 /// The key for the number of votes per task.
 const VOTES: &str = "agreement.of";
 const ARCHITECTURE: &str = "architecture";
+/// The path of the setting that `--model` stands for, and that a baseline stores. It is not a key of a scenario: it sets
+/// `prices.model`, and replaces all prices that would conflict with that key or win over it.
+pub(super) const MODEL_FOR_ALL: &str = "prices.model_for_all";
+
+/// Returns the key of a scenario that a setting of `path` is about.
+pub(crate) fn scenario_key(path: &str) -> &str {
+    if path == MODEL_FOR_ALL { "prices.model" } else { path }
+}
 
 /// Settings and axes, with values written as on the command line.
 ///
@@ -90,6 +99,25 @@ impl Changes {
         self
     }
 
+    /// Appends the `later` changes.
+    pub(super) fn followed_by(mut self, later: &Changes) -> Changes {
+        self.settings.extend_from_slice(&later.settings);
+        self.axes.extend_from_slice(&later.axes);
+        self
+    }
+
+    /// Moves the axis of `--architecture` to the front, where the command line has it.
+    pub(super) fn with_architectures_first(mut self) -> Changes {
+        self.axes.sort_by_key(|axis| axis.option.as_deref() != Some("--architecture"));
+        self
+    }
+
+    /// Returns true if these changes choose the team sizes of `file`.
+    pub(crate) fn states_sizes(&self, file: &ScenarioFile) -> bool {
+        let mut paths = self.settings.iter().chain(&self.axes).map(|change| file.full_path(&change.path));
+        paths.any(|path| path == "sweep" || is_agents(path.strip_prefix("sweep.").unwrap_or(&path)))
+    }
+
     /// Returns the scenario with these changes.
     ///
     /// # Errors
@@ -142,14 +170,18 @@ impl Changes {
     fn apply_settings_for(
         &self,
         file: ScenarioFile,
-        other_teams: impl FnOnce(&ScenarioFile) -> OtherTeams,
+        other_teams: impl Fn(&ScenarioFile) -> OtherTeams,
     ) -> Result<ScenarioFile, Problems> {
         if self.settings.is_empty() {
             return Ok(file);
         }
 
-        let settings: Vec<_> =
+        let mut settings: Vec<_> =
             self.settings.iter().map(|setting| (setting.path.clone(), setting_value(&file, setting))).collect();
+        if let Some((_, model)) = settings.extract_if(.., |(path, _)| path == MODEL_FOR_ALL).last() {
+            settings.extend(file.model_settings(&model, &settings, &other_teams(&file).axes));
+        }
+
         let changed = file.with_typed(&settings, &[]).or_else(|_| other_teams(&file).apply(&file, &settings));
         changed.map_err(|problems| self.blame_options(problems))
     }
@@ -158,7 +190,7 @@ impl Changes {
     fn blame_options(&self, mut problems: Problems) -> Problems {
         for setting in &self.settings {
             if let Some(option) = &setting.option {
-                problems = given_by(option, Some(&setting.path), problems);
+                problems = given_by(option, Some(scenario_key(&setting.path)), problems);
             }
         }
         problems
@@ -190,12 +222,13 @@ impl Changes {
         // An axis of the scenario would override a setting of the same key, so reduce that axis to the value that was
         // set.
         for setting in &self.settings {
-            let path = file.full_path(&setting.path);
+            let key = scenario_key(&setting.path);
+            let path = file.full_path(key);
             // The axis may spell the same key with the prefix `team.`.
             let prefixed_path = format!("team.{path}");
             let is_swept = file.axes().iter().any(|axis| axis.path == path || axis.path == prefixed_path);
             if is_swept {
-                file = file.with_axis(&setting.path, &setting_value(&file, setting))?;
+                file = file.with_axis(key, &setting_value(&file, setting))?;
             }
         }
 

@@ -4,11 +4,14 @@
 //! any format. This module does no I/O. "L11" is its layer in `docs/ARCHITECTURE.md`.
 
 pub(crate) mod accepted;
+pub(crate) mod agent_flag;
 mod answer;
 mod causes;
 mod changes;
+mod curve_laws;
 mod designs;
 mod dropped_files;
+pub(crate) mod equal_tasks;
 mod grounds;
 mod input_kind;
 #[cfg(feature = "recordings")]
@@ -22,15 +25,22 @@ mod response_search;
 mod run;
 mod selection;
 
+#[doc(hidden)]
+pub use agent_flag::with_agent_flag;
 pub use answer::Answer;
 #[doc(hidden)]
 pub use causes::gap_json;
 pub use changes::Changes;
+pub(crate) use changes::scenario_key;
+pub use curve_laws::{CurveLaws, FollowedLaw};
 #[doc(hidden)]
 pub use designs::{ComparedJob, compare_designs};
 #[cfg(feature = "cli")]
 pub(crate) use designs::{design_assumptions, design_notes};
 pub use dropped_files::SortedFiles;
+#[doc(hidden)]
+pub use equal_tasks::DefaultTeams;
+pub use equal_tasks::EqualTasks;
 #[cfg(feature = "cli")]
 pub(crate) use input_kind::InputKind;
 #[cfg(feature = "recordings")]

@@ -4,7 +4,8 @@ use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
 use crate::cli::choosing::compare_designs;
 use crate::cli::choosing::compare_timeline::{TimelineOption, entrants};
 use crate::cli::input::idle_settings;
-use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::input::job_flags::{JobCommand, JobFlags};
+use crate::cli::input::{self, InputFlags};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads;
@@ -22,6 +23,8 @@ pub(in crate::cli) struct CompareCommand {
     #[arg(value_name = "OTHER")]
     others: Vec<String>,
     #[command(flatten)]
+    job_flags: JobFlags,
+    #[command(flatten)]
     input_flags: InputFlags,
     #[command(flatten)]
     prices: PriceArgs,
@@ -30,12 +33,13 @@ pub(in crate::cli) struct CompareCommand {
 }
 
 pub(in crate::cli) fn compare(console: &Console, command: &CompareCommand) -> CommandResult {
-    let CompareCommand { args, others, input_flags, prices, timeline } = command;
+    let CompareCommand { args, others, job_flags, input_flags, prices, timeline } = command;
     if !others.is_empty() {
+        job_flags.refuse_beside_inputs()?;
         return compare_designs::compare(console, args, others, input_flags, prices, timeline);
     }
 
-    let input = Input::open_priced(&args.scenario.scenario, &input_flags.options(), prices)?;
+    let input = job_flags.open(JobCommand::COMPARE, &args.scenario.scenario, &input_flags.options(), prices)?;
     let job_with = |scenario_args: &ScenarioArgs| -> Result<Job, Failure> {
         let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
         Ok(input.job(file))

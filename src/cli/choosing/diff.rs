@@ -4,6 +4,7 @@ use std::path::Path;
 
 use crate::cli::args::{DiffArgs, Format, PriceArgs, ScenarioArgs, TraceArgs};
 use crate::cli::input::idle_settings;
+use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::prices;
 use crate::cli::input::traces;
 use crate::cli::input::{self, Input, InputFlags};
@@ -64,6 +65,8 @@ pub(in crate::cli) struct DiffCommand {
     #[command(flatten)]
     args: DiffArgs,
     #[command(flatten)]
+    job_flags: JobFlags,
+    #[command(flatten)]
     input_flags: InputFlags,
     #[command(flatten)]
     prices: PriceArgs,
@@ -71,9 +74,17 @@ pub(in crate::cli) struct DiffCommand {
 
 pub(in crate::cli) fn diff(console: &Console, command: &DiffCommand) -> CommandResult {
     let args = &command.args;
+    if args.sides.is_empty() {
+        return diff_job(console, command);
+    }
+
     let mut scenarios = Vec::new();
     for path in &args.sides {
         scenarios.push(open_scenario(console, command, path)?);
+    }
+    match scenarios.as_slice() {
+        [Some(scenario)] => command.job_flags.refuse_beside(&scenario.input.file)?,
+        _ => command.job_flags.refuse_beside_inputs()?,
     }
 
     match (scenarios.as_slice(), &args.between) {
@@ -84,6 +95,19 @@ pub(in crate::cli) fn diff(console: &Console, command: &DiffCommand) -> CommandR
             Err(Failure::Usage(format!("{}: {expected}", side_names(args))))
         }
     }
+}
+
+/// Compares two variants of the job that the flags describe.
+fn diff_job(console: &Console, command: &DiffCommand) -> CommandResult {
+    let DiffCommand { args, job_flags, input_flags, prices } = command;
+    let input = job_flags.open(JobCommand::DIFF, "", &input_flags.options(), prices)?;
+    let Some(between) = &args.between else {
+        let message = "--tasks needs two teams to compare, such as --between self_claim,lead_dynamic";
+        return Err(Failure::Usage(message.to_owned()));
+    };
+
+    let file = input.point_between(console, &scenario_args(args, Path::new("")), Some(between))?;
+    diff_variants(console, command, &OpenedScenario { input, file }, between)
 }
 
 /// An argument that names a scenario rather than a recording.
@@ -227,7 +251,8 @@ fn scenario_notes(console: &Console, args: &DiffArgs, input: &Input) -> Vec<Note
         let file = input.point_between(console, given, args.between.as_deref())?;
         Ok(AskedPoints::of_variants(&file, &input::variants(&file, &[], args.between.as_deref())?))
     };
-    idle_settings::notes(&scenario_args(args, &args.sides[0]), &ask, None)
+    let scenario = args.sides.first().cloned().unwrap_or_default();
+    idle_settings::notes(&scenario_args(args, &scenario), &ask, None)
 }
 
 /// Returns the default settings that affect the results of the simulated sides, or `None` if they were not studied.
@@ -286,6 +311,9 @@ fn diff_applications(
 }
 
 fn side_names(args: &DiffArgs) -> String {
+    if args.sides.is_empty() {
+        return "job".to_owned();
+    }
     args.sides.iter().map(|side| side.display().to_string()).collect::<Vec<_>>().join(", ")
 }
 

@@ -5,6 +5,7 @@
 use crate::cli::args::ScenarioArgs;
 use crate::cli::input::agent_flags;
 use crate::cli::terminal::console::Failure;
+use crate::commands::scenario_key;
 use crate::experiment::scenario_notes::{AskedPoints, NO_EFFECT, changes_runs};
 use crate::problem::Note;
 use crate::scenario::OVERRIDDEN;
@@ -27,6 +28,8 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
             && let Ok(without) = ask(&others)
         {
             let flag = agent_flags::as_typed(&setting);
+            let (path, value) = setting.split_once('=').unwrap_or_default();
+            let setting = format!("{}={value}", scenario_key(path));
             match question.idle_setting(&without, &setting, flag.as_deref(), replication) {
                 Some(note) => notes.push(note),
                 None => unnoted.push((question.path_of(&setting), without)),

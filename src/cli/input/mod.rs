@@ -11,12 +11,15 @@ pub(super) mod agent_flags;
 mod changes;
 pub(super) mod examples;
 mod files;
+mod flag_tips;
 mod flags;
 pub(super) mod idle_settings;
+pub(super) mod job_flags;
 mod kind;
 pub(super) mod later_settings;
 mod plan_flags;
 pub(super) mod prices;
+pub(super) mod profile_flag;
 pub(super) mod recorded_sizes;
 pub(super) mod recording;
 pub(super) mod regular_file;
@@ -31,7 +34,7 @@ use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs, TraceArgs};
 use crate::cli::input::recording::Recording;
 use crate::cli::terminal::console::{Console, Failure, repeat_without};
 pub(super) use crate::commands::InputKind;
-use crate::commands::Job;
+use crate::commands::{DefaultTeams, EqualTasks, Job};
 use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};
 use crate::prediction::what_if::SavedScenario;
 use crate::problem::Problems;
@@ -78,11 +81,10 @@ impl Input {
         Input::new(file, recording, hashes).refuse_unused_prices(prices)
     }
 
-    /// Opens a scenario that was generated from flags. `name` stands for it in messages, and the files that settings
-    /// name are read from the working folder.
-    pub(in crate::cli) fn generated(
-        name: &str,
-        yaml: &str,
+    /// Opens the tasks that flags describe. The files that settings name are read from the working folder.
+    fn generated(
+        tasks: &EqualTasks,
+        teams: DefaultTeams,
         options: &InputOptions,
         prices: &PriceArgs,
     ) -> Result<Input, Failure> {
@@ -91,7 +93,7 @@ impl Input {
         }
         let hashes = FileHashes::default();
         let files = hashes.reader(PathBuf::new(), "");
-        let file = ScenarioFile::parse_as(name, yaml.as_bytes(), &files, Registry::default(), options.plan)?;
+        let file = tasks.bare_scenario(teams, &files, Registry::default(), options.plan)?;
         Input::new(file, None, hashes).refuse_unused_prices(prices)
     }
 

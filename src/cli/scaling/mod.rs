@@ -4,5 +4,6 @@ pub(super) mod fit;
 pub(super) mod infer_p;
 pub(super) mod merge;
 pub(super) mod new;
+pub(super) mod new_job;
 pub(super) mod report;
 pub(super) mod sweep;

@@ -3,8 +3,10 @@
 use std::path::Path;
 
 use brooks_scenarios::{STARTERS, Starter};
+use clap::ArgMatches;
 
-use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::scaling::new_job;
+use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::{self, SCENARIOS};
@@ -44,7 +46,29 @@ pub(in crate::cli) fn starters(console: &Console) {
     }
 }
 
-pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
+pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str, matches: &ArgMatches) -> CommandResult {
+    let Some(text) = new_job::scenario_text(console, path, matches)? else { return copy(console, path, from) };
+    if path == Path::new("-") {
+        console.print(&text);
+        return Ok(());
+    }
+
+    create(console, path, &text)?;
+    let file = shell_word(&path.to_string_lossy());
+    console.status(&format!("next: brooks sweep {file}, or for CI: brooks baseline record {file}"));
+    Ok(())
+}
+
+/// Writes a scenario that is named after its file, which must not exist yet.
+fn create(console: &Console, path: &Path, text: &str) -> CommandResult {
+    if path.exists() {
+        return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
+    }
+    console.write(path, with_name_of_file(text, path).as_bytes())
+}
+
+/// Copies a starter or a built-in scenario.
+fn copy(console: &Console, path: &Path, from: &str) -> CommandResult {
     let starter = find_starter(from);
     let (text, appendix) = if let Some(built_in) = library::find_scenario(from) {
         (built_in.text, OPTIONAL_KEYS)
@@ -60,11 +84,7 @@ pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str) -> Command
         console.print(text);
         return Ok(());
     }
-    if path.exists() {
-        return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
-    }
-
-    console.write(path, (with_name_of_file(text, path) + appendix).as_bytes())?;
+    create(console, path, &format!("{text}{appendix}"))?;
 
     if from == DEFAULT_STARTER {
         console.status("This is a job for coding agents. For latency, errors and conflicts, use --from job.");

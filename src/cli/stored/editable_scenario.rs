@@ -29,7 +29,7 @@ pub(in crate::cli) fn write(
     plan: &PlanFile,
 ) -> CommandResult {
     let mut root = root.clone();
-    redirect_files(&mut root, "", &|name| path_from(folder, &home.join(name)));
+    relocate(&mut root, home, folder);
     let body = to_yaml(&root);
     let text = format!("{INTRODUCTION}\n# sweep {}, checksum {}\n{body}", plan.plan, checksum(&body));
 
@@ -78,6 +78,11 @@ fn unedited_sweep(path: &Path) -> Option<String> {
 
 fn checksum(body: &str) -> String {
     sha256(body.as_bytes())[..CHECKSUM_DIGITS].to_owned()
+}
+
+/// Makes the files that a document names relative to `folder` instead of `home`.
+pub(in crate::cli) fn relocate(root: &mut Node, home: &Path, folder: &Path) {
+    redirect_files(root, "", &|name| path_from(folder, &home.join(name)));
 }
 
 /// Replaces the name of each file in `node`, the value of `key`. `new_path` returns `None` for a name that is no file.

@@ -5,6 +5,7 @@ use std::slice::from_ref;
 use crate::architecture::TeachingProtocol;
 use crate::cli::args::{Format, PriceArgs, RunArgs, ScenarioArgs};
 use crate::cli::input::idle_settings;
+use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::{Input, InputFlags};
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::teaching::diagram::DiagramOptions;
@@ -35,6 +36,8 @@ pub(in crate::cli) struct RunCommand {
     #[command(flatten)]
     args: RunArgs,
     #[command(flatten)]
+    job_flags: JobFlags,
+    #[command(flatten)]
     input_flags: InputFlags,
     #[command(flatten)]
     prices: PriceArgs,
@@ -44,11 +47,11 @@ pub(in crate::cli) struct RunCommand {
 
 pub(in crate::cli) fn run(
     console: &Console,
-    RunCommand { args, input_flags, prices, diagram }: &RunCommand,
+    RunCommand { args, job_flags, input_flags, prices, diagram }: &RunCommand,
 ) -> CommandResult {
     // An unknown format of `--trace-out` is reported before the run, not after it.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let input = Input::open_priced(&args.scenario.scenario, &input_flags.options(), prices)?;
+    let input = job_flags.open(JobCommand::RUN, &args.scenario.scenario, &input_flags.options(), prices)?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     if args.step {
         return step_through(console, &file.scenario()?.of_replication(args.replication), args.replication, diagram);
@@ -58,7 +61,7 @@ pub(in crate::cli) fn run(
     let job = input.job(file.clone());
     run.use_task_list_of(&job);
     if console.is_prose() {
-        run.report.anomalies = anomaly_summary(&run.scenario, args, &run.logged.log);
+        run.report.anomalies = anomaly_summary(&run.scenario, args, job_flags, &run.logged.log);
     }
     let RunAnswer { scenario, logged, report, .. } = &run;
     let LoggedRun { facts, log, .. } = run.drawn();
@@ -173,7 +176,7 @@ fn tell_idle_settings(console: &Console, input: &Input, args: &RunArgs) {
 ///
 /// For replication 0, the line also gives the command that shows the anomalies. That command has no `--replication`,
 /// and starts with replication 0.
-fn anomaly_summary(scenario: &Scenario, args: &RunArgs, log: &Log) -> Option<String> {
+fn anomaly_summary(scenario: &Scenario, args: &RunArgs, job_flags: &JobFlags, log: &Log) -> Option<String> {
     if log.entries.len() > MAX_ENTRIES {
         return None;
     }
@@ -186,7 +189,8 @@ fn anomaly_summary(scenario: &Scenario, args: &RunArgs, log: &Log) -> Option<Str
     }
 
     let command = anomalies_command(scenario);
-    let hint = if args.replication == 0 { command } else { String::new() };
+    // `brooks anomalies` does not take the flags of a job.
+    let hint = if args.replication == 0 && job_flags.typed().is_empty() { command } else { String::new() };
     Some(format!("anomalies: {}{hint}", report.found_names()))
 }
 

@@ -5,17 +5,21 @@ pub(in crate::report) static EVERYDAY: &[(&str, &str, &[&str])] = &[
     (
         "429",
         "The HTTP status with which a provider refuses a call over its rate limit. To simulate such refusals, give \
-         `rate_limits` a limit, as in --set requests_per_minute=50. A refused call is sent again as `retry` says. For \
+         `rate_limits` a limit, as in --rate-limit 50. A refused call is sent again as `retry` says. For \
          errors that do not depend on the load, use `api_errors.rate`.",
         &["rate limit", "TPM", "retry storm"],
     ),
     (
         "TPM",
-        "Tokens per minute, a kind of rate limit: --set tokens_per_minute=40k. Providers that count them apart have \
+        "Tokens per minute, a kind of rate limit: --rate-limit tokens=40k sets tokens_per_minute. Providers that count them apart have \
          `input_tokens_per_minute` and `output_tokens_per_minute`. Example: brooks new - --from token-limit",
         &["rate limit", "RPM", "429"],
     ),
-    ("RPM", "Requests per minute, a kind of rate limit: --set requests_per_minute=50.", &["rate limit", "TPM", "429"]),
+    (
+        "RPM",
+        "Requests per minute, a kind of rate limit: --rate-limit 50 sets requests_per_minute.",
+        &["rate limit", "TPM", "429"],
+    ),
     (
         "semaphore",
         "A limit on the calls that are under way at once. If each call is a task, that limit is the number of agents \

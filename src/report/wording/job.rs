@@ -46,14 +46,20 @@ pub(crate) fn job_line(summary: &SweepSummary) -> Option<String> {
         parts.push(plural(summary.agents(0), "agent"));
     }
 
-    let shared: Vec<String> = job.shared.iter().take(MOST_SHARED).map(shared_name).collect();
+    let shared: Vec<String> =
+        job.shared.iter().take(MOST_SHARED).map(|cause| shared_name(cause, &job.minute_limits)).collect();
     let shared = if shared.is_empty() { String::new() } else { format!("; agents share {}", listed(&shared)) };
     Some(one_line(&format!("Job: {}{shared}.", parts.join(", "))).into_owned())
 }
 
-fn shared_name(cause: &Cause) -> String {
+fn shared_name(cause: &Cause, minute_limits: &[(u64, &str)]) -> String {
     match cause.kind.key {
-        "rate_limit" => "one rate limit".to_owned(),
+        "rate_limit" if minute_limits.is_empty() => "one rate limit".to_owned(),
+        "rate_limit" => {
+            let amounts: Vec<String> =
+                minute_limits.iter().map(|&(amount, unit)| plural(number::count(amount), unit)).collect();
+            format!("a rate limit of {} a minute", listed(&amounts))
+        }
         "quota" => "one quota".to_owned(),
         "model_server" => "a model server".to_owned(),
         "tests" => "the test runner".to_owned(),

@@ -17,6 +17,7 @@ mod changes;
 mod opening;
 mod points;
 mod precedence;
+mod repricing;
 
 use std::borrow::Cow;
 use std::sync::Arc;

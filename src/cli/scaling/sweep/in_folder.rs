@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::cli::input::job_flags;
 use crate::cli::scaling::sweep::answer::answer;
-use crate::cli::scaling::sweep::job_flags;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::assemble::assemble;
 use crate::cli::stored::editable_scenario;

@@ -8,25 +8,25 @@ mod crossover;
 mod dry_run;
 mod in_folder;
 mod in_memory;
-pub(in crate::cli) mod job_flags;
 mod job_script;
 mod measured;
 mod overridden;
 mod pilot;
 mod prepare;
-pub(in crate::cli) mod profile_flag;
 mod sensitivity;
 mod show;
 mod stream;
 mod team_sizes;
 mod verify;
 
+use std::path::Path;
+
 use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
+use crate::cli::input::job_flags::{self, JobCommand, JobFlags};
 use crate::cli::input::traces::pilot::asks_for_votes;
-use crate::cli::input::{Input, InputFlags, InputOptions};
-use crate::cli::scaling::sweep::job_flags::JobFlags;
+use crate::cli::input::{Input, InputFlags, InputOptions, profile_flag};
 use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::totals;
@@ -46,10 +46,6 @@ pub(in crate::cli) struct SweepCommand {
     args: SweepArgs,
     #[command(flatten)]
     job_flags: JobFlags,
-    /// Profile of the agents: a name from `brooks list profiles`, or a file such as `brooks calibrate` writes. Other
-    /// settings apply on top of it; a list makes an axis
-    #[arg(long, value_name = "NAME|FILE", help_heading = "Agent model")]
-    profile: Option<String>,
     /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
     #[arg(long, group = "until", conflicts_with = "sensitivity")]
     adaptive: bool,
@@ -72,25 +68,24 @@ impl SweepCommand {
                 args.scenario.set.push(format!("replications={initial_reps}"));
             }
         }
-        if let Some(profile) = &self.profile {
-            profile_flag::expand(profile, &mut args)?;
+        if let Some(profile) = &self.job_flags.profile {
+            let setting =
+                profile_flag::setting(profile, &[Path::new(&args.scenario.scenario)]).map_err(Failure::Usage)?;
+            if !profile_flag::is_list(profile) {
+                args.scenario.set.insert(0, setting);
+            } else if args.questions.find.is_some() {
+                return Err(Failure::Usage("--profile takes one value with --find; --between compares two".to_owned()));
+            } else {
+                args.questions.axis.insert(0, setting);
+            }
         }
         Ok(args)
     }
 
     fn notes_on_overridden_options(&self, file: &ScenarioFile) -> Vec<Note> {
-        let mut flags = self.job_flags.typed();
-        flags.extend(self.profile.iter().map(|value| TypedOption::new("--profile", value, profile_flag::KEY)));
-        overridden::notes(file, &self.args, flags)
+        let flags = self.job_flags.typed().into_iter().map(|(flag, value, key)| TypedOption::new(flag, value, key));
+        overridden::notes(file, &self.args, flags.collect())
     }
-}
-
-/// Lets `--tasks` take the place of the scenario. The released arguments require one, so it defaults to an empty name.
-pub(in crate::cli) fn with_optional_scenario(command: clap::Command) -> clap::Command {
-    let name = command.get_name().to_owned();
-    command
-        .mut_arg("scenario", |scenario| scenario.required(false).default_value("").hide_default_value(true))
-        .override_usage(format!("brooks {name} [OPTIONS] --tasks <N>\n       brooks {name} [OPTIONS] <SCENARIO>"))
 }
 
 pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
@@ -166,14 +161,12 @@ fn check_and_run(planned: PlannedSweep<'_>) -> CommandResult {
 /// votes, the input is read as a pilot.
 fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
     let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
-    if job_flags::replace_scenario(args) {
-        let job = command.job_flags.job()?;
-        return Input::generated("--tasks", &job.to_yaml(), &options, &command.prices);
+    let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
+    if job_flags::replace_scenario(args) || !is_about_votes {
+        return command.job_flags.open(JobCommand::SWEEP, &args.scenario.scenario, &options, &command.prices);
     }
 
-    let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
-    let open = if is_about_votes { Input::open_as_pilot } else { Input::open_priced };
-    let input = open(&args.scenario.scenario, &options, &command.prices)?;
+    let input = Input::open_as_pilot(&args.scenario.scenario, &options, &command.prices)?;
     command.job_flags.refuse_beside(&input.file)?;
     Ok(input)
 }

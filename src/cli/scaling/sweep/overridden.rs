@@ -1,10 +1,11 @@
 //! Notes on options that lose to an axis over the same key.
 //!
-//! An axis beats a single value, and a later axis beats an earlier one. The lists of `--latency`, `--error-rate` and
-//! `--conflict-probability` count as the last axes, and those of all other flags as the first.
+//! An axis beats a single value, and a later axis beats an earlier one. The lists of the agent flags, such as
+//! `--latency`, count as the last axes, and those of all other flags as the first.
 
 use crate::cli::args::SweepArgs;
 use crate::cli::input::agent_flags;
+use crate::commands::scenario_key;
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, one_line};
 use crate::scenario::ScenarioFile;
@@ -23,7 +24,8 @@ impl TypedOption {
     /// Reads a value of `--set` or `--axis`, which one of the agent flags may stand for.
     fn from_setting(option: &str, setting: &str) -> TypedOption {
         let text = agent_flags::as_typed(setting).unwrap_or_else(|| format!("{option} {setting}"));
-        TypedOption { text, path: setting.split('=').next().unwrap_or_default().trim().to_owned() }
+        let path = setting.split('=').next().unwrap_or_default().trim();
+        TypedOption { text, path: scenario_key(path).to_owned() }
     }
 }
 

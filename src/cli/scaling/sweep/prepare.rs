@@ -28,7 +28,7 @@ pub(super) fn with_axes(job: &Job, args: &SweepArgs) -> Result<Job, Failure> {
         };
         changes = changes.axis_by("--axis", path, &values);
     }
-    team_sizes::with_default_sizes(job.with_axes(&changes)?, args)
+    team_sizes::with_default_sizes(job.with_axes(&changes)?, &changes, args)
 }
 
 /// Returns the ends of a range such as `0..0.5`. Returns `None` if it has a comma, a parenthesis or a step.

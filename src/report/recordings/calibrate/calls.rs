@@ -65,7 +65,7 @@ impl CallReport<'_> {
         let options = if self.profile.log.calls_per_task.is_some() {
             "--error-rate or --conflict-probability"
         } else {
-            "--error-rate, --conflict-probability or a limit such as --set requests_per_minute=50"
+            "--error-rate, --conflict-probability or --rate-limit"
         };
         format!(
             "A log cannot show wrong answers, conflicts between tasks, or how the provider behaves at a higher load. The \

@@ -12,6 +12,7 @@ mod diagnosis;
 mod edits;
 mod failures;
 mod ideal;
+mod minute_limits;
 mod remedies;
 mod removal;
 mod robustness;

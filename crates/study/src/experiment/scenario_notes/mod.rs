@@ -4,6 +4,7 @@ mod codes;
 mod full_bucket;
 mod idle_keys;
 mod logged_profiles;
+mod missing_tokens;
 mod model_limits;
 mod price_tiers;
 mod question;

@@ -5,7 +5,8 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{AskedPoints, borrowed, scenario_at};
 use crate::experiment::scenario_notes::{
-    full_bucket, logged_profiles, price_tiers, replaced_parameters, rounded_fraction, token_counts, winners,
+    full_bucket, logged_profiles, missing_tokens, price_tiers, replaced_parameters, rounded_fraction, token_counts,
+    winners,
 };
 use crate::experiment::{Replications, independent_errors, oversized_calls};
 use crate::problem::Note;
@@ -48,6 +49,7 @@ pub(super) fn notes(question: &AskedPoints) -> Vec<Note> {
     notes.extend(unused_recovery_notes(&specs));
     notes.extend(file.key_notes(&specs));
     notes.extend(file.guessed_prices());
+    notes.extend(missing_tokens::note(question));
     // The first point is the largest team.
     if let Some(largest) = scenarios.first() {
         notes.extend(last_attempt_note(file, largest));

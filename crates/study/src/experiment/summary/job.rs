@@ -25,6 +25,8 @@ pub struct JobFacts {
     pub serial: (f64, f64),
     /// The capacities that the agents compete for at every point.
     pub shared: Vec<Cause>,
+    /// What the only rate limit allows in a minute at every point, each amount with its unit.
+    pub minute_limits: Vec<(u64, &'static str)>,
     /// True if the job is `workload.amdahl`, whose key `free` decides whether tasks run beside the serial ones.
     pub is_amdahl_workload: bool,
 }
@@ -54,6 +56,7 @@ impl JobFacts {
 
         let mut shared = jobs.first()?.shared.clone();
         shared.retain(|cause| jobs.iter().all(|job| job.shared.contains(cause)));
+        let has_same_limits = jobs.iter().all(|job| job.minute_limits == jobs[0].minute_limits);
         Some(JobFacts {
             tasks: range(&jobs, |job| job.tasks),
             is_drawn: jobs.iter().any(|job| job.is_drawn),
@@ -61,6 +64,7 @@ impl JobFacts {
             is_scaled,
             serial: range(&jobs, |job| job.serial),
             shared,
+            minute_limits: if has_same_limits { jobs[0].minute_limits.clone() } else { Vec::new() },
             is_amdahl_workload: store.source.scenario()?.root().get("workload.amdahl").is_some(),
         })
     }

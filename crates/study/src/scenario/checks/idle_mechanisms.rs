@@ -208,7 +208,7 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         ]),
         is_idle: reads_nothing,
         unless: &["profile.tokens.system"],
-        note: "{}: calls have no input tokens to count; set tokens.system in the profile to the length of the prompt",
+        note: "{}: calls have no input tokens to count; give the length of the prompt with --input-tokens or tokens.system",
     },
     IdleMechanism {
         trigger: Trigger::Values("metric", &["cost"]),

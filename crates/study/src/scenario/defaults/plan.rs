@@ -39,10 +39,8 @@ impl ScenarioFile {
         }
 
         let model = PriceFile::DEFAULT_MODEL;
-        let text = format!(
-            "costs assume the list prices of {model}; for another model, run or record with \
-             --set 'prices={{model: NAME}}'"
-        );
+        let text =
+            format!("costs assume the list prices of {model}; for another model, run or record with --model NAME");
         Some(Note::new("prices", text).with_key("prices"))
     }
 

@@ -112,12 +112,25 @@ impl FromStr for SharedFiles {
     }
 }
 
-/// Rate limits per minute, parsed from text such as `requests=50,input=450k,output=90k` or `tokens=2M,cached`.
+/// Rate limits per minute, parsed from text such as `requests=50,input=450k,output=90k` or `tokens=2M,cached`. A bare
+/// number counts requests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MinuteLimits {
     /// Scenario keys and their values.
     pub(super) limits: Vec<(&'static str, u64)>,
     pub(super) counts_cached: bool,
+}
+
+impl MinuteLimits {
+    /// Returns the keys of a rate limit with their values.
+    #[doc(hidden)]
+    pub fn settings(&self) -> Vec<(&'static str, String)> {
+        let mut settings: Vec<_> = self.limits.iter().map(|&(key, amount)| (key, amount.to_string())).collect();
+        if self.counts_cached {
+            settings.push(("counts_cached", "true".to_owned()));
+        }
+        settings
+    }
 }
 
 impl FromStr for MinuteLimits {
@@ -126,8 +139,11 @@ impl FromStr for MinuteLimits {
     fn from_str(text: &str) -> Result<MinuteLimits, String> {
         let mut limits = Vec::new();
         let mut counts_cached = false;
-        for part in text.split(',') {
-            let (name, value) = part.split_once('=').unwrap_or((part, "true"));
+        for (index, part) in text.split(',').enumerate() {
+            // A later number has no name of its own: `tokens=40,500` must not allow 500 requests.
+            let is_bare_number = index == 0 && quantity::count(part).is_ok();
+            let unnamed = if is_bare_number { ("requests", part) } else { (part, "true") };
+            let (name, value) = part.split_once('=').unwrap_or(unnamed);
             let key = match name.trim().trim_end_matches("_per_minute") {
                 "requests" | "rpm" => "requests_per_minute",
                 "tokens" | "tpm" => "tokens_per_minute",

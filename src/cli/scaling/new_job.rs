@@ -1,0 +1,173 @@
+//! `brooks new FILE --tasks N`: the job that flags describe, as a commented scenario.
+
+use std::path::{Path, PathBuf};
+
+use clap::{ArgMatches, Args, Command, FromArgMatches};
+
+use crate::cli::input::job_flags::JobFlags;
+use crate::cli::input::{self, profile_flag};
+use crate::cli::stored::editable_scenario;
+use crate::cli::terminal::console::{Console, Failure};
+use crate::commands::equal_tasks::{DEFAULT_TEAM, PROFILE_KEY};
+use crate::commands::{Job, NoteScope};
+use crate::scenario::{Node, NodeKey, NodeKind, TEAM_SIZE, to_yaml};
+
+const INTRODUCTION: &str =
+    "# How many agents should work on this job? Edit the numbers, then run `brooks sweep` on this file.";
+const NO_TASKS: &str = "these options describe a job of equal tasks, so they need --tasks:
+  brooks new job.yaml --tasks 200 --serial 10% --latency 30s --error-rate 0.1";
+
+/// The column at which comments start.
+const COMMENT_COLUMN: usize = 36;
+/// The comments on keys. A section that contains one of these keys gets a line for each of its keys.
+const COMMENTS: [(&str, &str); 21] = [
+    ("workload.amdahl.tasks", "number of equal tasks"),
+    ("workload.amdahl.parallel_fraction", "1 minus the share of tasks that run one after another"),
+    ("workload.amdahl.free", "when the parallel tasks can start, relative to the serial ones"),
+    ("team.agents", "the team size for `brooks run`, `compare` and `diff`"),
+    ("team.profile.base", "the profile that the keys below change"),
+    ("team.profile.latency", "time of a task"),
+    ("team.profile.error_rate", "chance that an attempt is wrong and is done again"),
+    ("team.profile.conflict_probability", "chance of a conflict with each task that is accepted meanwhile"),
+    ("team.profile.tokens.system", "the prompt of each call"),
+    ("team.profile.tokens.output", "what an agent writes for one task"),
+    ("team.profile.prices", "these take precedence over the prices of the scenario"),
+    ("architecture", "how the agents divide the tasks"),
+    ("prices.model", "sets only the prices"),
+    ("rate_limits", "what the provider allows the whole team"),
+    ("replications", "runs of each team"),
+    ("seed", "the same seed gives the same results"),
+    ("sweep", "`brooks sweep` tries every combination"),
+    ("sweep.agents", "team sizes"),
+    ("sweep.architecture", "ways to divide the tasks"),
+    ("sweep.workload.amdahl.tasks", "these replace the number above"),
+    ("sweep.workload.amdahl.parallel_fraction", "these replace the fraction above"),
+];
+
+#[derive(Debug, Args)]
+struct NewJob {
+    #[command(flatten)]
+    flags: JobFlags,
+    /// Team sizes to sweep: 1,2,4 or 1..8 [default: those of brooks sweep]
+    #[arg(short = 'n', long)]
+    agents: Option<String>,
+    /// Architectures to sweep: preassigned,self_claim or all
+    #[arg(short, long, alias = "architectures")]
+    architecture: Option<String>,
+    /// Set a scenario key, repeatable: --set team.profile.crash_rate=0.01
+    #[arg(long, value_name = "PATH=VALUE")]
+    set: Vec<String>,
+    /// Sweep a scenario key, repeatable: --axis scaling=fixed,scaled
+    #[arg(long, value_name = "PATH=VALUES")]
+    axis: Vec<String>,
+    /// Runs of each team
+    #[arg(short, long)]
+    reps: Option<String>,
+}
+
+/// Adds the options to `brooks new`, whose released arguments are frozen.
+pub(in crate::cli) fn declare(new: Command) -> Command {
+    NewJob::augment_args(new).mut_arg("tasks", |tasks| tasks.requires("path").conflicts_with("from"))
+}
+
+/// Returns the text of the scenario that the options describe, or `None` if there are no such options. The files that
+/// it names are relative to the folder of `path`.
+pub(in crate::cli) fn scenario_text(
+    console: &Console,
+    path: &Path,
+    matches: &ArgMatches,
+) -> Result<Option<String>, Failure> {
+    let Some(given) = matches.subcommand_matches("new") else { return Ok(None) };
+    let options = NewJob::from_arg_matches(given).map_err(|error| Failure::Usage(error.to_string()))?;
+    if options.is_empty() {
+        return Ok(None);
+    }
+
+    let job = options.job(console)?;
+    console.tell_later(job.notes_on(NoteScope::Settings));
+    let mut root = document(&job);
+    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
+        // A relative path can be computed only from a folder that exists.
+        std::fs::create_dir_all(folder).map_err(|error| Failure::Io { path: folder.to_owned(), error })?;
+        editable_scenario::relocate(&mut root, Path::new(""), folder);
+    }
+
+    let mut lines = vec![INTRODUCTION.to_owned()];
+    add_section(&mut lines, &root, "", "");
+    Ok(Some(lines.join("\n") + "\n"))
+}
+
+impl NewJob {
+    fn is_empty(&self) -> bool {
+        let has_teams = self.agents.is_some() || self.architecture.is_some() || self.reps.is_some();
+        self.flags.typed().is_empty() && self.set.is_empty() && self.axis.is_empty() && !has_teams
+    }
+
+    fn job(&self, console: &Console) -> Result<Job, Failure> {
+        let Some(tasks) = self.flags.equal_tasks()? else { return Err(Failure::Usage(NO_TASKS.to_owned())) };
+
+        let mut settings = self.set.clone();
+        let mut axes = self.axis.clone();
+        if let Some(profile) = &self.flags.profile {
+            let options = if profile_flag::is_list(profile) { &mut axes } else { &mut settings };
+            options.insert(0, profile_flag::setting(profile, &[]).map_err(Failure::Usage)?);
+        }
+
+        let mut changes = input::axes(&settings, self.agents.as_deref(), self.architecture.as_deref())?;
+        if let Some(reps) = &self.reps {
+            changes = changes.set_by("--reps", "replications", reps);
+        }
+        let changes = input::with_axis_options(input::with_seed(changes, console.seed), &axes)?;
+        Ok(tasks.with(&changes).job_with_files(&input::files(PathBuf::new(), ""))?)
+    }
+}
+
+/// Returns the document of a job, in which `brooks run` finds the same team as in the flags.
+fn document(job: &Job) -> Node {
+    let file = job.scenario();
+    let mut team = Vec::new();
+    if file.root().get(TEAM_SIZE).is_none() {
+        team.push((TEAM_SIZE.to_owned(), DEFAULT_TEAM.to_string()));
+    }
+    for axis in file.axes().iter().filter(|axis| [TEAM_SIZE, "architecture"].contains(&axis.path.as_str())) {
+        if let [only] = &axis.values[..] {
+            team.push((axis.path.clone(), only.to_string()));
+        }
+    }
+    // Listed members may need a larger team, and then decide its size themselves.
+    let mut root = file.with(&team).as_ref().unwrap_or(file).root().clone();
+
+    // This label only keeps an empty profile from being the default one.
+    if root.get(PROFILE_KEY).is_some_and(|profile| profile.entries().len() > 1) {
+        root.remove(PROFILE_KEY, &|key| key == "origin");
+    }
+    if let NodeKind::Map(entries) = &mut root.kind {
+        entries.sort_by_key(|(key, _)| key.name == "sweep");
+    }
+    root
+}
+
+/// Adds the lines for the keys of `section`, whose paths start with `prefix`.
+fn add_section(lines: &mut Vec<String>, section: &Node, prefix: &str, indent: &str) {
+    for (key, value) in section.entries() {
+        let path = format!("{prefix}{}", key.name);
+        let inner_prefix = format!("{path}.");
+        let first_line = lines.len();
+
+        let has_inner_comments = COMMENTS.iter().any(|(commented, _)| commented.starts_with(&inner_prefix));
+        if has_inner_comments && !value.entries().is_empty() {
+            lines.push(format!("{indent}{}:", key.name));
+            add_section(lines, value, &inner_prefix, &format!("{indent}  "));
+        } else {
+            lines.extend(entry_text(key, value).lines().map(|line| format!("{indent}{line}")));
+        }
+
+        if let Some((_, comment)) = COMMENTS.iter().find(|(commented, _)| *commented == path) {
+            lines[first_line] = format!("{:COMMENT_COLUMN$} # {comment}", lines[first_line]);
+        }
+    }
+}
+
+fn entry_text(key: &NodeKey, value: &Node) -> String {
+    to_yaml(&Node::new(NodeKind::Map(vec![(key.clone(), value.clone())])))
+}

@@ -1,0 +1,133 @@
+//! The main numbers of the agents and their provider, and the scenario keys that they set.
+//!
+//! Each is a flag of the command line, a method of `EqualTasks` and a keyword in Python.
+
+use crate::commands::changes::{Changes, MODEL_FOR_ALL};
+use crate::problem::{Problem, Problems};
+use crate::scenario::{MinuteLimits, has_several_values, missing_step};
+
+pub(super) const ONLY_ONE_VALUE: &str = "only a sweep takes a list or a range";
+
+/// The flags, in the order of their axes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum AgentFlag {
+    Latency,
+    ErrorRate,
+    ConflictProbability,
+    Model,
+    InputTokens,
+    OutputTokens,
+    RateLimit,
+}
+
+/// A setting or an axis that a flag stands for.
+pub(crate) struct FlagSetting {
+    pub(crate) flag: AgentFlag,
+    pub(crate) path: &'static str,
+    pub(crate) value: String,
+    /// The part of the flag's value that this setting comes from, for messages.
+    pub(crate) typed: String,
+}
+
+impl FlagSetting {
+    pub(crate) fn is_axis(&self) -> bool {
+        has_several_values(&self.value)
+    }
+}
+
+impl AgentFlag {
+    pub(crate) const ALL: [AgentFlag; 7] = [
+        AgentFlag::Latency,
+        AgentFlag::ErrorRate,
+        AgentFlag::ConflictProbability,
+        AgentFlag::Model,
+        AgentFlag::InputTokens,
+        AgentFlag::OutputTokens,
+        AgentFlag::RateLimit,
+    ];
+
+    pub(super) fn named(name: &str) -> Result<AgentFlag, Problems> {
+        AgentFlag::ALL.into_iter().find(|flag| flag.name() == name).ok_or_else(|| invalid(name, "unknown flag"))
+    }
+
+    /// Returns the name without its dashes.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            AgentFlag::Latency => "latency",
+            AgentFlag::ErrorRate => "error-rate",
+            AgentFlag::ConflictProbability => "conflict-probability",
+            AgentFlag::Model => "model",
+            AgentFlag::InputTokens => "input-tokens",
+            AgentFlag::OutputTokens => "output-tokens",
+            AgentFlag::RateLimit => "rate-limit",
+        }
+    }
+
+    /// Returns the path that a plain value sets.
+    pub(crate) fn path(self) -> &'static str {
+        match self {
+            AgentFlag::Latency => "team.profile.latency.task",
+            AgentFlag::ErrorRate => "team.profile.error_rate",
+            AgentFlag::ConflictProbability => "team.profile.conflict_probability",
+            AgentFlag::Model => MODEL_FOR_ALL,
+            AgentFlag::InputTokens => "team.profile.tokens.system",
+            AgentFlag::OutputTokens => "team.profile.tokens.output",
+            // The short path is refused if a scenario has several limits that it could mean.
+            AgentFlag::RateLimit => "requests_per_minute",
+        }
+    }
+
+    /// Returns the settings or the axis that the flag stands for, or the reason why `value` is invalid.
+    pub(crate) fn settings(self, value: &str) -> Result<Vec<FlagSetting>, String> {
+        if self == AgentFlag::Model && has_several_values(value) {
+            return Err("expected one name; brooks sweep compares several with --axis prices.model=A,B".to_owned());
+        }
+        if self == AgentFlag::RateLimit && value.contains('=') {
+            return Ok(named_limits(&value.parse()?));
+        }
+
+        // A range goes in steps of 1 by default, so `0..0.3` would be only 0.
+        let with_step = missing_step(value).map_or_else(|| value.to_owned(), |step| format!("{value} by {step}"));
+        Ok(vec![FlagSetting { flag: self, path: self.path(), value: with_step, typed: value.to_owned() }])
+    }
+
+    /// Adds the settings or the axis that the flag stands for.
+    pub(super) fn add_to(self, mut changes: Changes, value: &str, allows_axis: bool) -> Result<Changes, Problems> {
+        let option = format!("--{}", self.name());
+        for setting in self.settings(value).map_err(|why| invalid(self.name(), &why))? {
+            if !setting.is_axis() {
+                changes = changes.set_by(&option, setting.path, &setting.value);
+            } else if allows_axis {
+                changes = changes.axis_by(&option, setting.path, &setting.value);
+            } else {
+                return Err(invalid(self.name(), ONLY_ONE_VALUE));
+            }
+        }
+        Ok(changes)
+    }
+}
+
+/// Adds a flag such as `rate-limit` to the changes of a scenario. A list or a range makes an axis.
+///
+/// # Errors
+///
+/// An unknown name, or a value that the flag does not take.
+#[doc(hidden)]
+pub fn with_agent_flag(changes: Changes, name: &str, value: &str) -> Result<Changes, Problems> {
+    let allows_axis = true;
+    AgentFlag::named(name)?.add_to(changes, value, allows_axis)
+}
+
+/// Returns an error in the value of a flag.
+pub(super) fn invalid(flag: &str, message: &str) -> Problems {
+    Problems::one(Problem::new("usage", &format!("--{flag}"), 0, "", message, ""))
+}
+
+fn named_limits(limits: &MinuteLimits) -> Vec<FlagSetting> {
+    let mut settings = Vec::new();
+    for (path, value) in limits.settings() {
+        let typed = format!("{}={value}", path.trim_end_matches("_per_minute"));
+        settings.push(FlagSetting { flag: AgentFlag::RateLimit, path, value, typed });
+    }
+    settings
+}
