@@ -194,6 +194,24 @@ workload: { amdahl: { tasks: 12, parallel_fraction: 0.75, free: after } }
 team: { profile: from-calls.yaml }
 sweep: { agents: [1, 2, 4] }
 """
+# The rate limit flattens the curve, so that several teams do almost the same work per hour.
+GROWING = """\
+name: growing
+workload: { amdahl: { tasks: 10, parallel_fraction: 0.9, free: after } }
+scaling: scaled
+team: { profile: { latency: "lognormal(mean=30s, cv=0.3)", error_rate: 0.1 } }
+architecture: self_claim
+rate_limits: [{ requests_per_minute: 6, when_limited: wait }]
+sweep: { agents: [1, 2, 4, 8] }
+"""
+TIMINGS = "workers,seconds\n" + "".join(
+    f"{workers},{(10 + 90 / workers) * noise:.2f}\n" for noise in [0.99, 1.0, 1.02, 0.98] for workers in [1, 2, 4, 8]
+)
+# Each release takes these recordings from the fixtures of the first release that had them.
+RECORDINGS = [
+    Path(__file__).with_name("83d8e53d") / name
+    for name in ["hyperfine.json", "workers.csv", "workers-refused.csv", "workers-queued.csv"]
+]
 FLAGS = "--tasks 12 --serial 25% --latency 30s --error-rate 0.1"
 # A log that only a mapping can read: ten requests of two calls, of which some fail.
 MAPPED_LOG = "".join(
@@ -276,6 +294,15 @@ WRITERS = [
     "sweep --tasks 12 --profile from-calls.yaml -r 10 -o profile-sweep",
     "sweep resolved.yaml -o resolved-sweep",
     *(f"baseline record {name}.yaml -o settled/{name}.json" for name in ["logged", "steady", "resolved"]),
+    "baseline record timings.csv -o timed/timings.json",
+    "baseline record hyperfine.json -o timed/hyperfine.json",
+    "baseline record workers.csv --reps 10 -o workers/workers.json",
+    "sweep workers.csv -r 5 -o workers-sweep",
+    *(f"calibrate workers-{name}.csv -o {name}.yaml" for name in ["queued", "refused"]),
+    *(f"baseline record uses-{name}.yaml --reps 10 -o workers/{name}.json" for name in ["queued", "refused"]),
+    "baseline record growing.yaml --reps 30 -o growing/growing.json",
+    "sweep growing.yaml -r 10 -o growing-sweep",
+    "sweep growing.yaml --adaptive -o growing-adaptive",
 ]
 READERS = [
     "run mine.yaml",
@@ -358,7 +385,13 @@ READERS = [
     "calibrate calls.csv -o from-calls-again.yaml",
     "sweep resolved.yaml",
     *(f"report {name}-sweep" for name in ["flags", "profile", "resolved"]),
-    "check --baselines settled",
+    *(f"check --baselines {name}" for name in ["settled", "timed", "workers", "growing"]),
+    *(f"report {name}" for name in ["workers-sweep", "growing-sweep", "growing-adaptive"]),
+    *(f"{command} workers.csv" for command in ["replay", "analyze", "run"]),
+    "sweep workers.csv -r 5",
+    "sweep growing.yaml -r 10",
+    "calibrate workers-queued.csv -o queued-again.yaml",
+    f"optimal {FLAGS} --max-agents 4 --deadline 10m",
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
@@ -466,6 +499,13 @@ def main() -> None:
     shutil.copy(Path(sys.argv[2]) / "traces/support.steps.jsonl.zst", folder)
     spans = Path(sys.argv[2]) / "tests/workflows/agent-framework-graph.otlp.jsonl.gz"
     shutil.copy(spans, folder / "spans.otlp.jsonl.gz")
+    (folder / "growing.yaml").write_text(GROWING)
+    (folder / "timings.csv").write_text(TIMINGS)
+    for name in ["queued", "refused"]:
+        job = PROFILED.replace("PROFILE", f"{name}.yaml").replace("[1, 3]", "[1, 3, 6]")
+        (folder / f"uses-{name}.yaml").write_text(f"name: uses-{name}\n{job}")
+    for recording in RECORDINGS:
+        shutil.copy(recording, folder)
     for line in WRITERS:
         run(line, folder).check_returncode()
     record_profiles(Path(sys.argv[2]), folder)

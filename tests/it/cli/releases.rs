@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 11] = [
+const RELEASES: [(&str, u32); 12] = [
     ("3cb26da", 1),
     ("bcbf2db", 2),
     ("39cf432", 3),
@@ -23,6 +23,7 @@ const RELEASES: [(&str, u32); 11] = [
     ("58d864ca", 9),
     ("a960f93f", 10),
     ("67206953", 11),
+    ("83d8e53d", 12),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -200,9 +201,41 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_a960f93f() {
 }
 
 #[test]
-#[ignore = "left to CI: runs many commands"]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_67206953() {
     assert_interface_remains("67206953", true);
+}
+
+#[test]
+#[ignore = "left to CI: runs many commands"]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_83d8e53d() {
+    assert_interface_remains("83d8e53d", true);
+}
+
+#[test]
+#[ignore = "left to CI: an older release"]
+fn slow_a_baseline_from_model_version_12_passes_on_unchanged_inputs() {
+    let folder = fixtures("83d8e53d");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings curves settled timed workers growing";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn sweeps_of_a_pool_and_a_growing_job_from_model_version_12_keep_their_rows() {
+    let folder = fixtures("83d8e53d");
+
+    for name in ["workers-sweep", "growing-sweep", "growing-adaptive"] {
+        let stored = table(&folder.path().join(name).join("sweep.csv"));
+        brooks(&format!("merge {name} -o {name}-merged")).within(&folder).run().done();
+        let merged = table(&folder.path().join(format!("{name}-merged/sweep.csv")));
+        assert!(!stored.is_empty(), "{name}");
+        assert_eq!(stored, merged, "{name}");
+    }
 }
 
 #[test]
