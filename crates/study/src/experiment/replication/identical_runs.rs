@@ -7,7 +7,7 @@
 use crate::engine::Time;
 use crate::simulation::{DependencyCheck, Pacing};
 use crate::spec::{Rules, Spec};
-use crate::team::{Agent, Batching, Consistency, Fallibility, Latency, Profile, Role, Variation};
+use crate::team::{Agent, Batching, Consistency, Fallibility, Latency, Profile, Role, Tokens, Variation};
 use crate::workload::{Task, TaskGraph};
 
 /// Returns true if the figures of a completed run cannot depend on its random numbers.
@@ -35,22 +35,51 @@ fn has_equal_constant_agents(team: &[Agent]) -> bool {
 
 /// Returns true if every call of an agent takes the same time and tokens, whatever the agent has done before.
 fn is_constant(profile: &Profile) -> bool {
-    let Latency::PerTask { task, idle } = &profile.latency else { return false };
-    let has_constant_times =
-        task.is_constant() && idle.is_constant() && profile.tool.is_none() && profile.variation == Variation::default();
+    // Every field is named, so that a new one does not compile until it is judged here.
+    let Profile {
+        name: _,
+        latency,
+        spread: _,
+        reading: _,
+        variation,
+        tool,
+        tokens,
+        batching,
+        fallibility,
+        prices: _,
+        learned_policy,
+        learned,
+    } = profile;
 
-    let tokens = &profile.tokens;
-    let has_constant_prompt = tokens.history_limit == 0
-        && tokens.briefing == 0
-        && !tokens.reads_dependencies
-        && tokens.cache_lifetime.is_none();
+    let Latency::PerTask { task, idle } = latency else { return false };
+    let has_constant_times =
+        task.is_constant() && idle.is_constant() && tool.is_none() && *variation == Variation::default();
 
     has_constant_times
-        && has_constant_prompt
-        && profile.batching == Batching::default()
-        && profile.fallibility == Fallibility::default()
-        && profile.learned_policy.is_none()
-        && profile.learned.is_none()
+        && has_constant_prompt(tokens)
+        && *batching == Batching::default()
+        && *fallibility == Fallibility::default()
+        && learned_policy.is_none()
+        && learned.is_none()
+}
+
+/// Returns true if the input of a call does not depend on the agent's earlier calls.
+fn has_constant_prompt(tokens: &Tokens) -> bool {
+    let Tokens {
+        system: _,
+        board_per_task: _,
+        per_message: _,
+        briefing,
+        reads_dependencies,
+        per_artifact: _,
+        history_limit,
+        verbosity: _,
+        overhead: _,
+        cached_share: _,
+        cache_lifetime,
+    } = *tokens;
+
+    history_limit == 0 && briefing == 0 && !reads_dependencies && cache_lifetime.is_none()
 }
 
 fn has_equal_tasks(graph: &TaskGraph) -> bool {
