@@ -197,6 +197,11 @@ fn sweep_prints_no_loss_shares_beside_the_ranking_of_causes() {
     let screen =
         |more: &str| brooks(&format!("sweep - -n 1,4,8 -a preassigned -r 6 {more}")).stdin(job.as_bytes()).run().done();
     for text in [screen(""), screen("-v")] {
-        assert!(text.contains("Bottleneck") && !text.contains("losing") && !text.contains("shares add up"), "{text}");
+        // A second account of the losses would name each cause again.
+        let text = flat(&text);
+        assert!(text.contains("Bottleneck"), "{text}");
+        for cause in ["variable task times", "fixed assignment"] {
+            assert_eq!(text.matches(cause).count(), 1, "{cause}: {text}");
+        }
     }
 }
