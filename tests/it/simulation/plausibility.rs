@@ -40,7 +40,6 @@ fn of_all(world: &Scenario, of: fn(&Metrics) -> f64) -> Vec<f64> {
 
 /// The spread of tasks grows to a sigma of 3; no replication passes min(n, T1/Tinf) of the durations that it drew.
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn speedup_never_exceeds_work_span_bound() {
     for sigma in [0.0, 0.5, 1.0, 2.0, 3.0] {
         for agents in SIZES.into_iter().filter(|&agents| worlds::is_slow() || agents <= 16) {

@@ -52,7 +52,6 @@ proptest! {
     /// max(T1/n, Tinf) <= Tn for whoever works how; and Tn <= T1/n + (1 - 1/n) Tinf (Graham, Brent) for a team that
     /// leaves nobody idle while there is something to do.
     #[test]
-    #[ignore = "left to CI: a large sample"]
     fn slow_the_makespan_respects_the_work_span_and_graham_bounds(specs in graph(), agents in 1..7usize) {
         let steady = a_token_a_second();
         let varied = Profile::with_latency("varied", Dist::Lognormal { mu: 2.0, sigma: 1.0 });

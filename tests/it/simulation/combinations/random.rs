@@ -229,13 +229,11 @@ fn incomplete(_: &Case, (metrics, log): &(Metrics, Log), _: &Samplers) -> Option
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn every_run_completes_and_accounts_for_all_time() {
     check_cases(crate::support::worlds::sample(150, 400), incomplete);
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn neutral_settings_do_not_change_run_results() {
     check_cases(50, |case, (base, _), samplers| {
         NEUTRAL.iter().filter(|(_, unless)| !case.has_any(unless)).find_map(|&(setting, _)| {
@@ -247,7 +245,6 @@ fn neutral_settings_do_not_change_run_results() {
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn renaming_files_does_not_change_run_results() {
     check_cases(50, |case, (base, _), samplers| {
         let renamed = run(&case.scenario.to_string().replace("\"file", "\"renamed"), samplers).expect("still valid");
@@ -270,7 +267,6 @@ fn renaming_tasks_changes_nothing_without_random_draws() {
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn scaling_all_durations_scales_the_makespan() {
     check_cases(50, |case, (base, _), samplers| {
         let text = case.scenario.to_string();

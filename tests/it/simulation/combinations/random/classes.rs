@@ -16,13 +16,11 @@ const LANE_PIXELS: f64 = 820.0;
 const PIXELS_PER_BAR: f64 = 0.1;
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn categories_of_agent_time_add_up_to_the_run_totals() {
     check_cases(crate::support::worlds::sample(100, 200), |_, (metrics, log), _| against_budget(metrics, log));
 }
 
 #[test]
-#[ignore = "left to CI: a large sample"]
 fn categories_of_agent_time_add_up_in_runs_stopped_by_a_limit() {
     let limited = |number, density| {
         let mut case = Case::new(number, density);
