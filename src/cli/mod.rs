@@ -27,7 +27,7 @@ use clap::{ArgMatches, FromArgMatches};
 
 use crate::cli::choosing::{compare, diff, optimal};
 use crate::cli::command_line::{AnyCommand, CommandLine};
-use crate::cli::input::{agent_flags, later_settings};
+use crate::cli::input::agent_flags;
 use crate::cli::planning::{forecast, plan};
 use crate::cli::recordings::{analyze, calibrate, import, replay, validate};
 use crate::cli::regressions::{baseline, check};
@@ -35,6 +35,7 @@ use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
 use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::{arguments, console, interrupt};
+use crate::problem::Note;
 
 pub use bindings::recorded_runs;
 #[doc(hidden)]
@@ -64,7 +65,7 @@ fn execute() -> u8 {
     #[cfg(target_os = "linux")]
     interrupt::respect_nohup();
 
-    let (cli, matches) = match parse() {
+    let (cli, matches, notes) = match parse() {
         Ok(parsed) => parsed,
         Err(error) => {
             return match console::usage(&error) {
@@ -76,7 +77,7 @@ fn execute() -> u8 {
     };
 
     let console = Console::new(&cli.global);
-    console.tell_later(later_settings::notes());
+    console.tell_later(notes);
     let result = match &cli.command {
         None => {
             print_choices(&console, &matches);
@@ -103,12 +104,12 @@ fn execute() -> u8 {
 
 /// Parses the arguments. `brooks list` and `brooks new` without an argument yield no command; the caller then prints
 /// the choices.
-fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
+fn parse() -> Result<(CommandLine, ArgMatches, Vec<Note>), clap::Error> {
     let mut definition = command_line::definition();
     if !arguments::all().any(|word| word == "--help") {
         definition = short_help::apply(definition.override_help(help::short()));
     }
-    let matches = agent_flags::parse(definition, arguments::all().collect())?;
+    let (matches, notes) = agent_flags::parse(definition, arguments::all().collect())?;
 
     let lacks_choice = match matches.subcommand() {
         Some(("list", given)) => !given.contains_id("table"),
@@ -120,7 +121,7 @@ fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
     } else {
         CommandLine::from_arg_matches(&matches)?
     };
-    Ok((cli, matches))
+    Ok((cli, matches, notes))
 }
 
 fn print_choices(console: &Console, matches: &ArgMatches) {
@@ -134,7 +135,7 @@ fn print_choices(console: &Console, matches: &ArgMatches) {
 /// Runs a command of a lesson, program name first, and returns what it prints.
 fn output_of(words: &[&str]) -> Result<String, Failure> {
     let invalid = |error: clap::Error| Failure::Usage(error.to_string());
-    let matches =
+    let (matches, _notes) =
         agent_flags::parse(command_line::definition(), words.iter().map(Into::into).collect()).map_err(invalid)?;
     let cli = CommandLine::from_arg_matches(&matches).map_err(invalid)?;
 

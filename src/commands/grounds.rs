@@ -26,13 +26,11 @@ pub(super) struct Grounds {
 impl Grounds {
     pub(super) fn of_sweep(result: &SweepResult, findings: &Findings) -> Grounds {
         let Some(file) = findings.focus.source.scenario() else { return Grounds::default() };
-        // If the sweep covers several conditions, the middle one represents them all.
-        let advised_rows = &findings.decision.advised;
-        let row = advised_rows.get(advised_rows.len() / 2).map(|advised| advised.row);
+        let advised: Vec<usize> = findings.decision.advised.iter().map(|advised| advised.row).collect();
 
         Grounds {
             question: Some(AskedPoints::of_rows(file, result)),
-            teams: Some(StudiedTeams::of_rows(file, result, row)),
+            teams: Some(StudiedTeams::of_sweep(file, result, &findings.summary, &advised)),
             ..Grounds::default()
         }
     }

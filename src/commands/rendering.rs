@@ -57,6 +57,13 @@ impl<'a> Rendering<'a> {
         assumptions::assumed_line(&self.assumptions_not_in_doubts())
     }
 
+    /// Ends a document with the assumptions.
+    pub(crate) fn add_assumptions(&self, document: &mut Document, detail: Detail) {
+        // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.
+        let shown = if detail.is_screen() { self.assumptions_not_in_doubts() } else { self.assumptions().to_vec() };
+        assumptions::add(document, &shown, detail);
+    }
+
     /// Returns the assumptions that are not already mentioned in a doubt below the advice.
     fn assumptions_not_in_doubts(&self) -> Vec<Assumption> {
         let doubts = self.doubts();
@@ -181,9 +188,7 @@ impl Report for Rendering<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut document = self.advice.document(detail);
         self.add_measurements(&mut document, detail);
-        // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.
-        let shown = if detail.is_screen() { self.assumptions_not_in_doubts() } else { self.assumptions().to_vec() };
-        assumptions::add(&mut document, &shown, detail);
+        self.add_assumptions(&mut document, detail);
         document
     }
 

@@ -183,13 +183,17 @@ def quoted_causes(law: Json, sweep: Sweep) -> list[Json]:
 
 
 def quotes_ranking(text: str, sweep: Sweep) -> bool:
-    """Returns true if a text gives the largest team of a curve and the savings of its first causes, as in `laws`."""
+    """Returns true if a text gives the advised or the largest team and the savings of its first causes, as in JSON."""
     quoted = re.search(r"(\d+) agents would take (.*)", " ".join(text.split()))
     if not quoted:
         return False
 
     savings = [int(number) for number in re.findall(r"(\d+) % less", quoted[2])]
-    for law in sweep.json["laws"]:
+    rankings = list(sweep.json["laws"])
+    if len(advised := sweep.json["answer"]["advised"]) == 1:
+        by_time = sorted(sweep.json["causes"] or [], key=lambda cause: -cause.get("together_with", cause)["time_saved"])
+        rankings += [law | {"largest_agents": advised[0]["agents"], "causes": by_time} for law in sweep.json["laws"]]
+    for law in rankings:
         causes = [cause.get("together_with", cause) for cause in quoted_causes(law, sweep)]
         ranked = [100 * cause["time_saved"] for cause in causes[: len(savings)]]
         if law["largest_agents"] == int(quoted[1]) and len(ranked) == len(savings):

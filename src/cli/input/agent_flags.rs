@@ -16,7 +16,7 @@ use crate::cli::input::{later_settings, profile_flag};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::commands::agent_flag::{AgentFlag, FlagSetting};
 use crate::commands::scenario_key;
-use crate::problem::{Problem, Problems, one_line};
+use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::{Axis, ScenarioFile, given_by};
 
 /// This key rescales whatever `--latency` says.
@@ -137,8 +137,11 @@ fn base_settings(command: &Command, given: &ArgMatches) -> Result<Vec<String>, S
     Ok(settings)
 }
 
-/// Parses a command line, program name first, and expands the flags.
-pub(in crate::cli) fn parse(mut definition: Command, mut words: Vec<OsString>) -> Result<ArgMatches, clap::Error> {
+/// Parses a command line, program name first, and expands the flags. Also returns notes on overridden flags.
+pub(in crate::cli) fn parse(
+    mut definition: Command,
+    mut words: Vec<OsString>,
+) -> Result<(ArgMatches, Vec<Note>), clap::Error> {
     let parsed = definition.try_get_matches_from_mut(&words);
     let command = chosen_command(&definition, &words);
     let matches = parsed.map_err(|error| with_tip(error, &definition, command, &words))?;
@@ -147,8 +150,8 @@ pub(in crate::cli) fn parse(mut definition: Command, mut words: Vec<OsString>) -
     let base = base_settings(command, given).map_err(invalid_value)?;
     let flags = flag_settings(command, given).map_err(invalid_value)?;
     let replacements = later_settings::replacements(&matches);
-    if base.is_empty() && flags.is_empty() && replacements.is_empty() {
-        return Ok(matches);
+    if base.is_empty() && flags.is_empty() && replacements.options.is_empty() {
+        return Ok((matches, Vec::new()));
     }
 
     let start_of_options = words.iter().position(|word| word == command.get_name()).map_or(1, |index| index + 1);
@@ -159,8 +162,8 @@ pub(in crate::cli) fn parse(mut definition: Command, mut words: Vec<OsString>) -
         words.insert(end_of_options, format!("--{}={}", option_of(setting), assignment(setting)).into());
     }
     TYPED.get_or_init(|| flags);
-    words.splice(end_of_options..end_of_options, replacements.into_iter().map(OsString::from));
-    with_last_value_winning(definition).try_get_matches_from(words)
+    words.splice(end_of_options..end_of_options, replacements.options.into_iter().map(OsString::from));
+    Ok((with_last_value_winning(definition).try_get_matches_from(words)?, replacements.notes))
 }
 
 fn innermost(matches: &ArgMatches) -> &ArgMatches {

@@ -3,24 +3,26 @@
 //! These flags otherwise apply after all settings. But an answer may suggest `--set architecture=self_claim`, and that
 //! must work when it is added to a command that has `-a preassigned`. A list in a flag still beats a single value.
 
-use std::sync::OnceLock;
-
 use clap::ArgMatches;
 
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, one_line};
-use crate::scenario::has_several_values;
+use crate::scenario::{ScenarioFile, has_several_values};
 
 /// The names of the flags, which are also the names of the keys that they set.
 const FLAGS: [&str; 2] = ["agents", "architecture"];
 /// The value of `--architecture` that stands for a list.
 const ALL: &str = "all";
 
-/// The notes on the flags that the command line of this process has replaced.
-static NOTES: OnceLock<Vec<Note>> = OnceLock::new();
+/// What takes the place of the flags that a later setting overrides.
+pub(super) struct Replacements {
+    /// The options to add to the command line.
+    pub(super) options: Vec<String>,
+    /// A note for each replaced flag.
+    pub(super) notes: Vec<Note>,
+}
 
-/// Returns the options that replace such flags if they are added to the command line.
-pub(super) fn replacements(matches: &ArgMatches) -> Vec<String> {
+pub(super) fn replacements(matches: &ArgMatches) -> Replacements {
     if let Some((_, inner)) = matches.subcommand() {
         return replacements(inner);
     }
@@ -31,8 +33,7 @@ pub(super) fn replacements(matches: &ArgMatches) -> Vec<String> {
         let Ok(Some(old)) = matches.try_get_one::<String>(flag) else { continue };
         let Some((path, new)) = setting_after(matches, flag) else { continue };
         // A setting may also give parameters to the architecture that the flag names.
-        let is_same_choice = if flag == "agents" { new == old.as_str() } else { new.contains(old.as_str()) };
-        if has_several_values(old) || old == ALL || is_same_choice {
+        if has_several_values(old) || old == ALL || chooses(path, new, old) {
             continue;
         }
 
@@ -40,8 +41,13 @@ pub(super) fn replacements(matches: &ArgMatches) -> Vec<String> {
         let text = format!("--set {path}={new} overrides --{flag} {old}");
         notes.push(Note::new(NO_EFFECT, one_line(&text)).with_key(format!("--{flag}")));
     }
-    NOTES.get_or_init(|| notes);
-    options
+    Replacements { options, notes }
+}
+
+/// Returns true if the `value` of a setting is this `name`, with or without parameters.
+fn chooses(path: &str, value: &str, name: &str) -> bool {
+    let Ok((_, node)) = ScenarioFile::setting(path, value) else { return false };
+    value == name || node.text() == Some(name) || node.key(name).is_some()
 }
 
 /// Returns the path and the value of the last `--set` that follows a flag and has its key.
@@ -59,9 +65,4 @@ fn setting_after<'a>(matches: &'a ArgMatches, flag: &str) -> Option<(&'a str, &'
         }
     }
     last
-}
-
-/// Returns a note for each flag that has been replaced.
-pub(in crate::cli) fn notes() -> Vec<Note> {
-    NOTES.get().cloned().unwrap_or_default()
 }

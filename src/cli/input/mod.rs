@@ -16,7 +16,7 @@ mod flags;
 pub(super) mod idle_settings;
 pub(super) mod job_flags;
 mod kind;
-pub(super) mod later_settings;
+mod later_settings;
 mod plan_flags;
 pub(super) mod prices;
 pub(super) mod profile_flag;

@@ -56,6 +56,7 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
     let answer = stored_scenario::answer(job.as_ref(), &plan, result, &command)?;
     console.tell_later(answer.notes());
     sweep::write_findings(console, &answer, &args.output)?;
+    console.expect_page();
 
     match console.format {
         // The rows were printed during assembly.

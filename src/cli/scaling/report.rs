@@ -111,6 +111,7 @@ fn print_summary(console: &Console, answer: &Answer<'_>, origin: Provenance, pag
 
 /// Prints the summary as text or Markdown.
 fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPage<'_>) -> CommandResult {
+    console.expect_page();
     let rendering = answer.study(Studies::TEXT);
     // The summary below describes speedup curves. An answer without curves is printed as its own document.
     let Some(sweep_answer) = answer.curves() else {
@@ -124,10 +125,10 @@ fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPag
     if sweep_answer.overview().is_none() {
         sections.legend.push(endings(sweep_result) + ".");
     }
-    sections.closing.extend(rendering.assumed_line());
-    sections.closing.push(format!("Charts and all points: {}", page.path.display()));
 
     let mut document = sections.document(console.detail());
+    rendering.add_assumptions(&mut document, console.detail());
+    document.paragraphs([format!("Charts and all points: {}", page.path.display())]);
     document.footer(&footer(sweep_result.seed, &command()));
     rendering.add_measurements(&mut document, console.detail());
     console.show(document.warn_first(page.missing_warning));

@@ -144,6 +144,8 @@ pub(in crate::cli) struct Console {
     notes: NoteLog,
     /// True once the user has been told how a recording was read.
     has_shown_reading: AtomicBool,
+    /// True if the command writes a page besides its answer.
+    has_page: AtomicBool,
     /// Takes the place of stdout for a command that a lesson runs.
     captured: Option<Mutex<String>>,
 }
@@ -169,6 +171,7 @@ impl Console {
             stdout_error: Mutex::new(None),
             notes: NoteLog::default(),
             has_shown_reading: AtomicBool::new(false),
+            has_page: AtomicBool::new(false),
             captured: None,
         }
     }
@@ -360,10 +363,16 @@ impl Console {
         !matches!(self.format, Format::Json | Format::Csv)
     }
 
+    /// Announces that the command writes a page, so that its answer does not ask for one.
+    pub(in crate::cli) fn expect_page(&self) {
+        self.has_page.store(true, Ordering::Relaxed);
+    }
+
     /// Returns the level of detail for a printed document.
     pub(in crate::cli) fn detail(&self) -> Detail {
         let follows_reading = self.has_shown_reading.load(Ordering::Relaxed);
-        let on_terminal = Detail { columns: self.columns, follows_reading, ..Detail::terminal(self.width) };
+        let has_page = self.has_page.load(Ordering::Relaxed);
+        let on_terminal = Detail { columns: self.columns, follows_reading, has_page, ..Detail::terminal(self.width) };
         let detail = if self.format == Format::Markdown { Detail::MARKDOWN } else { on_terminal };
         detail.verbose(self.verbose)
     }
@@ -442,6 +451,11 @@ impl Console {
     /// Returns the notes that have been recorded.
     pub(in crate::cli) fn notes(&self) -> Vec<Note> {
         self.notes.all()
+    }
+
+    /// Keeps the waiting notes that the answer already covers off the screen. They stay recorded.
+    pub(in crate::cli) fn withhold_notes(&self, is_covered: fn(&Note) -> bool) {
+        self.notes.withhold(is_covered);
     }
 
     /// Prints the notes that [`tell_later`](Self::tell_later) has held back.

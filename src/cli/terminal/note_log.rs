@@ -40,6 +40,10 @@ impl NoteLog {
         self.entries().all.clone()
     }
 
+    pub(in crate::cli) fn withhold(&self, is_withheld: fn(&Note) -> bool) {
+        self.entries().waiting.retain(|note| !is_withheld(note));
+    }
+
     pub(in crate::cli) fn take_waiting(&self) -> Vec<Note> {
         std::mem::take(&mut self.entries().waiting)
     }

@@ -38,6 +38,8 @@ pub(crate) struct Detail {
     pub(crate) columns: usize,
     /// True if the terminal already shows how the recording was read.
     pub(crate) follows_reading: bool,
+    /// True if the command also writes a page, so that the text need not suggest one.
+    pub(crate) has_page: bool,
 }
 
 impl Detail {
@@ -47,6 +49,7 @@ impl Detail {
         width: usize::MAX,
         columns: usize::MAX,
         follows_reading: false,
+        has_page: false,
     };
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
 

@@ -36,7 +36,7 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ),
     (
         "bottleneck",
-        "The cause whose removal saves the most time. A sweep gives it for the largest team of a curve.",
+        "The cause whose removal saves the most time. A sweep gives it for the advised team, or for the largest if that team hits a shared limit or is slower.",
         &["cause", "remedy"],
     ),
     (

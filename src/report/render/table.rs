@@ -9,6 +9,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::architecture::ArchitectureLabel;
 use crate::problem::one_line;
 use crate::report::json_number;
+use crate::report::render::fold::is_option;
 use crate::report::render::number;
 use crate::scaling::Interval;
 use crate::table::csv_cell;
@@ -474,11 +475,21 @@ fn cell_json(column: &Column, cell: &Cell) -> Value {
 }
 
 /// Joins each percent sign to the word before it, so that no line break separates them: `10` and `%` become `10 %`.
-/// Gunther's σ and κ likewise stay with their values.
+/// Gunther's σ and κ likewise stay with their values, and so does an option with its `key=value`, which may be quoted.
 pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Iterator<Item = String> {
     let mut words = words.peekable();
     std::iter::from_fn(move || {
         let word = words.next()?;
+        if let Some(value) = words.next_if(|next| is_option(word) && next.contains('=')) {
+            let mut setting = format!("{word} {value}");
+            let mut is_in_quotes = value.starts_with('\'') && value.matches('\'').count() == 1;
+            while is_in_quotes && let Some(next) = words.next() {
+                setting.extend([" ", next]);
+                is_in_quotes = !next.contains('\'');
+            }
+            return Some(setting);
+        }
+
         match words.next_if(|next| next.starts_with('%') || word.ends_with(['σ', 'κ'])) {
             Some(unit) => Some(format!("{word} {unit}")),
             None => Some(word.to_owned()),

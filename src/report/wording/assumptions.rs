@@ -4,18 +4,24 @@
 //! when the key is set to another value.
 
 use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
 
-use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
-use crate::problem::listed;
-use crate::problem::{Note, one_line, plural};
+use crate::experiment::assumptions::Assumption;
+use crate::problem::{Note, listed, one_line, plural};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::render::number;
+use crate::report::render::table::broken;
+use crate::report::wording::assumed_row::AssumedRow;
 use crate::report::wording::conditions::capitalised;
 
 /// A screen describes at most this many assumptions.
-const MOST_NAMED: usize = 3;
+const MOST_NAMED: usize = 4;
 /// At most this many further assumptions are mentioned by their keys alone.
 const MOST_BARE_KEYS: usize = 3;
+/// A narrower terminal gets a sentence for each row of the table.
+const TABLE_COLUMNS: usize = 100;
+const SETTING_TITLE: &str = "try instead";
+/// The spaces before a row, and between its columns.
+const GAP: &str = "  ";
 pub(crate) const LABEL: &str = "Assumed:";
 /// The heading of a page's section on assumptions.
 pub(crate) const HEADING: &str = "What was assumed";
@@ -50,54 +56,15 @@ pub(crate) fn to_json(assumptions: Option<&[Assumption]>) -> Value {
     assumptions.map_or(Value::Null, |all| all.iter().map(Assumption::to_json).collect())
 }
 
-/// Names the largest assumptions with their keys.
+/// Describes the largest assumptions in one paragraph.
 pub(crate) fn assumed_line(assumptions: &[Assumption]) -> Option<String> {
-    if assumptions.is_empty() {
-        return None;
+    let (rows, others) = select(assumptions, MOST_NAMED);
+    let mut parts = sentences(&rows);
+    for part in parts.iter_mut().skip(1) {
+        *part = capitalised(part);
     }
-
-    let named = largest_with_keys(assumptions);
-    Some(format!("{LABEL} {}.{}", named.join("; "), hint_with_keys(assumptions)))
-}
-
-/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect.
-fn hint_with_keys(assumptions: &[Assumption]) -> String {
-    let others = assumptions.get(MOST_NAMED..).unwrap_or_default();
-    let large = others.iter().filter(|assumption| assumption.has_large_effect());
-    let keys: Vec<String> =
-        large.take(MOST_BARE_KEYS).map(|assumption| one_line(assumption.key()).to_string()).collect();
-
-    if keys.is_empty() {
-        hint_on_others(assumptions)
-    } else if keys.len() == others.len() {
-        format!(" -v also lists {}.", listed(&keys))
-    } else {
-        format!(" -v lists {} more, including {}.", others.len(), listed(&keys))
-    }
-}
-
-/// Returns " -v lists 2 more.", or an empty string if a screen names all assumptions.
-fn hint_on_others(assumptions: &[Assumption]) -> String {
-    match assumptions.len().saturating_sub(MOST_NAMED) {
-        0 => String::new(),
-        count => format!(" -v lists {count} more."),
-    }
-}
-
-/// Lists the largest assumptions. Each one that decides the order of architectures gets the time under its other value.
-fn add_with_times(document: &mut Document, assumptions: &[Assumption]) {
-    document.end_section().line(LABEL);
-    for (index, assumption) in assumptions.iter().take(MOST_NAMED).enumerate() {
-        let more = if index + 1 == MOST_NAMED { hint_on_others(assumptions) } else { String::new() };
-        document.bullet(&format!("{}.{more}", capitalised(&with_key(assumption))));
-
-        if let Some((supposition, effect)) = assumption.effect_on_order() {
-            let architecture = one_line(&effect.architecture);
-            let time = number::seconds(effect.after);
-            let team = plural(effect.agents, "agent");
-            document.line(format!("  If {supposition}, {architecture} would take about {time} with {team}."));
-        }
-    }
+    parts.extend(hint(&others));
+    (!rows.is_empty()).then(|| format!("{LABEL} {}", parts.join(" ")))
 }
 
 /// Names all assumptions with their effects, one line each, for a format that has no place for them.
@@ -107,24 +74,22 @@ pub(crate) fn assumed_notes(assumptions: &[Assumption]) -> Vec<Note> {
 }
 
 /// Ends a document with the largest assumptions, or appends them to the list of assumptions that the document already
-/// has. With more room than a screen, all assumptions are listed with their effects.
+/// has. With more room than a screen, all assumptions are listed.
 pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: Detail) {
     if assumptions.is_empty() {
         return;
     }
+    let (rows, others) = select(assumptions, if detail.is_screen() { MOST_NAMED } else { usize::MAX });
 
-    let items = if detail.is_screen() { largest_with_keys(assumptions) } else { with_effects(assumptions) };
     if let Some(list) = document.list_mut(LABEL) {
-        let hidden = assumptions.len() - items.len();
-        list.extend(items);
-        if hidden > 0 {
-            list.push(format!("and {}", plural(hidden, "more default")));
-        }
-    } else if detail.is_screen() && assumptions[0].effect_on_order().is_some() {
-        add_with_times(document, assumptions);
-    } else if detail.is_screen() {
-        document.end_section().paragraphs(assumed_line(assumptions));
+        list.extend(sentences(&rows));
+        list.extend((!others.is_empty()).then(|| format!("and {}", plural(others.len(), "more default"))));
+    } else if detail.is_terminal()
+        && let Some(lines) = table(&rows, hint(&others), detail.width.min(detail.columns))
+    {
+        document.end_section().lines(lines);
     } else {
+        let items: Vec<String> = sentences(&rows).into_iter().chain(hint(&others)).collect();
         document.end_section().list(LABEL, &items);
     }
 }
@@ -138,89 +103,87 @@ pub(crate) fn add_to_page(page: &mut Document, assumptions: &[Assumption]) {
     }
 }
 
-fn largest_with_keys(assumptions: &[Assumption]) -> Vec<String> {
-    assumptions.iter().take(MOST_NAMED).map(with_key).collect()
-}
-
-/// Describes an assumption, followed in brackets by its key and the scenarios that it affects.
-fn with_key(assumption: &Assumption) -> String {
-    let mut scenarios: Vec<&str> = Vec::new();
-    for name in assumption.effects().iter().filter_map(|effect| effect.scenario.as_deref()) {
-        if !scenarios.contains(&name) {
-            scenarios.push(name);
-        }
-    }
-
-    let place = if scenarios.is_empty() { String::new() } else { format!(" in {}", scenarios.join(" and ")) };
-    format!("{} ({}{})", assumption.text(), one_line(assumption.key()), one_line(&place))
-}
-
+/// Describes each assumption, with its other value and the effects of that value.
 pub(crate) fn with_effects(assumptions: &[Assumption]) -> Vec<String> {
-    assumptions.iter().filter_map(with_effect).collect()
+    let (rows, _) = select(assumptions, usize::MAX);
+    sentences(&rows)
 }
 
-/// Describes an assumption and its largest effect: "... Set to 0, it lowers the time by about 20 % (1 agent)."
-///
-/// Every other figure of the same team that changes is listed too, because a reader would take an omitted figure to be
-/// unchanged. A value that saves time by skipping work would then look like a remedy.
-fn with_effect(assumption: &Assumption) -> Option<String> {
-    let (largest, others) = assumption.effects().split_first()?;
-    let mut shown = vec![largest];
-    for effect in others.iter().filter(|effect| is_same_team(effect, largest)) {
-        if shown.iter().all(|known| known.figure != effect.figure) {
-            shown.push(effect);
-        }
-    }
+/// Returns at `most` this many rows, the largest effects first, and the assumptions that are left out. A default that
+/// decides how architectures rank always gets a row.
+fn select(assumptions: &[Assumption], most: usize) -> (Vec<AssumedRow<'_>>, Vec<&Assumption>) {
+    let is_brief = most < usize::MAX;
+    let mut rows: Vec<AssumedRow<'_>> = assumptions.iter().map(|each| AssumedRow::new(each, is_brief)).collect();
+    rows.sort_by(|one, other| {
+        let by_kind = other.assumption.decides_order().cmp(&one.assumption.decides_order());
+        by_kind.then(other.weight.total_cmp(&one.weight))
+    });
 
-    let changes: Vec<String> = shown.into_iter().map(describe_change).collect();
-    if changes.is_empty() {
+    let others = rows.split_off(most.min(rows.len()));
+    rows.sort_by(|one, other| other.weight.total_cmp(&one.weight));
+    (rows, others.iter().map(|row| row.assumption).collect())
+}
+
+/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect.
+fn hint(others: &[&Assumption]) -> Option<String> {
+    let large = others.iter().filter(|assumption| assumption.has_large_effect());
+    let keys: Vec<String> =
+        large.take(MOST_BARE_KEYS).map(|assumption| one_line(assumption.key()).to_string()).collect();
+
+    if others.is_empty() {
+        None
+    } else if keys.is_empty() {
+        Some(format!("-v lists {} more.", others.len()))
+    } else if keys.len() == others.len() {
+        Some(format!("-v also lists {}.", listed(&keys)))
+    } else {
+        Some(format!("-v lists {} more, including {}.", others.len(), listed(&keys)))
+    }
+}
+
+fn sentences(rows: &[AssumedRow<'_>]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for (index, row) in rows.iter().enumerate() {
+        let repeats_long_name = index > 0 && row.has_team_of(&rows[index - 1]) && row.team_details().is_some();
+        let team = if repeats_long_name { "same team".to_owned() } else { row.team_name() };
+        let change = match &row.setting {
+            Some(setting) => format!("With {setting}"),
+            None => "Otherwise".to_owned(),
+        };
+        sentences.push(format!("{}. {change}: roughly {} ({team}).", row.assumption.text(), row.effect));
+    }
+    sentences
+}
+
+/// Lays out the rows as a table, followed by the `hint`. Returns `None` if that needs more than `width` columns.
+fn table(rows: &[AssumedRow<'_>], hint: Option<String>, width: usize) -> Option<Vec<String>> {
+    let main_row = rows.iter().min_by_key(|row| row.team.team)?;
+    let effect_title = format!("rough effect on {}", main_row.team_size());
+    let settings: Vec<&str> = rows.iter().map(|row| row.setting.as_deref()).collect::<Option<_>>()?;
+
+    let text_width = GAP.len() + rows.iter().map(|row| row.assumption.text().width()).max()? + GAP.len();
+    let setting_width =
+        settings.iter().map(|setting| setting.width()).fold(SETTING_TITLE.len(), usize::max) + GAP.len();
+    let room = width.checked_sub(text_width + setting_width)?;
+    if width < TABLE_COLUMNS || room < effect_title.width() {
         return None;
     }
 
-    let all_changes = listed(&changes);
-    let value = assumption.other_value();
-    Some(format!("{}. Set to {value}, it {all_changes} ({}).", with_key(assumption), team_name(largest)))
-}
-
-fn is_same_team(one: &AssumptionEffect, other: &AssumptionEffect) -> bool {
-    one.agents == other.agents && one.architecture == other.architecture && one.scenario == other.scenario
-}
-
-/// Describes an effect as a relative change. The absolute figures come from fewer runs than the table of the report,
-/// and would not match that table.
-fn describe_change(effect: &AssumptionEffect) -> String {
-    let (figure, change) = match effect.figure {
-        MovedFigure::Time => ("time", relative_change(effect)),
-        MovedFigure::Cost => ("cost", relative_change(effect)),
-        MovedFigure::Tokens => ("tokens", relative_change(effect)),
-        MovedFigure::Finished => ("share that finishes", change_in_points(effect)),
-        _ => ("quality", change_in_points(effect)),
-    };
-    let verb = if effect.after > effect.before { "raises" } else { "lowers" };
-    format!("{verb} the {figure} {change}")
-}
-
-fn team_name(effect: &AssumptionEffect) -> String {
-    let size = effect.agents;
-    if effect.is_workflow {
-        format!("concurrency {size}")
-    } else if size == 1 {
-        plural(1, "agent")
-    } else {
-        format!("{}, {}", plural(size, "agent"), one_line(&effect.architecture))
+    let mut lines = vec![format!("{LABEL:text_width$}{SETTING_TITLE:setting_width$}{effect_title}")];
+    for (row, setting) in rows.iter().zip(settings) {
+        let text = format!("{GAP}{}", row.assumption.text());
+        let team = if row.has_team_of(main_row) { String::new() } else { format!(" ({})", row.team_name()) };
+        let mut start = format!("{text:text_width$}{setting:setting_width$}");
+        for part in broken(&format!("{}{team}", row.effect), room) {
+            lines.push(start + &part);
+            start = " ".repeat(text_width + setting_width);
+        }
     }
-}
 
-/// Returns "by about 20 %", or "about 2.5 times" for a large increase. From a rounded 10 up, there is no decimal.
-fn relative_change(effect: &AssumptionEffect) -> String {
-    let factor = effect.after / effect.before;
-    if factor >= 2.0 {
-        format!("about {} times", number::factor(factor))
-    } else {
-        format!("by about {}", number::whole_percent((factor - 1.0).abs()))
+    let scope = main_row.team_details().map(|details| format!("Tested {details}."));
+    let notes: Vec<String> = scope.into_iter().chain(hint).collect();
+    if !notes.is_empty() {
+        lines.extend(broken(&notes.join(" "), width - GAP.len()).iter().map(|line| format!("{GAP}{line}")));
     }
-}
-
-fn change_in_points(effect: &AssumptionEffect) -> String {
-    format!("by about {:.0} points", 100.0 * (effect.after - effect.before).abs())
+    Some(lines)
 }

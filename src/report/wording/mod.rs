@@ -1,6 +1,7 @@
 //! Phrases and table cells that several reports share.
 
 pub mod advice;
+mod assumed_row;
 pub(crate) mod assumptions;
 pub(crate) mod bill_check;
 pub(crate) mod causes;

@@ -33,7 +33,12 @@ fn narrow_terminal_shows_every_word_of_the_piped_output() {
 
         assert!(piped.lines().any(|line| line.chars().count() > 80), "{piped}");
         assert!(narrow.lines().all(|line| line.chars().count() <= 80), "{narrow}");
-        for word in piped.split_whitespace() {
+        // The table of assumptions becomes sentences, which have no titles and add punctuation.
+        let (body, assumed) = piped.split_once("  try instead").unwrap_or((&piped, ""));
+        for word in assumed.lines().skip(1).flat_map(str::split_whitespace).filter(|word| *word != "Tested") {
+            assert!(narrow.contains(word.trim_end_matches('.')), "{word} is lost:\n{narrow}");
+        }
+        for word in body.split_whitespace() {
             assert!(count(&narrow, word) >= count(&piped, word), "{word} is lost:\n{narrow}");
         }
     }

@@ -27,7 +27,7 @@ fn commands_that_give_advice_report_the_assumed_latency_of_the_lead() {
     for line in ["sweep -", "run -", "compare - -n 4 -a lead_dynamic,self_claim", "optimal - -n 4,13 -a lead_dynamic"] {
         assert!(keys(&ask(LED, line)).contains(&IDLE), "{line}");
         let screen = brooks(line).stdin(LED.as_bytes()).run().stdout;
-        assert!(screen.contains("Assumed: ") && screen.contains(IDLE), "{line}: {screen}");
+        assert!(screen.contains("Assumed: ") && screen.contains("--set latency.idle=2s"), "{line}: {screen}");
     }
 }
 
@@ -67,15 +67,15 @@ fn assumptions_are_not_analysed_when_diagnosis_runs_is_zero() {
 }
 
 #[test]
-fn terminal_lists_three_assumptions_and_json_lists_all() {
+fn terminal_lists_four_assumptions_and_json_lists_all() {
     let bare =
         "workload: { tasks: 4 }\nteam: { agents: 2, profile: { tool_loop: {} } }\nprices: { input: 3, output: 15 }";
     let answer = ask(bare, "run -");
     let screen = brooks("run -").stdin(bare.as_bytes()).run().stdout;
 
-    let named: Vec<bool> = keys(&answer).iter().map(|key| screen.contains(&format!("({key})"))).collect();
+    let rows = screen.split_once("Assumed:").expect("assumptions").1.matches("--set ").count();
     assert_eq!(keys(&answer)[0], "prices.cached_input");
-    assert!(named.len() > 3 && named[..3] == [true; 3] && !named[3..].contains(&true), "{screen}");
+    assert!(keys(&answer).len() > 4 && rows == 4 && screen.contains("--set prices.cached_input=0.3"), "{screen}");
 }
 
 #[test]
@@ -118,6 +118,7 @@ team: { agents: 5, profile: { latency: 10s, error_rate: 0.3 } }
 replications: 3
 ";
 const HELD: &str = "consistency.lock.held";
+const SHORT_LOCKS: &str = "--set lock.held=write";
 const BETWEEN: &str = "--between consistency=lock,consistency=optimistic";
 
 #[test]
@@ -140,17 +141,19 @@ fn every_command_reports_assumed_default_in_every_format() {
         &format!("diff locked.yaml {BETWEEN}"),
         &format!("sweep locked.yaml --find crossover {BETWEEN} -n 1..3"),
     ] {
-        assert!(run(line).stdout.contains(&format!("({HELD}")), "{line}");
-        assert!(run(&format!("{line} --format markdown")).stdout.contains(&format!("({HELD}")), "{line}");
+        assert!(run(line).stdout.contains(SHORT_LOCKS), "{line}");
+        assert!(run(&format!("{line} --format markdown")).stdout.contains(SHORT_LOCKS), "{line}");
         assert!(keys(&run(&format!("{line} --format json")).json()).contains(&HELD), "{line}");
 
         let csv = run(&format!("{line} --format csv"));
-        assert_eq!(csv.stderr.matches(&format!("({HELD}")).count(), 1, "{line}: {}", csv.stderr);
-        assert!(!csv.stdout.contains(HELD), "{line}");
+        assert_eq!(csv.stderr.matches(SHORT_LOCKS).count(), 1, "{line}: {}", csv.stderr);
+        assert!(!csv.stdout.contains("lock.held"), "{line}");
     }
 
     let designs = run("compare locked.yaml erring.yaml --format markdown").stdout;
-    assert!(designs.contains("lock.held in locked)") && designs.contains("detection in erring)"), "{designs}");
+    for (key, scenario) in [("lock.held=", "in locked)"), ("detection=", "in erring)")] {
+        assert!(designs.lines().any(|line| line.contains(key) && line.contains(scenario)), "{designs}");
+    }
 }
 
 #[test]
@@ -224,13 +227,13 @@ fn assumptions_that_affect_time_are_listed_before_those_on_unpriced_tokens() {
 #[test]
 fn assumption_list_says_when_another_value_would_lower_the_quality() {
     let markdown = brooks("sweep - --format markdown").stdin(ERRING.as_bytes()).run().stdout;
-    assert!(markdown.contains("lowers the quality"), "{markdown}");
+    assert!(markdown.contains("30 % of the tasks end up wrong"), "{markdown}");
 }
 
 #[test]
 fn replay_of_session_prints_one_list_of_assumptions() {
     let screen = brooks("replay docs/book/session --agents 1..3").run().exits(0).stdout;
-    assert!(screen.matches("Assumed:").count() == 1 && screen.contains("(teamwork.dispatch)"), "{screen}");
+    assert!(screen.matches("Assumed:").count() == 1 && screen.contains("--set teamwork.dispatch=0s"), "{screen}");
 }
 
 fn note_texts(answer: &Value) -> Vec<&str> {
@@ -290,10 +293,10 @@ replications: 2
 fn assumption_list_shows_effects_on_time_cost_and_quality_together() {
     let priced = format!("{ERRING}prices: {{ input: 1, output: 5 }}");
     let markdown = brooks("run - --format markdown").stdin(priced.as_bytes()).run().stdout;
-    let line = markdown.lines().find(|line| line.contains("(team.profile.detection)")).expect("named");
+    let line = markdown.lines().find(|line| line.contains("--set detection=0")).expect("named");
 
-    for figure in ["time", "cost", "quality"] {
-        assert!(line.contains(&format!("lowers the {figure}")), "{line}");
+    for effect in ["less time", "lower cost", "end up wrong"] {
+        assert!(line.contains(effect), "{line}");
     }
 }
 
@@ -304,7 +307,7 @@ fn sweep_of_recorded_workflow_prints_one_list_of_assumptions() {
     for format in ["table", "markdown"] {
         let text = brooks(&format!("{line} --format {format}")).run().stdout;
         assert_eq!(text.matches("Assumed:").count(), 1, "{text}");
-        assert!(text.contains("calls take as long") && text.contains("when_limited)"), "{text}");
+        assert!(text.contains("calls take as long") && text.contains("when_limited=wait"), "{text}");
     }
 }
 

@@ -36,14 +36,14 @@ fn hedges_leave_work_for_more_agents_than_tasks() {
 fn advice_at_the_end_of_the_sizes_offers_larger_teams() {
     let largest = sweep("--tasks 20 -n 1,2,4");
     assert!(largest.contains("It is the largest team tried; 20 tasks can run at once."), "{largest}");
-    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20."), "{largest}");
+    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20 instead of any -n"), "{largest}");
 
     // Four agents take 13 of the 14 steps that three take, and two take 16.
     let smaller = sweep("--tasks 22 --serial 45% -n 1,2,3,4");
-    assert!(smaller.contains("within 10 % of the fastest tried.") && smaller.contains("-n 1,2,4,8,12."), "{smaller}");
+    assert!(smaller.contains("within 10 % of the fastest tried.") && smaller.contains("-n 1,2,3,4,8,12 "), "{smaller}");
 
     let wide = sweep("--tasks 4000 -n 1,2 --set diagnosis.runs=0");
-    assert!(wide.contains("4,000 tasks can run at once") && wide.contains(",512,1024."), "{wide}");
+    assert!(wide.contains("4,000 tasks can run at once") && wide.contains(",512,1024 "), "{wide}");
 }
 
 #[test]
@@ -66,7 +66,9 @@ fn scenario_without_sizes_is_offered_some() {
 fn demand_is_the_rate_at_which_the_agents_call() {
     let job = "--tasks 200 -n 1,8 --latency 10s";
     assert_eq!(demand(job), json!({ "requests_per_minute": 48, "tokens_per_minute": null }));
-    assert!(sweep(job).contains("It needs about 48 requests a minute. If your provider allows fewer, add --set"));
+    assert!(
+        sweep(job).contains("It needs about 48 requests a minute. If your provider allows fewer, add --rate-limit N.")
+    );
 
     let with_tokens = demand(&format!("{job} --set tokens.system=900"));
     assert_eq!(with_tokens["tokens_per_minute"], 48 * (900 + 100));
@@ -106,8 +108,11 @@ fn list_of_serial_shares_is_shown_as_typed() {
 
 #[test]
 fn legend_says_what_calls_count_under_a_limit_that_refuses_them() {
-    let legend = "Calls include refused and failed ones, but no retries.";
-    assert!(sweep("--tasks 40 --latency 1s -n 1,16 --set requests_per_minute=10").contains(legend));
+    let legend = "Refused and failed calls are not counted.";
+    assert!(
+        sweep("--tasks 40 --latency 1s -n 1,16 --conflict-probability 0.1 --set requests_per_minute=10")
+            .contains(legend)
+    );
     assert!(!sweep("--tasks 40 --latency 1s -n 1,16 --conflict-probability 0.1").contains(legend));
 }
 

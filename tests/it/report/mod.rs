@@ -18,4 +18,5 @@ mod search_verdicts;
 mod seeds;
 mod step_shares;
 mod studies;
+mod tradeoffs;
 mod waste;

@@ -244,6 +244,22 @@ impl PointResult {
         if self.completed > 0 && kind < INCIDENTS.len() { self.incidents.get(kind).copied() } else { None }
     }
 
+    /// Returns the mean number of calls in a run that use up their retries, or `None` if that hardly ever happens.
+    #[doc(hidden)]
+    pub fn abandoned_calls(&self) -> Option<f64> {
+        /// One call in ten runs.
+        const NOTABLE_CALLS: f64 = 0.1;
+
+        self.incident(IncidentKind::RetriesExhausted as usize).filter(|calls| *calls >= NOTABLE_CALLS)
+    }
+
+    /// Returns the mean number of calls that the provider answered. `llm_calls` also counts the abandoned ones.
+    #[doc(hidden)]
+    pub fn served_calls(&self) -> Option<f64> {
+        let abandoned = self.incident(IncidentKind::RetriesExhausted as usize).unwrap_or(0.0);
+        Some((self.metric("llm_calls")?.mean - abandoned).max(0.0))
+    }
+
     /// Returns the batch means that a sweep keeps for paired comparisons.
     #[doc(hidden)]
     pub fn batch_means(&self) -> Option<BatchMeans> {

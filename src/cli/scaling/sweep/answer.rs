@@ -53,6 +53,10 @@ pub(super) fn answer(
     let PlannedSweep { console, args, job, sweep, .. } = planned;
     let page = args.page.html.as_deref();
     let folder_page = output.map(|folder| folder.join(PAGE));
+    if page.is_some() || folder_page.is_some() {
+        console.expect_page();
+    }
+
     // A sweep with too many points to show one by one gets only its totals.
     if total.points > MAX_SHOWN_POINTS {
         let command = repeat_without(result.seed, &["--resume"]);

@@ -9,6 +9,7 @@ use crate::cli::stored::stored_notes;
 use crate::cli::stored::totals::{SUMMARISED, Total};
 use crate::cli::terminal::console::{CommandResult, Console};
 use crate::commands::{Answer, Studies};
+use crate::experiment::scenario_notes::is_last_attempt_note;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::document::{Detail, Document, Report};
@@ -37,6 +38,9 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
     // In prose, the answer itself has these warnings.
     if !console.is_prose() {
         console.tell_later(answer.measured_warnings());
+    }
+    if console.is_prose() && answer.curves().is_some_and(|curves| curves.covers_retries()) {
+        console.withhold_notes(is_last_attempt_note);
     }
     console.emit_answer(answer, None)
 }

@@ -72,7 +72,10 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Vec<String> {
     if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && !bands(curve).is_empty() {
         notes.push("The bands of some smaller teams are interpolated.".to_owned());
     }
-    if let Some(losses) = work.verdict(curve).and_then(|verdict| summary.shown_losses(verdict))
+    // Like the screen, the figure compares several curves at their largest teams.
+    let is_only_curve = summary.verdicts.curves.len() == 1;
+    if let Some(verdict) = work.verdict(curve)
+        && let Some(losses) = if is_only_curve { summary.main_losses(verdict) } else { summary.shown_losses(verdict) }
         && let Some(clause) = ranking::clause(&losses.ranking, finding_words(summary).terms)
     {
         let name = conditions::chart_label(&work.settings(curve));

@@ -17,6 +17,7 @@ use crate::report::sweeps::point_grid::{
     speedup_format,
 };
 use crate::report::sweeps::request_table::{self, RequestRow};
+use crate::report::sweeps::sweep_answer::spending::{Spending, choices_by_cost};
 use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
@@ -144,11 +145,11 @@ fn simulated_time(team: &TeamOutcome) -> Option<f64> {
     Some(team.time.mean / team.correction?)
 }
 
-/// Returns the cost, or the tokens if nothing has a price, or the calls if nobody stated tokens either.
+/// Returns the cost, the tokens or the calls. The column is never dropped if it decides the advice.
 fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> FigureColumn {
-    let teams = view.advice.outcomes.iter().map(Option::as_ref);
     let is_requested_metric = matches!(view.advice.metric.as_str(), "cost" | "tokens");
-    let role = |spare| if is_requested_metric { Kept } else { Spare(spare) };
+    let is_needed = is_requested_metric || !choices_by_cost(view).is_empty();
+    let role = |spare| if is_needed { Kept } else { Spare(spare) };
     if let Some(rows) = requests
         && stream::has_task_figures(view)
         && !is_requested_metric
@@ -161,17 +162,18 @@ fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> Fig
     let [cost_title, tokens_title] =
         if requests.is_some() { ["total cost", "total tokens"] } else { ["cost", "tokens"] };
 
-    if teams.clone().flatten().any(|team| team.cost.is_some()) {
-        let costs = teams.map(|team| Some(team?.cost.map_or(0.0, |cost| cost.mean)));
-        FigureColumn::of(("cost", cost_title), role(SpareColumn::Cost), costs, number::money)
-    } else if view.hides_tokens {
-        let calls = view.sweep.rows.iter().map(|row| Some(row.metric("llm_calls")?.mean));
-        // A metric that counts the calls has a column of its own.
-        let calls = calls.map(|calls| calls.filter(|_| view.metric != "llm_calls"));
-        FigureColumn::of(("calls", "calls"), Spare(SpareColumn::Tokens), calls, whole_count)
-    } else {
-        let tokens = teams.map(|team| Some(team?.tokens));
-        FigureColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), tokens, number::tokens)
+    let spending = Spending::shown_in(view);
+    let amounts = (0..view.sweep.rows.len()).map(|row| spending.amount(view, row));
+    match spending {
+        Spending::Money => FigureColumn::of(("cost", cost_title), role(SpareColumn::Cost), amounts, number::money),
+        Spending::Tokens => {
+            FigureColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), amounts, number::tokens)
+        }
+        Spending::Calls => {
+            // A metric that counts the calls has a column of its own.
+            let calls = amounts.map(|calls| if view.metric == "llm_calls" { None } else { calls });
+            FigureColumn::of(("calls", "calls"), role(SpareColumn::Tokens), calls, whole_count)
+        }
     }
 }
 
@@ -183,7 +185,7 @@ pub(super) fn whole_count(mean: f64) -> String {
 pub(super) fn describe_calls(sweep: &SweepResult) -> Option<String> {
     let has_failed_calls =
         sweep.rows.iter().any(|row| row.metric("failed_calls").is_some_and(|calls| calls.mean > 0.0));
-    has_failed_calls.then(|| "Calls include refused and failed ones, but no retries.".to_owned())
+    has_failed_calls.then(|| "Refused and failed calls are not counted.".to_owned())
 }
 
 /// Returns the share of finished runs, if any run does not finish.

@@ -3,6 +3,7 @@
 //! For example: "The cost ranges from $1.00 (A) to $4.00 (B), while the time goes from 9m 10s to 5m 42s." The figure
 //! that opens the sentence is called the leading figure.
 
+use crate::experiment::PointResult;
 use crate::experiment::advice::TeamOutcome;
 use crate::problem::plural;
 use crate::report::render::number;
@@ -89,7 +90,7 @@ fn spending_series(view: &SweepView<'_>) -> Series {
     if view.advice.outcomes.iter().flatten().any(|team| team.cost.is_some()) {
         team_series(view, "cost", number::money, |team| team.cost.map_or(0.0, |cost| cost.mean))
     } else if view.hides_tokens {
-        let values = view.sweep.rows.iter().map(|row| Some(row.metric("llm_calls")?.mean)).collect();
+        let values = view.sweep.rows.iter().map(PointResult::served_calls).collect();
         Series { title: "number of calls", show: whole_count, values }
     } else {
         team_series(view, "token use", number::tokens, |team| team.tokens)

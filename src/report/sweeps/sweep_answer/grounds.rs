@@ -1,17 +1,14 @@
-//! What the advice rests on: the second and third line of the answer, and the offer of larger teams.
-//!
-//! The second line says whether the job or the end of the tried sizes decides. The third gives the team's demand, which
-//! is the rate limit that it needs.
+//! What the advised size rests on: the width of the job or the end of the tried sizes. In the second case, the answer
+//! offers larger teams.
 
 use crate::experiment::advice::{FastestAmong, Policy, Subject, TeamChoice};
-use crate::experiment::summary::demand::Demand;
 use crate::experiment::summary::size_grounds::SizeGrounds;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::outcome::between;
 
 /// Returns true if the simulated times of a sweep of teams decide the advice.
-fn is_plain_advice(view: &SweepView<'_>) -> bool {
+pub(super) fn is_plain_advice(view: &SweepView<'_>) -> bool {
     let decision = &view.findings.decision;
     let is_team_sweep = view.findings.focus.subject == Subject::Teams && !view.is_comparison;
     is_team_sweep && decision.policy == Policy::Teams && !decision.is_overruled()
@@ -34,8 +31,8 @@ pub(super) fn of_all_choices(view: &SweepView<'_>) -> Vec<(usize, Option<SizeGro
     of_fixed_jobs.map(|choice| (choice.team, of_choice(view, choice))).collect()
 }
 
-/// Returns the sentence that takes the place of the rule, if all advised teams have the same kind of grounds.
-pub(super) fn instead_of_rule(grounds: &[Option<SizeGrounds>]) -> Option<String> {
+/// Says what limits the advised sizes, if all advised teams have the same kind of grounds.
+pub(super) fn size_sentence(grounds: &[Option<SizeGrounds>]) -> Option<String> {
     let mut widths = Vec::new();
     let mut one_per_task = Vec::new();
     for &each in grounds {
@@ -77,50 +74,21 @@ pub(super) fn larger_teams_line(view: &SweepView<'_>) -> Option<String> {
     }
 
     let summary = &view.findings.summary;
-    let sizes = if summary.largest_team.is_none() {
-        summary.sizes_for_lone_agent()?
-    } else {
-        let widths = of_all_choices(view).into_iter().filter_map(|(row, grounds)| Some((untried_width(grounds)?, row)));
-        let (width, row) = widths.max()?;
-        summary.larger_sizes(row, width)?
-    };
+    if summary.largest_team.is_none() {
+        return Some(offer(summary.sizes_for_lone_agent()?) + ".");
+    }
+
+    let choices = of_all_choices(view);
+    let (width, row) = choices.iter().filter_map(|&(row, grounds)| Some((untried_width(grounds)?, row))).max()?;
+    let mut sizes = summary.larger_sizes(row, width)?;
+    // Without the advised sizes, the next sweep could advise a worse team.
+    sizes.extend(choices.iter().map(|&(row, _)| summary.agents(row)));
+    Some(offer(sizes) + " instead of any -n that you typed.")
+}
+
+fn offer(mut sizes: Vec<u32>) -> String {
+    sizes.sort_unstable();
+    sizes.dedup();
     let sizes: Vec<String> = sizes.iter().map(u32::to_string).collect();
-    Some(format!("Larger teams may be faster: try -n {}.", sizes.join(",")))
-}
-
-/// Returns the demand of the team in a row.
-pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
-    if view.findings.focus.subject == Subject::Teams {
-        view.findings.summary.demand(row, &view.sweep.rows[row])
-    } else {
-        None
-    }
-}
-
-/// Says which rate limit the advised team needs. For several advised teams, it gives the highest.
-pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
-    if !is_plain_advice(view) {
-        return None;
-    }
-
-    let demands: Vec<Demand> = view.advised_rows().into_iter().filter_map(|row| demand(view, row)).collect();
-    let notable = demands.iter().filter(|demand| demand.is_notable);
-    let requests = number::count(notable.map(|demand| demand.requests_per_minute).max()?);
-    // An axis of rate limits would replace the suggested setting.
-    if demands.len() < view.advised_rows().len() {
-        return Some(format!("The teams without a rate limit need up to {requests} requests a minute."));
-    }
-
-    let needs = if view.advised_rows().len() > 1 { "They need up to" } else { "It needs about" };
-
-    Some(match demands.iter().filter_map(|demand| demand.tokens_per_minute).max() {
-        Some(tokens) => format!(
-            "{needs} {requests} requests and {} tokens a minute. If your provider allows fewer, add \
-             --set requests_per_minute=N or --set tokens_per_minute=N.",
-            number::tokens(tokens as f64)
-        ),
-        None => format!(
-            "{needs} {requests} requests a minute. If your provider allows fewer, add --set requests_per_minute=N."
-        ),
-    })
+    format!("Larger teams may be faster: try -n {}", sizes.join(","))
 }

@@ -11,7 +11,7 @@ use crate::problem::plural;
 use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::sweeps::sweep_answer::{beyond_log, effect, grounds, stream};
+use crate::report::sweeps::sweep_answer::{beyond_log, effect, grounds, provider, spending, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
 use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
@@ -30,8 +30,9 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     lines.extend(advice_lines(view));
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
-        lines.extend(grounds::demand_line(view));
+        lines.extend(provider::demand_line(view));
     }
+    lines.extend(provider::retries_line(view));
     lines.extend(unsettled_warning(view));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
     lines
@@ -49,7 +50,7 @@ fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
     if work_grows_with_team {
         let has_one_decision = view.findings.decision.only.is_some();
         if has_one_decision && let [row] = advised_rows[..] {
-            return vec![advice_by_work_rate(view, row)];
+            return [advice_by_work_rate(view, row)].into_iter().chain(explain_lower_work_rate(view, row)).collect();
         }
     } else if let [(rows, choice)] = &groups[..] {
         return for_group(view, rows, *choice);
@@ -99,17 +100,42 @@ fn unsettled_warning(view: &SweepView<'_>) -> Option<String> {
 pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> String {
     let row = &view.sweep.rows[advised];
     let baseline = baseline_name(row.over_one_agent);
-    let rate = match row.speedup {
-        Some(speedup) if row.agents > 1 => format!(": {:.1} times as much as {baseline}", speedup.estimate),
-        _ => String::new(),
-    };
+    let team = team_of_growing_job(view, advised);
+    let factor = if row.agents > 1 { row.speedup.map(|speedup| speedup.estimate) } else { None };
+    if view.findings.summary.busiest_team(advised).is_some() {
+        let rate = factor.map(|factor| format!(": {factor:.1} times as much work per hour as {baseline}"));
+        return format!("Use {team}{}.", rate.unwrap_or_default());
+    }
+    let rate = factor.map(|factor| format!(": {factor:.1} times as much as {baseline}")).unwrap_or_default();
 
     let tried = view.findings.measured.as_ref().map_or(view.sweep, |measured| measured.with_added(view.sweep));
     let has_larger_measured_team = tried.rows.iter().skip(view.sweep.rows.len()).any(|team| team.agents > row.agents);
     let is_largest = view.findings.summary.largest_team == Some(row.agents) && !has_larger_measured_team;
     let limit = if is_largest { " It is the largest team tried." } else { "" };
-    let team = if view.advice.choices.is_empty() { plural(row.agents, "agent") } else { view.team_in_words(advised) };
     format!("Use {team} for the most work per hour{rate}.{limit}")
+}
+
+fn team_of_growing_job(view: &SweepView<'_>, row: usize) -> String {
+    if view.advice.choices.is_empty() { plural(view.sweep.rows[row].agents, "agent") } else { view.team_in_words(row) }
+}
+
+/// Says why the `advised` team of a growing job is preferred to one that does more work per hour, if there is one.
+fn explain_lower_work_rate(view: &SweepView<'_>, advised: usize) -> Option<String> {
+    let busiest = view.findings.summary.busiest_team(advised)?;
+    let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
+    let rival =
+        format!("{} would do {} more", team_of_growing_job(view, busiest.row), number::percent(busiest.extra_work));
+
+    Some(match busiest.extra_cost.map(number::percent) {
+        Some(extra_cost) => format!(
+            "It is the cheapest team within {tolerance} of the most work per hour. {rival}, at {extra_cost} higher \
+             cost per unit of work."
+        ),
+        None => format!(
+            "It is the smallest team within {tolerance} of the most work per hour. {rival}, at about the same cost \
+             per unit of work."
+        ),
+    })
 }
 
 /// Returns the advice on rows that share their conditions.
@@ -148,7 +174,14 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
 
     let mut lines = vec![first_line];
     let beyond_log = beyond_log::lines(view, choice.team);
-    lines.extend(if beyond_log.is_empty() { vec![explain_choice(view, rows, choice)] } else { beyond_log });
+    let cheaper = spending::cheaper_choice(view, choice.team);
+    if beyond_log.is_empty() {
+        let reasons: Vec<String> = [explain_choice(view, rows, choice)].into_iter().chain(cheaper).collect();
+        lines.push(reasons.join(" "));
+    } else {
+        lines.extend((choice.team != choice.fastest).then(|| explain_choice(view, rows, choice)));
+        lines.extend(beyond_log.into_iter().chain(cheaper));
+    }
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
         lines.extend(highest_quality(view, rows, choice.team));
     }
@@ -201,7 +234,8 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
     let is_fastest = choice.fastest == choice.team;
 
     let size_grounds = grounds::of_choice(view, choice);
-    if let Some(sentence) = grounds::instead_of_rule(&[size_grounds]) {
+    let on_size = grounds::size_sentence(&[size_grounds]);
+    if is_fastest && let Some(sentence) = on_size {
         return sentence;
     }
 
@@ -226,13 +260,15 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
         "It is the fastest team tried.".to_owned()
     } else if is_fastest {
         format!("It is the fastest{among}.")
-    } else if choice.wins_by_size {
+    } else if choice.wins_by_size || !view.advice.is_decided_by_cost(choice) {
         format!("At about the same cost, it is the smallest team within {tolerance} of the fastest{among}.")
     } else {
         format!("It is the cheapest team within {tolerance} of the fastest{among}.")
     };
 
-    if is_largest {
+    if let Some(sentence) = on_size {
+        format!("{reason} {sentence}")
+    } else if is_largest {
         format!("{reason} The largest team tried was {agents}.")
     } else if is_smallest {
         format!("{reason} The smallest team tried was {agents}.")
@@ -365,15 +401,25 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
 
     let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
     let mut rule = if part.is_scaled {
-        "Each does the most work per hour.".to_owned()
+        format!("Of the teams within {tolerance} of the most work per hour, each is the cheapest per unit of work.")
     } else if view.findings.decision.is_overruled() {
         format!("Where the simulation decides, each is the cheapest team within {tolerance} of the fastest.")
     } else {
         let size_grounds: Vec<_> = grounds::of_all_choices(view).into_iter().map(|(_, grounds)| grounds).collect();
         let may_change = size_grounds.iter().any(|&each| grounds::untried_width(each).is_some());
         let tried = if may_change { " tried" } else { "" };
-        grounds::instead_of_rule(&size_grounds)
-            .unwrap_or_else(|| format!("Each is the cheapest team within {tolerance} of the fastest{tried}."))
+        let choices: Vec<TeamChoice> = groups.iter().filter_map(|(_, choice)| *choice).collect();
+        let are_fastest = choices.iter().all(|choice| choice.team == choice.fastest);
+        let rule = if are_fastest || choices.iter().any(|&choice| view.advice.is_decided_by_cost(choice)) {
+            format!("Each is the cheapest team within {tolerance} of the fastest{tried}.")
+        } else {
+            format!("At about the same cost, each is the smallest team within {tolerance} of the fastest{tried}.")
+        };
+        match grounds::size_sentence(&size_grounds) {
+            Some(sentence) if are_fastest => sentence,
+            Some(sentence) => format!("{rule} {sentence}"),
+            None => rule,
+        }
     };
     if unadvised > 0 {
         let requirement = streams::requirement(part.has_overloads);

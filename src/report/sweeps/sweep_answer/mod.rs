@@ -20,6 +20,8 @@ mod effect;
 pub(crate) mod explorer;
 mod grounds;
 mod headline;
+mod provider;
+mod spending;
 mod stream;
 mod view;
 mod warnings;
@@ -206,7 +208,13 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the rate limit that the team of a row needs, if that is known.
     pub(crate) fn demand(&self, row: usize) -> Option<Demand> {
-        grounds::demand(&self.view, row)
+        provider::demand(&self.view, row)
+    }
+
+    /// Returns true if the answer says all that the reader needs to know about calls that use up their retries.
+    #[cfg(feature = "cli")]
+    pub(crate) fn covers_retries(&self) -> bool {
+        provider::covers_retries(&self.view)
     }
 
     /// Explains where the diagnosed team loses time: its bottleneck and the remedies, one per line.
@@ -440,7 +448,7 @@ impl<'a> SweepAnswer<'a> {
     pub(crate) fn lost_time_chart(&self) -> Document {
         let mut page = Document::default();
         let Some((row, diagnosis)) = self.findings().diagnosis() else { return page };
-        let ranking = self.summary().verdicts.of_row(row).and_then(|curve| curve.ranking());
+        let ranking = self.summary().verdicts.of_row(row).and_then(|curve| self.summary().main_ranking(curve));
         // Among many curves, only the typical one has a ranking, and the rest of the page quotes it.
         let ranking = ranking.or_else(|| self.summary().typical_verdict()?.ranking());
         let (row, diagnosis) = ranking.map_or((row, diagnosis), |ranking| (ranking.row, &ranking.diagnosis));
@@ -473,6 +481,7 @@ impl<'a> SweepAnswer<'a> {
         if at_one_size.columns().iter().any(|column| column.key == "calls") {
             legend.extend(columns::describe_calls(self.sweep()));
         }
+        legend.extend(spending::fastest_of_other_size(&self.view));
         let (speedups, omission) = comparison.speedups(&points);
         screen.points = None;
         screen.comparison = vec![(at_one_size, legend), (speedups, Vec::new())];
@@ -534,6 +543,7 @@ impl<'a> SweepAnswer<'a> {
         let mut screen = sweep_summary::screen(self.summary(), &self.headline(), detail);
         // For an overview, the screen may shorten the headline, so the caveats of the headline are added as warnings.
         if self.overview().is_some() {
+            screen.warnings.extend(provider::retries_line(&self.view));
             screen.warnings.extend(sentences(&self.findings().doubts));
             screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
         }
@@ -544,7 +554,7 @@ impl<'a> SweepAnswer<'a> {
         if !detail.is_verbose && has_fixed_curves_only && summary.can_scale {
             screen.closing.push("--axis scaling=fixed,scaled also tests Gustafson's law.".to_owned());
         }
-        if detail.is_screen() && !summary.verdicts.are_few() {
+        if detail.is_screen() && !detail.has_page && !summary.verdicts.are_few() {
             let curves = number::count(summary.verdicts.curves.len() as u64);
             screen.closing.push(format!("To explore all {curves} curves, add --html curves.html."));
         }

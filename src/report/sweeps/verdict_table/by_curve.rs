@@ -2,6 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::experiment::causes::Cause;
 use crate::experiment::summary::law_test::LawOutcome;
 use crate::experiment::summary::verdict::{Follows, LawVerdict};
 use crate::problem::one_line;
@@ -157,7 +158,8 @@ impl Comparison<'_> {
     fn add_losses(&mut self) {
         let words = self.words;
         if self.has_all_curves
-            && let Some(line) = common(self.curves.iter().map(|curve| one_curve::losses(words, curve)))
+            && let Some(line) =
+                common(self.curves.iter().map(|curve| one_curve::losses(words, &words.summary.shown_losses(curve)?)))
         {
             self.verdicts.lines.push(line);
             return;
@@ -172,13 +174,25 @@ impl Comparison<'_> {
             }
         }
 
+        let rankings = self.curves.iter().filter_map(|curve| curve.ranking());
+        let ranked: Vec<&Cause> = rankings.flat_map(|ranking| &ranking.causes).map(|finding| &finding.cause).collect();
         for name in names {
+            let cause = ranked.iter().copied().find(|cause| causes::name(cause) == name);
             self.add_row(&format!("time saved without {name}"), |curve| {
-                let (_, saved) = savings(words, curve).into_iter().find(|(other, _)| *other == name)?;
-                Some(number::whole_percent(saved))
+                match savings(words, curve).into_iter().find(|(other, _)| *other == name) {
+                    Some((_, saved)) => Some(number::whole_percent(saved)),
+                    None if was_measured(curve, cause) => None,
+                    None => Some("not measured".to_owned()),
+                }
             });
         }
     }
+}
+
+/// Returns true if the study of a curve would have found a `cause`. `None` stands for a pair of causes, which is removed
+/// only from the curves on which they hide each other.
+fn was_measured(curve: &LawVerdict, cause: Option<&Cause>) -> bool {
+    curve.ranking().zip(cause).is_some_and(|(ranking, cause)| ranking.diagnosis.has_measured(cause))
 }
 
 /// Returns the name of each cause of a curve, with the share of the time that removing it saves. Two causes that

@@ -1,5 +1,6 @@
 //! The verdict on a single curve: a line for each law, and one for the bottleneck.
 
+use crate::experiment::summary::shown_losses::ShownLosses;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::sweeps::verdict_table::content::{BOTTLENECK, OTHER_LOSSES, VerdictTable};
 use crate::report::wording::findings::FindingWords;
@@ -20,7 +21,7 @@ pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTabl
         table.lines.push((GUNTHER, text));
     }
 
-    table.lines.extend(losses(words, curve));
+    table.lines.extend(words.summary.main_losses(curve).and_then(|shown| losses(words, &shown)));
     table
 }
 
@@ -32,8 +33,7 @@ pub(super) fn hint_on_waiting(words: &FindingWords<'_>, curve: &LawVerdict) -> O
 }
 
 /// Returns the labelled line on the causes of lost time; `None` if no cause is worth quoting.
-pub(super) fn losses(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<(&'static str, String)> {
-    let losses = words.summary.shown_losses(curve)?;
+pub(super) fn losses(words: &FindingWords<'_>, losses: &ShownLosses) -> Option<(&'static str, String)> {
     let label = if losses.omits_largest { OTHER_LOSSES } else { BOTTLENECK };
     Some((label, conditions::capitalised(&ranking::clause(&losses.ranking, words.terms)?) + "."))
 }

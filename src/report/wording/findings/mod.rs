@@ -127,7 +127,7 @@ impl FindingWords<'_> {
     /// Returns words such as " with 8 agents"; empty if the reader knows which team is meant.
     fn diagnosed_team(&self, finding: &Finding) -> String {
         let Some(&row) = finding.rows.first().filter(|_| self.summary.points > 1) else { return String::new() };
-        // The ranking of a curve is about its largest team, so a finding on another team of the curve must name it.
+        // The ranking of a curve may be about its largest team, so a finding on another team of the curve must name it.
         let is_beside_ranking = self.summary.verdicts.of_row(row).is_some_and(|curve| curve.ranking().is_some());
         if self.advised == Some(row) && !is_beside_ranking {
             return String::new();

@@ -7,7 +7,7 @@ use crate::engine::SortedMap;
 use crate::experiment::advice::figures::{COUNTS, Criterion, RuleFigures};
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
-use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
+use crate::experiment::advice::rule::{AdviceGoal, Candidate, INDIFFERENCE, TeamChoice, choose};
 use crate::experiment::advice::ties::{Contender, TeamDecision};
 use crate::experiment::causes::Subject;
 use crate::experiment::result::{SweepResult, is_agents};
@@ -108,6 +108,13 @@ impl SweepAdvice {
     /// True if the rule minimises the metric in question instead of the cost.
     pub fn minimises_metric(&self) -> bool {
         self.metric == "tokens" || COUNTS.contains(&self.metric.as_str())
+    }
+
+    /// Returns true if the chosen team is preferred to the fastest one because that costs more, and not only because it
+    /// is larger.
+    pub fn is_decided_by_cost(&self, choice: TeamChoice) -> bool {
+        let teams = self.contenders[choice.team].zip(self.contenders[choice.fastest]);
+        teams.is_some_and(|(chosen, fastest)| fastest.team.cost > (1.0 + INDIFFERENCE) * chosen.team.cost)
     }
 
     /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.

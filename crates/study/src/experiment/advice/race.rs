@@ -24,13 +24,22 @@ pub(crate) struct TeamRace {
     /// Replications of the teams that have not stopped.
     runs: u64,
     max_runs: u64,
+    /// True if teams are compared with wider confidence intervals than usual. That is the normal case, because every
+    /// look at the results is another chance to be misled.
+    is_strict: bool,
 }
 
 impl TeamRace {
     /// Creates a race in which every team already has `initial_runs` replications, and no team gets more than
     /// `max_runs`.
     pub(crate) fn new(teams: usize, goal: AdviceGoal, initial_runs: u64, max_runs: u64) -> TeamRace {
-        TeamRace { goal, lost_to: vec![None; teams], runs: initial_runs, max_runs }
+        TeamRace { goal, lost_to: vec![None; teams], runs: initial_runs, max_runs, is_strict: true }
+    }
+
+    /// Compares the teams with the usual intervals. This suits work that grows with the team, whose runs take long and
+    /// vary little.
+    pub(crate) fn lenient(self) -> TeamRace {
+        TeamRace { is_strict: false, ..self }
     }
 
     pub(crate) fn is_dropped(&self, team: usize) -> bool {
@@ -57,21 +66,12 @@ impl TeamRace {
         Some(self.runs)
     }
 
-    /// Returns true if teams are compared with wider confidence intervals than usual.
-    ///
-    /// Every look at the results is another chance to be misled, so wider intervals are the normal case. The exception
-    /// is work that grows with the team, whose goal has no time tolerance. Such runs take long and vary little, and a
-    /// wrong choice loses a few percent at most.
-    fn is_strict(&self) -> bool {
-        self.goal.time_tolerance > 0.0
-    }
-
     /// Copies the teams, and records in each copy whether the team was dropped and how strictly it is compared.
     fn prepare_contenders(&self, teams: &[Contender]) -> Vec<Contender> {
         let mut contenders = Vec::new();
         for (index, contender) in teams.iter().enumerate() {
             let batches = contender.batches.map(|batches| batches.dropped(self.is_dropped(index)));
-            contenders.push(Contender::new(contender.team, batches).strict(self.is_strict()));
+            contenders.push(Contender::new(contender.team, batches).strict(self.is_strict));
         }
         contenders
     }
@@ -85,7 +85,7 @@ impl TeamRace {
         let has_unreliable_team = teams.iter().any(|contender| !contender.team.is_eligible);
         let min_runs = if has_unreliable_team {
             RELIABILITY_RUNS
-        } else if self.is_strict() {
+        } else if self.is_strict {
             RUNS_STEP
         } else {
             MIN_RUNS_FOR_NOISE

@@ -57,10 +57,11 @@ impl Contender {
         Contender::new(team, Some(sums.batch_means()))
     }
 
-    /// Converts a team whose work grows with its size. Such a team is judged by its `rate` of work alone, so its time
-    /// becomes the inverse of the rate and its cost becomes zero.
+    /// Converts a team whose work grows with its size, given its `rate` of work. Its time and its cost become those of
+    /// one unit of work.
     pub(crate) fn by_rate(self, rate: f64) -> Contender {
-        let team = Candidate::new(self.team.agents, rate.recip(), rate.recip(), 0.0);
+        let work = rate * self.team.time;
+        let team = Candidate::new(self.team.agents, rate.recip(), rate.recip(), self.team.cost / work);
         Contender { team: Candidate { is_eligible: self.team.is_eligible, ..team }, ..self }
     }
 
@@ -169,9 +170,4 @@ pub fn ties_in_time(row: &PointResult, fastest: &PointResult, time: TimeMetric) 
         Some(Contender::new(Candidate::new(row.agents, seconds, seconds, 0.0), Some(row.batch_means()?)))
     });
     Some(!team?.is_surely_worse(&fastest?, Time, INDIFFERENCE))
-}
-
-/// Returns the goal of a sweep. If the work grows with the team (`is_scaled`), only the fastest team is fast enough.
-pub(crate) fn goal_for(is_scaled: bool) -> AdviceGoal {
-    if is_scaled { AdviceGoal { time_tolerance: 0.0, ..AdviceGoal::default() } } else { AdviceGoal::default() }
 }

@@ -14,6 +14,10 @@ const MIN_NOTABLE_CHANGE: f64 = 0.10;
 const NEGLIGIBLE_CHANGE: f64 = 0.04;
 /// A change is precise enough to be ranked once its margin of error is at most this fraction of the change.
 const MAX_RELATIVE_MARGIN: f64 = 0.4;
+/// A change is precise enough to be quoted once its margin of error is at most `QUOTED_MARGIN`, or this fraction of the
+/// change.
+const QUOTED_RELATIVE_MARGIN: f64 = 0.2;
+const QUOTED_MARGIN: f64 = 0.08;
 
 fn read(run: &TrialRun, figure: MovedFigure) -> f64 {
     match figure {
@@ -70,9 +74,19 @@ impl Change {
         size >= MIN_NOTABLE_CHANGE && size - self.interval.half_width >= NEGLIGIBLE_CHANGE
     }
 
+    /// Returns true if the quality is lower, however slightly, and that is not just noise.
+    pub(super) fn lowers_quality(&self) -> bool {
+        self.figure == MovedFigure::Quality && (self.interval.high() < 0.0 || (self.before >= 1.0 && self.after < 1.0))
+    }
+
     /// Returns true if the figure moves, and more runs would hardly change by how much.
     pub(super) fn is_rankable(&self) -> bool {
         self.moves() && self.interval.half_width <= MAX_RELATIVE_MARGIN * self.interval.estimate.abs()
+    }
+
+    /// Returns true if the change is known well enough for a report to give its size.
+    pub(super) fn is_quotable(&self) -> bool {
+        self.interval.half_width <= QUOTED_MARGIN.max(QUOTED_RELATIVE_MARGIN * self.interval.estimate.abs())
     }
 
     /// Returns true if the runs rule out a large change.

@@ -27,10 +27,10 @@ pub struct Assumption {
     /// The settings that were tried, as `--set` takes them.
     set: Vec<String>,
     effects: Vec<AssumptionEffect>,
-    /// Set if the default decides how architectures rank: the other value in words, such as "it took 2s".
-    supposition: Option<String>,
-    /// True if the effects are those of teams that differ only in their size and architecture.
-    is_beside_rivals: bool,
+    /// The same settings in their short form, as the words of a command. There are none if the command refuses them.
+    arguments: Vec<String>,
+    /// True if the default decides how architectures rank.
+    decides_order: bool,
 }
 
 /// What another value of a default does to one figure of one team.
@@ -46,6 +46,12 @@ pub struct AssumptionEffect {
     /// True if the size is the concurrency of a workflow.
     #[doc(hidden)]
     pub is_workflow: bool,
+    /// The place of the team among the studied ones. The answer is mainly about team 0.
+    #[doc(hidden)]
+    pub team: usize,
+    /// What sets the team apart from others of its size, each as `name value`.
+    #[doc(hidden)]
+    pub settings: Vec<String>,
     /// The figure that moves.
     pub figure: MovedFigure,
     /// Its mean under the default.
@@ -98,9 +104,23 @@ impl AssumptionEffect {
         (self.after - self.before).abs() / scale
     }
 
-    fn is_large(&self) -> bool {
+    /// Returns the relative change of an amount, or the change of a share, without its sign.
+    #[doc(hidden)]
+    pub fn change(&self) -> f64 {
         let scale = if self.figure.is_share() { 1.0 } else { self.before };
-        (self.after - self.before).abs() >= LARGE_CHANGE * scale
+        (self.after - self.before).abs() / scale
+    }
+
+    /// Returns true if the figure changes by at least 15 %, or a share by 15 points.
+    #[doc(hidden)]
+    pub fn is_large(&self) -> bool {
+        self.change() >= LARGE_CHANGE
+    }
+
+    /// Returns true if both effects are on the same team of the same scenario.
+    #[doc(hidden)]
+    pub fn has_team_of(&self, other: &AssumptionEffect) -> bool {
+        self.team == other.team && self.scenario == other.scenario
     }
 
     /// Orders effects by their size, the largest first. Tokens without a price come last, as no advice rests on them.
@@ -150,15 +170,30 @@ impl Assumption {
         self.effects.iter().any(|effect| effect.figure != MovedFigure::Tokens && effect.is_large())
     }
 
-    /// Returns the other value in words, and its largest effect on the time, if this default decides the order of the
-    /// architectures in a sweep that has no other axes.
+    /// Returns the words that try the other value if they are added to the command; none if it would refuse them.
     #[doc(hidden)]
-    pub fn effect_on_order(&self) -> Option<(&str, &AssumptionEffect)> {
-        if !self.is_beside_rivals {
-            return None;
+    pub fn arguments(&self) -> &[String] {
+        &self.arguments
+    }
+
+    /// Returns true if the default decides how architectures rank.
+    #[doc(hidden)]
+    pub fn decides_order(&self) -> bool {
+        self.decides_order
+    }
+
+    /// Returns the effects that a report quotes: those on the first team that the value moves, which is usually the
+    /// advised one. Unpriced tokens count only if nothing else moves. There is at least one.
+    #[doc(hidden)]
+    pub fn quoted_effects(&self) -> Vec<&AssumptionEffect> {
+        let mut effects: Vec<&AssumptionEffect> = self.effects.iter().collect();
+        if effects.iter().any(|effect| effect.figure != MovedFigure::Tokens) {
+            effects.retain(|effect| effect.figure != MovedFigure::Tokens);
         }
-        let on_time = self.effects.iter().find(|effect| effect.figure == MovedFigure::Time)?;
-        Some((self.supposition.as_deref()?, on_time))
+        if let Some(first) = effects.iter().copied().min_by_key(|effect| effect.team) {
+            effects.retain(|effect| effect.has_team_of(first));
+        }
+        effects
     }
 
     /// Returns an object with the keys `key`, `text`, `other_value`, `effects` and `set`.
@@ -185,7 +220,7 @@ fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
         assumption.effects.order_by(AssumptionEffect::rank);
     }
     joined.order_by(|one, other| {
-        let by_kind = other.supposition.is_some().cmp(&one.supposition.is_some());
+        let by_kind = other.decides_order.cmp(&one.decides_order);
         by_kind.then(one.effects[0].rank(&other.effects[0]))
     });
     joined

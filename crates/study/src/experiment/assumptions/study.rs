@@ -26,8 +26,8 @@ const ANSWER_RUNS_DIVISOR: u64 = 4;
 
 impl StudiedTeams {
     /// Returns the defaults that move a figure of any of the teams, in the order of `ranked`. Returns `None` if the
-    /// scenario switches the diagnosis off, or if the job is too large for further runs. A rival that is too
-    /// large is left out.
+    /// scenario switches the diagnosis off, or if the job is too large for further runs. Any team but the first is
+    /// left out if it is too large.
     pub fn assumptions(&self) -> Option<Vec<Assumption>> {
         if self.file.root().get("diagnosis.runs").and_then(Node::whole) == Some(0) {
             return None;
@@ -46,7 +46,7 @@ impl StudiedTeams {
             defaults.retain(|default| !default.must_save || trial.has_prices());
             // A default that decides the order of architectures is quoted for one team, which is the first that it moves.
             defaults.retain(|default| {
-                let needs_one_effect = is_rival || (default.supposition.is_some() && has_rival_architectures);
+                let needs_one_effect = is_rival || (default.decides_order && has_rival_architectures);
                 !needs_one_effect || found.iter().all(|known| known.key != default.key())
             });
             if defaults.is_empty() {
@@ -54,15 +54,23 @@ impl StudiedTeams {
             }
 
             let budget = self.budget(defaults.len(), is_rival);
-            match TeamStudy::new(&self.file, &point, trial, &samplers, budget) {
-                Some(mut study) => found.extend(defaults.iter().filter_map(|default| study.try_other_value(default))),
-                None if is_rival => {}
-                None => return None,
+            let mut study = match TeamStudy::new(&self.file, &point, trial, &samplers, budget) {
+                Some(study) => study,
+                None if index == 0 => return None,
+                None => continue,
+            };
+            for default in &defaults {
+                let is_new = found.iter().all(|known| known.key != default.key());
+                let Some(mut assumption) = study.try_other_value(default, is_new) else { continue };
+                if is_new {
+                    assumption.arguments = self.file.arguments_for(default).unwrap_or_default();
+                }
+                for effect in &mut assumption.effects {
+                    effect.team = index;
+                    effect.settings = self.distinguishing_settings(index);
+                }
+                found.push(assumption);
             }
-        }
-
-        for assumption in &mut found {
-            assumption.is_beside_rivals = self.contest == Contest::OnlyArchitectures;
         }
         Some(ranked(found))
     }
@@ -194,18 +202,20 @@ impl<'a> TeamStudy<'a> {
         Some(TeamStudy { file, point, unchanged, checkpoints, samplers })
     }
 
-    /// Returns the assumption if another value of the default moves a figure of this team.
-    fn try_other_value(&mut self, default: &UnsetDefault) -> Option<Assumption> {
+    /// Returns the assumption if another value of the default moves a figure of this team. Effects that a report
+    /// quotes (`is_quoted`) may take more runs.
+    fn try_other_value(&mut self, default: &UnsetDefault, is_quoted: bool) -> Option<Assumption> {
         let settings: Vec<_> = default.paths.iter().map(|path| (path.as_str(), &default.other)).collect();
         // The other value may conflict with the remaining settings, such as a burst without a limit on requests.
         let changed = Sampled::new(Trial::at(self.file, self.point, &settings)?);
 
         let figures = self.figures(default);
-        let changes = self.compare_until_clear(changed, &figures);
-        let effects: Vec<AssumptionEffect> =
-            changes.iter().filter(|change| change.moves()).map(|change| self.effect(change)).collect();
+        let changes = self.compare_until_clear(changed, &figures, is_quoted);
+        // Even a small loss of quality is reported, or else a value that skips work would look like a remedy.
+        let reported = changes.iter().filter(|change| change.moves() || change.lowers_quality());
+        let effects: Vec<AssumptionEffect> = reported.map(|change| self.effect(change)).collect();
         let saves = effects.iter().any(|effect| effect.figure == MovedFigure::Cost && effect.after < effect.before);
-        if effects.is_empty() || (default.must_save && !saves) {
+        if !changes.iter().any(Change::moves) || (default.must_save && !saves) {
             return None;
         }
         Some(Assumption {
@@ -214,14 +224,14 @@ impl<'a> TeamStudy<'a> {
             other_value: default.other.to_string(),
             set: default.paths.iter().map(|path| format!("{path}={}", default.other)).collect(),
             effects,
-            supposition: default.supposition.clone(),
-            is_beside_rivals: false,
+            arguments: Vec::new(),
+            decides_order: default.decides_order,
         })
     }
 
     /// Runs the unchanged and the `changed` scenario from checkpoint to checkpoint, until the result is clear or the
     /// checkpoints are used up. Returns the changes of the `figures` at that time.
-    fn compare_until_clear(&mut self, mut changed: Sampled, figures: &[MovedFigure]) -> Vec<Change> {
+    fn compare_until_clear(&mut self, mut changed: Sampled, figures: &[MovedFigure], is_quoted: bool) -> Vec<Change> {
         let mut changes = Vec::new();
         for &runs in &self.checkpoints {
             self.unchanged.extend_to(runs, self.samplers);
@@ -231,7 +241,8 @@ impl<'a> TeamStudy<'a> {
                 .iter()
                 .filter_map(|&figure| Change::between(figure, &self.unchanged.outcomes, &changed.outcomes))
                 .collect();
-            let has_precise_change = changes.iter().any(Change::is_rankable);
+            let is_quotable = changes.iter().filter(|change| change.moves()).all(Change::is_quotable);
+            let has_precise_change = changes.iter().any(Change::is_rankable) && (is_quotable || !is_quoted);
             let rules_out_large_changes = changes.iter().all(Change::is_small);
             if has_precise_change || rules_out_large_changes {
                 break;
@@ -257,6 +268,8 @@ impl<'a> TeamStudy<'a> {
             agents: scenario.team.len() as u32,
             architecture: scenario.architecture_name.clone(),
             scenario: None,
+            team: 0,
+            settings: Vec::new(),
             is_workflow: self.file.workflow().is_some(),
             figure: change.figure,
             before: change.before,

@@ -8,8 +8,9 @@ use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::advice::is_choice;
 use crate::experiment::crossover::{Crossovers, number};
 use crate::experiment::doubts::PointSettings;
-use crate::experiment::result::is_agents;
-use crate::experiment::sweep::settings_of;
+use crate::experiment::result::{is_agents, short};
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::sweep::{label, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
@@ -23,6 +24,9 @@ pub struct StudiedTeams {
     /// The teams that lost to them. Only the defaults that have not yet moved a figure are tried on these.
     pub(super) rivals: Vec<PointSettings>,
     pub(super) contest: Contest,
+    /// For each of the `points` and then each of the `rivals`, the settings by which a sweep names its curve. It is
+    /// empty for other answers.
+    curve_settings: Vec<Vec<String>>,
     /// The number of runs behind the answer. The study of a large job may add only a fraction of this number.
     pub(super) runs: u64,
 }
@@ -55,7 +59,24 @@ impl Contest {
 
 impl StudiedTeams {
     fn new(file: &ScenarioFile, points: Vec<PointSettings>, runs: u64) -> StudiedTeams {
-        StudiedTeams { file: file.clone(), points, rivals: Vec::new(), contest: Contest::Other, runs }
+        StudiedTeams {
+            file: file.clone(),
+            points,
+            rivals: Vec::new(),
+            contest: Contest::Other,
+            curve_settings: Vec::new(),
+            runs,
+        }
+    }
+
+    /// Returns the settings besides the size that not all teams share with the one at `index`, each as `name value`.
+    pub(super) fn distinguishing_settings(&self, index: usize) -> Vec<String> {
+        if let Some(settings) = self.curve_settings.get(index) {
+            return settings.clone();
+        }
+
+        let teams: Vec<Vec<String>> = self.points.iter().chain(&self.rivals).map(|point| named(point)).collect();
+        teams[index].iter().filter(|setting| !teams.iter().all(|team| team.contains(setting))).cloned().collect()
     }
 
     /// Selects the one team that the file describes.
@@ -98,17 +119,34 @@ impl StudiedTeams {
         StudiedTeams::new(file, points, runs)
     }
 
-    /// Selects the `advised` row of a sweep and the largest team of its architecture. Their rivals are the next smaller
-    /// team, and a team of each other architecture or choice.
-    pub fn of_rows(file: &ScenarioFile, result: &SweepResult, advised: Option<usize>) -> StudiedTeams {
-        let settings = |row: usize| settings_of(file, &result.axes, &result.rows[row].axes);
-        StudiedTeams {
-            contest: Contest::of_sweep(result),
-            ..StudiedTeams::of_rows_with(file, result, advised, &settings)
+    /// Selects the `advised` row of a sweep and the largest team of its architecture. Under several conditions, it
+    /// selects the largest and the smallest advised team instead. Their rivals are the next smaller team, and a team of
+    /// each other architecture or choice.
+    pub fn of_sweep(
+        file: &ScenarioFile,
+        result: &SweepResult,
+        summary: &SweepSummary,
+        advised: &[usize],
+    ) -> StudiedTeams {
+        // If the sweep has both, its answer is about the fixed job, not the growing one.
+        let mut advised = advised.to_vec();
+        if advised.iter().any(|&row| !summary.is_scaled(row)) {
+            advised.retain(|&row| !summary.is_scaled(row));
         }
+
+        let (chosen, rivals) = select_rows(result, &advised);
+        let mut teams = StudiedTeams::new(file, Vec::new(), summary.runs);
+        teams.contest = Contest::of_sweep(result);
+        for &row in chosen.iter().chain(&rivals) {
+            let Some(point) = settings_of(file, &result.axes, &result.rows[row].axes) else { continue };
+            let list = if chosen.contains(&row) { &mut teams.points } else { &mut teams.rivals };
+            list.push(point);
+            teams.curve_settings.push(summary.curve_settings(row));
+        }
+        teams
     }
 
-    /// Like [`Self::of_rows`], for rows that need not be points of the scenario's own sweep. `settings` returns the
+    /// Like [`Self::of_sweep`], for rows that need not be points of the scenario's own sweep. `settings` returns the
     /// settings of a row, or `None` to leave the row out.
     pub(crate) fn of_rows_with(
         file: &ScenarioFile,
@@ -116,16 +154,8 @@ impl StudiedTeams {
         advised: Option<usize>,
         settings: &dyn Fn(usize) -> Option<PointSettings>,
     ) -> StudiedTeams {
-        let rows = &result.rows;
-        let runs = rows.iter().map(|row| row.runs as u64).sum();
-        let Some(main_row) = advised.or_else(|| (0..rows.len()).max_by_key(|&row| rows[row].agents)) else {
-            return StudiedTeams::new(file, Vec::new(), runs);
-        };
-
-        let chosen = chosen_rows(result, main_row);
-        let mut rivals = rival_rows(result, main_row);
-        rivals.retain(|row| !chosen.contains(row));
-
+        let runs = result.rows.iter().map(|row| row.runs as u64).sum();
+        let (chosen, rivals) = select_rows(result, advised.as_slice());
         let points = chosen.into_iter().filter_map(settings).collect();
         StudiedTeams {
             rivals: rivals.into_iter().filter_map(settings).collect(),
@@ -174,6 +204,12 @@ fn to_owned_settings(point: Vec<(&str, &Node)>) -> PointSettings {
     point.into_iter().map(|(path, value)| (path.to_owned(), value.clone())).collect()
 }
 
+/// Returns the settings of a point besides its size, each as `name value`.
+fn named(point: &[(String, Node)]) -> Vec<String> {
+    let settings = point.iter().filter(|(path, _)| !is_agents(path));
+    settings.map(|(path, value)| format!("{} {}", short(path), label(value))).collect()
+}
+
 fn team_size(point: &[(&str, &Node)]) -> Option<i128> {
     let (_, size) = point.iter().find(|(path, _)| is_agents(path))?;
     size.whole()
@@ -202,6 +238,27 @@ fn is_alone(row: &PointResult) -> bool {
 
 fn mean_time(row: &PointResult) -> f64 {
     row.metric("makespan_s").map_or(f64::INFINITY, |time| time.mean)
+}
+
+/// Returns the rows on which every default is tried, and their rivals.
+fn select_rows(result: &SweepResult, advised: &[usize]) -> (Vec<usize>, Vec<usize>) {
+    let size = |row: &usize| result.rows[*row].agents;
+    let largest_advised = advised.iter().copied().max_by_key(size);
+    let Some(main_row) = largest_advised.or_else(|| (0..result.rows.len()).max_by_key(size)) else {
+        return (Vec::new(), Vec::new());
+    };
+
+    let mut chosen = chosen_rows(result, main_row);
+    let mut rivals = rival_rows(result, main_row);
+    rivals.retain(|row| !chosen.contains(row));
+
+    // If all advised teams have one size, these two are those of the last and the first condition.
+    if let Some(smallest) = advised.iter().copied().min_by_key(size).filter(|&row| row != main_row) {
+        rivals.splice(..0, chosen.split_off(1));
+        rivals.retain(|&row| row != smallest);
+        chosen.push(smallest);
+    }
+    (chosen, rivals)
 }
 
 /// Returns the `main_row`, followed by the largest team of its architecture.

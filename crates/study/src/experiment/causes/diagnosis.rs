@@ -20,10 +20,13 @@ pub const NO_CHANGE: f64 = 0.015;
 /// What holds one team back, and what helps.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the study")]
 pub struct Diagnosis {
     /// The runs of the team as it is; 0 if it is too large to be studied.
     pub runs: usize,
     pub completed: usize,
+    /// True if the runs take so long to simulate that only the shared limits were switched off.
+    pub is_partial: bool,
     /// True if several runs fail, and none of them finishes when any single cause is switched off.
     pub fails_regardless: bool,
     /// The failed runs were repeated with this cause switched off, and all of them then finished.
@@ -83,6 +86,7 @@ impl Diagnosis {
         Diagnosis {
             runs: 0,
             completed: 0,
+            is_partial: false,
             fails_regardless: false,
             likely_failure: None,
             seconds: 0.0,
@@ -95,6 +99,11 @@ impl Diagnosis {
             stream: None,
             enough_agents: None,
         }
+    }
+
+    /// Returns true if the study would have found this cause.
+    pub fn has_measured(&self, cause: &Cause) -> bool {
+        !self.is_partial || cause.is_shared_limit()
     }
 
     /// Returns what the causes are ranked by.

@@ -7,7 +7,7 @@
 use std::ops::Range;
 
 use crate::engine::{OrderBy, Samplers};
-use crate::experiment::advice::{Candidate, TeamChoice, choose, goal_for};
+use crate::experiment::advice::{AdviceGoal, Candidate, TeamChoice, choose};
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
 use crate::scaling::Interval;
@@ -305,6 +305,7 @@ impl RobustnessStudy<'_> {
             let work: f64 = trial.scenario.graph.tasks().iter().map(|task| task.size).sum();
             for run in &mut runs {
                 run.time /= work;
+                run.cost /= work;
             }
         }
         runs
@@ -356,7 +357,7 @@ impl RobustnessStudy<'_> {
     /// slower than the fastest one.
     fn judge(&self, entries: &[TeamRuns]) -> Option<(TeamChoice, Interval)> {
         let teams: Vec<Candidate> = entries.iter().map(candidate).collect();
-        let choice = choose(&teams, &goal_for(self.time == ComparedTime::PerTask))?;
+        let choice = choose(&teams, &AdviceGoal::default())?;
         if !teams[0].is_eligible {
             return Some((choice, Interval { estimate: f64::INFINITY, half_width: 0.0 }));
         }

@@ -18,6 +18,9 @@ use crate::workload::Measure;
 
 /// Reported effects are measured on this many times the screening runs.
 const CONFIRMING_FACTOR: u64 = 4;
+/// The range of the number of runs with and without a shared limit, if nothing else can be afforded.
+const FEWEST_LIMIT_RUNS: u64 = 3;
+const MOST_LIMIT_RUNS: u64 = 10;
 /// The number of causes that are measured again and get a remedy.
 const TOP_CAUSES: usize = 3;
 /// The cost of confirmations and remedies, counted in screened variants.
@@ -91,8 +94,42 @@ impl Subject<'_> {
 
         let team = Trial { has_arrivals: false, ..self.with(&[])? };
         let mut diagnosis = Diagnosis::new(&team);
-        CauseStudy::new(self, team)?.explain(&mut diagnosis, row_runs);
+        let Some(study) = CauseStudy::new(self, team.clone()) else { return self.measure_limits(&team, row_runs) };
+        study.explain(&mut diagnosis, row_runs);
         Some(diagnosis)
+    }
+
+    /// Measures only the shared limits of a team that is too costly for a whole study. Under a tight rate limit, even a
+    /// small job makes many calls, but it is quick to simulate without the limit.
+    fn measure_limits(self, team: &Trial, row_runs: u64) -> Option<Diagnosis> {
+        let count = row_runs.clamp(FEWEST_LIMIT_RUNS, MOST_LIMIT_RUNS);
+        if !self.can_afford(team, 2 * count) {
+            return None;
+        }
+        let limits = Cause::active_among(team, Cause::is_shared_limit);
+        if limits.is_empty() {
+            return None;
+        }
+
+        let unchanged_runs = team.first_runs(count, &[]);
+        let mut diagnosis = Diagnosis {
+            is_partial: true,
+            runs: unchanged_runs.len(),
+            completed: unchanged_runs.iter().filter(|run| run.is_complete).count(),
+            seconds: mean_time(&unchanged_runs)?,
+            ..Diagnosis::new(team)
+        };
+        for cause in limits {
+            let mut trial = without(team, [&cause]);
+            trial.limit_calls(&unchanged_runs);
+            let runs = trial.first_runs(count, &[]);
+            let effect = PairedEffect::between(&unchanged_runs, &runs);
+            if effect.improves(RemedyGoal::Time, NOTABLE) {
+                diagnosis.findings.push(CauseFinding { cause, effect, remedies: Vec::new(), runs });
+            }
+        }
+        // So few runs can show that a limit matters, but not that it does not.
+        (!diagnosis.findings.is_empty()).then_some(diagnosis)
     }
 }
 

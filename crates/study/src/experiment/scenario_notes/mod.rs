@@ -15,7 +15,7 @@ mod winners;
 
 pub use codes::NO_EFFECT;
 pub use idle_keys::changes_runs;
-pub use model_limits::unmodelled_effect;
+pub use model_limits::{is_last_attempt_note, unmodelled_effect};
 pub use question::AskedPoints;
 
 use crate::problem::Note;

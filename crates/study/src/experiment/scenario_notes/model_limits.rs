@@ -18,6 +18,8 @@ use crate::spec::{BoardPlacement, Spec};
 use crate::team::{Agreement, Consistency, Knowledge};
 
 const NOT_MODELLED: &str = "not-modelled";
+/// The note on a call's last attempt is attached to the first of these keys that the file states.
+const LAST_ATTEMPT_KEYS: [&str; 4] = ["retry.attempts", "retry.budget", "api_errors", "rate_limits"];
 /// The number of trial runs that show whether calls use up their attempts at a rate limit.
 const TRIAL_RUNS: u64 = 2;
 /// Scenarios with more tasks than this get no trial runs.
@@ -140,18 +142,24 @@ fn last_attempt_note(file: &ScenarioFile, scenario: &Scenario) -> Option<Note> {
     }
 
     let root = file.root();
-    // The note is attached to the first of these keys that the file states.
-    let key =
-        ["retry.attempts", "retry.budget", "api_errors", "rate_limits"].into_iter().find(|key| is_given(root, key))?;
+    let key = LAST_ATTEMPT_KEYS.into_iter().find(|key| is_given(root, key))?;
     let can_fail = is_given(root, "api_errors") || (is_given(root, "rate_limits") && runs_out_of_attempts(scenario));
     if !can_fail || file.is_built_in_value(key) {
         return None;
     }
 
-    let outcome =
-        if spec.has_tool_loops() { "the coding agent goes on with its task" } else { "its task starts again" };
-    let remark = format!("when a call has used up its attempts, {outcome}; only in a workflow does the request fail");
-    Some(Note::about("meaning", key, remark))
+    Some(last_attempt_note_at(key, spec.has_tool_loops()))
+}
+
+fn last_attempt_note_at(key: &str, is_coding_agent: bool) -> Note {
+    let outcome = if is_coding_agent { "the coding agent goes on with its task" } else { "its task starts again" };
+    Note::about("meaning", key, format!("when a call has used up its attempts, {outcome}"))
+}
+
+/// Returns true for the note on what happens after the last attempt of a call.
+#[doc(hidden)]
+pub fn is_last_attempt_note(note: &Note) -> bool {
+    note.key().is_some_and(|key| [false, true].map(|is_coding| last_attempt_note_at(key, is_coding)).contains(note))
 }
 
 /// Returns true if a call gives up at a rate limit in a trial run: more calls were refused than retried.

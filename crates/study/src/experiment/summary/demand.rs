@@ -19,6 +19,10 @@ pub struct Demand {
     pub requests_per_minute: u64,
     /// `None` if nobody stated tokens, or if the calls grow during a run.
     pub tokens_per_minute: Option<u64>,
+    /// The requests a minute while all agents work. They are fewer than the demand if a call takes over a minute.
+    pub sustained_requests: u64,
+    /// The tokens a minute of those requests, if the demand has tokens.
+    pub sustained_tokens: Option<u64>,
     /// True if a provider may well allow less. A server of one's own has no such limit.
     pub is_notable: bool,
 }
@@ -37,6 +41,7 @@ impl SweepSummary {
         let call_seconds = row.working_seconds() / calls;
         let requests_of_agent = (SECONDS_PER_MINUTE / call_seconds).max(1.0);
         let requests_per_minute = rounded_up((f64::from(row.agents) * requests_of_agent).min(calls));
+        let sustained = requests_per_minute as f64 * (SECONDS_PER_MINUTE / call_seconds).min(1.0);
 
         let input = row.metric("input_tokens")?.mean;
         let tokens_per_call = (input + row.metric("output_tokens")?.mean) / calls;
@@ -46,6 +51,8 @@ impl SweepSummary {
         Some(Demand {
             requests_per_minute,
             tokens_per_minute: has_token_demand.then(|| rounded_up(requests_per_minute as f64 * tokens_per_call)),
+            sustained_requests: rounded_up(sustained),
+            sustained_tokens: has_token_demand.then(|| rounded_up(sustained * tokens_per_call)),
             is_notable: requests_per_minute >= NOTABLE_REQUESTS && !provider.shares_server,
         })
     }

@@ -11,6 +11,8 @@
 //! named `study_*` run further simulations that explain a finding.
 
 #[doc(hidden)]
+pub mod alternatives;
+#[doc(hidden)]
 pub mod best_teams;
 #[doc(hidden)]
 pub mod costs;
@@ -129,6 +131,8 @@ pub struct SweepSummary {
     job: OnceLock<Option<JobFacts>>,
     agent_outline: OnceLock<Option<AgentOutline>>,
     assumes_task_size: OnceLock<bool>,
+    /// The causes that hold back the advised team, once that team has been diagnosed.
+    advised_ranking: OnceLock<verdict::CauseRanking>,
     store: PointStore,
     criterion: Criterion,
 }
@@ -511,6 +515,7 @@ impl SummaryBuilder {
             job: OnceLock::new(),
             agent_outline: OnceLock::new(),
             assumes_task_size: OnceLock::new(),
+            advised_ranking: OnceLock::new(),
             store,
             criterion,
         }

@@ -6,7 +6,7 @@
 
 use crate::engine::{ROUNDING_ERROR, SortedSet};
 use crate::experiment::advice::QUALITY_TOLERANCE;
-use crate::experiment::advice::{Candidate, Contender, Criterion, TeamDecision, goal_for};
+use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision};
 use crate::experiment::causes::{NOTABLE, Subject};
 use crate::experiment::summary::points::PointStore;
 #[doc(hidden)]
@@ -51,6 +51,8 @@ pub struct ConditionAdvice {
     pub(super) alone: Option<usize>,
     /// Of the teams that are much cheaper, the one with the least product of time and cost.
     pub(super) cheaper: Option<usize>,
+    /// The fastest team. With scaled work, this is the team that does the most work per hour.
+    pub(super) fastest: usize,
 }
 
 /// Advice that overrides the usual rule for choosing a team.
@@ -68,6 +70,7 @@ pub struct Ruling {
 /// The point that is chosen from a group.
 struct Winner {
     point: usize,
+    fastest: usize,
     ties: Vec<usize>,
     is_settled: bool,
 }
@@ -75,7 +78,7 @@ struct Winner {
 impl Winner {
     /// Creates a winner that a ruling or a measurement imposes.
     fn imposed(point: usize) -> Winner {
-        Winner { point, ties: Vec::new(), is_settled: true }
+        Winner { point, fastest: point, ties: Vec::new(), is_settled: true }
     }
 }
 
@@ -144,13 +147,13 @@ impl Ranking<'_> {
         let is_scaled = self.store.points[group[0]].is_scaled;
         if self.store.is_sampled && self.ruling.is_none() {
             let is_quality = self.yardstick == Yardstick::Quality && !is_scaled;
-            let tolerance = if is_quality { QUALITY_TOLERANCE } else { goal_for(is_scaled).time_tolerance };
+            let tolerance = if is_quality { QUALITY_TOLERANCE } else { AdviceGoal::default().time_tolerance };
             return self.best_of_samples(group, tolerance);
         }
 
         let (points, teams): (Vec<usize>, Vec<Contender>) =
             group.iter().filter_map(|&point| Some((point, self.ranked_contender(point, is_scaled)?))).unzip();
-        let Winner { point, mut ties, is_settled } = self.choose_winner(&points, &teams, is_scaled)?;
+        let Winner { point, fastest, mut ties, is_settled } = self.choose_winner(&points, &teams)?;
         // One agent is the same team under every architecture.
         ties.retain(|&tie| self.store.kind(tie) != self.store.kind(point));
 
@@ -163,10 +166,11 @@ impl Ranking<'_> {
             is_settled,
             alone: self.cheapest_single_agent(&points),
             cheaper: self.best_bargain(&points, cost, quality),
+            fastest,
         })
     }
 
-    /// Returns the figures by which a point is ranked. With scaled work, that is its rate of work instead of its time.
+    /// Returns the figures by which a point is ranked. With scaled work, they are those of one unit of work.
     fn ranked_contender(&self, point: usize, is_scaled: bool) -> Option<Contender> {
         let contender = self.contender(point)?;
         if !is_scaled {
@@ -177,13 +181,13 @@ impl Ranking<'_> {
     }
 
     /// Chooses one of `points`, whose figures are in `teams`. Returns `None` if no team can be advised.
-    fn choose_winner(&self, points: &[usize], teams: &[Contender], is_scaled: bool) -> Option<Winner> {
+    fn choose_winner(&self, points: &[usize], teams: &[Contender]) -> Option<Winner> {
         if let Some(ruling) = self.ruling {
             let advised = points.iter().find(|point| ruling.advised.contains(point))?;
             return Some(Winner::imposed(*advised));
         }
 
-        let decision = TeamDecision::new(teams, &goal_for(is_scaled))?.reindexed(points);
+        let decision = TeamDecision::new(teams, &AdviceGoal::default())?.reindexed(points);
         let point = decision.choice.team;
         let is_settled = decision.is_settled && !self.may_fail_unseen(point);
 
@@ -194,7 +198,7 @@ impl Ranking<'_> {
                 return Some(Winner::imposed(replacement));
             }
         }
-        Some(Winner { point, ties: decision.ties, is_settled })
+        Some(Winner { point, fastest: decision.choice.fastest, ties: decision.ties, is_settled })
     }
 
     fn cheapest_single_agent(&self, points: &[usize]) -> Option<usize> {
@@ -244,6 +248,7 @@ impl Ranking<'_> {
             is_settled: self.choices.is_empty(),
             alone: None,
             cheaper: None,
+            fastest: teams.iter().find(|team| team.merit >= best_merit)?.first_point,
         })
     }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::engine::Samplers;
-use crate::experiment::advice::{Contender, TeamRace, goal_for};
+use crate::experiment::advice::{AdviceGoal, Contender, TeamRace};
 use crate::experiment::sweep::job::{Control, Finished, PointJob, advance};
 use crate::experiment::sweep::rivals::RivalIndex;
 
@@ -62,8 +62,9 @@ impl BlockPlan {
 
         let mut races = Vec::new();
         for range in self.races.iter().filter(|range| range.len() > 1) {
-            let goal = goal_for(matches!(scales[range.start], RaceScale::Rate(_)));
-            races.push((range.clone(), TeamRace::new(range.len(), goal, jobs[range.start].want, max_runs)));
+            let race = TeamRace::new(range.len(), AdviceGoal::default(), jobs[range.start].want, max_runs);
+            let is_scaled = matches!(scales[range.start], RaceScale::Rate(_));
+            races.push((range.clone(), if is_scaled { race.lenient() } else { race }));
         }
         loop {
             races.retain_mut(|(range, race)| plan_round(race, &mut jobs[range.clone()], &scales[range.clone()]));

@@ -261,6 +261,11 @@ impl Findings {
             let row = self.row_to_diagnose.as_ref()?;
             self.focus.source.study((&self.axes, &row.labels), self.runs, |team| team.diagnose_row(row.runs))
         });
+        if let Some((row, diagnosis)) = self.diagnosis()
+            && !self.focus.subject.is_workflow()
+        {
+            self.summary.rank_advised_team(row, diagnosis);
+        }
     }
 
     /// Runs the further simulations behind the text of a report, which needs no speedup stacks.

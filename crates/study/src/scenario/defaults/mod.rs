@@ -1,5 +1,6 @@
 //! Defaults that are not neutral: they describe somebody's agents or provider, and the user's may differ.
 
+mod arguments;
 mod plan;
 mod point;
 mod table;

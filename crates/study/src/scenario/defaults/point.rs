@@ -35,8 +35,8 @@ pub(crate) struct UnsetDefault {
     pub(crate) counts_without_prices: bool,
     /// True if the other value is of interest only where it lowers the cost.
     pub(crate) must_save: bool,
-    /// Set if the default decides how architectures rank: the other value in words, such as "it took 2s".
-    pub(crate) supposition: Option<String>,
+    /// True if the default decides how architectures rank.
+    pub(crate) decides_order: bool,
 }
 
 impl UnsetDefault {
@@ -86,17 +86,13 @@ impl ScenarioFile {
                 }
 
                 let Some(other) = other_value(row, &given, spec) else { continue };
-                let supposition = row.supposition.map(|words| match row.other {
-                    OtherValue::ShortCall => format!("{words} {other}"),
-                    _ => words.to_owned(),
-                });
                 found.push(UnsetDefault {
                     paths,
                     assumes: row.assumes.to_owned(),
                     other,
                     counts_without_prices: row.counts_without_prices,
                     must_save: row.must_save,
-                    supposition,
+                    decides_order: row.decides_order,
                 });
             }
         }
@@ -132,7 +128,7 @@ fn guessed_task_time(seconds: f64) -> UnsetDefault {
         other: Node::new(NodeKind::Text(format!("{:.0}s", seconds / 2.0))),
         counts_without_prices: true,
         must_save: false,
-        supposition: None,
+        decides_order: false,
     }
 }
 

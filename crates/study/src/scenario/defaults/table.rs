@@ -14,7 +14,6 @@ use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation}
 use crate::workload::Script;
 
 pub(super) const CLAIMS: &str = "architecture.self_claim.claims";
-const PICK: &str = "architecture.self_claim.pick";
 
 /// A default, and the value that is tried in its place.
 pub(super) struct AssumedDefault {
@@ -30,9 +29,8 @@ pub(super) struct AssumedDefault {
     pub(super) counts_without_prices: bool,
     /// True if the other value is of interest only where it lowers the cost.
     pub(super) must_save: bool,
-    /// Set if the default decides how architectures rank, and is therefore named before those with larger effects. It
-    /// describes the other value, in words that can follow "If". A `ShortCall` is appended to them.
-    pub(super) supposition: Option<&'static str>,
+    /// True if the default decides how architectures rank, so that a screen never leaves it out.
+    pub(super) decides_order: bool,
 }
 
 /// The value that is tried in place of a default.
@@ -62,7 +60,7 @@ const fn row(
         applies,
         counts_without_prices: true,
         must_save: false,
-        supposition: None,
+        decides_order: false,
     }
 }
 
@@ -83,8 +81,8 @@ impl AssumedDefault {
     }
 
     /// Marks the default as one that decides how architectures rank.
-    const fn supposing(self, supposition: &'static str) -> AssumedDefault {
-        AssumedDefault { supposition: Some(supposition), ..self }
+    const fn deciding_order(self) -> AssumedDefault {
+        AssumedDefault { decides_order: true, ..self }
     }
 
     /// Marks the other value as relevant only if it lowers the cost.
@@ -107,7 +105,7 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.has_one_call_per_task() && !team.workload_has_key("time")),
     AssumedDefault {
         other: OtherValue::ShortCall,
-        supposition: Some("it took"),
+        decides_order: true,
         ..row("team.profile.latency.idle", "", "a lead's assignment takes as long as a task",
             |team| team.has_timed_tasks() && team.has_lead())
     },
@@ -154,10 +152,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // Coordination.
     row("workload.amdahl.free", "after", "free tasks run beside the serial ones",
         |team| team.is_set("workload.amdahl") && team.spec.is_team()),
-    row(CLAIMS, "at_commit", "no two agents take the same task",
-        |team| team.competes_with_early_claims() && !team.is_set(PICK)).supposing("all worked on the first free one"),
-    row(CLAIMS, "at_commit", "no two agents take the same task",
-        |team| team.competes_with_early_claims() && team.is_set(PICK)).supposing("they could"),
+    row(CLAIMS, "at_commit", "no two agents take the same task", |team| team.competes_with_early_claims())
+        .deciding_order(),
     row("architecture.lead_dynamic.per_call", "one", "the lead assigns all ready tasks in one call",
         |team| team.uses_architecture("lead_dynamic")),
     row("architecture.hierarchical.run_by", "harness", "every assignment down the tree takes a model call",
@@ -204,7 +200,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("rate_limits[].counts_cached", "true", "cached input does not count toward the rate limit", |_| true),
     row("quotas[].used", "0.5", "the quota is untouched at the start", |_| true),
     row("servers[].contention", "0.1", "calls on one server do not slow each other down", |_| true),
-    row("api_errors.timeout", "10s", "an unanswered call is abandoned after 60 s",
+    // The clients of OpenAI and Anthropic wait for ten minutes.
+    row("api_errors.timeout", "600s", "an unanswered call is abandoned after 60 s",
         |team| team.is_set("api_errors.timeout_rate")),
     row("retry.attempts", "10", "a call gets three attempts", |team| team.calls_can_fail()),
     row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.calls_can_fail()),

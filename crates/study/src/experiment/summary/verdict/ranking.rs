@@ -1,11 +1,11 @@
-//! The one ranking of the causes that hold back a curve.
+//! The ranking of the causes that hold back a curve.
 
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedEffect, RemedyGoal};
 use crate::experiment::summary::verdict::team::JudgedTeam;
 use crate::scaling::Interval;
 
-/// What holds back the largest team of a curve that finishes. Screens, figures, pages and `check` quote no other ranking.
+/// What holds back one team of a curve: the largest team that finishes, or the advised one.
 #[derive(Clone)]
 #[doc(hidden)]
 pub struct CauseRanking {
@@ -22,7 +22,7 @@ pub struct CauseRanking {
 }
 
 impl CauseRanking {
-    pub(super) fn new(team: &JudgedTeam, diagnosis: Diagnosis) -> CauseRanking {
+    pub(in crate::experiment::summary) fn new(team: &JudgedTeam, diagnosis: Diagnosis) -> CauseRanking {
         let joint = if diagnosis.goal() == RemedyGoal::Time { diagnosis.joint.as_ref() } else { None };
         let is_joint = |finding: &CauseFinding| joint.is_some_and(|joint| joint.causes.contains(&finding.cause));
 
@@ -40,6 +40,11 @@ impl CauseRanking {
     /// Keeps only the cause whose share of the time has grown most since `before`. Returns `None` unless that growth is
     /// notable, and more than chance.
     pub(crate) fn grown_since(mut self, before: &CauseRanking) -> Option<CauseRanking> {
+        if before.diagnosis.is_partial {
+            self.causes.retain(|finding| before.diagnosis.has_measured(&finding.cause));
+            self.together = None;
+        }
+
         // Neither of two causes that hide each other saves much alone, so they are judged together.
         if let Some(together) = self.together {
             let pair = &self.causes[..self.causes.len().min(2)];

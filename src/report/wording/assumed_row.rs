@@ -1,0 +1,113 @@
+//! One assumption in words: the setting to try instead, its rough effect, and the team on which that was measured.
+
+use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
+use crate::problem::{one_line, plural};
+use crate::report::render::number;
+use crate::report::render::shell::shell_word;
+use crate::report::wording::conditions;
+
+/// Effects rest on fewer runs than the table of a report, so they are rounded to this many percentage points.
+const STEP: u32 = 5;
+/// The share in percent from which an increase is given as a factor.
+const WHOLE: u32 = 100;
+
+pub(super) struct AssumedRow<'a> {
+    pub(super) assumption: &'a Assumption,
+    /// Text to add to the command; `None` if the command would refuse it.
+    pub(super) setting: Option<String>,
+    /// Such as "20 % less time, 40 % lower cost".
+    pub(super) effect: String,
+    /// One of the effects, which identifies the team.
+    pub(super) team: &'a AssumptionEffect,
+    /// The largest change. It is 0 for tokens without a price.
+    pub(super) weight: f64,
+}
+
+impl<'a> AssumedRow<'a> {
+    /// If the other value spoils much of the work, a brief row (`is_brief`) leaves out the time and cost that this saves.
+    pub(super) fn new(assumption: &'a Assumption, is_brief: bool) -> AssumedRow<'a> {
+        let mut effects = assumption.quoted_effects();
+        let spoils_work =
+            effects.iter().any(|effect| effect.figure.is_share() && effect.after < effect.before && effect.is_large());
+        if is_brief && spoils_work {
+            effects.retain(|effect| effect.figure.is_share() || effect.after > effect.before);
+        }
+        effects.sort_by_key(|effect| (!effect.figure.is_share(), effect.figure != MovedFigure::Time));
+
+        let words: Vec<String> = assumption.arguments().iter().map(|word| shell_word(word)).collect();
+        let weighed = effects.iter().filter(|effect| effect.figure != MovedFigure::Tokens);
+        AssumedRow {
+            assumption,
+            setting: (!words.is_empty()).then(|| words.join(" ")),
+            effect: effects.iter().map(|effect| describe(effect)).collect::<Vec<_>>().join(", "),
+            team: effects[0],
+            weight: weighed.map(|effect| effect.change()).fold(0.0, f64::max),
+        }
+    }
+
+    pub(super) fn has_team_of(&self, other: &AssumedRow<'_>) -> bool {
+        self.team.has_team_of(other.team)
+    }
+
+    pub(super) fn team_size(&self) -> String {
+        let size = self.team.agents;
+        if self.team.is_workflow { format!("concurrency {size}") } else { plural(size, "agent") }
+    }
+
+    /// Returns what else identifies the team: "with `self_claim` and 5 % errors", or "in" and the name of its scenario.
+    pub(super) fn team_details(&self) -> Option<String> {
+        if let Some(scenario) = &self.team.scenario {
+            return Some(format!("in {}", one_line(scenario)));
+        }
+        let settings = &self.team.settings;
+        (!settings.is_empty()).then(|| format!("with {}", one_line(&conditions::phrase(settings))))
+    }
+
+    pub(super) fn team_name(&self) -> String {
+        match self.team_details() {
+            Some(details) => format!("{} {details}", self.team_size()),
+            None => self.team_size(),
+        }
+    }
+}
+
+fn describe(effect: &AssumptionEffect) -> String {
+    match effect.figure {
+        MovedFigure::Time => describe_amount(effect, ["less time", "more time", "as long"]),
+        MovedFigure::Cost => describe_amount(effect, ["lower cost", "higher cost", "the cost"]),
+        MovedFigure::Tokens => describe_amount(effect, ["fewer tokens", "more tokens", "the tokens"]),
+        MovedFigure::Finished if effect.is_workflow => describe_share(effect, "of the requests fail"),
+        MovedFigure::Finished => describe_share(effect, "of the runs fail"),
+        _ => describe_share(effect, "of the tasks end up wrong"),
+    }
+}
+
+/// Words a relative change, given the words that follow a decrease, an increase and a factor.
+fn describe_amount(effect: &AssumptionEffect, [less, more, times]: [&str; 3]) -> String {
+    let percent = rounded_percent(effect.change());
+    if effect.after < effect.before {
+        format!("{} % {less}", percent.min(WHOLE - STEP))
+    } else if percent < WHOLE {
+        format!("{percent} % {more}")
+    } else {
+        format!("{} times {times}", number::factor(effect.after / effect.before))
+    }
+}
+
+/// Words the change in a share of successes by the share of `failures`.
+fn describe_share(effect: &AssumptionEffect, failures: &str) -> String {
+    let [before, after] = [effect.before, effect.after].map(|successes| {
+        // Rounding to whole steps would hide a small change.
+        if rounded_percent(effect.change()) > STEP {
+            format!("{} %", rounded_percent(1.0 - successes))
+        } else {
+            number::percent(1.0 - successes)
+        }
+    });
+    if effect.before < 1.0 { format!("{after} {failures} instead of {before}") } else { format!("{after} {failures}") }
+}
+
+fn rounded_percent(share: f64) -> u32 {
+    let steps = (share * f64::from(WHOLE / STEP)).round() as u32;
+    steps.saturating_mul(STEP)
+}

@@ -1,0 +1,128 @@
+//! The answer of a sweep shows the price of its advice, and the effect of each assumption.
+
+use crate::support::binary::{brooks, done};
+use crate::support::text::flat;
+
+const CONFLICTING: &str = "--tasks 12 --latency 15m --conflict-probability 0.4 -n 1,4,12 -r 20";
+const GROWING: &str = "--tasks 10 --latency 30s --set scaling=scaled --set slots=4 -n 1,2,4,8 -r 4";
+
+fn sweep(flags: &str) -> String {
+    flat(&done(&format!("sweep {flags}")))
+}
+
+#[test]
+fn cheaper_choice_gives_its_saving_in_the_unit_of_the_table() {
+    let rows = brooks(&format!("sweep {CONFLICTING} --set diagnosis.runs=0 --format json")).run().json()["rows"].take();
+    let calls = |row: usize| rows[row]["llm_calls.mean"].as_f64().unwrap();
+    let saving = format!("{:.0} %", 100.0 * (1.0 - calls(1) / calls(2)));
+
+    for (settings, ending) in [
+        ("", format!("make {saving} fewer calls.")),
+        ("--set tokens.system=900", format!("use {saving} fewer tokens.")),
+        ("--set tokens.system=900 --set prices.input=3", format!("cost {saving} less.")),
+    ] {
+        let text = sweep(&format!("{CONFLICTING} --set diagnosis.runs=0 {settings}"));
+        assert!(text.contains("4 agents take") && text.contains(&format!("longer and {ending}")), "{text}");
+    }
+}
+
+#[test]
+fn cheaper_team_that_takes_over_twice_as_long_is_not_offered() {
+    let text = sweep("--tasks 64 --latency 1m --conflict-probability 0.05 -n 1,64 -r 4 --set diagnosis.runs=0");
+    assert!(text.contains("Use 64 agents") && !text.contains("longer and"), "{text}");
+}
+
+#[test]
+fn slower_team_of_equal_cost_is_advised_for_its_size() {
+    let text = sweep("--tasks 22 --serial 45% -n 1,2,3,4");
+    assert!(text.contains("At about the same cost, it is the smallest team within 10 %"), "{text}");
+}
+
+#[test]
+fn losses_are_those_of_the_advised_team_unless_a_capacity_binds() {
+    let job = "--tasks 40 --serial 50% --error-rate 0.3 -n 1,2,16,20 -r 10";
+    let free = sweep(job);
+    assert!(free.contains("Use 16 agents") && free.contains("16 agents would take"), "{free}");
+
+    let limited = sweep(&format!("{job} --set slots=2"));
+    assert!(limited.contains("Use 2 agents") && limited.contains("20 agents would take"), "{limited}");
+}
+
+#[test]
+fn growing_job_is_not_advised_more_agents_for_little_more_work() {
+    // The serial task counts once, so 8 agents on 4 slots do 73 tasks in 19 steps, and 4 agents do 37 in 10.
+    for runs in ["", "--adaptive"] {
+        let text = sweep(&format!("{GROWING} --serial 10% {runs}"));
+        assert!(text.contains("Use 4 agents: 3.7 times as much work per hour"), "{text}");
+        assert!(text.contains("8 agents would do 4 % more, at about the same cost per unit of work."), "{text}");
+    }
+}
+
+#[test]
+fn long_calls_get_their_sustained_rate_beside_the_opening_burst() {
+    let text = sweep("--tasks 100 --latency 5m -n 1,50 --set tokens.system=9900 --set diagnosis.runs=0");
+    let demand = "50 requests and 500 k tokens at the start, and a sustained 10 requests and 100 k tokens a minute.";
+    assert!(text.contains(demand) && text.contains("add --rate-limit requests=N,tokens=N."), "{text}");
+}
+
+#[test]
+fn answer_warns_of_used_up_retries_in_place_of_the_note() {
+    let line = "sweep --tasks 200 --latency 4s -n 1,4,16 --set requests_per_minute=100 -r 4 --set diagnosis.runs=0";
+    let ran = brooks(line).run().exits(0);
+    let text = flat(&ran.stdout);
+
+    assert!(text.contains("With 16 agents, calls use up their retries"), "{text}");
+    assert!(text.contains("sent again. To avoid this, use 4 agents (3m 20s)."), "{text}");
+    assert!(!ran.stderr.contains("attempts"), "{}", ran.stderr);
+
+    let notes = brooks(&format!("{line} --format json")).run().json()["notes"].take();
+    assert!(notes.as_array().unwrap().iter().any(|note| note["code"] == "meaning" && note["key"] == "rate_limits"));
+}
+
+#[test]
+fn table_counts_only_the_calls_that_were_served() {
+    let text = done("sweep --tasks 40 --latency 1s -n 16 --set requests_per_minute=10 -r 2 --set diagnosis.runs=0");
+    let row = text.lines().find(|line| line.starts_with("      16  ")).expect("a row");
+    assert!(row.contains("  40  "), "{text}");
+}
+
+#[test]
+#[ignore = "left to CI: takes more than a second"]
+fn cause_that_was_not_measured_is_marked() {
+    let text = sweep("--tasks 240 --latency 12s --error-rate 0.2 --axis requests_per_minute=15,500 -n 1,8,64 -r 3");
+    assert!(text.contains("without the rate limit 9") && text.contains("without errors not measured"), "{text}");
+}
+
+#[test]
+fn effect_of_an_assumption_is_what_pasting_its_setting_gives() {
+    let job = "--tasks 4 --latency 30s -n 1,4";
+    let answer = brooks(&format!("sweep {job} --format json")).run().json();
+    let pasted = brooks(&format!("sweep {job} --set latency.cv=1 -r 1000 --format json")).run().json();
+    let quoted = answer["assumed"][0]["effects"][0]["after"].as_f64().unwrap() - 30.0;
+    let truth = pasted["rows"][1]["makespan_s.mean"].as_f64().unwrap() - 30.0;
+
+    assert!((quoted - truth).abs() < 0.25 * quoted, "{quoted} against {truth}");
+    assert!(sweep(job).contains("try instead rough effect on 4 agents task times never vary --set latency.cv=1"));
+}
+
+#[test]
+fn timeout_of_the_providers_clients_is_tried() {
+    let text = sweep("--tasks 40 --latency 10s -n 1,8 --set api_errors.timeout_rate=0.05 -r 4");
+    assert!(text.contains("--set api_errors.timeout=600s") && text.contains("times as long"), "{text}");
+}
+
+#[test]
+fn setting_for_a_swept_rate_limit_is_offered_in_a_form_that_is_accepted() {
+    let job = "--tasks 24 --latency 10s -n 1,8 --axis requests_per_minute=15,20 -r 2";
+    let setting = "--axis rate_limits.burst=1";
+    assert!(sweep(job).contains(setting));
+    assert!(!sweep(&format!("{job} {setting}")).contains("may come at once"));
+}
+
+#[test]
+fn setting_with_parameters_keeps_the_architecture_of_the_flag() {
+    let line = "sweep --tasks 4 -n 3 -r 2 -a lead_dynamic --format json --set";
+    let mut words: Vec<&str> = line.split(' ').collect();
+    words.push("architecture={ lead_dynamic: { per_call: one } }");
+    assert!(!brooks(&words[..]).run().json()["notes"].to_string().contains("overrides"));
+}
