@@ -40,11 +40,8 @@ pub(super) fn definition() -> clap::Command {
     // The released types require these arguments. Without them, the commands list their choices.
     let root = CommandLine::command()
         .mut_subcommand("list", |list| list.mut_arg("table", |table| table.required(false)))
-        .mut_subcommand("new", |new| {
-            new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
-        })
-        .mut_subcommand("calibrate", calibrate::method::declare)
-        .mut_subcommand("new", new_job::declare);
+        .mut_subcommand("new", |new| new_job::declare(new.mut_arg("path", |path| path.required(false))))
+        .mut_subcommand("calibrate", calibrate::method::declare);
     let root = job_flags::declare(root);
     help::grouped(agent_flags::declare(accepted::describe(root)).mut_subcommand("sweep", help::with_sweep_headings))
 }

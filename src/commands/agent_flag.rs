@@ -85,6 +85,10 @@ impl AgentFlag {
         if self == AgentFlag::RateLimit && value.contains('=') {
             return Ok(named_limits(&value.parse()?));
         }
+        let is_count = matches!(self, AgentFlag::InputTokens | AgentFlag::OutputTokens | AgentFlag::RateLimit);
+        if is_count && value.split(',').skip(1).any(is_group_of_digits) {
+            return Err(format!("commas separate the values of a list, so write {value} without them"));
+        }
 
         // A range goes in steps of 1 by default, so `0..0.3` would be only 0.
         let with_step = missing_step(value).map_or_else(|| value.to_owned(), |step| format!("{value} by {step}"));
@@ -121,6 +125,11 @@ pub fn with_agent_flag(changes: Changes, name: &str, value: &str) -> Result<Chan
 /// Returns an error in the value of a flag.
 pub(super) fn invalid(flag: &str, message: &str) -> Problems {
     Problems::one(Problem::new("usage", &format!("--{flag}"), 0, "", message, ""))
+}
+
+/// Returns true for text such as the `000` of `6,000`, which nobody writes as a number of its own.
+fn is_group_of_digits(text: &str) -> bool {
+    text.len() == 3 && text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn named_limits(limits: &MinuteLimits) -> Vec<FlagSetting> {

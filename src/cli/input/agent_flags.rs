@@ -207,6 +207,22 @@ pub(in crate::cli) fn is_typed(key: &str) -> bool {
     typed().iter().any(|setting| sets(setting, key))
 }
 
+/// Returns `--model NAME` as the user typed it, if that replaces a price that the setting `key=value` states.
+pub(in crate::cli) fn model_replacing(key: &str, value: &str) -> Option<String> {
+    let model = typed().iter().find(|setting| setting.flag == AgentFlag::Model)?;
+    let (_, value) = ScenarioFile::setting(key, value).ok()?;
+    let is_replaced = match key.split('.').collect::<Vec<_>>()[..] {
+        [.., "prices"] => value.entries().iter().any(|(inner, _)| is_price(&inner.name)),
+        [.., "prices", name] => is_price(name),
+        _ => false,
+    };
+    is_replaced.then(|| format!("--model {}", model.typed))
+}
+
+fn is_price(key: &str) -> bool {
+    matches!(key, "model" | "input" | "cache_write" | "cached_input" | "output" | "cache_min_tokens")
+}
+
 /// Returns true if `key` is the full path of a setting.
 fn sets(setting: &FlagSetting, key: &str) -> bool {
     key.trim_start_matches("rate_limits[0].") == scenario_key(setting.path)
@@ -241,6 +257,10 @@ pub(in crate::cli) fn blame(failure: Failure) -> Failure {
         let in_first_limit = format!("rate_limits[0].{}", setting.path);
         for key in [scenario_key(setting.path), &in_first_limit].iter().chain(sections) {
             problems = given_by(&name, Some(key), problems);
+        }
+
+        if matches!(setting.flag, AgentFlag::InputTokens | AgentFlag::OutputTokens) {
+            problems.set_argument(&name, |path| path == "team.profile.tokens");
         }
 
         let is_from_flag = |problem: &Problem| {

@@ -5,9 +5,8 @@
 use crate::cli::args::ScenarioArgs;
 use crate::cli::input::agent_flags;
 use crate::cli::terminal::console::Failure;
-use crate::commands::scenario_key;
 use crate::experiment::scenario_notes::{AskedPoints, NO_EFFECT, changes_runs};
-use crate::problem::Note;
+use crate::problem::{Note, one_line};
 use crate::scenario::OVERRIDDEN;
 
 /// Builds the command's `AskedPoints` for the given scenario and settings.
@@ -23,16 +22,22 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
     for index in 0..args.set.len() {
         let mut others = args.clone();
         let setting = others.set.remove(index);
+        let path = question.path_of(&setting);
+        if let Some((_, value)) = setting.split_once('=')
+            && let Some(model) = agent_flags::model_replacing(&path, value)
+        {
+            notes.push(Note::new(OVERRIDDEN, one_line(&format!("{model} overrides --set {setting}"))).with_key(path));
+            continue;
+        }
+
         // Without this setting, the others may be invalid.
-        if changes_runs(&question.path_of(&setting))
+        if changes_runs(&path)
             && let Ok(without) = ask(&others)
         {
             let flag = agent_flags::as_typed(&setting);
-            let (path, value) = setting.split_once('=').unwrap_or_default();
-            let setting = format!("{}={value}", scenario_key(path));
             match question.idle_setting(&without, &setting, flag.as_deref(), replication) {
                 Some(note) => notes.push(note),
-                None => unnoted.push((question.path_of(&setting), without)),
+                None => unnoted.push((path, without)),
             }
         }
     }

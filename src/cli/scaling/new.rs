@@ -43,6 +43,7 @@ pub(in crate::cli) fn starters(console: &Console) {
     console.print_table("starters", &table, serde_json::json!({}));
     if console.is_prose() {
         console.status("\nusage: brooks new mine.yaml --from STARTER, or any scenario of `brooks list scenarios`");
+        console.status("   or: brooks new mine.yaml --tasks N, with the other flags of your sweep");
     }
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use crate::cli::input::job_flags::JobFlags;
-use crate::cli::input::{self, profile_flag};
+use crate::cli::input::{self, agent_flags, profile_flag};
 use crate::cli::stored::editable_scenario;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::equal_tasks::{DEFAULT_TEAM, PROFILE_KEY};
@@ -67,7 +67,9 @@ struct NewJob {
 
 /// Adds the options to `brooks new`, whose released arguments are frozen.
 pub(in crate::cli) fn declare(new: Command) -> Command {
-    NewJob::augment_args(new).mut_arg("tasks", |tasks| tasks.requires("path").conflicts_with("from"))
+    let new = agent_flags::declare(NewJob::augment_args(new)).mut_arg("tasks", |tasks| tasks.conflicts_with("from"));
+    // Without a path, the command only lists the starters.
+    new.mut_args(|argument| if argument.is_positional() { argument } else { argument.requires("path") })
 }
 
 /// Returns the text of the scenario that the options describe, or `None` if there are no such options. The files that

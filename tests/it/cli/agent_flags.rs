@@ -88,7 +88,7 @@ fn an_unknown_flag_points_to_set_only_if_it_is_a_key_of_the_profile() {
     fails("sweep hello --deadline 5m", 2, "brooks optimal takes --deadline");
 
     for line in
-        ["sweep hello --conflicts 2%", "sweep hello --model gpt-5.2", "run hello --tokens 9", "run hello --tasks 9"]
+        ["sweep hello --conflicts 2%", "plan hello --model gpt-5.2", "run hello --tokens 9", "run hello --tasks 9"]
     {
         let error = brooks(line).run().exits(2).stderr;
         assert!(!error.contains("scenario key"), "{error}");

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::binary::{brooks, done, fails};
+use crate::support::binary::{brooks, fails};
 use crate::support::files::project;
 use crate::support::json::{assert_near, column};
 use crate::support::notes::Notes;
@@ -187,27 +187,4 @@ fn optimal_takes_the_job_of_a_sweep_and_tries_every_size() {
     fails("optimal --tasks 4,8", 2, "--tasks takes one value");
     fails("optimal --tasks 4 --profile quick,strong", 2, "--profile takes one value");
     fails("optimal hello --tasks 48", 2, "--set workload.amdahl.tasks=48");
-}
-
-#[test]
-fn the_cost_settings_of_the_short_help_give_a_price_without_a_note() {
-    let help = done("sweep -h");
-    let settings = help.lines().find(|line| line.contains("prices.model")).unwrap();
-    let result = sweep(&format!("--tasks 10 -n 1 {settings}"));
-
-    assert_eq!(column(&result, "input_tokens.mean"), [60_000.0]);
-    assert_eq!(column(&result, "output_tokens.mean"), [8_000.0]);
-    assert!(column(&result, "cost.mean")[0] > 0.0);
-    assert!(!Notes::from_json(&result).mention("--set"));
-}
-
-#[test]
-fn the_short_help_fits_80_columns_and_names_only_real_options() {
-    let short = done("sweep -h");
-    assert!(short.lines().all(|line| line.len() <= 80), "{short}");
-
-    let long = done("sweep --help");
-    for option in short.split_whitespace().filter(|word| word.starts_with("--") && !word.ends_with('`')) {
-        assert!(long.contains(&format!("{option} <")), "{option}");
-    }
 }

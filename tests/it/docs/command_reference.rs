@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use crate::support::binary::brooks;
 
 fn help(command: &str) -> String {
-    // `sweep -h` shows only the common options. Beside `--help`, it lists all of them in the same compact layout.
-    let all = if command == "sweep" { " --help" } else { "" };
+    // `-h` often shows only the common options. Beside `--help`, it lists all of them in the same compact layout.
+    let all = if command.is_empty() { "" } else { " --help" };
     brooks(&format!("{command} -h{all}")).env("COLUMNS", "100").run().done()
 }
 
