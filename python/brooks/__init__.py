@@ -1,11 +1,12 @@
 """brooks simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens.
 
     >>> import brooks
-    >>> run = brooks.simulate("paper", agents=4, architecture="preassigned")
-    >>> run["ending"], round(run["speedup"], 2)
-    ('completed', 2.37)
+    >>> answer = brooks.advise(tasks=200, serial=0.1, latency="30s", error_rate=0.1, conflict_probability=0.02)
+    >>> answer["advised"]["agents"]
+    32
 
-`advise` gives the advice on a scenario, a plan, a trace or a pilot. `simulate` runs one simulation, `sweep` every point
+`advise` gives the advice on such a job, a scenario, a plan, a trace or a pilot.
+`simulate` runs one simulation, `sweep` every point
 of a scenario many times, `compare` compares designs, `fit` fits scaling laws to measurements, and `brooks.ray.sweep`
 distributes a sweep over a Ray cluster. The same scenario, seed and version give the same numbers on every machine and
 for any split.
@@ -33,6 +34,7 @@ from brooks._errors import InputError, Problem, ScenarioError, TableError
 from brooks._forecast import forecast
 from brooks._frames import Frame, csv_text, is_frame, json_lines
 from brooks._host import protocols_in, with_names
+from brooks._job import CURVE, ONE_TEAM, Numbers, Profile, RateLimit, job_keywords, split_keywords
 from brooks._notes import BrooksWarning, raise_warnings
 from brooks._protocol import Context, Protocol, ProtocolError
 from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
@@ -109,8 +111,18 @@ def load(
 
 
 def simulate(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None = None,
     *,
+    tasks: int | str | None = None,
+    serial: float | str | None = None,
+    profile: Profile | None = None,
+    latency: str | Mapping[str, Any] | None = None,
+    error_rate: float | str | None = None,
+    conflict_probability: float | str | None = None,
+    model: str | None = None,
+    input_tokens: int | str | None = None,
+    output_tokens: int | str | None = None,
+    rate_limit: RateLimit | None = None,
     agents: int | None = None,
     architecture: ArchitectureLike | None = None,
     seed: int | None = None,
@@ -124,11 +136,21 @@ def simulate(
     `metrics` and `time_budget` contain the results, `speedup` is relative to one agent, `digest` is a hash. For
     `scenario`, `columns`, `set` and `overrides` see `load`. An incomplete run is not an error: `ending` is its end
     state, and `witness` explains it.
+
+    Without a scenario, `tasks` and the keywords after it describe the job, as in `prepare`, for 4 agents by default.
     """
+    job = job_keywords(locals())
+    flags, settings = split_keywords(job, scenario is not None)
     named = {"team.agents": agents, "architecture": architecture, "seed": seed}
     given = {path: value for path, value in named.items() if value is not None}
-    opened = _open(scenario, architecture, set, columns=columns)
-    loaded = _changed(opened, _set_steps({**(set or {}), **overrides, **given}))
+    steps = _flag_steps(flags) + _set_steps({**(set or {}), **settings, **overrides, **given})
+    if scenario is None:
+        loaded = _equal_tasks(ONE_TEAM, steps, [architecture, set], columns)
+    else:
+        opened = _open(scenario, architecture, set, columns=columns)
+        loaded = _changed(opened, steps)
+        if flags and any(len(values) > 1 for path, values in loaded.axes if (path, values) not in opened.axes):
+            raise ValueError(f"{', '.join(job)}: only a sweep takes a list or a range")
     replication = _whole("replication", replication, 0)
     document: dict[str, Any] = json.loads(loaded.run(replication, _command("run", loaded, replication)))
     raise_warnings(document["notes"])
@@ -136,8 +158,18 @@ def simulate(
 
 
 def advise(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None = None,
     *,
+    tasks: Numbers | None = None,
+    serial: Numbers | None = None,
+    profile: Profile | Sequence[Profile] | None = None,
+    latency: str | Iterable[str] | None = None,
+    error_rate: Numbers | None = None,
+    conflict_probability: Numbers | None = None,
+    model: str | None = None,
+    input_tokens: Numbers | None = None,
+    output_tokens: Numbers | None = None,
+    rate_limit: RateLimit | Iterable[int | str] | None = None,
     reps: int | None = None,
     adaptive: bool | None = None,
     agents: int | str | Iterable[int] | None = None,
@@ -154,10 +186,12 @@ def advise(
     Returns the document of `brooks sweep --format json` as a dict, with the printed answer under `text`. The arguments
     are those of `prepare`.
     """
+    flags, keys = split_keywords(job_keywords(locals()), scenario is not None)
     runs: dict[str, Any] = {} if adaptive is None else {"adaptive": adaptive}
     if reps is not None:
         runs.update(replications=_whole("reps", reps, 1), adaptive=bool(adaptive))
-    loaded = _with_axes(scenario, {**(set or {}), **overrides, **runs}, agents, architecture, axes, columns)
+    settings = {**(set or {}), **keys, **overrides, **runs}
+    loaded = _with_axes(scenario, flags, settings, agents, architecture, axes, columns)
     loaded = _with_measurements(loaded, measured)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     document: dict[str, Any] = json.loads(loaded.advise(workers, _command("sweep", loaded)))
@@ -167,8 +201,18 @@ def advise(
 
 
 def sweep(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None = None,
     *,
+    tasks: Numbers | None = None,
+    serial: Numbers | None = None,
+    profile: Profile | Sequence[Profile] | None = None,
+    latency: str | Iterable[str] | None = None,
+    error_rate: Numbers | None = None,
+    conflict_probability: Numbers | None = None,
+    model: str | None = None,
+    input_tokens: Numbers | None = None,
+    output_tokens: Numbers | None = None,
+    rate_limit: RateLimit | Iterable[int | str] | None = None,
     reps: int | None = None,
     shard: tuple[int, int] | None = None,
     threads: int | None = None,
@@ -189,6 +233,7 @@ def sweep(
 ) -> Table:
     """Runs every point of a sweep `reps` times. Returns one row per point, with the columns of `brooks sweep`.
 
+    The job is a `scenario`, or `tasks` and the keywords after it.
     As in `prepare`, `agents`, `architecture` and `axes` choose the points; `adaptive`, `precision`, `design` and
     `independent` choose the replications; `seed`, `set` and `options` set single values by path. `reps` and `seed`
     default to those of the scenario. A pilot is simulated here; `advise` computes its answer.
@@ -214,6 +259,7 @@ def sweep(
         seed=seed,
         columns=columns,
         set=set,
+        **job_keywords(locals()),
         **options,
     )
     part = None if shard is None else _shard(shard)
@@ -225,8 +271,18 @@ def sweep(
 
 
 def prepare(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None = None,
     *,
+    tasks: Numbers | None = None,
+    serial: Numbers | None = None,
+    profile: Profile | Sequence[Profile] | None = None,
+    latency: str | Iterable[str] | None = None,
+    error_rate: Numbers | None = None,
+    conflict_probability: Numbers | None = None,
+    model: str | None = None,
+    input_tokens: Numbers | None = None,
+    output_tokens: Numbers | None = None,
+    rate_limit: RateLimit | Iterable[int | str] | None = None,
     reps: int | None = None,
     agents: int | str | Iterable[int] | None = None,
     architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
@@ -244,6 +300,16 @@ def prepare(
 ) -> Sweep:
     """Prepares the sweep that `sweep` runs: `points`, `runs()`, and `run(shard, threads, progress)`. Pickles by value.
 
+    Without a scenario, the keywords from `tasks` to `rate_limit` describe the job, like the flags of `brooks sweep`:
+
+    - `tasks` equal tasks, of which the share `serial` run first, one after another;
+    - the agents' `profile`, and on top of it a task's `latency` (`"30s"`), `error_rate` and `conflict_probability`;
+    - the `model` whose prices apply, and the `input_tokens` and `output_tokens` of a task;
+    - the team's `rate_limit` per minute: `50` for requests, or `{"requests": 50, "tokens": "450k"}`.
+
+    A list makes an axis, except for `model`. Beside a scenario, the tokens and `rate_limit` mean the same, and other
+    keywords are paths like any of the `overrides`.
+
     `agents` (`range(1, 9)`, `[1, 2, 4]`, `"1..8"`), `architecture` (one or several) and `axes` (values by path) replace
     the axes of the scenario or add to them; `set` and `overrides` set single values, as in `load`. `precision` (`0.02`,
     `"2%"`) instead of `reps` replicates until the 95 % interval of every mean time is within this fraction of it, or
@@ -253,7 +319,8 @@ def prepare(
     `measured` is a table of real runs, in any form that `fit` takes. The errors against it are under the key `measured`
     of `Table.summary()` and of `advise`.
     """
-    settings = {**(set or {}), **overrides}
+    flags, keys = split_keywords(job_keywords(locals()), scenario is not None)
+    settings = {**(set or {}), **keys, **overrides}
     if seed is not None:
         settings["seed"] = seed
     share = None if precision is None else _text("precision", precision)
@@ -264,7 +331,7 @@ def prepare(
         raise ValueError("adaptive and precision: expected one of them")
     if adaptive and times is not None:
         settings["replications"], times = times, None
-    loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes, columns), measured)
+    loaded = _with_measurements(_with_axes(scenario, flags, settings, agents, architecture, axes, columns), measured)
     raise_warnings(loaded.early_notes())
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
 
@@ -430,18 +497,28 @@ def _labels(designs: Sequence[Scenario]) -> list[str]:
 
 
 def _with_axes(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None,
+    flags: Mapping[str, Any],
     settings: Mapping[str, Any],
     agents: Any,
     architecture: Any,
     axes: Mapping[str, Any] | None,
     columns: Columns | None,
 ) -> Scenario:
-    steps = _set_steps(settings)
+    steps = _flag_steps(flags) + _set_steps(settings)
     for path, values in {**(axes or {}), "architecture": architecture, "agents": agents}.items():
         if values is not None:
             steps.append(("axis", path, _axis(path, values)))
+    if scenario is None:
+        return _equal_tasks(CURVE, steps, [architecture, axes, settings], columns)
     return _changed(_open(scenario, architecture, axes, settings, columns=columns), steps)
+
+
+def _equal_tasks(source: str, steps: list[Step], settings: Any, columns: Columns | None) -> Scenario:
+    """Builds the job that the flags among `steps` describe. It knows the protocol classes in `settings`."""
+    if columns is not None:
+        raise ValueError("columns: applies only to a recording")
+    return Scenario.open(source, os.curdir, {}, False, steps, list(dict.fromkeys(protocols_in(settings))))
 
 
 def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
@@ -459,6 +536,10 @@ def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
 
 def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:
     return scenario.changed(steps) if steps else scenario
+
+
+def _flag_steps(flags: Mapping[str, Any]) -> list[Step]:
+    return [("flag", name, _axis(name, value)) for name, value in flags.items()]
 
 
 def _set_steps(settings: Mapping[str, Any]) -> list[Step]:
@@ -519,12 +600,16 @@ def _plain(value: Any) -> Any:
 def _command(name: str, scenario: Scenario, replication: int = 0) -> str:
     """Returns the command that repeats an answer; a scenario without a file is read from stdin."""
     source = FRAME_FILE if os.path.basename(scenario.source) == FRAME_FILE else scenario.source
-    words = ["brooks", name, "-" if source.startswith("<") else source]
+    words = ["brooks", name]
+    if source not in (CURVE, ONE_TEAM):
+        words.append("-" if source.startswith("<") else source)
     words += ["--columns", scenario.columns] if scenario.columns else []
     for kind, path, text in scenario.steps:
         flag = {"team.agents": "--agents", "agents": "--agents", "architecture": "--architecture"}.get(path)
         if kind == "measured":
             words += ["--measured", path]
+        elif kind == "flag":
+            words += [f"--{path}", text]
         elif path != "seed":
             words += [flag, text] if flag else [f"--{kind}", f"{path}={text}"]
     words += ["--replication", str(replication)] if replication else []

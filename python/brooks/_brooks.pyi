@@ -136,6 +136,7 @@ class Table:
         """Writes the same bytes as `sweep.parquet` of `brooks sweep`."""
     def to_pandas(self) -> Any:
         """Converts to a `pandas.DataFrame`; missing values are NaN."""
+    def _repr_html_(self) -> str: ...
     def to_points(self) -> Any:
         """The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers.
 

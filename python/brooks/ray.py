@@ -13,7 +13,7 @@ import math
 import os
 import time
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -27,14 +27,25 @@ except ModuleNotFoundError as error:
     raise ModuleNotFoundError(f"brooks.ray needs Ray ({error}): pip install ray", name=error.name) from None
 
 from brooks import ScenarioLike, Sweep, Table, merge, prepare  # noqa: E402
+from brooks._job import Numbers, Profile, RateLimit, job_keywords  # noqa: E402
 
 # Seconds without a result after which the tasks of a lost node are given up.
 PATIENCE = 10
 
 
 def sweep(
-    scenario: ScenarioLike,
+    scenario: ScenarioLike | None = None,
     *,
+    tasks: Numbers | None = None,
+    serial: Numbers | None = None,
+    profile: Profile | Sequence[Profile] | None = None,
+    latency: str | Iterable[str] | None = None,
+    error_rate: Numbers | None = None,
+    conflict_probability: Numbers | None = None,
+    model: str | None = None,
+    input_tokens: Numbers | None = None,
+    output_tokens: Numbers | None = None,
+    rate_limit: RateLimit | Iterable[int | str] | None = None,
     address: str | None = None,
     shards: int | None = None,
     task_seconds: float = 5.0,
@@ -52,8 +63,9 @@ def sweep(
     A task lost with its worker or node is retried up to `retries` times, and begins anew elsewhere if its node can't be
     reached any more; problems of the scenario are raised before the first task. `runtime_env` is that of Ray: of the
     job if this call connects, else of the tasks.
-    `progress(done, shards)` is called after every task. `options` are those of `brooks.prepare`.
+    `progress(done, shards)` is called after every task. The job and the `options` are those of `brooks.prepare`.
     """
+    options.update(job_keywords(locals()))
     prepared = prepare(scenario, **options)
     prepared.runs()  # Compiles every point: raises all problems, and reads all files.
     environment = dict(runtime_env or {})

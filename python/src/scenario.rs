@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use brooks::Job;
-use brooks::commands::{Changes, ComparedJob, NoteScope, RunAnswer, compare_designs};
+use brooks::commands::{Changes, ComparedJob, DefaultTeams, NoteScope, RunAnswer, compare_designs, with_agent_flag};
 use brooks::problem::{Note, Problem, Problems};
 use brooks::scenario::ScenarioFile;
+use brooks::{EqualTasks, Job, Registry};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
@@ -17,7 +17,8 @@ use crate::shelf::{Kept, Shelf};
 use crate::{notes, work};
 
 /// A change as (kind, path, value). The kinds "set" and "axis" take a value as on the command line. For the kind
-/// "measured", the other two fields are the name and the text of a table.
+/// "measured", the other two fields are the name and the text of a table. For "flag", they are the name and the value
+/// of a flag such as `--latency`.
 type Step = (String, String, String);
 
 /// Checked scenario, made by `brooks.load`.
@@ -68,6 +69,10 @@ impl Scenario {
         let registry = protocols.registry(py)?;
 
         let open = || -> Result<(Job, Vec<Note>, bool), Problems> {
+            if let Some(teams) = teams_of_equal_tasks(&source) {
+                return Ok((equal_tasks(teams, &steps, &shelf, registry)?, Vec::new(), false));
+            }
+
             let recording = shelf.recording()?;
             let is_recording = recording.is_some();
             let (job, mut notes): (Job, Vec<Note>) = match recording {
@@ -101,16 +106,45 @@ impl Scenario {
     }
 }
 
-/// Applies the steps to a job. Only the last table of measurements is used.
-fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
-    let (tables, others): (Vec<&Step>, Vec<&Step>) = steps.iter().partition(|(kind, ..)| kind == "measured");
-
-    let mut changes = Changes::default();
-    for (kind, path, text) in others {
-        changes = if kind == "axis" { changes.axis(path, text) } else { changes.choose(path, text) };
+/// Returns the default teams if `source` stands for a job from keywords. The names are those in `brooks/_job.py`.
+fn teams_of_equal_tasks(source: &str) -> Option<DefaultTeams> {
+    match source {
+        "<tasks>" => Some(DefaultTeams::Curve),
+        "<tasks, one team>" => Some(DefaultTeams::One),
+        _ => None,
     }
-    let job = job.with(&changes)?;
-    match tables.last() {
+}
+
+/// Builds the job that the flags among the steps describe, with all other steps.
+fn equal_tasks(teams: DefaultTeams, steps: &[Step], shelf: &Arc<Shelf>, registry: Registry) -> Result<Job, Problems> {
+    let tasks = EqualTasks::from_flags(&flags(steps))?.with(&key_changes(steps));
+    with_measurements(tasks.build(teams, &shelf.files(), registry)?, steps)
+}
+
+/// Applies the steps to a job.
+fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
+    let mut changes = key_changes(steps);
+    for (name, value) in flags(steps) {
+        changes = with_agent_flag(changes, name, value)?;
+    }
+    with_measurements(job.with(&changes)?, steps)
+}
+
+fn flags(steps: &[Step]) -> Vec<(&str, &str)> {
+    steps.iter().filter(|(kind, ..)| kind == "flag").map(|(_, name, value)| (name.as_str(), value.as_str())).collect()
+}
+
+fn key_changes(steps: &[Step]) -> Changes {
+    steps.iter().fold(Changes::default(), |changes, (kind, path, text)| match kind.as_str() {
+        "set" => changes.choose(path, text),
+        "axis" => changes.axis(path, text),
+        _ => changes,
+    })
+}
+
+/// Adds the last table of measurements among the steps.
+fn with_measurements(job: Job, steps: &[Step]) -> Result<Job, Problems> {
+    match steps.iter().rfind(|(kind, ..)| kind == "measured") {
         Some((_, name, text)) => job.with_measurements(name, text.clone().into_bytes()),
         None => Ok(job),
     }

@@ -172,6 +172,28 @@ impl Table {
         PointTable::of(&self.plan.axes, &self.columns, &self.focus(), || self.result())
     }
 
+    /// Returns the columns of the short table as lists, by name.
+    fn short_columns<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, pyo3::types::PyDict>> {
+        let columns = pyo3::types::PyDict::new(py);
+        let table = work::run(py, 0, None, |_| self.short_table())?.map_err(PyValueError::new_err)?;
+        for Series { name, values } in table {
+            match values {
+                Values::Text(values) => columns.set_item(name, values)?,
+                Values::Whole(values) => columns.set_item(name, values)?,
+                Values::Real(values) => columns.set_item(name, values)?,
+            }
+        }
+        Ok(columns)
+    }
+
+    /// Draws the main chart of the sweep as SVG. A shard has only parts of the curves, and so gets none.
+    fn chart(&self) -> Result<Option<String>, String> {
+        if self.numbers.len() < self.plan.points {
+            return Ok(None);
+        }
+        Ok(SweepAnswer::new(&self.result()?, &self.focus()).chart())
+    }
+
     /// Returns the summary of the rows as JSON text.
     fn summary_text(&self) -> Result<String, String> {
         let sweep = self.result()?;
@@ -391,16 +413,14 @@ impl Table {
 
     /// The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers.
     fn to_points<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        let columns = pyo3::types::PyDict::new(py);
-        let table = work::run(py, 0, None, |_| self.short_table())?.map_err(PyValueError::new_err)?;
-        for Series { name, values } in table {
-            match values {
-                Values::Text(values) => columns.set_item(name, values)?,
-                Values::Whole(values) => columns.set_item(name, values)?,
-                Values::Real(values) => columns.set_item(name, values)?,
-            }
-        }
-        py.import("brooks._frames")?.getattr("data_frame")?.call1((columns,))
+        py.import("brooks._frames")?.getattr("data_frame")?.call1((self.short_columns(py)?,))
+    }
+
+    /// The short table and the chart of its curves, for a notebook.
+    #[pyo3(name = "_repr_html_")]
+    fn repr_html<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        let chart = work::run(py, 0, None, |_| self.chart())?.map_err(PyValueError::new_err)?;
+        py.import("brooks._notebook")?.getattr("table_html")?.call1((self.short_columns(py)?, chart))
     }
 
     /// Arrow `PyCapsule` interface: `pyarrow.table(t)`, `polars.DataFrame(t)`, and `FROM t` in `DuckDB`.

@@ -1,0 +1,68 @@
+"""The keywords that describe a job of equal tasks and its agents, like the flags of the command line."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+Profile = str | os.PathLike[str] | Mapping[str, Any]
+"""The name of a built-in profile, the path of a file, or its contents."""
+
+Numbers = float | str | Iterable[float | str]
+"""A number, its text as on the command line, or several for an axis."""
+
+RateLimit = int | str | Mapping[str, int | str]
+"""Requests a minute, text such as `"requests=50,tokens=450k"`, or the same as a dict."""
+
+# The sources of a job from keywords: with the team sizes of a sweep, and with one team. See `src/scenario.rs`.
+CURVE = "<tasks>"
+ONE_TEAM = "<tasks, one team>"
+
+KEYWORDS = (
+    "tasks",
+    "serial",
+    "profile",
+    "latency",
+    "error_rate",
+    "conflict_probability",
+    "model",
+    "input_tokens",
+    "output_tokens",
+    "rate_limit",
+)
+# Beside a scenario, every other keyword is the short path of a key.
+_NEVER_KEYS = ("input_tokens", "output_tokens", "rate_limit")
+
+
+def job_keywords(arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Picks the keywords of a job that have a value from the `locals()` of a function."""
+    return {name: arguments[name] for name in KEYWORDS if arguments[name] is not None}
+
+
+def split_keywords(keywords: Mapping[str, Any], has_scenario: bool) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Divides keywords into flags, named as on the command line, and settings."""
+    if not has_scenario and "tasks" not in keywords:
+        raise TypeError("no job is given; expected a scenario, or tasks=N for a job of equal tasks")
+
+    flags, settings = {}, {}
+    for name, value in keywords.items():
+        is_inline_profile = name == "profile" and isinstance(value, Mapping)
+        if is_inline_profile or (has_scenario and name not in _NEVER_KEYS):
+            settings[name] = _without_paths(value)
+        elif name == "rate_limit" and isinstance(value, Mapping):
+            flags["rate-limit"] = ",".join(_limit(kind, amount) for kind, amount in value.items())
+        else:
+            flags[name.replace("_", "-")] = _without_paths(value)
+    return flags, settings
+
+
+def _limit(kind: str, amount: int | str) -> str:
+    return f"{kind}={json.dumps(amount) if isinstance(amount, bool) else amount}"
+
+
+def _without_paths(value: Any) -> Any:
+    if isinstance(value, (list, tuple)):
+        return [_without_paths(item) for item in value]
+    return os.path.abspath(value) if isinstance(value, os.PathLike) else value
