@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use brooks::EqualTasks;
 use brooks::scenario::{Axis, ScenarioFile};
 use brooks::simulation::Scenario;
 use brooks::team::Fallibility;
@@ -25,8 +26,6 @@ struct Control {
 const LARGEST: &str = "largest";
 /// The value of that control with which the team sizes follow the job, as in `brooks sweep --tasks`.
 const AUTOMATIC: &str = "auto";
-/// The largest team among those sizes.
-const LARGEST_AUTOMATIC_TEAM: u32 = 64;
 
 const fn control(
     name: &'static str,
@@ -94,28 +93,20 @@ pub(crate) fn changes(file: &ScenarioFile, moved: &BTreeMap<String, String>) -> 
     settings.extend(moved.get("limit").and_then(|limit| rate_limit::setting(file, limit)));
 
     let team_sizes = match moved.get(LARGEST).map(String::as_str) {
-        Some(AUTOMATIC) => automatic_sizes(file, moved),
+        // These sizes depend on all other changes; see `automatic_sizes`.
+        Some(AUTOMATIC) => None,
         largest => largest.map(sizes),
     };
     Changes { settings, axes: team_sizes.map(|values| ("agents".to_owned(), values)).into_iter().collect() }
 }
 
-/// Returns the number of tasks that can run side by side and the powers of two below it, or `None` if the job is not
-/// one of equal tasks.
-fn automatic_sizes(file: &ScenarioFile, moved: &BTreeMap<String, String>) -> Option<String> {
-    let tasks = current_number(file, moved, "tasks")?;
-    let parallel_tasks = (tasks * current_number(file, moved, "parallel")?).round() as u32;
-
-    let largest = parallel_tasks.clamp(1, LARGEST_AUTOMATIC_TEAM);
-    let powers = (0..=largest.ilog2()).map(|power| 1_u32 << power).filter(|&size| size < largest);
-    let sizes: Vec<String> = powers.chain([largest]).map(|size| size.to_string()).collect();
-    Some(sizes.join(","))
-}
-
-/// Returns the number to which a control was moved, or else its number in the file.
-fn current_number(file: &ScenarioFile, moved: &BTreeMap<String, String>, name: &str) -> Option<f64> {
-    let control = CONTROLS.iter().find(|control| control.name == name)?;
-    moved.get(name).cloned().or_else(|| written(file, control.path))?.parse().ok()
+/// Returns the team sizes that `brooks sweep --tasks` would give the `changed` scenario, if the controls ask for them and
+/// the job is one of equal tasks.
+pub(crate) fn automatic_sizes(changed: &ScenarioFile, moved: &BTreeMap<String, String>) -> Option<String> {
+    if moved.get(LARGEST)? != AUTOMATIC || changed.root().get("workload.amdahl").is_none() {
+        return None;
+    }
+    EqualTasks::curve_sizes(changed)
 }
 
 /// Returns the axis of team sizes, if the scenario has one.

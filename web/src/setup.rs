@@ -106,7 +106,13 @@ impl Setup {
         for (path, values) in &changes.axes {
             all = all.axis(path, values);
         }
-        let file = all.apply(original.clone())?;
+        let mut file = all.apply(original.clone())?;
+
+        if let Some(sizes) = controls::automatic_sizes(&file, &self.controls) {
+            file = file.with_axis("agents", &sizes)?;
+            changes.axes.retain(|(path, _)| path != "agents");
+            changes.axes.insert(0, ("agents".to_owned(), sizes));
+        }
         Ok(Changed { original, changes, file })
     }
 }

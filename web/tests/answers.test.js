@@ -16,11 +16,11 @@ const curve = (question) => answer({ ask: 'curve', runs: 3, ...question });
 const binary = process.env.BROOKS_BIN || new URL('../../target/debug/brooks', import.meta.url).pathname;
 
 /** Returns the digest of all points of a sweep by the command line. */
-function nativeDigest(scenario, replications) {
+function nativeDigest(job, replications) {
   const cwd = mkdtempSync(join(tmpdir(), 'brooks-'));
   const run = (...words) => execFileSync(binary, [...words, '-q'], { cwd, encoding: 'utf8' });
   try {
-    run('sweep', scenario, '-r', `${replications}`, '-o', 'out');
+    run('sweep', ...job, '-r', `${replications}`, '-o', 'out');
     return JSON.parse(run('report', 'out', '--format', 'json')).digest;
   } finally {
     rmSync(cwd, { recursive: true });
@@ -134,8 +134,19 @@ test('digests are those that `brooks check` finds for the same scenarios nativel
     const { source, replications, points } = JSON.parse(readFileSync(new URL(file, folder), 'utf8'));
     const { points: table, digest: whole } = curve({ preset: source.scenario, runs: replications, replications });
     // A workflow has no table of points.
-    if (!table) assert.equal(whole, nativeDigest(source.scenario, replications), file);
+    if (!table) assert.equal(whole, nativeDigest([source.scenario], replications), file);
     else for (const { digest, axes } of points) assert(table.includes(digest), `${file}: ${axes}`);
+  }
+});
+
+test('the job of equal tasks has the sizes and the rows of the same flags', () => {
+  const controls = { tasks: '20', conflicts: '0.05', spread: '0', largest: 'auto' };
+  const flags =
+    '--tasks 20 --serial 10% --latency 30s --error-rate 0.1 --conflict-probability 0.05 ' +
+    '--model claude-sonnet-5 --input-tokens 2k --output-tokens 800 --set latency.idle=3s';
+  for (const architecture of ['self_claim', 'lead_dynamic']) {
+    const { digest } = curve({ preset: 'job', controls, architectures: [architecture] });
+    assert.equal(digest, nativeDigest([...flags.split(' '), '-a', architecture], 3), architecture);
   }
 });
 
