@@ -14,6 +14,7 @@ use crate::record::{
 };
 use crate::trace::RunFacts;
 use crate::trace::export::chrome_events::{ChromeEvents, TEAM};
+use crate::trace::export::chrome_tracks::separate_overlaps;
 use crate::trace::run_classes;
 use crate::trace::run_times::cause_name;
 
@@ -72,6 +73,7 @@ pub fn write(run: &RunFacts, log: &Log) -> String {
         }
     }
     events.extend(event_writer.flight_events(log));
+    separate_overlaps(&mut events);
     format_document(run, &event_writer, &events)
 }
 

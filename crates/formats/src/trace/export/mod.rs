@@ -2,4 +2,5 @@
 
 pub mod chrome;
 mod chrome_events;
+mod chrome_tracks;
 pub mod otlp;
