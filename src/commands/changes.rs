@@ -99,13 +99,6 @@ impl Changes {
         self
     }
 
-    /// Appends the `later` changes.
-    pub(super) fn followed_by(mut self, later: &Changes) -> Changes {
-        self.settings.extend_from_slice(&later.settings);
-        self.axes.extend_from_slice(&later.axes);
-        self
-    }
-
     /// Moves the axis of `--architecture` to the front, where the command line has it.
     pub(super) fn with_architectures_first(mut self) -> Changes {
         self.axes.sort_by_key(|axis| axis.option.as_deref() != Some("--architecture"));
@@ -125,6 +118,19 @@ impl Changes {
     /// Unknown keys and invalid values.
     pub fn apply(&self, file: ScenarioFile) -> Result<ScenarioFile, Problems> {
         self.apply_axes(self.apply_settings(file)?)
+    }
+
+    /// Returns the paths of the settings and of the axes, as they were typed.
+    pub(super) fn paths(&self) -> impl Iterator<Item = &str> {
+        self.settings.iter().chain(&self.axes).map(|change| change.path.as_str())
+    }
+
+    /// Returns these changes, followed by `later` ones.
+    pub(super) fn followed_by(&self, later: &Changes) -> Changes {
+        Changes {
+            settings: [&self.settings[..], &later.settings].concat(),
+            axes: [&self.axes[..], &later.axes].concat(),
+        }
     }
 
     /// Returns the notes on settings that replace more of `file` than they seem to.

@@ -16,6 +16,7 @@ use crate::commands::accepted::{Kind, kinds_of};
 use crate::commands::answer::Answer;
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
+use crate::commands::pool_route;
 use crate::commands::reruns::CauseVisibility;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RealRun, Subject};
@@ -27,7 +28,7 @@ use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, RunPicker, WorkflowSweep};
+use crate::prediction::what_if::{PoolOrigin, RecordedSession, Recording, Reproduction, RunPicker, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
@@ -78,6 +79,16 @@ pub struct Job {
     setting_notes: Vec<Note>,
     /// The command line that an answer quotes; may be empty.
     pub(super) command: String,
+    /// Set if the input was recognised as the log of a worker pool.
+    pool: Option<OpenedPool>,
+}
+
+/// What a job needs to start again from the imported runs, if a change does not apply to their pool.
+#[derive(Clone)]
+struct OpenedPool {
+    origin: Arc<PoolOrigin>,
+    unchanged: Arc<ScenarioFile>,
+    changes: Changes,
 }
 
 /// What the notes of a job cover. Each scope includes the one before it.
@@ -140,6 +151,7 @@ impl Job {
             note_lines: Vec::new(),
             setting_notes: Vec::new(),
             command: String::new(),
+            pool: None,
         }
     }
 
@@ -172,6 +184,9 @@ impl Job {
         let (recording, price_notes) = pick_recording(name, traces)?;
         let file = recording.with_sizes()?.with_more_files(files);
 
+        if let Some(origin) = &recording.pool_origin {
+            origin.reading.revise_notes(&mut notes);
+        }
         notes.extend(price_notes);
         notes.extend(recording.notes);
         if let Some(session) = &recording.session
@@ -179,7 +194,17 @@ impl Job {
         {
             notes.push(reproduction_note(session, reproduction));
         }
-        Ok(Job::new(file, recording.session).with_notes(notes))
+        Ok(Job::new(file, recording.session).with_notes(notes).with_pool_origin(recording.pool_origin))
+    }
+
+    /// Gives an unchanged job the imported runs of its pool, if it has one.
+    pub(crate) fn with_pool_origin(self, origin: Option<Arc<PoolOrigin>>) -> Job {
+        let pool = origin.map(|origin| OpenedPool {
+            origin,
+            unchanged: Arc::new(self.file.clone()),
+            changes: Changes::default(),
+        });
+        Job { pool, ..self }
     }
 
     /// Replaces the notes on the recording.
@@ -196,7 +221,16 @@ impl Job {
     ///
     /// Unknown keys and invalid values.
     pub fn with(&self, changes: &Changes) -> Result<Job, Problems> {
-        let mut job = self.apply_changes(changes, Changes::apply)?;
+        let pool = self.pool.clone().map(|pool| OpenedPool { changes: pool.changes.followed_by(changes), ..pool });
+        if let Some(pool) = &pool
+            && let Some(imported) = pool_route::for_changes(&pool.origin, &pool.unchanged, &pool.changes, &[])
+        {
+            let notes = [&self.recording_notes[..], &imported.notes].concat();
+            let job = Job::new(imported.with_sizes()?, imported.session).with_notes(notes);
+            return job.repeated_by(&self.command).with(&pool.changes);
+        }
+
+        let mut job = Job { pool, ..self.apply_changes(changes, Changes::apply)? };
         job.setting_notes.extend(changes.notes(&self.file));
         Ok(job)
     }
@@ -567,7 +601,13 @@ impl Job {
 
     /// Returns the name of an axis as reports show it. For a workflow, the team size is called concurrency.
     pub(crate) fn axis_name<'a>(&self, label: &'a str) -> &'a str {
-        if self.subject.is_workflow() && crate::experiment::result::is_agents(label) { "concurrency" } else { label }
+        if !self.subject.is_workflow() || !crate::experiment::result::is_agents(label) {
+            label
+        } else if self.subject.is_pool() {
+            "workers"
+        } else {
+            "concurrency"
+        }
     }
 
     /// Returns true if a sweep's folder needs its own copy of the scenario. That is so for a workflow, whose answer

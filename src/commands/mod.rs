@@ -17,6 +17,7 @@ mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;
 mod job;
+pub(crate) mod pool_route;
 mod race;
 mod recording;
 mod rendering;

@@ -316,7 +316,11 @@ impl Job {
             advised: advised_index,
             diagnosis: LazyLock::new(Box::new(diagnose_on_demand)),
             policy,
-            terms: Terms { is_workflow: self.subject.is_workflow(), time: result.time() },
+            terms: Terms {
+                is_workflow: self.subject.is_workflow(),
+                is_pool: self.subject.is_pool(),
+                time: result.time(),
+            },
             workflow: self.workflow_view(workflow, shows_workflow, &self.simulated_focus(replications)),
             result,
             fixed,

@@ -46,6 +46,14 @@ pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> Co
     let OptimalCommand { args: WithLoad { args, is_load }, response_time, input_flags, prices, job } = command;
     let (input, args) = job.open(console, args, &input_flags.options(), prices)?;
     let args = &args;
+    let options =
+        [(*is_load, "--objective load"), (response_time.is_some(), "--response-time"), (args.mix.is_some(), "--mix")];
+    if let Some(recording) = &input.recording
+        && let Some((_, option)) = options.iter().find(|(is_given, _)| *is_given)
+    {
+        recording.leave_pool(option);
+    }
+
     let file = input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?;
     let job = input.job(file);
     // A pilot, which is a table of sampled answers, has no teams to choose from.

@@ -1,9 +1,13 @@
 //! Turns a recorded run into a scenario, so that it can take the place of one, as in `brooks sweep session.jsonl`.
 
+use std::sync::OnceLock;
+
 use crate::cli::args::{Format, PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure};
+use crate::commands::{Changes, pool_route};
+use crate::experiment::Variant;
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ReadingBlock;
@@ -11,6 +15,7 @@ use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::ledger::ReadSummary;
+use crate::trace::pool::PoolReading;
 use crate::trace::read::ImportCaller;
 use crate::trace::{ReadingRules, Trace};
 
@@ -18,6 +23,8 @@ use crate::trace::{ReadingRules, Trace};
 pub(in crate::cli) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
     pub(in crate::cli) scenario: what_if::Recording,
+    /// What takes the place of a pool's `scenario` for this command, if anything. The first question decides that.
+    replacement: OnceLock<Option<what_if::Recording>>,
     import_notes: Vec<Note>,
     /// How the files were read. `None` if the caller has read them, and reports that itself.
     summary: Option<ReadSummary>,
@@ -31,6 +38,42 @@ pub(in crate::cli) struct Recording {
 impl Recording {
     pub(in crate::cli) fn read(args: &TraceArgs, prices: &PriceArgs, files: Files) -> Result<Recording, Failure> {
         Recording::read_with(args, prices, files, RunPicker::default(), ReadingRules::Current, &mut |_| ())
+    }
+
+    /// Returns the recording as it was imported, if it is a pool's log and the command asks what a pool cannot answer.
+    pub(in crate::cli) fn replacement_for(
+        &self,
+        changes: &Changes,
+        variants: &[Variant],
+    ) -> Option<&what_if::Recording> {
+        let origin = self.scenario.pool_origin.as_ref()?;
+        self.replacement
+            .get_or_init(|| pool_route::for_changes(origin, &self.scenario.file, changes, variants))
+            .as_ref()
+    }
+
+    /// Reads a pool's log as it was imported, because the `option` does not apply to a pool.
+    pub(in crate::cli) fn leave_pool(&self, option: &str) {
+        if let Some(origin) = &self.scenario.pool_origin {
+            self.replacement.get_or_init(|| pool_route::as_imported(origin, &self.scenario.file, option));
+        }
+    }
+
+    /// Returns the scenario that the command uses: the inferred one, or its replacement.
+    pub(in crate::cli) fn in_use(&self) -> &what_if::Recording {
+        self.replacement.get().and_then(Option::as_ref).unwrap_or(&self.scenario)
+    }
+
+    fn pool_reading(&self) -> Option<&PoolReading> {
+        Some(&self.in_use().pool_origin.as_ref()?.reading)
+    }
+
+    fn import_notes(&self) -> Vec<Note> {
+        let mut notes = self.import_notes.clone();
+        if let Some(reading) = self.pool_reading() {
+            reading.revise_notes(&mut notes);
+        }
+        notes
     }
 
     /// Returns the column of time stamps, if the recording is a table of calls in which no column names their requests.
@@ -81,7 +124,15 @@ impl Recording {
         let user_prices = if prices.prices.is_some() { Some(&*billing.table) } else { None };
         let mut scenario = runs.recording(name, user_prices)?;
         scenario.file = scenario.file.with_more_files(files);
-        Ok(Recording { scenario, import_notes: Vec::new(), summary: None, mapping_hint: None, draft: None, billing })
+        Ok(Recording {
+            scenario,
+            replacement: OnceLock::new(),
+            import_notes: Vec::new(),
+            summary: None,
+            mapping_hint: None,
+            draft: None,
+            billing,
+        })
     }
 
     /// Adapts the hints in the notes to a command that lacks the options of `brooks import`.
@@ -94,12 +145,12 @@ impl Recording {
 
     /// Returns what [`print_notes`](Self::print_notes) prints, without the source of the prices and the draft.
     pub(in crate::cli) fn notes(&self) -> Vec<Note> {
-        [self.import_notes.clone(), self.billing.caveats(), self.scenario_notes(&self.scenario.file)].concat()
+        [self.import_notes(), self.billing.caveats(), self.scenario_notes(&self.scenario.file)].concat()
     }
 
     fn scenario_notes(&self, changed_scenario: &ScenarioFile) -> Vec<Note> {
-        let mut notes = self.scenario.notes.clone();
-        if let Some(session) = &self.scenario.session
+        let mut notes = self.in_use().notes.clone();
+        if let Some(session) = &self.in_use().session
             && let Some(reproduction) = session.reproduction_in(changed_scenario)
         {
             notes.push(reproduction_note(session, &reproduction));
@@ -109,19 +160,19 @@ impl Recording {
 
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
         self.print_reading(console, None);
-        self.print_scenario_notes(console, &self.scenario.file, false);
+        self.print_scenario_notes(console, &self.in_use().file, false);
     }
 
     /// Prints how the files were read and billed. A command that may read several recordings gives a `name`.
     pub(in crate::cli) fn print_reading(&self, console: &Console, name: Option<&str>) {
-        self.print_reading_with(console, name, &self.import_notes);
+        self.print_reading_with(console, name, &self.import_notes());
     }
 
     /// Like [`print_reading`](Self::print_reading), without the notes that the answer of a sweep would repeat.
     pub(in crate::cli) fn print_reading_before_answer(&self, console: &Console) {
-        let mut notes = self.import_notes.clone();
+        let mut notes = self.import_notes();
         if let Some(summary) = &self.summary
-            && self.scenario.session.is_none()
+            && self.in_use().session.is_none()
         {
             traces::withhold_notes_on_missing_ids(console, summary, &mut notes);
         }
@@ -129,9 +180,12 @@ impl Recording {
     }
 
     fn print_reading_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {
-        if let Some(summary) = &self.summary {
+        if let Some(mut summary) = self.summary.clone() {
+            if let Some(reading) = self.pool_reading() {
+                reading.revise_summary(&mut summary);
+            }
             let mapping_hint = self.mapping_hint.clone();
-            traces::print_reading(console, &ReadingBlock { summary, notes, name, mapping_hint });
+            traces::print_reading(console, &ReadingBlock { summary: &summary, notes, name, mapping_hint });
         }
         if let Some(draft) = &self.draft {
             console.status(draft);
@@ -147,7 +201,7 @@ impl Recording {
         changed_scenario: &ScenarioFile,
         is_sweep: bool,
     ) {
-        let real_run = self.scenario.session.as_ref().and_then(|session| session.real_run_in(changed_scenario));
+        let real_run = self.in_use().session.as_ref().and_then(|session| session.real_run_in(changed_scenario));
         let is_screen = console.format == Format::Table && !console.verbose;
         let hides_simulation = is_sweep && is_screen && real_run.is_some_and(|run| run.is_repeated);
 

@@ -12,20 +12,22 @@ use clap::ArgMatches;
 use crate::cli::args::{CalibrateArgs, CalibrateMethod, TraceArgs};
 use crate::cli::input::traces;
 use crate::cli::recordings::calibrate::method::Method;
-use crate::cli::recordings::calibrate_summary;
+use crate::cli::recordings::{calibrate_summary, lone_durations};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::engine::Time;
 use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::calibration::{CallLog, Options, calibrate_demonstrations};
 use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
-use crate::problem::{plural, quantity};
+use crate::problem::{Note, plural, quantity};
 use crate::report;
 use crate::report::calibrate::CalibrateReport;
-use crate::scenario::MAX_BYTES;
 use crate::scenario::learned_profile::SamplingMethod;
+use crate::scenario::{MAX_BYTES, PriceFile};
 use crate::table::timestamp;
+use crate::trace::pool::PoolLog;
 use crate::trace::read::{Intake, RunKind};
+use crate::trace::{BilledCalls, Trace};
 
 /// The team sizes that are learned from without `--agents`.
 const DEFAULT_SIZES: std::ops::RangeInclusive<u32> = 1..=1;
@@ -39,19 +41,21 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let origin = describe_origin(args);
     let method = Method::given(matches);
     let has_method = method.is_some_and(|method| method != Method::ToolLoop);
-    let recordings = read_with_lone_durations(console, args, has_method)?;
+    let mut recordings = read_with_lone_durations(console, args, has_method)?;
     let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
 
     if method == Some(Method::ToolLoop) {
         if recordings.logs.count() == 0 {
             return Err(Failure::Usage("--method tool-loop: no recording uses tools; leave the option out".to_owned()));
         }
-    } else if recordings.suit_only_a_call_profile() {
+    } else if recordings.suit_only_a_call_profile() || (!has_team_options && recordings.are_concurrent_samples()) {
         // With tools in the log, `--method` is what has made each call a task.
         if has_team_options || (has_method && !recordings.method_hides_tools) {
             console.note("--agents, --method and --no-correction do not apply to a log of calls");
         }
-        let profile = calls::learn(console, args, &recordings.calls, recordings.intake, has_method)?;
+        recordings.find_pool(args.model.as_deref());
+        let mut profile = calls::learn(console, args, &recordings.calls, recordings.intake, has_method)?;
+        profile.notes.extend(PriceFile::built_in().stated_cost_notes(&recordings.billed, "the profile"));
         return calls::write(console, args, &profile, &name, &origin);
     }
 
@@ -131,6 +135,11 @@ struct Recordings {
     cases: Vec<Case>,
     /// The calls of all recordings. They are not needed, and not all collected, if there are sessions.
     calls: CallLog,
+    billed: BilledCalls,
+    /// The runs from the first table with task ids on, which may be a worker pool.
+    runs_with_tasks: Vec<Trace>,
+    /// The number of evaluations of Inspect that ran several samples at once.
+    evaluations: usize,
     /// True if some of the `logs` are sessions, rather than an application's requests that use tools.
     has_sessions: bool,
     /// True if `--method` has put recordings with tools among the `cases`.
@@ -144,6 +153,30 @@ impl Recordings {
         let has_team_runs = self.cases.iter().any(|case| case.demonstration.is_ok());
         self.calls.calls() > 0 && !has_team_runs && !self.has_sessions
     }
+
+    /// Returns true if all recordings are evaluations. Their samples run side by side, but do not work as a team.
+    fn are_concurrent_samples(&self) -> bool {
+        self.calls.calls() > 0 && self.logs.count() == 0 && self.evaluations == self.cases.len()
+    }
+
+    /// Reads the calls as a worker pool if they all belong to one, and adds a note if only some of them do.
+    fn find_pool(&mut self, model: Option<&str>) {
+        let runs = std::mem::take(&mut self.runs_with_tasks);
+        let mut tables = runs.chunk_by(|_, next| !next.header.may_begin_pool());
+        let Some(log) = tables.find_map(PoolLog::find) else { return };
+        if log.trace.steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
+            let text = "tasks, pauses and rate limits are learned only from the whole log of one worker pool, so each \
+                        call counts on its own here";
+            self.intake.notes.push(Note::new("not-as-pool", text));
+            return;
+        }
+
+        if let Some(reading) = &log.reading {
+            reading.revise_summary(&mut self.intake.summary);
+            reading.revise_notes(&mut self.intake.notes);
+        }
+        self.calls = CallLog::from_pool(log);
+    }
 }
 
 /// Reads the recordings, including a column of durations that the importers pass over for want of time stamps. They
@@ -152,10 +185,10 @@ fn read_with_lone_durations(console: &Console, args: &CalibrateArgs, has_method:
     let first_reading = read_recordings(console, args, &args.traces, has_method);
     let files = match &first_reading {
         Ok(recordings) if recordings.suit_only_a_call_profile() => {
-            calls::with_lone_duration(&args.traces, &recordings.intake)
+            lone_durations::with_lone_duration(&args.traces, &recordings.intake)
         }
         Ok(_) => None,
-        Err(_) => calls::as_bare_log(&args.traces),
+        Err(_) => lone_durations::as_bare_log(&args.traces),
     };
     let second_reading = files.and_then(|files| read_recordings(console, args, &files, has_method).ok());
     second_reading.map_or(first_reading, Ok)
@@ -181,6 +214,14 @@ fn read_recordings(
 
         if !recordings.has_sessions {
             recordings.calls.add(&trace);
+            let has_user_prices = false;
+            recordings.billed.add(&trace, has_user_prices);
+        }
+
+        let is_evaluation = trace.header.source.format.starts_with("inspect") && trace.header.agents.len() > 1;
+        recordings.evaluations += usize::from(is_evaluation);
+        if trace.header.may_begin_pool() || (trace.header.is_application() && !recordings.runs_with_tasks.is_empty()) {
+            recordings.runs_with_tasks.push(trace);
         }
         Ok(())
     })?;

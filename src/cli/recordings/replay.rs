@@ -6,15 +6,16 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::cli::args::{Format, ReplayArgs};
+use crate::cli::args::{Format, ReplayArgs, TraceArgs};
 use crate::cli::input;
 use crate::cli::input::agent_flags;
 use crate::cli::input::recording::Recording;
 use crate::cli::input::{prices, traces};
+use crate::cli::recordings::lone_durations;
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
-use crate::commands::{Answer, Job, Question, Questions, Studies};
-use crate::prediction::what_if::SavedScenario;
+use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
+use crate::prediction::what_if::{self, SavedScenario};
 use crate::problem::{Note, one_line};
 use crate::record::Log;
 use crate::report::document::Document;
@@ -23,6 +24,8 @@ use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
 use crate::scenario::ScenarioFile;
 use crate::trace::Trace;
+use crate::trace::pool::PoolLog;
+use crate::trace::read::Intake;
 use crate::trace::replay::{self, replay as replay_trace};
 
 #[derive(Debug, Args)]
@@ -62,9 +65,8 @@ struct LoggedReplay {
 /// Replays each recorded run exactly, prints the report, and writes the requested files.
 fn replay_as_recorded(console: &Console, args: &ReplayArgs) -> CommandResult {
     let export_format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let mut billing = prices::Billing::new(&args.prices)?;
-    let mut report = ReplayReport::default();
-    let only_run = replay_into_report(console, args, &mut billing, &mut report)?;
+    let Replayed { mut report, billing, only_run, intake } = replay_with_lone_durations(console, args)?;
+    traces::print_intake_of_replay(console, intake);
 
     billing.print_notes(console);
     report.bill_check = billing.check();
@@ -87,21 +89,36 @@ fn replay_as_recorded(console: &Console, args: &ReplayArgs) -> CommandResult {
     console.emit_with_footer(&report, None, None)
 }
 
-/// Replays and bills every run, and adds it to `report`. If there is exactly one run, and a requested file needs its
-/// events, returns that run with its log.
-fn replay_into_report(
-    console: &Console,
-    args: &ReplayArgs,
-    billing: &mut prices::Billing,
-    report: &mut ReplayReport,
-) -> Result<Option<LoggedReplay>, Failure> {
+/// The replayed and billed runs of a recording.
+struct Replayed {
+    report: ReplayReport,
+    billing: prices::Billing,
+    /// Set if there is exactly one run, and a requested file needs its events.
+    only_run: Option<LoggedReplay>,
+    intake: Intake,
+}
+
+/// Replays a recording, including a column of durations that the importers pass over for want of time stamps.
+fn replay_with_lone_durations(console: &Console, args: &ReplayArgs) -> Result<Replayed, Failure> {
+    let first_reading = replay_files(console, args, &args.traces);
+    let files = match &first_reading {
+        Ok(replayed) => lone_durations::with_lone_duration(&args.traces, &replayed.intake),
+        Err(_) => lone_durations::as_bare_log(&args.traces),
+    };
+    let second_reading = files.and_then(|files| replay_files(console, args, &files).ok());
+    second_reading.map_or(first_reading, Ok)
+}
+
+fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Result<Replayed, Failure> {
+    let mut billing = prices::Billing::new(&args.prices)?;
+    let mut report = ReplayReport::default();
     let requires_single_run = args.timeline.is_some() || args.trace_out.is_some();
     let wants_log = requires_single_run || args.page.html.is_some();
     // An exported trace needs the checksums of its source files.
     let with_checksums = args.trace_out.is_some();
 
     let mut only_run = None;
-    let intake = traces::read_for_replay(console, &args.traces, with_checksums, &mut |trace| {
+    let intake = traces::read_for_replay(console, files, with_checksums, &mut |trace| {
         let is_first = only_run.is_none() && report.is_empty();
         if requires_single_run && !is_first {
             return Err(Failure::Usage(
@@ -122,7 +139,7 @@ fn replay_into_report(
         Ok(())
     })?;
     report.ledger.removed.add_all(&intake.removed);
-    Ok(only_run)
+    Ok(Replayed { report, billing, only_run, intake })
 }
 
 /// Draws the timeline of a run as SVG.
@@ -134,10 +151,23 @@ fn draw_timeline(LoggedReplay { trace, log }: &LoggedReplay) -> String {
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
 fn apply_overrides(console: &Console, file: ScenarioFile, options: &ReplayCommand) -> Result<ScenarioFile, Failure> {
-    let args = &options.args;
     agent_flags::check_not_overridden(&file, &[])?;
+    Ok(overrides(console, options)?.apply(file)?)
+}
+
+fn overrides(console: &Console, options: &ReplayCommand) -> Result<Changes, Failure> {
+    let args = &options.args;
     let changes = input::axes(&options.set, args.agents.as_deref(), args.architecture.as_deref())?;
-    Ok(input::with_axis_options(input::with_seed(changes, console.seed), &options.axis)?.apply(file)?)
+    input::with_axis_options(input::with_seed(changes, console.seed), &options.axis)
+}
+
+/// Returns the scenario of a recording that suits the changes of the command line.
+fn scenario_for<'a>(
+    console: &Console,
+    options: &ReplayCommand,
+    recording: &'a Recording,
+) -> Result<&'a what_if::Recording, Failure> {
+    Ok(recording.replacement_for(&overrides(console, options)?, &[]).unwrap_or(&recording.scenario))
 }
 
 /// Writes the scenario that `brooks sweep` makes of the recording, with the changes of the command line.
@@ -151,7 +181,7 @@ fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResul
     let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
     let recording = Recording::read(&args.traces, &args.prices, files)?;
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let file = recording.scenario.with_sizes()?;
+    let file = scenario_for(console, options, &recording)?.with_sizes()?;
     // A setting is parsed as YAML, so a name such as `2027` needs quotes to remain text.
     let quoted_name = serde_json::Value::from(&*stem).to_string();
     let renamed = file.with(&[("name".to_owned(), quoted_name)])?;
@@ -246,18 +276,24 @@ fn print_prediction(console: &Console, answer: &Answer<'_>, page: Option<&Path>)
 
 /// Returns the job that simulates the recorded work with the changes of the command line.
 fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Recording) -> Result<Job, Failure> {
-    let file = apply_overrides(console, recording.scenario.file.clone(), options)?;
+    let scenario = scenario_for(console, options, recording)?;
+    let file = apply_overrides(console, scenario.file.clone(), options)?;
     let command = repeat(file.seed());
-    Ok(Job::new(file, recording.scenario.session.clone()).repeated_by(&command))
+    Ok(Job::new(file, scenario.session.clone()).repeated_by(&command))
 }
 
 /// Groups the recorded runs into questions, each of which gets one prediction. Also returns the total number of runs.
 fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>, usize), Failure> {
     let mut collector = Questions::default();
-    let intake = traces::each(console, &args.traces, |trace| {
+    let mut intake = traces::each_without_notes(console, &args.traces, &mut |trace| {
         collector.add(trace);
         Ok(())
     })?;
+    if let Some(reading) = PoolLog::find(collector.workflow.picked()).and_then(|log| log.reading) {
+        reading.revise_summary(&mut intake.summary);
+        reading.revise_notes(&mut intake.notes);
+    }
+    traces::print_intake(console, &intake, None);
     collector.workflow.add_removed(&intake.removed);
 
     let count = collector.runs;

@@ -180,7 +180,11 @@ impl BaselineInput {
 
         agent_flags::check_not_overridden(&self.file, self.file.axes())?;
         let changes = input::axes(set, agents.as_deref(), architecture.as_deref())?;
-        let mut file = changes.apply_axes(input::with_seed(changes.clone(), seed).apply_settings(self.file)?)?;
+        let base = match self.recording.as_ref().and_then(|recording| recording.replacement_for(&changes, &[])) {
+            Some(imported) => imported.with_sizes()?.with_built_ins(self.file.built_ins())?,
+            None => self.file,
+        };
+        let mut file = changes.apply_axes(input::with_seed(changes.clone(), seed).apply_settings(base)?)?;
 
         let (prices_path, price_table) = self.prices.unzip();
         let mut details = BaselineDetails::new(&file, self.requests);
@@ -228,7 +232,7 @@ impl Prepared {
 
     /// Returns the ledger of the recorded session or requests, if there are any.
     pub(in crate::cli) fn ledger(&self) -> Option<Ledger> {
-        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+        let session = self.recording.as_ref().and_then(|recording| recording.in_use().session.as_ref());
         session.map(|session| session.ledger.clone()).or_else(|| self.file.ledger())
     }
 
@@ -253,7 +257,7 @@ impl Prepared {
         match &self.recording {
             Some(recording) => {
                 recording.print_reading(console, Some(self.file.name()));
-                recording.print_scenario_notes(console, &recording.scenario.file, false);
+                recording.print_scenario_notes(console, &recording.in_use().file, false);
             }
             None => traces::print_reading_of_scenario(console, &self.file, Some(self.file.name())),
         }
@@ -340,6 +344,7 @@ fn read_recording(
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
     let picker = RunPicker::for_baseline(built_ins.clone());
+    let picker = if rules.is_current() { picker } else { picker.without_pools() };
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
     Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))
@@ -366,7 +371,7 @@ fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<Scenario
 /// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
 /// built-in prices of the models that it called to `used`.
 fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
-    let Some(session) = &recording.scenario.session else { return };
+    let Some(session) = &recording.in_use().session else { return };
     let models: BTreeSet<_> = session.trace.steps.iter().filter_map(|step| session.trace.model_of(step)).collect();
     for model in models {
         used.add_model(file.built_ins(), model);

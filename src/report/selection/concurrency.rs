@@ -12,7 +12,7 @@ use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::Terms;
 
-const TERMS: Terms = Terms { is_workflow: true, time: TimeMetric::Makespan };
+const TERMS: Terms = Terms { is_workflow: true, is_pool: false, time: TimeMetric::Makespan };
 
 /// Returns the settings of a candidate, if they differ between candidates.
 fn variant(answer: &OptimalResult, team: &CandidateTeam) -> String {

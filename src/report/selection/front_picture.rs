@@ -11,7 +11,12 @@ use crate::report::wording::terms::{Terms, time_name};
 
 /// Returns an SVG; `None` if no team completes.
 pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
-    draw(scenario, answer, answer.advised().map(|(_, team)| team), Terms { is_workflow: false, time: answer.time() })
+    draw(
+        scenario,
+        answer,
+        answer.advised().map(|(_, team)| team),
+        Terms { is_workflow: false, is_pool: false, time: answer.time() },
+    )
 }
 
 /// Draws the chart in the vocabulary of `terms`, and highlights the `advised` team.

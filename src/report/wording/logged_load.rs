@@ -5,9 +5,11 @@ use crate::problem::plural;
 use crate::report::render::number;
 use crate::scaling::shared_server::SharedServer;
 use crate::scenario::LoggedTeam;
+use crate::trace::pool::FittedLimit;
 
 /// The mark of a team that is larger than the logged load.
 pub(crate) const BEYOND_THE_LOG: &str = "beyond the log";
+const REMOVES_LIMIT: &str = "--set 'rate_limits=[]' removes it";
 
 /// Describes a server, as in "a server that runs one call at a time".
 pub(crate) fn describe_server(server: SharedServer) -> String {
@@ -35,8 +37,28 @@ pub(crate) fn about_profile(summary: &SweepSummary) -> Option<String> {
         let calls = plural(number::plain((calls * 10.0).round() / 10.0), "call");
         return Some(format!("A task is one run of the application, with {calls} and their tools."));
     }
-    let server = team.log.server.filter(|_| !team.has_stated_servers)?;
-    Some(format!("The profile has {}.", describe_server(server)))
+
+    let mut sentences = Vec::new();
+    if let Some(server) = team.log.server
+        && !team.has_stated_servers
+    {
+        sentences.push(format!("The profile has {}.", describe_server(server)));
+    }
+    if let Some(limit) = team.log.rate_limit
+        && !team.has_stated_limits
+    {
+        sentences.push(format!("The profile has {}; {REMOVES_LIMIT}.", describe_limit(limit)));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+pub(crate) fn describe_limit(limit: FittedLimit) -> String {
+    format!("a limit of {} a minute", plural(number::count(limit.per_minute), "call"))
+}
+
+/// Says which limit the refusals in a pool's log suggest, and how to do without it.
+pub(crate) fn suggested_limit(refusals: usize, limit: FittedLimit) -> String {
+    format!("{} refusals suggest {}; {REMOVES_LIMIT}.", number::count(refusals as u64), describe_limit(limit))
 }
 
 /// Says what the time of a team beyond the log assumes.

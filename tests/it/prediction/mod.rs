@@ -13,4 +13,5 @@ mod shared_servers;
 mod shipped_profiles;
 mod subagents;
 mod what_if;
+mod worker_pools;
 mod workflow_sweeps;

@@ -12,6 +12,7 @@ mod importers;
 mod inspect_answers;
 mod ledger;
 mod mappings;
+mod overlaps;
 mod read;
 mod replay;
 mod round_trip;

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | replay a recorded run through the engine | [`replay`] |
 //! | turn a framework's recording into a graph of calls | `workflow` |
+//! | recognise the log of a worker pool | `pool` |
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
 //! | account for every row of a recording | `ledger` |
@@ -27,6 +28,8 @@ pub mod model;
 mod names;
 pub mod native;
 mod person_time;
+#[doc(hidden)]
+pub mod pool;
 mod quota_reading;
 #[doc(hidden)]
 pub mod read;

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use crate::engine::Digest;
 use crate::trace::model::{Header, Trace};
+use crate::trace::pool::PoolLog;
 use crate::trace::workflow::is_workflow;
 
 /// Header key that asks for the former rules when a trace is turned into a workflow or into tasks.
@@ -14,6 +15,9 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ReadingRules {
     #[default]
     Current,
+    /// As in brooks 0.11.0. No table is a worker pool, a remote agent's call takes no time, and the file of a Claude
+    /// Code subagent is known only by its name.
+    Model12,
     /// As in brooks 0.10.0. A status is a failure only if it starts with one of four words, a mapped duration ignores the
     /// unit in its column's name, and a time between tokens may be guessed to be the duration.
     Model11,
@@ -34,6 +38,7 @@ impl ReadingRules {
             9 => ReadingRules::Model9,
             10 => ReadingRules::Model10,
             11 => ReadingRules::Model11,
+            12 => ReadingRules::Model12,
             _ => ReadingRules::Current,
         }
     }
@@ -49,7 +54,12 @@ impl ReadingRules {
 
     /// Returns true for the rules of brooks 0.10.0 and later.
     pub(super) fn is_since_model_11(self) -> bool {
-        matches!(self, ReadingRules::Current | ReadingRules::Model11)
+        self.is_since_model_12() || self == ReadingRules::Model11
+    }
+
+    /// Returns true for the rules of brooks 0.11.0 and later.
+    pub(super) fn is_since_model_12(self) -> bool {
+        matches!(self, ReadingRules::Current | ReadingRules::Model12)
     }
 }
 
@@ -61,6 +71,9 @@ pub struct ReadingMark(Digest);
 impl ReadingMark {
     pub fn add(&mut self, trace: &Trace) {
         let bills_failures = is_workflow(trace) && !trace.header.has_former_rules();
+        // A baseline of requests keeps them, so only the log of a team can turn into a pool.
+        let is_pool = !trace.header.is_application() && PoolLog::find(std::slice::from_ref(trace)).is_some();
+        self.0.add(is_pool.into());
         self.0.add(trace.steps.len() as u64);
         for step in &trace.steps {
             let [input, output] = [step.usage.input, step.usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));

@@ -2,13 +2,16 @@
 
 use crate::scaling::shared_server::SharedServer;
 use crate::scenario::syntax::node::Node;
+use crate::trace::pool::FittedLimit;
 
-/// The keys `server` and `log` of a profile.
+/// The keys `server`, `rate_limit` and `log` of a profile.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 #[doc(hidden)]
 pub struct LoggedLoad {
     /// The server that the calls shared. The profile's latency is then that of a call alone.
     pub server: Option<SharedServer>,
+    /// The rate limit that the refusals of a pool suggest.
+    pub rate_limit: Option<FittedLimit>,
     /// The number of tasks under way that most of the logged tasks did not exceed.
     pub concurrency: Option<u32>,
     /// The most answers in one minute, if a rate limit seems to have refused calls.
@@ -24,6 +27,12 @@ impl LoggedLoad {
             let server = self.server.get_or_insert_default();
             server.slots = node.key("slots").and_then(Node::integer).or(server.slots);
             server.contention = node.key("contention").and_then(Node::number).unwrap_or(server.contention);
+        }
+        if let Some(node) = profile.key("rate_limit")
+            && let Some(per_minute) = node.key("requests_per_minute").and_then(Node::integer)
+        {
+            let burst = node.key("burst").and_then(Node::integer).or(self.rate_limit.map(|limit| limit.burst));
+            self.rate_limit = Some(FittedLimit { per_minute, burst: burst.unwrap_or(per_minute) });
         }
         if let Some(node) = profile.key("log") {
             self.concurrency = node.key("concurrency").and_then(Node::integer).or(self.concurrency);
@@ -51,6 +60,8 @@ pub struct LoggedTeam {
     pub agents: u32,
     /// True if the scenario states `servers`, which replace the server of the profile.
     pub has_stated_servers: bool,
+    /// True if the scenario states `rate_limits`, which replace the limit of the profile.
+    pub has_stated_limits: bool,
 }
 
 impl LoggedTeam {

@@ -9,16 +9,16 @@ use crate::architecture::{Architecture, Registry};
 use crate::engine::Time;
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
-use crate::scaling::shared_server::SharedServer;
 use crate::scenario::checks::mechanism_checks;
 use crate::scenario::checks::team_checks;
 use crate::scenario::keys::MAX_RESOURCES;
-use crate::scenario::logged_load::LoggedTeam;
+use crate::scenario::logged_load::{LoggedLoad, LoggedTeam};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, stem};
 use crate::scenario::sections::architecture;
 use crate::scenario::sections::coding_team::CodingTeam;
 use crate::scenario::sections::consistency;
 use crate::scenario::sections::failure;
+use crate::scenario::sections::fitted_limits;
 use crate::scenario::sections::hard_tasks;
 use crate::scenario::sections::prices;
 use crate::scenario::sections::profile::ScenarioPrices;
@@ -33,7 +33,8 @@ use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::simulation::Scenario;
 use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules, ServerSpec};
 use crate::team::prices::ModelPrices;
-use crate::team::{Agent, Blocks, Consistency, Mechanisms, Prices, Resource, TeamPrices};
+use crate::team::{Agent, Blocks, Consistency, Mechanisms, Prices, RateLimit, Resource, TeamPrices};
+use crate::trace::pool::WorkerPool;
 use crate::workload::TaskGraph;
 
 /// The resolved sections of a document. Points of a sweep that differ only in team size or architecture share them.
@@ -53,8 +54,10 @@ pub(super) struct Parts {
     rules: Rules,
     /// True if the document has the key `servers`, which replaces the servers of its profiles.
     has_stated_servers: bool,
-    /// The server of `escalation.profile`.
-    stronger_server: Option<SharedServer>,
+    /// True if the document has the key `rate_limits`, which replaces the limits that were fitted to a log.
+    has_stated_limits: bool,
+    /// The server and the rate limit of `escalation.profile`.
+    stronger_log: LoggedLoad,
     coding_team: CodingTeam,
     limits: GivenLimits,
     prices: ScenarioPrices,
@@ -148,7 +151,15 @@ impl Resolver<'_> {
         let workflow = workload.as_ref().and_then(|workload| workload.workflow.as_ref());
         let prices = self.scenario_prices(&unpriced_team, workflow);
         let task_size = workload.as_ref().map_or(workload::DEFAULT_TASK_SIZE, |work| work.graph.reference_size());
-        let rules = self.rules(&prices, task_size);
+        let mut rules = self.rules(&prices, task_size);
+        let is_from_pool = match workflow {
+            Some(workflow) => workflow.pool().is_some(),
+            None => unpriced_team.logs(u32::MAX).iter().any(|(log, _)| log.rate_limit.is_some()),
+        };
+        if is_from_pool {
+            fitted_limits::wait_by_default(root, &mut rules.provider.limits);
+        }
+
         // Timeouts and attempts are common axes of a handwritten workflow, so an idle `retry` only gets a note there.
         if workload.is_some() && workflow.is_none_or(|workflow| workflow.recording().is_some()) {
             self.refuse_idle_retry();
@@ -173,7 +184,8 @@ impl Resolver<'_> {
             resources,
             rules,
             has_stated_servers: root.key("servers").is_some(),
-            stronger_server: self.stronger_server,
+            has_stated_limits: root.key("rate_limits").is_some(),
+            stronger_log: self.stronger_log,
             coding_team: CodingTeam::new(root, given),
             limits: limits(root),
             prices,
@@ -355,30 +367,64 @@ impl Parts {
             rules.servers = self.servers_of_profiles(size);
             servers::check_of_profiles(&rules, &scenario, source)?;
         }
+        if !self.has_stated_limits {
+            rules.provider.limits = self.fitted_limits(size);
+        }
         Ok(scenario.with_rules(rules))
+    }
+
+    /// Returns the rate limit of a pool's log, or those that the profiles of a team of this size bring.
+    fn fitted_limits(&self, size: u32) -> Vec<RateLimit> {
+        if let Some(workflow) = self.workflow() {
+            return Vec::from_iter(workflow.pool().and_then(|pool| Some(fitted_limits::rate_limit(pool.limit?, None))));
+        }
+        let of_team =
+            self.team.profiles(size).map(|resolved| (resolved.profile.name.as_str(), resolved.log.rate_limit));
+        let stronger = self.rules.hard_tasks.stronger.as_ref();
+        let of_stronger = stronger.map(|profile| (profile.name.as_str(), self.stronger_log.rate_limit));
+        fitted_limits::of_profiles(&of_team.chain(of_stronger).collect::<Vec<_>>())
+    }
+
+    fn pool(&self) -> Option<&WorkerPool> {
+        self.workflow()?.pool()
     }
 
     /// Returns the servers that the profiles of a team of this size bring.
     fn servers_of_profiles(&self, size: u32) -> Vec<ServerSpec> {
         let of_team = self.team.profiles(size).map(|resolved| (resolved.profile.name.as_str(), resolved.log.server));
         let stronger = self.rules.hard_tasks.stronger.as_ref();
-        let of_stronger = stronger.map(|profile| (profile.name.as_str(), self.stronger_server));
+        let of_stronger = stronger.map(|profile| (profile.name.as_str(), self.stronger_log.server));
         servers::of_profiles(&of_team.chain(of_stronger).collect::<Vec<_>>())
     }
 
-    pub(super) fn has_logged_profile(&self) -> bool {
-        !self.team.logs(u32::MAX).is_empty()
+    /// Returns true if the work or a profile comes from a log with a known load.
+    pub(super) fn has_logged_load(&self) -> bool {
+        self.pool().is_some() || !self.team.logs(u32::MAX).is_empty()
     }
 
     /// Compares a team of this size with the logs that its profiles were learned from. If there are several, returns
     /// the first one that the team goes beyond, or else the first of all.
     pub(super) fn logged_team(&self, size: u32) -> Option<LoggedTeam> {
+        let has_stated_limits = self.has_stated_limits;
         if self.workflow().is_some() {
-            return None;
+            let pool = self.pool()?;
+            let server = self.recording()?.sharing.shown().next().map(|model| model.server().server);
+            let log = LoggedLoad {
+                server,
+                rate_limit: pool.limit,
+                concurrency: Some(pool.workers as u32),
+                ..LoggedLoad::default()
+            };
+            return Some(LoggedTeam { log, agents: size, has_stated_servers: false, has_stated_limits });
         }
+
         let has_stated_servers = self.has_stated_servers;
-        let teams =
-            self.team.logs(size).into_iter().map(|(log, agents)| LoggedTeam { log, agents, has_stated_servers });
+        let teams = self.team.logs(size).into_iter().map(|(log, agents)| LoggedTeam {
+            log,
+            agents,
+            has_stated_servers,
+            has_stated_limits,
+        });
         teams.min_by_key(|team| team.is_extrapolated() != Some(true))
     }
 

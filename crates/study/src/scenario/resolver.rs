@@ -8,7 +8,6 @@ use std::sync::Arc;
 use crate::engine::{Dist, Time};
 use crate::problem::quantity::Unit;
 use crate::problem::{Problem, Problems};
-use crate::scaling::shared_server::SharedServer;
 use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::keys::Section;
 use crate::scenario::library::Files;
@@ -66,8 +65,8 @@ pub(super) struct Resolver<'a> {
     pub(super) task_output: Option<f64>,
     /// Likewise, the profile's `server` and `log`.
     pub(super) logged_load: LoggedLoad,
-    /// The server of `escalation.profile`, once that has been read.
-    pub(super) stronger_server: Option<SharedServer>,
+    /// The server and the rate limit of `escalation.profile`, once that has been read.
+    pub(super) stronger_log: LoggedLoad,
     /// The recorded runs of the scenario's workflow, if the caller has already read them.
     pub(super) runs: Option<&'a Arc<RecordedRuns>>,
     /// While a point of a sweep is resolved: the graph of the unchanged file.
@@ -101,7 +100,7 @@ impl<'a> Resolver<'a> {
             conflict_cost: None,
             task_output: None,
             logged_load: LoggedLoad::default(),
-            stronger_server: None,
+            stronger_log: LoggedLoad::default(),
             runs: None,
             file_graph: None,
         }

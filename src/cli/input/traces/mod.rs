@@ -79,8 +79,7 @@ pub(in crate::cli) fn read_all(
     )
 }
 
-/// Like [`read_all`], for `brooks replay`. Its screen says itself if nothing ties the calls into requests, so the notes
-/// on that are only recorded.
+/// Like [`read_all`], but the caller passes the result to [`print_intake_of_replay`].
 pub(in crate::cli) fn read_for_replay(
     console: &Console,
     args: &TraceArgs,
@@ -88,11 +87,14 @@ pub(in crate::cli) fn read_for_replay(
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
     let needs = Needs { checksums: with_checksums, rules: ReadingRules::Current, prints_notes: false };
-    let mut intake = read_selected(console, args, needs, take)?;
+    read_selected(console, args, needs, take)
+}
 
+/// Prints how a replayed log was read. The screen says itself if nothing ties the calls into requests, so the notes on
+/// that are only recorded.
+pub(in crate::cli) fn print_intake_of_replay(console: &Console, mut intake: Intake) {
     withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
     print_intake(console, &intake, None);
-    Ok(intake)
 }
 
 /// Records and removes the notes on missing ids, for a command whose screen says itself that a log has no requests.

@@ -1,12 +1,12 @@
 //! Calibration on a log of calls, for the recordings from which no other kind of profile can be learned.
 
-use crate::cli::args::{CalibrateArgs, TraceArgs};
+use crate::cli::args::CalibrateArgs;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::prediction::calibration::{CallLog, CallOptions, CallProfile, UnusableCalls};
 use crate::problem::one_line;
 use crate::report::calibrate::calls::CallReport;
-use crate::trace::read::{FileEnds, Intake, missing_durations};
+use crate::trace::read::{Intake, missing_durations};
 
 /// The codes of the importers' notes on how calls form requests. They matter only if a task is a request.
 const NOTES_ON_REQUESTS: [&str; 6] =
@@ -17,25 +17,6 @@ const NOTES_ON_STAMPS: [&str; 3] = ["start-fits-as-end", "times-read-as-ends", "
 const NEEDLESS_NOTES: [&str; 2] = ["time-zone-assumed", "unknown-agents"];
 /// The code of the importers' note on calls without a duration. The profile has a note of its own on them.
 const UNTIMED_CALLS: &str = "untimed-calls";
-/// The code of the note on an unused column of durations, whose key is that column.
-const LONE_DURATION: &str = "lone-duration";
-
-/// Returns arguments that also read a column of durations, if the importer left it out for want of time stamps. The
-/// user's own mapping is kept.
-pub(super) fn with_lone_duration(files: &TraceArgs, intake: &Intake) -> Option<TraceArgs> {
-    with_duration(files, intake.notes.iter().find(|note| note.code() == LONE_DURATION)?.key()?)
-}
-
-/// Returns the arguments with which to read a table that has only the durations and the tokens of its calls.
-pub(super) fn as_bare_log(files: &TraceArgs) -> Option<TraceArgs> {
-    let path = files.traces.first()?;
-    let ends = FileEnds::read(&traces::Disk::default(), path).ok()?;
-    with_duration(files, &ends.lone_duration(&path.to_string_lossy())?)
-}
-
-fn with_duration(files: &TraceArgs, column: &str) -> Option<TraceArgs> {
-    files.columns.is_none().then(|| TraceArgs { columns: Some(format!("duration={column}")), ..files.clone() })
-}
 
 /// Learns a profile, and prints how the log was read.
 pub(super) fn learn(

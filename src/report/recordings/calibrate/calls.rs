@@ -8,7 +8,7 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::wording::logged_load::describe_server;
+use crate::report::wording::logged_load::{describe_server, suggested_limit};
 use crate::team::Prices;
 
 /// The suggested sweep has as many tasks as the log has answered calls, but few enough to finish in seconds.
@@ -23,8 +23,21 @@ pub(crate) struct CallReport<'a> {
 
 impl CallReport<'_> {
     fn headline(&self) -> Vec<String> {
+        let mut lines = self.describe_attempts();
+        if let Some(pool) = self.profile.pool {
+            lines.extend(self.profile.log.rate_limit.map(|limit| suggested_limit(pool.refusals, limit)));
+            let check =
+                pool.simulated_seconds.map(|seconds| format!("; the profile gives {}", number::seconds(seconds)));
+            let time = number::seconds(pool.recorded_seconds);
+            lines.push(format!("The log took {time} with {} workers{}.", pool.workers, check.unwrap_or_default()));
+        }
+        lines
+    }
+
+    fn describe_attempts(&self) -> Vec<String> {
         let profile = self.profile;
         let failures = match profile.failed_attempts {
+            0 if profile.log.rate_limit.is_some() => "none fails once it is admitted".to_owned(),
             0 => "none is marked as failed".to_owned(),
             _ => format!("{} fail", number::percent_of(profile.error_rate())),
         };
@@ -32,6 +45,13 @@ impl CallReport<'_> {
         let model = profile.model.as_deref().map(|model| format!(" of {}", one_line(model))).unwrap_or_default();
         let calls = plural(number::count(profile.calls as u64), "call");
 
+        if profile.log.calls_per_task.is_some() && profile.pool.is_some() {
+            let tasks = plural(number::count(profile.attempts as u64), "task");
+            return vec![
+                format!("Tasks take {mean} on average, and {failures}."),
+                format!("This was learned from {tasks} with {calls}{model}."),
+            ];
+        }
         if profile.log.calls_per_task.is_some() {
             let requests = plural(number::count(profile.attempts as u64), "request");
             return vec![
@@ -39,7 +59,8 @@ impl CallReport<'_> {
                 format!("This was learned from {requests} with {calls}{model}. A task is one request, with its tools."),
             ];
         }
-        let source = format!("This was learned from {calls}{model}.");
+        let pauses = if profile.pool.is_some() { ", each with its worker's pause after it" } else { "" };
+        let source = format!("This was learned from {calls}{model}{pauses}.");
         let Some(server) = profile.log.server else {
             return vec![format!("Calls take {mean} on average, and {failures}."), source];
         };
@@ -76,7 +97,9 @@ impl CallReport<'_> {
 
     fn table(&self) -> Table {
         let profile = self.profile;
-        let noun = profile.log.noun();
+        let noun =
+            if profile.pool.is_some() && profile.log.calls_per_task.is_some() { "task" } else { profile.log.noun() };
+        let calls_label = format!("calls of a {noun}");
         let mean = number::seconds(profile.mean_seconds);
         let p95 = number::seconds(profile.p95_seconds);
         let failed = number::count(profile.failed_attempts as u64);
@@ -102,17 +125,18 @@ impl CallReport<'_> {
             rows.push(("best minute", plural(number::count(answers.into()), "answer"), "log.best_minute"));
         }
         if let Some(calls) = profile.log.calls_per_task {
-            rows.push((
-                "calls of a request",
-                format!("{} on average", number::mean_count(calls)),
-                "log.calls_per_task",
-            ));
+            rows.push((&calls_label, format!("{} on average", number::mean_count(calls)), "log.calls_per_task"));
         }
         if let Some(server) = profile.log.server {
             let slots = server.slots.map_or("no limit of slots".to_owned(), |slots| plural(slots, "slot"));
             let contention =
                 if server.contention > 0.0 { format!(", contention {}", server.contention) } else { String::new() };
             rows.push(("server", format!("{slots}{contention}"), "server"));
+        }
+
+        if let Some(limit) = profile.log.rate_limit {
+            let [rate, burst] = [limit.per_minute, limit.burst].map(number::count);
+            rows.push(("rate limit", format!("{rate} a minute, {burst} at once"), "rate_limit"));
         }
 
         let columns = ["figure", "value", "key"].map(|name| Column::text(name, name));
@@ -128,7 +152,9 @@ impl CallReport<'_> {
         // Without a dot or a slash, the file could be mistaken for a built-in profile, and with a hyphen for a flag.
         let is_clear = self.file.contains(['.', '/']) && !self.file.starts_with('-');
         let folder = if is_clear { "" } else { "./" };
-        format!("brooks sweep --tasks {tasks} --profile {}", shell_word(&format!("{folder}{}", self.file)))
+        let serial_share = self.profile.pool.map(|pool| pool.serial_share).filter(|share| *share > 0.0);
+        let serial = serial_share.map(|share| format!(" --serial {:.1}%", 100.0 * share)).unwrap_or_default();
+        format!("brooks sweep --tasks {tasks}{serial} --profile {}", shell_word(&format!("{folder}{}", self.file)))
     }
 }
 
@@ -165,6 +191,18 @@ impl Report for CallReport<'_> {
             let Prices { input, cache_write, cached_input, output } = prices.per_million;
             json!({ "input": input, "cache_write": cache_write, "cached_input": cached_input, "output": output })
         });
+        let rate_limit = profile
+            .log
+            .rate_limit
+            .map(|limit| json!({ "requests_per_minute": limit.per_minute, "burst": limit.burst }));
+        let pool = profile.pool.map(|pool| {
+            json!({
+                "workers": pool.workers,
+                "serial_share": pool.serial_share,
+                "recorded_s": pool.recorded_seconds,
+                "simulated_s": pool.simulated_seconds,
+            })
+        });
         // Every kind of calibration has these keys.
         let model = json!({
             "model": profile.model, "runs": null, "completed": null, "calls": profile.calls, "max_rounds": null,
@@ -194,6 +232,8 @@ impl Report for CallReport<'_> {
             },
             // Scripts written for 0.10.0 expect the keys of a tool loop for an application with tools.
             "scenario": self.name, "verdict": self.headline(), "pooled": false, "tool_loop": null, "self_check": null,
+            "rate_limit": rate_limit,
+            "pool": pool,
         })
     }
 

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::experiment::requests::LOAD_COLUMNS;
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
 use crate::report::recordings::reproduction::mark_unreliable;
-use crate::report::recordings::workflow::{application, servers, suggestions};
+use crate::report::recordings::workflow::{application, pool, servers, suggestions};
 use crate::report::sweeps::rows::{self, Series};
 use crate::report::wording::{causes, ledger};
 
@@ -60,6 +60,8 @@ fn range_columns(
 pub(super) fn csv(answer: &WorkflowSweep) -> String {
     let mut series = rows::series(&answer.result);
     rows::clear_costs(&mut series, &answer.is_unpriced);
+    let team_columns: Vec<String> = series.iter().map(|column| column.name.clone()).collect();
+
     // Programs rely on the positions of the columns, and the workflow's own columns are older than these.
     let first_newer = series.iter().position(|series| series.name == "response_p95_s.mean").unwrap_or(series.len());
     let newer = series.split_off(first_newer);
@@ -77,6 +79,11 @@ pub(super) fn csv(answer: &WorkflowSweep) -> String {
         } else if !LOAD_COLUMNS.contains(&column.name.as_str()) {
             series.push(column);
         }
+    }
+
+    // Programs that read a pool's log as a team rely on the positions of a team's columns.
+    if answer.workflow.recording().is_some_and(|runs| runs.traces[0].header.is_pool_from_team()) {
+        series.sort_by_key(|column| team_columns.iter().position(|name| *name == column.name).unwrap_or(usize::MAX));
     }
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }
@@ -100,6 +107,12 @@ pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     }
     document["learned"] = answer.recorded.as_ref().map_or(Value::Null, learned_json);
 
+    if let Some(ledger) = &answer.ledger
+        && answer.pool().is_some()
+    {
+        document["learned"]["steps"] = ledger.calls.into();
+        document["recorded"]["pool"] = pool::to_json(answer);
+    }
     document["roles"] = answer.roles.clone().into();
     document["gustafson"] =
         answer.gustafson.as_ref().map(|check| json!({ "items": check.items, "time_s": check.seconds })).into();

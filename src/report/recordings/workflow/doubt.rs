@@ -21,7 +21,8 @@ const POOL_REMEDY: &str = "Record the agent of each call, or add --set workload.
 /// Returns the sentence that takes the place of the advice if the simulation misses the recorded time.
 pub(super) fn unreproduced_sentence(answer: &WorkflowSweep) -> Option<String> {
     let recorded = answer.recorded.as_ref()?;
-    answer.is_unreliable().then(|| unreliable(&recorded.reproduction, "a concurrency of"))
+    let size = if answer.pool().is_some() { "a pool of" } else { "a concurrency of" };
+    answer.is_unreliable().then(|| unreliable(&recorded.reproduction, size))
 }
 
 /// Returns the range of a row's time, if that is in doubt.

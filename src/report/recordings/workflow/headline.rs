@@ -10,10 +10,10 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
-use crate::report::recordings::workflow::{application, doubt, load, reading, remarks};
+use crate::report::recordings::workflow::{application, doubt, load, pool, reading, remarks};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
-use crate::report::wording::conditions::tied_points;
+use crate::report::wording::conditions::{capitalised, tied_points};
 
 /// Turns the answer to a sweep of a workflow into sentences.
 pub(super) struct WorkflowWording<'a> {
@@ -85,7 +85,7 @@ impl WorkflowWording<'_> {
 
         let advice = match remarks::replacement_advice(answer) {
             Some(text) => vec![text],
-            None => self.concurrency_advice(),
+            None => self.concurrency_advice().into_iter().chain(pool::advice_beyond_log(answer)).collect(),
         };
         let (lines, mut current_state) =
             if self.leads_with_advice() { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
@@ -127,8 +127,8 @@ impl WorkflowWording<'_> {
         };
 
         if curve.len() == 1 {
-            // There is no concurrency to choose, so only a guess behind the figures is left to mention.
-            self.independence_caveat(row)
+            // There is no concurrency to choose, so only a guess or a hint is left to mention.
+            self.independence_caveat(row).or_else(|| Some(format!("{}.", pool::hint_for_requests(self.answer)?)))
         } else if row == summarised_row {
             Some(format!("{}.", self.advice_opening(curve, row)))
         } else {
@@ -165,22 +165,21 @@ impl WorkflowWording<'_> {
         if is_same(seconds, fastest_seconds) {
             let is_lowest_concurrency = curve.len() > 1 && row == curve[0];
             let has_parallel_steps = self.answer.widest > 1;
+            let more = if self.answer.pool().is_some() { "More workers do" } else { "A higher concurrency does" };
             return (is_lowest_concurrency && has_parallel_steps)
-                .then(|| "A higher concurrency does not help with these settings.".to_owned());
+                .then(|| format!("{more} not help with these settings."));
         }
 
-        let faster_concurrency = self.point(fastest).agents;
+        let faster = capitalised(&pool::size(self.answer, self.point(fastest).agents));
         let gain = number::percent(1.0 - fastest_seconds / seconds);
         let is_gain_negligible = seconds <= fastest_seconds * (1.0 + AdviceGoal::default().time_tolerance);
         if is_gain_negligible {
-            return Some(format!("A concurrency of {faster_concurrency} would save only another {gain}."));
+            return Some(format!("{faster} would save only another {gain}."));
         }
 
         // A clearly faster row was not advised, which is attributed to its failed requests.
         let failures = number::percent(self.failed_share(fastest));
-        Some(format!(
-            "A concurrency of {faster_concurrency} would save another {gain}, but {failures} of its requests fail."
-        ))
+        Some(format!("{faster} would save another {gain}, but {failures} of its requests fail."))
     }
 
     fn failed_share(&self, row: usize) -> f64 {
@@ -245,6 +244,12 @@ impl WorkflowWording<'_> {
             }
             return format!("The requests have {figures}.");
         }
+        if self.is_chain()
+            && self.answer.rows[row].rate.is_none()
+            && let Some(hint) = pool::hint_for_requests(self.answer)
+        {
+            return format!("A request has {figures}. {hint}.");
+        }
         format!("{}: {figures}.", self.advice_opening(curve, row))
     }
 
@@ -280,22 +285,25 @@ impl WorkflowWording<'_> {
             };
         }
 
+        let size = pool::size(self.answer, concurrency);
         let is_under_load = self.answer.rows[row].rate.is_some();
         if self.is_chain() && !is_under_load {
             let is_order_in_doubt = self.answer.rows.iter().any(|row| row.doubt.is_some());
-            if is_order_in_doubt {
+            if let Some(hint) = pool::hint_for_requests(self.answer) {
+                hint
+            } else if is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()
             } else {
                 "Concurrency does not help, because each step waits for the one before".to_owned()
             }
         } else if curve.len() == 1 {
-            format!("With a concurrency of {concurrency}")
+            format!("With {size}")
         } else if self.answer.reading.may_have_pools {
             format!("If the calls form chains, use a concurrency of {concurrency}")
         } else if self.recorded_concurrency() == Some(concurrency) {
-            format!("Use a concurrency of {concurrency}, the recorded one")
+            format!("Use {size}, the recorded {}", if self.answer.pool().is_some() { "number" } else { "one" })
         } else {
-            format!("Use a concurrency of {concurrency}")
+            format!("Use {size}")
         }
     }
 
@@ -365,7 +373,7 @@ impl WorkflowWording<'_> {
         {
             return Some(recorded.clone());
         }
-        let origin = format!("at a concurrency of {}", self.point(row).agents);
+        let origin = pool::at_size(self.answer, self.point(row).agents);
         Some(Reference { seconds, cost: self.cost(row), origin })
     }
 
@@ -415,12 +423,18 @@ impl WorkflowWording<'_> {
             Some(if_clause) => format!("{if_clause}, the best is"),
             None => "Use".to_owned(),
         };
+        let size = pool::size(self.answer, highest);
         if lowest != highest {
-            format!("{opening} a concurrency of {lowest} to {highest}, as marked in the table. {effect}")
+            let range = if self.answer.pool().is_some() {
+                format!("{lowest} to {size}")
+            } else {
+                format!("a concurrency of {lowest} to {highest}")
+            };
+            format!("{opening} {range}, as marked in the table. {effect}")
         } else if concurrencies.len() == self.answer.curves.len() {
-            format!("{opening} a concurrency of {highest} in every case. {effect}")
+            format!("{opening} {size} in every case. {effect}")
         } else {
-            format!("{opening} a concurrency of {highest}, as marked in the table. {effect}")
+            format!("{opening} {size}, as marked in the table. {effect}")
         }
     }
 
@@ -437,6 +451,7 @@ impl WorkflowWording<'_> {
         let subject_and_verb = match self.time_statistic(slowest) {
             TimeStatistic::P95 if times_look_different => "The p95 of a request goes",
             TimeStatistic::P95 => "The p95 of a request is",
+            TimeStatistic::Mean | TimeStatistic::Constant if self.answer.pool().is_some() => "The job takes",
             TimeStatistic::Mean => "On average, a request takes",
             TimeStatistic::Constant => "A request takes",
         };

@@ -9,6 +9,7 @@ use crate::experiment::result::is_agents;
 use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowRow, WorkflowSweep};
 use crate::problem::{Note, one_line, plural};
 use crate::record::IncidentKind;
+use crate::report::recordings::workflow::pool;
 use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::report::sweeps::request_sentences;
@@ -56,7 +57,9 @@ fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -
     }
 
     // Without load, only a rate limit makes the capacity worth a mention.
-    let tightest = row.tightest().filter(|demand| row.rate.is_some() || demand.bottleneck.limit().is_some());
+    let serves_requests = answer.pool().is_none();
+    let tightest =
+        row.tightest().filter(|demand| row.rate.is_some() || (serves_requests && demand.bottleneck.limit().is_some()));
     RequestRow {
         cost: row.figures.cost,
         is_cost_lower_bound: answer.bill.is_lower_bound,
@@ -212,7 +215,7 @@ fn name_point(answer: &WorkflowSweep, row: usize) -> String {
 
     let mut parts = Vec::new();
     if answer.result.rows.iter().any(|other| other.agents != agents) {
-        parts.push(format!(" at a concurrency of {agents}"));
+        parts.push(format!(" {}", pool::at_size(answer, agents)));
     }
     if answer.curves.len() > 1 {
         parts.push(format!(" with {}", one_line(&describe_settings(answer, row))));

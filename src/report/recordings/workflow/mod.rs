@@ -15,6 +15,7 @@ mod headline;
 mod load;
 mod notes;
 mod paths;
+mod pool;
 mod reading;
 mod recovery;
 mod remarks;
@@ -141,6 +142,7 @@ impl WorkflowReport {
         let answer = &self.answer;
         let mut lines = Vec::new();
         lines.extend(notes::describe_recording(answer));
+        lines.extend(pool::describe_refusals(answer));
         lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, Detail::MARKDOWN)));
         lines.extend(notes::basis(answer).into_lines());
         lines.extend(notes::list_roles(answer));
@@ -231,6 +233,7 @@ impl WorkflowReport {
         let headline = self.wording().parts();
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
+        job_lines.extend(pool::describe_refusals(answer));
         let (laws, findings) = sweep.laws_and_findings(detail.is_verbose);
         job_lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, detail)));
         let mut screen = Screen {
@@ -253,6 +256,10 @@ impl WorkflowReport {
             } else {
                 points.fitting().unwrap_or_else(|| points.thinned())
             });
+        }
+
+        if screen.points.as_ref().is_some_and(|points| !points.marks_teams_beyond_log()) {
+            screen.legend.extend(pool::sizes_beyond_log(answer));
         }
 
         // The tables of the steps and of the changes already rank the roles.
@@ -314,7 +321,8 @@ impl WorkflowReport {
             document.figure(&heading, &figure);
         }
         if !steps::replaces_points_table(&self.answer) {
-            document.figure(CHART_TITLE, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
+            let title = if self.answer.pool().is_some() { "Time of the job" } else { CHART_TITLE };
+            document.figure(title, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
         }
 
         document.figure("What takes the time", &self.causes_picture().unwrap_or_default());

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::experiment::requests::RequestFigure;
 use crate::prediction::what_if::{RecordedWorkflow, WorkflowSweep};
 use crate::problem::{first_few, one_line, plural};
-use crate::report::recordings::workflow::servers;
+use crate::report::recordings::workflow::{pool, servers};
 use crate::report::render::number;
 use crate::report::wording::assumptions::LABEL;
 use crate::report::wording::outcome::between;
@@ -14,6 +14,7 @@ use crate::report::wording::outcome::between;
 const MAX_ROLES: usize = 8;
 /// With fewer requests, the 95th percentile is little more than the slowest one.
 const ENOUGH_REQUESTS: usize = 20;
+const NO_LIMIT: &str = "no rate limit, since none was seen in the log.";
 
 /// Describes the job of a handwritten workflow. Returns `None` under load, where a run has many requests.
 pub(super) fn describe_job(answer: &WorkflowSweep) -> Option<String> {
@@ -82,7 +83,10 @@ pub(super) fn basis(answer: &WorkflowSweep) -> Basis {
     };
     if let Some(text) = servers::describe_servers(answer) {
         lines.push(with_warning(&text));
-        return Basis { lines, assumed: None };
+        return Basis { lines, assumed: pool::assumes_no_limit(answer).then(|| NO_LIMIT.to_owned()) };
+    }
+    if pool::assumes_no_limit(answer) {
+        return Basis { lines, assumed: Some(format!("{} There is {NO_LIMIT}", servers::assumption(answer))) };
     }
     Basis { lines, assumed: answer.recorded.is_some().then(|| with_warning(servers::assumption(answer))) }
 }
@@ -97,6 +101,9 @@ pub(super) fn list_roles(answer: &WorkflowSweep) -> Option<String> {
 /// Describes the recording, if there is one. For example:
 /// "Recorded: one run of 9 calls in 40 s at a concurrency of 1 (simulated: 41 s)."
 pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
+    if answer.pool().is_some() {
+        return pool::describe_recording(answer);
+    }
     let recorded = answer.recorded.as_ref()?;
     let reproduction = recorded.reproduction;
     let calls = plural(one_decimal(recorded.calls), "call");

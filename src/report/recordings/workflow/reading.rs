@@ -45,9 +45,14 @@ pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
         )
     });
 
+    let scope = if answer.pool().is_some() {
+        "of the workers' time, at any size"
+    } else {
+        "a request, which is repeated at any concurrency"
+    };
     let retries = answer.reading.retries.map(|(attempts, seconds)| {
         format!(
-            "{} failed. With the pauses before retrying they take {} a request, which is repeated at any concurrency; \
+            "{} failed. With the pauses before retrying they take {} {scope}; \
              --set tools.retries.time_factor=0 leaves it out.",
             plural(number::count(attempts as u64), "recorded call"),
             number::seconds(seconds)

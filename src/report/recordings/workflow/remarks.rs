@@ -63,6 +63,12 @@ fn higher_concurrency(answer: &WorkflowSweep) -> Option<String> {
     let has_several_concurrencies = answer.curves.first().is_some_and(|(curve, _)| curve.len() > 1);
     let has_more_parallel_steps = widest > highest as usize;
     (is_highest_advised && has_several_concurrencies && has_more_parallel_steps).then(|| {
+        if answer.pool().is_some() {
+            let larger = widest.min(2 * highest as usize);
+            return format!(
+                "No larger pool was tried, but up to {widest} tasks can run at once; try -n {highest},{larger}."
+            );
+        }
         format!("No higher concurrency was tried, but up to {widest} steps can run at once; try -n {highest},{widest}.")
     })
 }

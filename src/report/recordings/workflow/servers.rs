@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{one_line, plural};
-use crate::report::recordings::workflow::doubt;
+use crate::report::recordings::workflow::{doubt, pool};
 use crate::report::render::shell::shell_word;
 use crate::scenario::{ModelSharing, servers_text};
 use crate::spec::ServerSpec;
@@ -65,6 +65,8 @@ fn describe_slowdown(answer: &WorkflowSweep, model: &ModelSharing) -> String {
             " No concurrency makes it more than {:.1} times as fast as one call at a time.",
             server.greatest_speedup()
         )
+    } else if answer.pool().is_some() && !has_other_steps {
+        " More workers will not help.".to_owned()
     } else if has_other_steps {
         " More concurrency will not help those calls, only the other steps.".to_owned()
     } else {
@@ -81,9 +83,9 @@ pub(super) fn unknown_sharing_sentence(answer: &WorkflowSweep) -> Option<String>
     let time = if row.has_percentiles { "p95" } else { "the time" };
     let model_clause = to_model_clause(answer, models);
     Some(format!(
-        "The recording cannot show whether calls{model_clause} slow each other down: with a concurrency of {}, {time} could be \
+        "The recording cannot show whether calls{model_clause} slow each other down: with {}, {time} could be \
          anything from {}. {}",
-        answer.result.rows[*index].agents,
+        pool::size(answer, answer.result.rows[*index].agents),
         doubt::format_range(row)?,
         remedy(models)
     ))
@@ -131,7 +133,8 @@ fn describe_better_recording(models: &[ModelSharing]) -> String {
 /// here.
 pub(super) fn describe_missing_load(answer: &WorkflowSweep) -> Option<String> {
     let recorded_concurrency = answer.recorded.as_ref()?.reproduction.agents as usize;
-    let had_load = answer.servers.fitted.iter().any(|model| model.overlap > recorded_concurrency);
+    let had_load =
+        answer.pool().is_none() && answer.servers.fitted.iter().any(|model| model.overlap > recorded_concurrency);
     (had_load && answer.rows.iter().all(|row| row.rate.is_none())).then(|| {
         "The recorded requests waited for each other. These times are of a request alone; workload.requests adds load."
             .to_owned()
@@ -158,6 +161,8 @@ pub(super) fn assumption(answer: &WorkflowSweep) -> &'static str {
         "outside the ranges, calls share no server."
     } else if sweep_varies_servers {
         "the recorded calls shared no server."
+    } else if answer.pool().is_some() {
+        "calls take as long with any number of workers."
     } else {
         "calls take as long at any concurrency."
     }

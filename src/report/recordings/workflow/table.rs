@@ -53,7 +53,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Poin
     columns.extend(failure_column(answer, if shows_exact_failures { number::percent_of } else { number::percent }));
     columns.extend(request_table::load_columns(&requests));
 
-    let terms = Terms { is_workflow: true, time: TimeMetric::Makespan };
+    let terms = Terms { is_workflow: true, is_pool: answer.pool().is_some(), time: TimeMetric::Makespan };
     PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 

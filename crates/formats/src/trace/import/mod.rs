@@ -85,7 +85,7 @@ pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
     paths
 }
 
-/// Reads the files of a unit by some rules. Only the importers of tables and spans have had other rules than today's.
+/// Reads the files of a unit by some rules. Most importers have never had other rules than today's.
 pub(crate) fn read_by_rules(
     importer: &Importer,
     files: &[crate::table::SourceFile],
@@ -96,6 +96,7 @@ pub(crate) fn read_by_rules(
         name if name == table::ROW.name => table::read(files, rules, context),
         name if name == otlp::ROW.name => otlp::read(files, rules, context),
         name if name == observations::ROW.name => observations::read(files, rules, context),
+        name if name == claude_code::ROW.name => claude_code::read(files, rules, context),
         _ => (importer.read)(files, context),
     }
 }

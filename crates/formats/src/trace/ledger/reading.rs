@@ -115,6 +115,32 @@ impl ReadSummary {
         }
     }
 
+    /// Describes the table as the one run of a pool, with its task ids in `column`. `swaps_stamps` is true if the pool
+    /// reads the time stamps on the other side of their calls.
+    pub(in crate::trace) fn read_as_pool(&mut self, column: &str, swaps_stamps: bool) {
+        let [table] = &mut self.tables[..] else { return };
+        self.ledger.runs = 1;
+        self.ledger.requests = 0;
+        self.ledger.ungrouped_calls = 0;
+        table.lacks_request_ids = false;
+
+        let task_part = format!("task={column}");
+        let mut parts = Vec::new();
+        for part in table.mapping.split(',') {
+            let (field, rest) = part.split_at(part.find([':', '=']).unwrap_or(0));
+            parts.push(match field {
+                "run" | "agent" if rest.strip_prefix('=') == Some(column) => task_part.clone(),
+                "start" if swaps_stamps => format!("end{rest}"),
+                "end" if swaps_stamps => format!("start{rest}"),
+                _ => part.to_owned(),
+            });
+        }
+        if !parts.contains(&task_part) {
+            parts.push(task_part);
+        }
+        table.mapping = parts.join(",");
+    }
+
     /// Completes the summary. `unlisted` are the removed rows that no run lists.
     pub(in crate::trace) fn finish(&mut self, unlisted: &RemovedRows) {
         self.ledger.removed.add_all(unlisted);

@@ -63,7 +63,7 @@ impl Stamps {
     }
 
     /// Combines two requests, with the coarser of their resolutions.
-    pub(super) fn combined_with(self, other: Stamps) -> Stamps {
+    pub(in crate::trace) fn combined_with(self, other: Stamps) -> Stamps {
         Stamps {
             resolution_us: self.resolution_us.max(other.resolution_us),
             duration_resolution_us: self.duration_resolution_us.max(other.duration_resolution_us),

@@ -22,6 +22,7 @@
 //! | a summary for reports, of one run and of many | `outline`, `merged` |
 //! | other numbers of items, speakers and rounds | `items`, `speakers`, `rounds` |
 //! | chains or a pool? | `pools` |
+//! | the log of a worker pool | `worker_pool` |
 //! | loop or pipeline? | `stages` |
 //! | the speed of a model | `speed` |
 
@@ -47,6 +48,7 @@ mod stages;
 mod step;
 mod tasks;
 mod tree;
+mod worker_pool;
 
 #[doc(hidden)]
 pub use checks::GuessedFanOut;
@@ -80,6 +82,7 @@ use self::tasks::SlotUse;
 use crate::engine::{Keys, SortedMap, SortedSet, Time};
 use crate::table::timestamp;
 use crate::trace::model::{Trace, TraceStep};
+use crate::trace::pool::{PoolStage, WorkerPool};
 
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
@@ -202,6 +205,12 @@ pub struct Workflow {
 impl Workflow {
     /// Returns the workflow of a trace, or `None` without a model call.
     pub fn of(trace: &Trace, reading: OrderReading) -> Option<Workflow> {
+        if trace.header.is_pool()
+            && let Some(pool) = WorkerPool::find(trace)
+        {
+            return Some(Workflow::of_pool(trace, &pool, &pool.stages));
+        }
+
         let tree::SpanRun { root, mut steps, roles, models, tools, mut spans, end, lacks_roles } =
             tree::SpanRun::of(trace)?;
         let first_call = steps.iter().find(|step| step.is_call)?;
@@ -243,6 +252,26 @@ impl Workflow {
             slot_use,
             steps,
         })
+    }
+
+    /// Returns the workflow of a pool's trace. `stages` are those of `pool`, with or without its refusals.
+    pub fn of_pool(trace: &Trace, pool: &WorkerPool, stages: &[PoolStage]) -> Workflow {
+        let tree::FlatSteps { mut steps, roles, models } = worker_pool::steps(trace, stages);
+        let arrangement = worker_pool::arrange(stages, &mut steps);
+        let mut spans = vec![(StepClass::Untraced, tree::PROGRAM.to_owned())];
+        add_retries_span(&arrangement, &mut steps, &mut spans);
+
+        Workflow {
+            tasks: tasks::tasks(&arrangement, &steps, SlotUse::Branch),
+            roles,
+            models,
+            spans,
+            width: pool.workers,
+            recorded: pool.duration,
+            arrangement,
+            steps,
+            ..Workflow::default()
+        }
     }
 
     /// Returns the model calls.

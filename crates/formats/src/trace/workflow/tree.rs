@@ -80,6 +80,30 @@ impl SpanRun {
     }
 }
 
+/// The steps of a trace without any nesting, in the order of the trace.
+pub(super) struct FlatSteps {
+    pub(super) steps: Vec<WorkflowStep>,
+    pub(super) roles: Vec<String>,
+    pub(super) models: Vec<String>,
+}
+
+impl FlatSteps {
+    /// `role_of` gives the role of a step.
+    pub(super) fn new<'a>(trace: &'a Trace, role_of: impl Fn(&TraceStep) -> &'a str) -> FlatSteps {
+        let mut builder = TreeBuilder {
+            trace,
+            clock_offset: Time::ZERO,
+            lacks_roles: false,
+            steps: Vec::new(),
+            longest_explained_gaps: Vec::new(),
+            names: RunNames::default(),
+        };
+        let steps =
+            trace.steps.iter().enumerate().map(|(index, step)| builder.workflow_step(index, role_of(step))).collect();
+        FlatSteps { steps, roles: builder.names.roles.list, models: builder.names.models.list }
+    }
+}
+
 /// Returns the time that the outermost spans of a run last before its first step and after its last.
 pub(super) fn time_outside_steps(trace: &Trace) -> Option<Time> {
     let (start_us, end_us) = FlatSpans::new(trace).whole_interval()?;
@@ -162,7 +186,7 @@ fn lacks_roles(trace: &Trace, spans: &[StoredSpan]) -> bool {
 /// The class and the name under which the time that a span explains is reported.
 type SpanName<'a> = (StepClass, &'a str);
 /// The name for time that no named span explains.
-const PROGRAM: &str = "program";
+pub(super) const PROGRAM: &str = "program";
 const UNNAMED: SpanName<'static> = (StepClass::Untraced, PROGRAM);
 
 fn span_name<'a>(trace: &'a Trace, span: &'a StoredSpan, step: Option<&TraceStep>) -> SpanName<'a> {

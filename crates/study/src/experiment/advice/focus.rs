@@ -166,7 +166,7 @@ impl Focus {
     /// Returns the kind of time by which the teams are judged, even if the scenario asks about another metric.
     #[doc(hidden)]
     pub fn time(&self) -> TimeMetric {
-        if let Subject::Workflow { has_load } = self.subject {
+        if let Subject::Workflow { has_load, .. } = self.subject {
             return if has_load { TimeMetric::RequestP95 } else { TimeMetric::Makespan };
         }
 

@@ -15,7 +15,12 @@ pub enum Subject {
     #[default]
     Teams,
     /// The concurrency of a program's requests. `has_load` is true if the scenario sets or sweeps `workload.requests`.
-    Workflow { has_load: bool },
+    Workflow {
+        has_load: bool,
+        /// True for the log of a worker pool, whose one request is the whole job.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_pool: bool,
+    },
     /// The work of a recorded session under other teams.
     Session {
         /// True if the session's agents are coding agents.
@@ -103,9 +108,12 @@ impl Subject {
 
         if file.pilot().is_some() {
             Subject::Votes
-        } else if file.workflow().is_some() {
+        } else if let Some(workflow) = file.workflow() {
             let is_swept = file.axes().iter().any(|axis| axis.path.starts_with(LOAD));
-            Subject::Workflow { has_load: is_swept || file.root().get(LOAD).is_some() }
+            Subject::Workflow {
+                has_load: is_swept || file.root().get(LOAD).is_some(),
+                is_pool: workflow.pool().is_some(),
+            }
         } else {
             Subject::Teams
         }
@@ -113,6 +121,10 @@ impl Subject {
 
     pub fn is_workflow(self) -> bool {
         matches!(self, Subject::Workflow { .. })
+    }
+
+    pub fn is_pool(self) -> bool {
+        matches!(self, Subject::Workflow { is_pool: true, .. })
     }
 
     /// Returns the real run in rounds that the question is about, if any.

@@ -123,6 +123,8 @@ pub struct SweepSummary {
     pub is_deterministic: bool,
     /// True if the scenario describes a workflow.
     pub is_workflow: bool,
+    /// True if that workflow is the log of a worker pool.
+    pub is_pool: bool,
     /// True if the teams are judged by the time of the whole job, which is what the laws predict.
     is_about_whole_jobs: bool,
     /// True if a ruling overrides the usual choice of the best teams.
@@ -509,6 +511,7 @@ impl SummaryBuilder {
             overload,
             is_deterministic: store.is_deterministic,
             is_workflow: focus.subject.is_workflow(),
+            is_pool: focus.subject.is_pool(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
             has_ruling: ruling.is_some(),
             failing: FailingPoint::new(&store),

@@ -26,7 +26,7 @@ pub use as_workload::{Reproduction, SavedScenario};
 pub use real_run::{is_real_run, measure_task_list};
 pub use recorded_scenario::scenario;
 #[doc(hidden)]
-pub use recording::{RecordedSession, Recording, RunPicker};
+pub use recording::{PoolOrigin, RecordedSession, Recording, RunPicker};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};

@@ -2,7 +2,7 @@
 //!
 //! A recording is either a workflow, whose runs are the requests of an application and are all used, or a session of
 //! coding agents or a task board, of which only one run is used: the median of real runs in rounds, or else the run
-//! with the most work.
+//! with the most work. The log of a worker pool may have been imported as either, and becomes one run of a workflow.
 
 use std::sync::Arc;
 
@@ -16,6 +16,7 @@ use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::ledger::{Ledger, RemovedRows};
+use crate::trace::pool::{PoolLog, PoolReading};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{Trace, TraceStep, native, work_of};
 
@@ -25,6 +26,11 @@ const NOTE_CODE: &str = "recording";
 const LARGEST_TEAM: u32 = 8;
 /// A sweep of a workflow doubles the concurrency up to here, or until more cannot help.
 const HIGHEST_CONCURRENCY: u32 = 128;
+/// A sweep of a pool doubles its size up to here, or up to twice the recorded size.
+const LARGEST_POOL: u32 = 64;
+
+const BASELINE_OF_REQUESTS: &str = "the baseline compares the tasks of this worker pool one by one, as requests; to guard \
+    the time of the whole job, map their ids with --columns task=NAME";
 
 const DIVIDED_TOKENS: &str =
     "only the run's total tokens are recorded, so they are divided among its calls: input equally, output by duration";
@@ -37,6 +43,36 @@ pub struct Recording {
     /// `None` for a workflow, whose scenario holds its runs.
     pub session: Option<Arc<RecordedSession>>,
     pub notes: Vec<Note>,
+    /// Set if the imported runs were recognised as a worker pool.
+    pub pool_origin: Option<Arc<PoolOrigin>>,
+}
+
+/// The runs of a pool's log as they were imported, for the questions that a pool cannot answer.
+#[doc(hidden)]
+pub struct PoolOrigin {
+    pub reading: PoolReading,
+    runs: RunPicker,
+    name: String,
+    prices: Option<PriceFile>,
+}
+
+impl PoolOrigin {
+    /// Builds the scenario of the runs as a team or as requests, with a note that `cause` has asked for that.
+    ///
+    /// # Errors
+    ///
+    /// As for [`RunPicker::recording`].
+    pub fn as_imported(&self, cause: &str) -> Result<Recording, Problems> {
+        let mut recording = self.runs.clone().without_pools().recording(&self.name, self.prices.as_ref())?;
+        let reading = if recording.session.is_some() {
+            "the work of a team, which leaves out retries, rate limits and serial stages"
+        } else {
+            "separate requests, so a time is that of one task"
+        };
+        let text = format!("{} does not apply to a worker pool, so the log is read as {reading}", one_line(cause));
+        recording.notes.push(Note::new("not-as-pool", text));
+        Ok(recording)
+    }
 }
 
 /// A recording that is not a workflow: a coding session or a task board.
@@ -159,6 +195,7 @@ fn architectures_in(file: &ScenarioFile) -> Vec<&Node> {
 }
 
 /// A run that is a session, with its place in the recording.
+#[derive(Clone)]
 struct PickedSession {
     /// The recorded time of all its tasks.
     work: Time,
@@ -168,7 +205,7 @@ struct PickedSession {
 }
 
 /// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the sessions that it may pick.
-#[derive(Default)]
+#[derive(Clone, Default)]
 #[doc(hidden)]
 pub struct RunPicker {
     workflows: Vec<Trace>,
@@ -178,6 +215,8 @@ pub struct RunPicker {
     real_runs: Vec<PickedSession>,
     /// True if real runs in rounds are treated like any other session.
     is_for_baseline: bool,
+    /// True if the log of a worker pool stays a team or a set of requests.
+    ignores_pools: bool,
     /// The rows of the runs that can no longer be picked.
     other_rows: Ledger,
     counts: RunCounts,
@@ -191,6 +230,11 @@ impl RunPicker {
     /// for real runs in rounds do not apply.
     pub fn for_baseline(built_ins: BuiltIns) -> RunPicker {
         RunPicker { built_ins, is_for_baseline: true, ..RunPicker::default() }
+    }
+
+    #[must_use]
+    pub fn without_pools(self) -> RunPicker {
+        RunPicker { ignores_pools: true, ..self }
     }
 
     pub fn add(&mut self, trace: Trace) {
@@ -260,23 +304,78 @@ impl RunPicker {
     /// # Errors
     ///
     /// If the runs have no successful model calls or no durations, or if their scenario is invalid.
-    pub fn recording(mut self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+    pub fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
-        let mut notes = Vec::new();
+        let log = if self.ignores_pools { None } else { PoolLog::find(self.picked()) };
+        let Some(PoolLog { trace, reading: Some(reading), .. }) = log else {
+            return self.into_imported(name, prices, Vec::new());
+        };
+        if self.is_for_baseline && self.counts.is_application() {
+            return self.into_imported(name, prices, vec![BASELINE_OF_REQUESTS.to_owned()]);
+        }
+        self.into_pool(name, prices, trace, reading)
+    }
+
+    /// Builds the scenario of the pool that the picked runs form. `trace` holds all their calls.
+    fn into_pool(
+        self,
+        name: &str,
+        prices: Option<&PriceFile>,
+        trace: Trace,
+        reading: PoolReading,
+    ) -> Result<Recording, Problems> {
+        let mut runs =
+            RecordedRuns::new(FILE, Arc::from([trace])).ok_or_else(|| self.explain_missing_work(name, true))?;
+        runs.other_rows = self.other_rows.clone();
+        let sessions = self.session.iter().chain(&self.real_runs).map(|session| &session.trace);
+        let picked = self.picked().as_ptr_range();
+        for other in sessions.chain(&self.workflows).filter(|run| !picked.contains(&std::ptr::from_ref(*run))) {
+            runs.other_rows.leave_out(other);
+        }
+
+        let count = self.counts.all;
+        let notes = match &self.session {
+            _ if self.picked().len() == count => Vec::new(),
+            Some(session) if !self.counts.is_application() => {
+                vec![describe_largest(session.number, count, &session.trace)]
+            }
+            _ => vec![describe_left_out(self.picked().len(), count)],
+        };
+        let file = workflow_scenario(name, &Arc::new(runs), prices)?;
+        let origin = PoolOrigin { reading, runs: self, name: name.to_owned(), prices: prices.cloned() };
+        Ok(Recording {
+            file,
+            session: None,
+            notes: Note::from_texts(NOTE_CODE, &notes),
+            pool_origin: Some(Arc::new(origin)),
+        })
+    }
+
+    /// Builds the scenario of the requests, or of the picked session.
+    fn into_imported(
+        mut self,
+        name: &str,
+        prices: Option<&PriceFile>,
+        mut notes: Vec<String>,
+    ) -> Result<Recording, Problems> {
         let count = self.counts.all;
         let has_only_workflows = self.session.is_none() && self.real_runs.is_empty() && !self.workflows.is_empty();
         let is_of_workflows = self.counts.is_application() || has_only_workflows;
         let has_replies = self.workflows.iter().flat_map(|run| &run.steps).any(TraceStep::is_call);
         if is_of_workflows && let Some(mut runs) = RecordedRuns::new(FILE, std::mem::take(&mut self.workflows).into()) {
             if runs.traces.len() < count {
-                let others = plural(count - runs.traces.len(), "run");
-                notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
+                notes.push(describe_left_out(runs.traces.len(), count));
             }
             runs.other_rows = self.take_unused_rows();
             let file = workflow_scenario(name, &Arc::new(runs), prices)?;
-            return Ok(Recording { file, session: None, notes: Note::from_texts(NOTE_CODE, &notes) });
+            return Ok(Recording {
+                file,
+                session: None,
+                notes: Note::from_texts(NOTE_CODE, &notes),
+                pool_origin: None,
+            });
         }
 
         if let Some(median) = self.picked_real_run() {
@@ -295,10 +394,7 @@ impl RunPicker {
         };
 
         if count > 1 {
-            let run = one_line(&trace.header.trace);
-            notes.push(format!(
-                "using run {number} of {count}, the one with the most work ({run}); pass FILE#N for another"
-            ));
+            notes.push(describe_largest(number, count, &trace));
         }
 
         let bill = prices.unwrap_or(self.built_ins.prices()).bill(&trace);
@@ -337,6 +433,15 @@ impl RunPicker {
     }
 }
 
+fn describe_left_out(used: usize, count: usize) -> String {
+    format!("left out {} of {count} with no model call, or of a coding agent", plural(count - used, "run"))
+}
+
+fn describe_largest(number: usize, count: usize, trace: &Trace) -> String {
+    let run = one_line(&trace.header.trace);
+    format!("using run {number} of {count}, the one with the most work ({run}); pass FILE#N for another")
+}
+
 /// Returns the scenario of a workflow. Its runs become text only if somebody asks for the file.
 fn workflow_scenario(
     name: &str,
@@ -365,7 +470,7 @@ fn workflow_scenario(
 impl Recording {
     fn of_session(session: RecordedSession, notes: &[String]) -> Recording {
         let notes = Note::from_texts(NOTE_CODE, notes);
-        Recording { file: session.what_if.file.clone(), session: Some(Arc::new(session)), notes }
+        Recording { file: session.what_if.file.clone(), session: Some(Arc::new(session)), notes, pool_origin: None }
     }
 
     /// Returns the scenario with an axis of team sizes that includes the recorded one.
@@ -376,6 +481,10 @@ impl Recording {
     pub fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
         let mut sizes: Vec<u32> = match self.file.workflow() {
             None => (1..=LARGEST_TEAM).collect(),
+            Some(workflow) if let Some(pool) = workflow.pool() => {
+                let largest = LARGEST_POOL.max(2 * pool.workers as u32).min(workflow.widest as u32);
+                (1..=LARGEST_TEAM).chain((0..=largest.ilog2()).map(|power| 1 << power)).chain([largest]).collect()
+            }
             Some(workflow) => {
                 // Try a concurrency of 2 if any interpretation of the recorded order lets two steps run at once.
                 // If chains may be a pool, try its full width, because only there the two differ.

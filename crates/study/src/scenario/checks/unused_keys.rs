@@ -117,6 +117,11 @@ const UNUSED: &[Unused] = &[
         because: "the steps of a workflow use the key servers",
     },
     Unused {
+        paths: &["profile.rate_limit"],
+        when: |spec| spec.graph.script().is_some(),
+        because: "the steps of a workflow use the key rate_limits",
+    },
+    Unused {
         paths: &["profile.tokens.verbosity", "profile.tokens.output", "profile.tokens.overhead"],
         when: |spec| spec.graph.script().is_some() && !spec.architecture.spec().sends_messages(),
         because: "each step of a workflow has its own output tokens",

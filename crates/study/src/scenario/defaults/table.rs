@@ -10,7 +10,7 @@ use crate::engine::{Dist, Time};
 use crate::scenario::checks::unused_keys::{reads_cache, writes_cache};
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
-use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation};
+use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation, WhenLimited};
 use crate::workload::Script;
 
 pub(super) const CLAIMS: &str = "architecture.self_claim.claims";
@@ -195,7 +195,7 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.uses_architecture("worktrees") || team.uses_architecture("peers")),
 
     // The provider.
-    row("rate_limits[].when_limited", "wait", "a call over the rate limit fails instead of waiting", |_| true),
+    row("rate_limits[].when_limited", "wait", "a call over the rate limit fails instead of waiting", |team| team.has_refusing_limit()),
     row("rate_limits[].burst", "1", "a whole minute's calls may come at once", |_| true),
     row("rate_limits[].counts_cached", "true", "cached input does not count toward the rate limit", |_| true),
     row("quotas[].used", "0.5", "the quota is untouched at the start", |_| true),
@@ -429,6 +429,10 @@ impl Point<'_> {
     /// Returns true if `rate` is above zero for any agent.
     fn has_fault(&self, rate: fn(&Fallibility) -> f64) -> bool {
         self.spec.team.iter().any(|agent| rate(&agent.profile.fallibility) > 0.0)
+    }
+
+    fn has_refusing_limit(&self) -> bool {
+        self.spec.rules.provider.limits.iter().any(|limit| limit.when_limited == WhenLimited::Error)
     }
 
     fn calls_can_fail(&self) -> bool {

@@ -72,7 +72,7 @@ impl ScenarioFile {
     pub(crate) fn logged_team_at(&self, point: &[(&str, &Node)]) -> Option<LoggedTeam> {
         // Most points keep the profiles of the file, and need no scenario of their own.
         let may_change_profiles = point.iter().any(|(path, _)| may_bring_log(&canonical(path)));
-        if !may_change_profiles && !self.parts.has_logged_profile() {
+        if !may_change_profiles && !self.parts.has_logged_load() {
             return None;
         }
 
@@ -285,6 +285,8 @@ fn changes_team(path: &str) -> bool {
 
 /// Returns true if a setting may give an agent a profile with a log.
 fn may_bring_log(path: &str) -> bool {
-    let is_inside = ["team.members", "team.profile.log", "team.profile.server"].iter().any(|key| is_within(path, key));
+    let is_inside = ["team.members", "team.profile.log", "team.profile.rate_limit", "team.profile.server"]
+        .iter()
+        .any(|key| is_within(path, key));
     is_inside || is_within("team.profile.base", path)
 }

@@ -62,6 +62,7 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
         "added to the tokens of each call", REFUSED]),
     ("team.profile.tokens.cached_share", [AS_DESCRIBED, "applies to the whole input of each call", REFUSED]),
     ("team.profile.server", [AS_DESCRIBED, "no effect; the steps use the key servers", REFUSED]),
+    ("team.profile.rate_limit", [AS_DESCRIBED, "no effect; the steps use the key rate_limits", AS_DESCRIBED]),
     ("team.profile.tokens.verbosity team.profile.tokens.output team.profile.tokens.overhead",
         [AS_DESCRIBED, "no effect on the steps, which have their own output tokens", REFUSED]),
     ("team.profile.tokens.cache_lifetime", [AS_DESCRIBED,

@@ -350,7 +350,7 @@ pub(super) fn below(expects: &Expects, step: PathStep<'_>) -> Option<&'static Ex
 /// Returns true for the keys in which `brooks calibrate` describes a log. They are not suggested for an unknown name,
 /// because someone who writes `concurrency` or `slots` means something else.
 pub(crate) fn describes_log(path: &str) -> bool {
-    path.contains("profile.log") || path.contains("profile.server")
+    path.contains("profile.log") || path.contains("profile.server") || path.contains("profile.rate_limit")
 }
 
 /// Returns every key with its path in the order of the table, such as `workload.amdahl.tasks`, `team.members[].count`

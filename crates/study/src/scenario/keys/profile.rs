@@ -85,6 +85,12 @@ pub static PROFILE: Section = section(
             "(none)",
             "Server that these agents share, unless the scenario states servers. The latency is that of a call alone.",
         ),
+        key(
+            "rate_limit",
+            Expects::Section(&RATE_LIMIT),
+            "(none)",
+            "Limit at which the calls of these agents wait, unless the scenario states rate_limits.",
+        ),
         key("log", Expects::Section(&LOG), "(none)", "Load of the log that the profile was learned from."),
         key("batching", Expects::Section(&BATCHING), "{}", "Number of tasks of a call."),
         key("error_rate", Expects::Probability, "0", "Probability that the output of an attempt is wrong."),
@@ -199,6 +205,14 @@ const SPREAD_OF: Expects = Expects::OneOf(&[
     ("task", "the task: every attempt on it, by any agent, has the same difficulty"),
     ("attempt", "the attempt: each start on the task draws anew"),
 ]);
+
+static RATE_LIMIT: Section = section(
+    "Rate limit of the profile's provider: a token bucket.",
+    &[
+        needed("requests_per_minute", Expects::Count(1, u64::MAX), "Calls a minute."),
+        key("burst", Expects::Count(1, u64::MAX), "(those of a minute)", "Calls that may come at once."),
+    ],
+);
 
 static SERVER: Section =
     section("Server of the profile's model. Its calls slow each other down.", &[SLOTS, CONTENTION]);

@@ -57,6 +57,12 @@ impl PriceFile {
         Note::from_texts("prices", &notes)
     }
 
+    /// Returns the note on a cost that the log states, if these prices give another.
+    #[doc(hidden)]
+    pub fn stated_cost_notes(&self, billed: &BilledCalls, place: &str) -> Vec<Note> {
+        Note::from_texts("prices", &mismatch_notes(BillCheck { tokens: None, ..self.check_bill(billed) }, place))
+    }
+
     /// Returns the notes on whether the cost includes the embeddings of a model.
     fn embedding_notes(&self, model: &str, tokens: u64) -> Vec<String> {
         let tokens = plural(tokens, "token");

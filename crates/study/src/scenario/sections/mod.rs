@@ -5,6 +5,7 @@ pub(super) mod architecture;
 pub(super) mod coding_team;
 pub(super) mod consistency;
 pub(super) mod failure;
+pub(super) mod fitted_limits;
 pub(super) mod hard_tasks;
 pub(super) mod network;
 pub(super) mod organisation;

@@ -208,6 +208,7 @@ fn may_be_meant_by_last_part(root: &Node, path: &str) -> bool {
         Some("slots") if !path.starts_with("servers") => is_set && root.key("servers").is_none(),
         // Other sections have keys of these names, which are meant much more often.
         Some("contention" | "concurrency") if path.contains("profile.") => is_set && root.key("servers").is_none(),
+        Some("rate_limit" | "requests_per_minute" | "burst") if path.contains("profile.rate_limit") => false,
         Some("output") if path.ends_with("profile.tokens.output") => false,
         // `items` means `workload.items`, unless an entry of the workflow sets its own.
         // The same goes for `timeout` and `hedge`, which other sections have too.

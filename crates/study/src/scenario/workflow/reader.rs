@@ -14,6 +14,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::arrivals::SHORT_RUN;
 use crate::scenario::library::Files;
 use crate::scenario::resolver::Resolver;
+use crate::scenario::sections::fitted_limits;
 use crate::scenario::sections::servers;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::read::read_generated;
@@ -55,7 +56,7 @@ pub(in crate::scenario) fn known_runs(
         _ => Arc::new(RecordedRuns::read(name, root, files, ReadingRules::Current).ok().flatten()?),
     };
     let servers = if root.key("servers").is_some() { servers::read(root) } else { runs.sharing.fitted() };
-    Some(runs.on_servers(servers))
+    Some(runs.under_limit(fitted_limits::states_limit(root)).on_servers(servers))
 }
 
 /// Adds the default team, architecture, baseline and servers of a workflow to a document that does not state them.

@@ -22,6 +22,7 @@ use crate::scenario::workflow::{roles, slots};
 use crate::simulation::{GraphSource, Scenario};
 use crate::spec::{DependencyCheck, Pacing, RequestPool, Rules, Spec};
 use crate::team::{Batching, Claims, Latency, Prices, Profile};
+use crate::trace::pool::WorkerPool;
 use crate::trace::workflow::{StepClass, Workflow, WorkflowStep};
 use crate::workload::TaskGraph;
 
@@ -53,6 +54,8 @@ const TARGET_STEPS_PER_POINT: usize = 100_000;
 /// The bounds on the default number of replications of a random workflow.
 const MIN_REPLICATIONS: usize = 10;
 const MAX_REPLICATIONS: usize = 200;
+/// Programs expect intervals in the rows of a pool, and a single run has none.
+const POOL_REPLICATIONS: usize = 2;
 /// The bounds on the number of tools that `named_steps` may return.
 const MIN_TOOLS: usize = 2;
 const MAX_TOOLS: usize = 12;
@@ -86,6 +89,11 @@ impl ResolvedWorkflow {
     /// Returns the recorded runs, or `None` for a handwritten workflow.
     pub fn recording(&self) -> Option<&Arc<RecordedRuns>> {
         self.source.recording()
+    }
+
+    /// Returns the worker pool that was recorded, if the recording is one.
+    pub fn pool(&self) -> Option<&WorkerPool> {
+        self.recording()?.pool.as_deref()
     }
 
     /// Returns the seconds for which prompts stay in the cache, if a cache is simulated.
@@ -292,7 +300,8 @@ impl ResolvedWorkflow {
         // Without load, replications take the recorded runs in turn, so a multiple of their number weighs all runs
         // equally.
         let run_cycle = if self.source.load.is_some() { 1 } else { self.source.run_count() };
-        wanted.next_multiple_of(run_cycle) as u64
+        let fewest = if self.pool().is_some() { POOL_REPLICATIONS } else { 1 };
+        wanted.max(fewest).next_multiple_of(run_cycle) as u64
     }
 
     /// Checks that the team of a point can run the workflow. Adds a pool of agents to `rules` if there are many

@@ -14,6 +14,7 @@ use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
 use crate::trace::ledger::{Ledger, ReadSummary};
+use crate::trace::pool::WorkerPool;
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{Handovers, OrderReading, Workflow, WorkflowStep};
 use crate::trace::{BilledCalls, ReadingRules, Trace};
@@ -52,6 +53,10 @@ pub struct RecordedRuns {
     pub traces: Arc<[Trace]>,
     /// The rows of the recording that are not in `traces`.
     pub(crate) other_rows: Ledger,
+    /// Set if the only trace is that of a worker pool.
+    pub pool: Option<Arc<WorkerPool>>,
+    /// True if the run of the pool leaves out its refusals, because a rate limit is simulated instead.
+    pub omits_refusals: bool,
 }
 
 /// If some run has parallel branches, falls back to the recorded order in each run whose guesses have no support.
@@ -121,6 +126,17 @@ fn readings(trace: &Trace) -> Option<Readings> {
     Some([likely, as_recorded, independent])
 }
 
+/// Returns the run of a pool. Its task ids settle the order of its calls, so all readings are the same.
+fn pool_readings(trace: &Trace, pool: &WorkerPool, omits_refusals: bool) -> Readings {
+    let run = if omits_refusals {
+        Workflow::of_pool(trace, pool, &pool.stages_without_refusals())
+    } else {
+        Workflow::of_pool(trace, pool, &pool.stages)
+    };
+    let run = Arc::new(run);
+    [Arc::clone(&run), Arc::clone(&run), run]
+}
+
 fn columns(root: &Node) -> Option<&str> {
     root.get("workload.columns")?.text()
 }
@@ -166,10 +182,23 @@ impl RecordedRuns {
 
     /// Collects the runs of imported traces. Returns `None` if no run has a model call.
     pub fn new(name: &str, traces: Arc<[Trace]>) -> Option<RecordedRuns> {
+        if let [trace] = &traces[..]
+            && trace.header.is_pool()
+            && let Some(pool) = WorkerPool::find(trace)
+        {
+            let omits_refusals = pool.limit.is_some();
+            let runs = vec![pool_readings(trace, &pool, omits_refusals)];
+            let runs = RecordedRuns::from_readings(name, traces, runs)?;
+            return Some(RecordedRuns { pool: Some(Arc::new(pool)), omits_refusals, ..runs });
+        }
+
         let mut runs: Vec<Readings> = traces.iter().filter_map(readings).collect();
         drop_refuted_guesses(&mut runs);
         drop_refuted_pools(&mut runs);
+        RecordedRuns::from_readings(name, traces, runs)
+    }
 
+    fn from_readings(name: &str, traces: Arc<[Trace]>, mut runs: Vec<Readings>) -> Option<RecordedRuns> {
         let failed = runs.iter().filter(|[likely, ..]| likely.failed).count();
         let without_calls = traces.len() - runs.len();
         let has_completed = failed < runs.len();
@@ -194,12 +223,27 @@ impl RecordedRuns {
             billed,
             traces,
             other_rows: Ledger::default(),
+            pool: None,
+            omits_refusals: false,
         })
     }
 
     /// Returns true if the runs were read as an earlier release read them, for the sake of a baseline.
     pub(crate) fn has_former_rules(&self) -> bool {
         self.traces.iter().any(|trace| trace.header.has_former_rules())
+    }
+
+    /// Returns the runs for a scenario that states a rate limit, or does not. A limit replaces the refusals of a pool.
+    pub(super) fn under_limit(self: Arc<Self>, is_stated: bool) -> Arc<RecordedRuns> {
+        let Some(pool) = &self.pool else { return self };
+        let omits_refusals = pool.limit.is_some() || (is_stated && pool.refusals > 0);
+        if omits_refusals == self.omits_refusals {
+            return self;
+        }
+
+        let run = pool_readings(&self.traces[0], pool, omits_refusals);
+        let sharing = self.sharing.for_servers(&[&run], self.sharing.servers.clone());
+        Arc::new(RecordedRuns { runs: vec![run], sharing, omits_refusals, ..Arc::unwrap_or_clone(self) })
     }
 
     /// Returns the runs for a scenario with these servers.

@@ -18,6 +18,7 @@ use crate::trace::import::importer::{ImportUnit, Importer, connected, mark, unit
 use crate::trace::import::session::{folder, identifier, stem};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::Trace;
+use crate::trace::rules::ReadingRules;
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -39,7 +40,7 @@ pub(super) static ROW: Importer = Importer {
     companions,
     units,
     marks,
-    read,
+    read: |files, context| read(files, ReadingRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -65,9 +66,17 @@ fn subagent_name(path: &str) -> Option<&str> {
     identifier(stem(path).trim_start_matches("agent-").trim_end_matches(".meta.json"))
 }
 
+/// Returns the marks by which files are read together. The id of its session finds a subagent's file of any name.
+fn marks(head: &Head<'_>) -> Vec<u64> {
+    let mut marks = run_marks(head);
+    let last_id = values(head.end, "sessionId").last().or_else(|| values(head.start, "sessionId").last());
+    marks.extend(last_id.map(|id| mark(folder(head.path), id)));
+    marks
+}
+
 /// Returns the marks of a session file: hashes of line ids and of the team's name. Files that share a mark belong to
 /// one run, as when a resumed or forked session repeats lines of the original.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+fn run_marks(head: &Head<'_>) -> Vec<u64> {
     if file_kind(head.path) != FileKind::Main {
         return Vec::new();
     }
@@ -95,7 +104,7 @@ fn companions(path: &str) -> Vec<String> {
     }
 }
 
-/// Role of a file, by its path.
+/// Role of a file.
 #[derive(PartialEq)]
 enum FileKind<'a> {
     /// A session.
@@ -141,7 +150,7 @@ fn units(paths: &[String]) -> Vec<ImportUnit> {
     units
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
     let (metadata_files, transcripts): (Vec<&SourceFile>, Vec<&SourceFile>) =
         files.iter().partition(|file| is_agent_metadata(&file.path));
     if transcripts.is_empty() {
@@ -150,37 +159,91 @@ fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
         }
     }
 
+    let transcripts = transcripts.into_iter().map(|file| Transcript::new(file, rules)).collect();
     let sessions = join_related_sessions(group_by_session(transcripts));
     sessions.iter().filter_map(|session| read_session(&session.id, &session.files, &metadata_files, context)).collect()
+}
+
+/// The file of a session or of a subagent.
+struct Transcript<'a> {
+    file: &'a SourceFile,
+    kind: FileKind<'a>,
+    session_id: String,
+}
+
+impl<'a> Transcript<'a> {
+    fn new(file: &'a SourceFile, rules: ReadingRules) -> Transcript<'a> {
+        let lines = file.bytes.split(|&byte| byte == b'\n');
+        let first = LineOwner::first_in(lines.clone());
+        // A session can open with lines that still have the id of its predecessor.
+        let last = if rules.is_current() { LineOwner::first_in(lines.rev()) } else { LineOwner::default() };
+
+        let kind = match file_kind(&file.path) {
+            FileKind::Main if first.is_sidechain == Some(true) && last.is_sidechain == Some(true) => {
+                FileKind::SubagentBeside
+            }
+            by_path => by_path,
+        };
+        let session_id =
+            last.session_id.or(first.session_id).unwrap_or_else(|| stem(session_path(&file.path)).to_owned());
+        Transcript { file, kind, session_id }
+    }
+}
+
+/// Whose lines these are.
+#[derive(Default)]
+struct LineOwner {
+    session_id: Option<String>,
+    is_sidechain: Option<bool>,
+}
+
+impl LineOwner {
+    /// Takes each value from the first line that has it.
+    fn first_in<'a>(lines: impl Iterator<Item = &'a [u8]>) -> LineOwner {
+        const LINES_SEARCHED: usize = 100;
+        let mut owner = LineOwner::default();
+        for line in lines.take(LINES_SEARCHED) {
+            let line = String::from_utf8_lossy(line);
+            let mut index = Index::default();
+            let Some(json) = index.parse(&line) else { continue };
+            owner.session_id =
+                owner.session_id.or_else(|| json.text("sessionId").and_then(identifier).map(str::to_owned));
+            owner.is_sidechain = owner.is_sidechain.or(json.flag("isSidechain"));
+            if owner.session_id.is_some() && owner.is_sidechain.is_some() {
+                break;
+            }
+        }
+        owner
+    }
 }
 
 /// The transcripts of a session and of its subagents.
 struct SessionFiles<'a> {
     id: String,
-    files: Vec<&'a SourceFile>,
+    files: Vec<Transcript<'a>>,
 }
 
 /// Moves the files of sessions before the files of subagents.
-fn put_main_files_first(files: &mut [&SourceFile]) {
-    files.order_by_key(|file| file_kind(&file.path) != FileKind::Main);
+fn put_main_files_first(files: &mut [Transcript<'_>]) {
+    files.order_by_key(|file| file.kind != FileKind::Main);
 }
 
 /// Groups transcripts by session. A subagent's file beside the sessions finds its session by id, and any other file
 /// finds it by path.
-fn group_by_session(mut transcripts: Vec<&SourceFile>) -> Vec<SessionFiles<'_>> {
+fn group_by_session(mut transcripts: Vec<Transcript<'_>>) -> Vec<SessionFiles<'_>> {
     // The sessions must be known before their subagents look for them.
     put_main_files_first(&mut transcripts);
 
     let mut sessions: Vec<SessionFiles<'_>> = Vec::new();
     let mut by_path: SortedMap<&str, usize> = SortedMap::new();
     let mut by_id: SortedMap<String, usize> = SortedMap::new();
-    for file in transcripts {
-        let id = session_id(file).unwrap_or_else(|| stem(session_path(&file.path)).to_owned());
-        let path = session_path(&file.path);
-        let is_beside = file_kind(&file.path) == FileKind::SubagentBeside;
+    for transcript in transcripts {
+        let id = transcript.session_id.clone();
+        let path = session_path(&transcript.file.path);
+        let is_beside = transcript.kind == FileKind::SubagentBeside;
         let known_session = if is_beside { by_id.get(&id) } else { by_path.get(path) };
         if let Some(&index) = known_session {
-            sessions[index].files.push(file);
+            sessions[index].files.push(transcript);
             continue;
         }
 
@@ -189,12 +252,12 @@ fn group_by_session(mut transcripts: Vec<&SourceFile>) -> Vec<SessionFiles<'_>> 
             by_path.insert(path, index);
         }
         by_id.entry(id.clone()).or_insert(index);
-        sessions.push(SessionFiles { id, files: vec![file] });
+        sessions.push(SessionFiles { id, files: vec![transcript] });
     }
     sessions
 }
 
-/// Returns the [`marks`] of a file that has been read whole.
+/// Returns the [`run_marks`] of a file that has been read whole.
 fn marks_of_file(file: &SourceFile) -> Vec<u64> {
     /// Bytes that are searched after the first id, and at the end of the file.
     const WINDOW: usize = 64 << 10;
@@ -204,7 +267,7 @@ fn marks_of_file(file: &SourceFile) -> Vec<u64> {
     let first_id = memchr::memmem::find(bytes, b"\"uuid\"").unwrap_or(0);
     let start = bytes.get(..first_id + WINDOW).unwrap_or(bytes);
     let end = bytes.get(bytes.len().saturating_sub(WINDOW)..);
-    marks(&Head { path: &file.path, start, end: end.unwrap_or_default() })
+    run_marks(&Head { path: &file.path, start, end: end.unwrap_or_default() })
 }
 
 /// Joins the sessions that repeat lines of each other, and the sessions of a team. The first session gives the id.
@@ -213,8 +276,10 @@ fn join_related_sessions(sessions: Vec<SessionFiles<'_>>) -> Vec<SessionFiles<'_
         return sessions;
     }
 
-    let marks_by_session: Vec<Vec<u64>> =
-        sessions.iter().map(|session| session.files.iter().copied().flat_map(marks_of_file).collect()).collect();
+    let marks_by_session: Vec<Vec<u64>> = sessions
+        .iter()
+        .map(|session| session.files.iter().flat_map(|transcript| marks_of_file(transcript.file)).collect())
+        .collect();
     let mut joined: SortedMap<usize, SessionFiles<'_>> = SortedMap::new();
     for (SessionFiles { id, files }, first_related) in sessions.into_iter().zip(connected(&marks_by_session)) {
         let first = joined.entry(first_related).or_insert_with(|| SessionFiles { id, files: Vec::new() });
@@ -227,26 +292,15 @@ fn join_related_sessions(sessions: Vec<SessionFiles<'_>>) -> Vec<SessionFiles<'_
     joined.into_values().collect()
 }
 
-/// Returns the session id of the first line that has one.
-fn session_id(file: &SourceFile) -> Option<String> {
-    const LINES_SEARCHED: usize = 100;
-
-    let mut lines = file.bytes.split(|&byte| byte == b'\n').take(LINES_SEARCHED);
-    lines.find_map(|line| {
-        let line = String::from_utf8_lossy(line);
-        Index::default().parse(&line)?.text("sessionId").and_then(identifier).map(str::to_owned)
-    })
-}
-
 fn read_session(
     id: &str,
-    files: &[&SourceFile],
+    files: &[Transcript<'_>],
     metadata_files: &[&SourceFile],
     context: &mut ImportContext,
 ) -> Option<Trace> {
     let mut session = Session::default();
-    for file in files {
-        let subagent = if file_kind(&file.path) == FileKind::Main { None } else { subagent_name(&file.path) };
+    for Transcript { file, kind, .. } in files {
+        let subagent = if *kind == FileKind::Main { None } else { subagent_name(&file.path) };
         session.begin_file();
         let text = text_of(file, context);
         let mut index = Index::default();
@@ -267,7 +321,7 @@ fn read_session(
 
     let trace = session.finish(id, context);
     if trace.is_none() {
-        let file = files.first().map_or("", |file| &file.path);
+        let file = files.first().map_or("", |first| &first.file.path);
         context.nothing_in(file);
     }
     trace

@@ -250,9 +250,10 @@ impl Converter<'_> {
         total
     }
 
-    /// Adds one call without a duration for each agent span that states more tokens than the spans inside it.
-    /// `usage::remainders` selects these agent spans.
+    /// Adds one call for each agent span that states more tokens than the spans inside it. The call has no duration,
+    /// unless the span has no children, as that of a remote agent. `usage::remainders` selects these agent spans.
     fn add_remainders(&self, builder: &mut Builder, context: &mut ImportContext) {
+        let parents: SortedSet<usize> = self.tree.parent.iter().flatten().copied().collect();
         for (index, usage) in usage::remainders(self.spans, self.tree, &self.attribution.agents) {
             let span = &self.spans[index];
             let end = self.ends[index].at;
@@ -262,7 +263,9 @@ impl Converter<'_> {
                 Some(name) => Some(builder.name(name)),
                 None => builder.steps().iter().filter(|step| step.agent == agent).find_map(|step| step.model),
             };
-            let mut step = TraceStep { id, agent, start: end, end, model, usage, ..TraceStep::default() };
+            let is_remote = self.source.rules.is_current() && !parents.contains(&index);
+            let start = if is_remote { span.start.at.min(end) } else { end };
+            let mut step = TraceStep { id, agent, start, end, model, usage, ..TraceStep::default() };
             step.more_mut().parent = Some(span.step_id().into());
             step.set_side_call();
             builder.push(step);

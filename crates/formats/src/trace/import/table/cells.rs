@@ -82,6 +82,11 @@ impl MappedTable<'_> {
         self.is_application && self.rules.repairs_recordings()
     }
 
+    /// Returns true if a call without a duration gets an estimate, instead of being refused.
+    pub(super) fn estimates_durations(&self) -> bool {
+        self.is_repaired() || (self.rules.is_current() && self.has(StepField::Task))
+    }
+
     /// Records that a row does not become a step.
     pub(super) fn remove_row(&self, row: usize, reason: Removal) {
         let line = self.table.positions.get(row).map_or(0, |line| *line as usize);
@@ -393,11 +398,12 @@ impl MappedTable<'_> {
         self.is_repaired() && self.cell(row, StepField::Duration).number() == Some(-1.0)
     }
 
-    /// Returns the only stamp of a row as its start and its end, if the row has something to bill or has failed.
+    /// Returns the only stamp of a row as its start and its end, if the row has a bill, an error or a task.
     fn untimed_call(&self, row: usize, times: RowTimes) -> Option<(Time, Time)> {
-        let counts = self.has_amount(row) || self.is_bare_failure(row);
+        let is_task_of_team = !self.is_application && !self.cell(row, StepField::Task).is_nothing();
+        let counts = self.has_amount(row) || self.is_bare_failure(row) || is_task_of_team;
         let stamp = times.start.or(times.end)?;
-        (self.is_repaired() && counts && times.duration.is_none()).then_some((stamp, stamp))
+        (self.estimates_durations() && counts && times.duration.is_none()).then_some((stamp, stamp))
     }
 
     fn has_amount(&self, row: usize) -> bool {

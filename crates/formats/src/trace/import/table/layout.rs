@@ -4,7 +4,7 @@
 //! or are guessed from their names and values.
 
 use super::call_ids::{CallColumns, is_response_id};
-use super::cells::is_blank;
+use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
@@ -81,6 +81,7 @@ impl Layout {
         if rows.rules.repairs_recordings() {
             layout.drop_repeated_headers(&rows.file.path, context);
         }
+        layout.unmap_unusable_total();
         layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
         if !layout.is_team {
             layout.choose_columns(should_guess_phase);
@@ -91,6 +92,16 @@ impl Layout {
             layout.unmap_needless_event_names(mapping);
         }
         layout
+    }
+
+    /// Unmaps a total that was matched by its name, but holds something other than counts, such as a list of tokens.
+    fn unmap_unusable_total(&mut self) {
+        let field = StepField::TotalTokens;
+        let has_counts = self.cells(field).iter().all(|cell| is_blank(cell) || whole_count(cell).is_some());
+        let is_usable = has_counts && self.has_values(field);
+        if !is_usable && !self.is_explicit(field) {
+            self.map.remove(&field);
+        }
     }
 
     /// Removes the lines that repeat the header, as in exports that were joined.
@@ -324,7 +335,7 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     if rows.rules.is_since_model_11() {
         guesses.exclude_false_ends();
     }
-    if rows.rules.is_current() {
+    if rows.rules.is_since_model_12() {
         guesses.exclude_times_between_tokens();
     }
 
@@ -344,10 +355,33 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
         } else if rows.rules.is_since_model_11() {
             map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
         }
-        if field == StepField::Duration && unit == TimeNotation::Unknown && rows.rules.is_current() {
+        if field == StepField::Duration && unit == TimeNotation::Unknown && rows.rules.is_since_model_12() {
             unit = unit_of_duration(&name, names);
         }
         map.insert(field, MappedColumn { name, unit, is_explicit: true });
     }
+    if rows.rules.is_current() && preset.is_none() {
+        map_lone_total(names, &guesses, mapping, &mut map);
+    }
     (map, guesses)
+}
+
+/// Maps a column named `tokens` or `total_tokens` to the total, if no column has the input or the output.
+fn map_lone_total(names: &[String], guesses: &Guesses, mapping: &Mapping, map: &mut Map) {
+    let parts = [StepField::InputTokens, StepField::OutputTokens];
+    let has_parts = parts.iter().any(|field| map.contains_key(field) || !guesses.of(*field).is_empty());
+    if has_parts || mapping.fields.iter().any(|part| part.name == StepField::TotalTokens.name()) {
+        return;
+    }
+
+    let total =
+        ["totaltokens", "tokens"].into_iter().find_map(|wanted| names.iter().find(|name| map::plain(name) == wanted));
+    if let Some(name) = total
+        && map.values().all(|column| column.name != *name)
+    {
+        map.insert(
+            StepField::TotalTokens,
+            MappedColumn { name: name.clone(), unit: TimeNotation::Unknown, is_explicit: false },
+        );
+    }
 }

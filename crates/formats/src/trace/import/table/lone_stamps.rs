@@ -25,6 +25,11 @@ pub(super) fn column<'a>(source: &MappedTable<'a>) -> Option<&'a MappedColumn> {
     if has_only_durations { source.map.get(&StepField::Start) } else { None }
 }
 
+/// Returns true if each step has one stamp, and neither its name nor a mapping says whether it is the start.
+pub(super) fn is_side_open(source: &MappedTable<'_>) -> bool {
+    column(source).is_some_and(|stamp| !stamp.is_explicit && !names_start(&stamp.name))
+}
+
 /// Returns true if the name of a column shows that it holds starts.
 fn names_start(column: &str) -> bool {
     ["start", "begin", "arriv", "request"].iter().any(|word| map::plain(column).contains(word))

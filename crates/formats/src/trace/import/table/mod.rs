@@ -17,7 +17,7 @@
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
-//! - `final_columns` writes down the reading that was used.
+//! - `final_columns` writes down the reading that was used, and `task_ids` what a worker pool is recognised from.
 
 mod call_ids;
 mod cells;
@@ -48,6 +48,7 @@ mod span_rows;
 mod statuses;
 mod subject;
 mod suspects;
+mod task_ids;
 mod torn_line;
 mod untimed;
 mod wrappers;
@@ -346,6 +347,10 @@ fn read_table(
         && let Some(first) = traces.first_mut()
     {
         final_columns::describe(&source, &times, mapping, &layout.merged).store_in(first);
+    }
+
+    if !mapping.is_team {
+        task_ids::store(&source, &times, &mut traces);
     }
 
     let removed = source.removed.into_inner();

@@ -14,7 +14,7 @@ use super::guesses::{is_reusable, is_session};
 use super::lone_stamps::{self, StampReading};
 use super::map::{MappedColumn, StepField};
 use super::requests::{self, CutGroup, TimedRow};
-use super::{clock_changes, repeated, statuses, suspects, untimed, wrappers};
+use super::{clock_changes, repeated, statuses, suspects, task_ids, untimed, wrappers};
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
@@ -25,6 +25,7 @@ use crate::trace::import::times::{self, WrittenRequest};
 use crate::trace::import::{naming, repeats, session};
 use crate::trace::ledger::{Removal, Stamps};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
+use crate::trace::pool::names_refusal;
 use crate::trace::stated::THINKING_NOTE;
 
 /// The advice in the error about a repeated id.
@@ -73,7 +74,9 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         source.application_steps(&clock, context)
     } else {
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
-        source.group_by_run(events, &clock, context)
+        let mut steps = source.group_by_run(events, &clock, context);
+        untimed::estimate(source, &mut steps.groups, context);
+        steps
     };
     let StampReading { has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
@@ -190,8 +193,13 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> Vec<Trace> {
         let mut traces = Vec::new();
+        // Without dates, only this start tells how the tasks of a pool overlapped.
+        let keeps_starts = !clock.since_1970 && requests.len() > 1 && task_ids::find(self).is_some();
         for request in requests {
             let mut run = self.begin_run(&request.name);
+            if keeps_starts && let Some(start) = request.rows.iter().map(|row| row.start).min() {
+                run.builder.header().set_table_start(start);
+            }
             if is_stamped_at_end {
                 run.builder.quality("start_us", Quality::Inferred);
             }
@@ -339,7 +347,7 @@ impl MappedTable<'_> {
         let is_single_row = event.opening.is_none();
         let has_duration = start < end || (has(StepField::Duration) && !self.has_unknown_duration(event.row));
         let lacks_duration = !has_duration && (!has(StepField::Start) || !has(StepField::End));
-        let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.is_repaired();
+        let is_call_in_timed_log = event.kind == RowKind::Call && self.has_ends() && self.estimates_durations();
         // A call that failed without tokens has nothing from which to estimate a time, and takes none.
         let needs_estimate = lacks_duration && !self.is_bare_failure(event.row);
         Some(TimedRow {
@@ -671,7 +679,10 @@ impl MappedTable<'_> {
             step.more_mut().parent = Some(naming::id(&parent).into());
         }
         if let Some(error) = self.error(row) {
-            step.more_mut().error = Some(builder.name(&error));
+            // The text of a message is not kept, but whether it reports a refusal is.
+            let mut texts = [StepField::Error, StepField::Status].into_iter().filter_map(|field| self.text(row, field));
+            let hides_refusal = !names_refusal(&error) && texts.any(|text| names_refusal(&text));
+            step.more_mut().error = Some(builder.name(if hides_refusal { "rate_limit" } else { &error }));
         }
     }
 

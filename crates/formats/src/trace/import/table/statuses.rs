@@ -24,7 +24,7 @@ pub(super) fn error_in(cell: &CellValue, rules: ReadingRules) -> Option<String> 
         return cell.number().filter(|number| (400.0..600.0).contains(number)).map(|number| number.to_string());
     };
 
-    let has_failed = if rules.is_current() {
+    let has_failed = if rules.is_since_model_12() {
         names_failure(status)
     } else {
         let status = status.to_lowercase();

@@ -3,6 +3,7 @@
 use crate::engine::{OrderBy, Time};
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::sharing::{self, Sharing, SharingFit, TimedCall, own_work};
+use crate::trace::TraceStep;
 
 const MINUTE_SECONDS: f64 = 60.0;
 
@@ -16,6 +17,12 @@ pub(super) struct Attempt {
     pub(super) has_failed: bool,
     /// Input and output tokens.
     pub(super) tokens: Option<[f64; 2]>,
+}
+
+/// Returns the input and the output of a call. They count as unknown unless it has output.
+pub(super) fn tokens_of(call: &TraceStep) -> Option<[f64; 2]> {
+    let output = call.usage.output.filter(|&output| output > 0)?;
+    Some([call.usage.input.unwrap_or(0).into(), output.into()])
 }
 
 /// Returns the recorded durations of the attempts that failed, or of those that did not.

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::engine::Time;
-use crate::prediction::calibration::calls::attempts::Attempt;
+use crate::prediction::calibration::calls::attempts::{Attempt, tokens_of};
+use crate::prediction::calibration::calls::pool::PoolAttempts;
 use crate::scenario::PriceFile;
 use crate::table::timestamp;
 use crate::team::prices::ModelPrices;
+use crate::trace::pool::{PoolLog, PoolStage};
 use crate::trace::read::{RunCounts, RunKind, lacks_durations};
 use crate::trace::summary::API_ERROR;
 use crate::trace::workflow::RequestRecord;
@@ -23,6 +25,7 @@ pub struct CallLog {
     /// The runs whose times count from their own start. They are placed one after another, from the time zero.
     pub(super) undated_runs: usize,
     undated_end: Time,
+    pub(super) pool: Option<PoolAttempts>,
 }
 
 /// The runs that call one set of models.
@@ -65,6 +68,17 @@ pub(super) struct TokenTally {
 }
 
 impl CallLog {
+    /// Returns the calls of a worker pool. If its refusals show a rate limit, they are left out.
+    pub fn from_pool(PoolLog { mut trace, pool, .. }: PoolLog) -> CallLog {
+        let stages = if pool.limit.is_some() { pool.stages_without_refusals() } else { pool.stages.clone() };
+        let mut log = CallLog { pool: Some(PoolAttempts::new(&trace, &pool, &stages)), ..CallLog::default() };
+
+        let kept: BTreeSet<usize> = stages.iter().flat_map(PoolStage::calls).map(|call| call.step).collect();
+        trace.steps = kept.into_iter().map(|index| std::mem::take(&mut trace.steps[index])).collect();
+        log.add(&trace);
+        log
+    }
+
     /// Adds the calls of a run.
     pub fn add(&mut self, trace: &Trace) {
         let kind = self.run_counts.add(trace);
@@ -124,12 +138,6 @@ impl CallLog {
     pub fn calls(&self) -> usize {
         self.by_models.values().flat_map(|runs| runs.by_model.values()).map(Calls::count).sum()
     }
-}
-
-/// Returns the input and the output of a call. They count as unknown unless it has output.
-fn tokens_of(call: &TraceStep) -> Option<[f64; 2]> {
-    let output = call.usage.output.filter(|&output| output > 0)?;
-    Some([call.usage.input.unwrap_or(0).into(), output.into()])
 }
 
 impl Calls {

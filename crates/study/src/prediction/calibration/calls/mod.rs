@@ -7,6 +7,7 @@
 mod attempts;
 mod log;
 mod notes;
+mod pool;
 mod prices;
 mod profile_text;
 mod times;
@@ -14,6 +15,7 @@ mod times;
 use std::collections::BTreeMap;
 
 pub use log::CallLog;
+pub use pool::ProfiledPool;
 pub use prices::{CallPrices, PriceSource};
 
 use crate::engine::SortedSet;
@@ -49,6 +51,7 @@ pub struct CallProfile {
     pub cached_share: f64,
     pub prices: Option<CallPrices>,
     pub log: LoggedLoad,
+    pub pool: Option<ProfiledPool>,
     pub notes: Vec<Note>,
 }
 
@@ -105,9 +108,13 @@ impl CallLog {
         for calls_of_model in by_model.values() {
             calls.add(calls_of_model);
         }
-        let mut attempts = if is_per_request { requests } else { calls.attempts.clone() };
+        let mut attempts = match &self.pool {
+            Some(pool) => pool.calls.clone(),
+            None if is_per_request => requests,
+            None => calls.attempts.clone(),
+        };
         let recorded_seconds = attempts.iter().filter_map(|attempt| attempt.seconds);
-        let recorded_mean_seconds =
+        let mut recorded_mean_seconds =
             mean(recorded_seconds).filter(|mean| *mean > 0.0).ok_or(UnusableCalls::NoDurations)?;
         if attempts.iter().all(|attempt| attempt.has_failed) {
             return Err(UnusableCalls::AllFailed(if is_per_request { "request" } else { "call" }));
@@ -118,7 +125,8 @@ impl CallLog {
         let only_model = if models.len() == 1 { models.iter().next().copied() } else { None };
         let calls_per_task = is_per_request.then(|| calls.count() as f64 / attempts.len() as f64);
         let mut log = LoggedLoad { calls_per_task, ..LoggedLoad::default() };
-        let short_failures = notes::on_short_failures(&attempts, log.noun());
+        let mut short_failures =
+            notes::on_short_failures(if is_per_request { &attempts } else { &calls.attempts }, log.noun());
 
         // Requests that each count from their own start may have overlapped in any way.
         let has_one_clock = self.undated_runs <= 1 || !options.identifies_requests;
@@ -135,13 +143,20 @@ impl CallLog {
             }
         }
 
+        let pool = self.adapt_to_pool(options, &mut attempts, &mut log);
+        if pool.is_some() && (log.rate_limit.is_some() || log.calls_per_task.is_some()) {
+            short_failures = None;
+            log.best_minute = None;
+            recorded_mean_seconds *= log.calls_per_task.unwrap_or(1.0);
+        }
+
         let mut seconds: Vec<f64> = attempts.iter().filter_map(|attempt| attempt.seconds).collect();
         seconds.sort_by(f64::total_cmp);
         let mean_seconds = mean(seconds.iter().copied()).ok_or(UnusableCalls::NoDurations)?;
 
         let mut notes = Vec::from_iter(notes::on_small_sample(seconds.len(), log.noun()));
         notes.extend(short_failures);
-        if models.len() > 1 && !is_per_request {
+        if models.len() > 1 && log.calls_per_task.is_none() {
             let models = notes::describe_models(&by_model);
             let text = format!("the profile mixes several models: {models}; --model NAME selects one");
             notes.push(Note::warning("mixed-models", text).with_key("--model"));
@@ -150,9 +165,10 @@ impl CallLog {
         notes.extend(notes::on_untimed(attempts.len() - seconds.len(), log.noun()));
         notes.extend(notes::on_missing_amounts(&calls, &by_model));
 
-        Ok(CallProfile {
-            calls: calls.count(),
-            failed_calls: calls.count() - calls.answered(),
+        let refusals = pool.map_or(0, |pool| pool.refusals);
+        let profile = CallProfile {
+            calls: calls.count() + refusals,
+            failed_calls: calls.count() - calls.answered() + refusals,
             attempts: attempts.len(),
             failed_attempts: attempts.iter().filter(|attempt| attempt.has_failed).count(),
             model: only_model.map(str::to_owned),
@@ -165,8 +181,36 @@ impl CallLog {
             cached_share: calls.usage.cache_read as f64 / calls.usage.input().max(1) as f64,
             prices: prices::of_calls(&calls, only_model),
             log,
+            pool,
             notes,
-        })
+        };
+        Ok(profile.with_pool_checked())
+    }
+
+    /// If this is the log of a pool, turns its calls into the attempts of the profile, and completes `log`.
+    fn adapt_to_pool(
+        &self,
+        options: CallOptions<'_>,
+        attempts: &mut Vec<Attempt>,
+        log: &mut LoggedLoad,
+    ) -> Option<ProfiledPool> {
+        let pool = self.pool.as_ref()?;
+        log.rate_limit = pool.limit;
+        log.concurrency = Some(pool.summary.workers as u32);
+
+        // A server and a rate limit act on single calls.
+        let is_per_task =
+            pool.has_chains() && log.server.is_none() && pool.limit.is_none() && !options.wants_single_calls;
+        let (adapted, serial_share) = pool.attempts(attempts, is_per_task);
+        log.calls_per_task = is_per_task.then(|| attempts.len() as f64 / adapted.len() as f64);
+        *attempts = adapted;
+        Some(ProfiledPool { serial_share, ..pool.summary })
+    }
+
+    /// Returns true if `--model` would leave out none of the answered calls.
+    pub fn is_all_of(&self, model: &str) -> bool {
+        let answered = |model| self.select(model, false).by_model.values().map(Calls::answered).sum::<usize>();
+        answered(Some(model)) == answered(None)
     }
 
     /// Selects the calls of `model`, or of all models. With `is_per_request`, it selects the whole requests that have
@@ -210,6 +254,17 @@ impl CallLog {
 }
 
 impl CallProfile {
+    /// Simulates the job of a pool's log with this profile, and warns if the times differ.
+    fn with_pool_checked(mut self) -> CallProfile {
+        if let Some(mut pool) = self.pool {
+            pool.simulated_seconds =
+                pool.simulate(self.to_yaml("learned", "a log"), self.attempts - self.failed_attempts);
+            self.notes.extend(pool.warning());
+            self.pool = Some(pool);
+        }
+        self
+    }
+
     /// Returns the share of the attempts that failed.
     pub fn error_rate(&self) -> f64 {
         self.failed_attempts as f64 / self.attempts as f64

@@ -30,6 +30,7 @@ impl CallProfile {
         lines.extend(self.token_lines());
         lines.extend(self.prices.as_ref().map(|prices| self.price_line(prices)));
         lines.extend(self.server_line());
+        lines.extend(self.limit_line());
         lines.extend(self.log_lines());
         lines.join("\n") + "\n"
     }
@@ -85,6 +86,16 @@ impl CallProfile {
             "server: {{ {} }}   # fitted to the log, whose calls took {}s on average",
             fields.join(", "),
             rounded(self.recorded_mean_seconds)
+        ))
+    }
+
+    fn limit_line(&self) -> Option<String> {
+        let limit = self.log.rate_limit?;
+        Some(format!(
+            "rate_limit: {{ requests_per_minute: {}, burst: {} }}   # suggested by {}",
+            limit.per_minute,
+            limit.burst,
+            plural(self.pool?.refusals, "refusal")
         ))
     }
 

@@ -60,6 +60,7 @@ use crate::scaling::proportion::MAJORITY;
 use crate::scenario::{Baseline, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
 use crate::trace::BillCheck;
 use crate::trace::ledger::Ledger;
+use crate::trace::pool::WorkerPool;
 use crate::trace::workflow::Workflow;
 use std::sync::Arc;
 
@@ -111,6 +112,8 @@ pub struct WorkflowSweep {
     pub bill: BillCheck,
     /// `None` for a handwritten workflow.
     pub ledger: Option<Ledger>,
+    /// True if the scenario sets or sweeps `rate_limits`.
+    pub states_limits: bool,
 }
 
 /// The time of a request for two numbers of items, each with a concurrency equal to its items. Gustafson's law assumes
@@ -170,6 +173,7 @@ impl WorkflowSweep {
             unknown_speeds: workflow.unknown_speeds(file.root(), sweep.axes()),
             diagnosis: None,
             suggestions: None,
+            states_limits: is_set_or_swept(question, "rate_limits"),
             bill: file.check_bill(),
             ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
@@ -180,7 +184,8 @@ impl WorkflowSweep {
         };
 
         if file.baseline() == Baseline::Own {
-            "self: a concurrency of 1".clone_into(&mut answer.result.baseline);
+            let baseline = if workflow.pool().is_some() { "self: one worker" } else { "self: a concurrency of 1" };
+            baseline.clone_into(&mut answer.result.baseline);
         }
         answer.finish_advice(question);
         Ok(Some(answer))
@@ -220,7 +225,8 @@ impl WorkflowSweep {
     fn suggest(&self, question: Question<'_>) -> Option<Suggestions> {
         let row = self.current_row().filter(|&row| !self.rows[row].has_growing_queue())?;
         let has_doubts = self.rows.iter().any(|row| row.range().is_some());
-        let higher_concurrency = if has_doubts { None } else { self.concurrency_above(row) };
+        // The table of a pool already shows its larger sizes.
+        let higher_concurrency = if has_doubts || self.pool().is_some() { None } else { self.concurrency_above(row) };
         Suggestions::new(question, (row, &self.rows[row]), &self.result.rows[row], higher_concurrency)
     }
 
@@ -229,6 +235,11 @@ impl WorkflowSweep {
         let concurrency = |row: usize| self.result.rows[row].agents;
         let mut candidates = self.best_rows().map(concurrency).chain([self.widest as u32]);
         candidates.find(|&candidate| candidate > concurrency(row))
+    }
+
+    /// Returns the worker pool that was recorded, if the recording is one.
+    pub fn pool(&self) -> Option<&WorkerPool> {
+        self.workflow.pool()
     }
 
     /// Removes the advice from every output.

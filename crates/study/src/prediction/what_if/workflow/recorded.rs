@@ -12,6 +12,7 @@ use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
+use crate::trace::pool::PooledRequests;
 use crate::trace::workflow::Workflow;
 
 /// The runs that were recorded, beside their simulation.
@@ -39,6 +40,8 @@ pub struct RecordedWorkflow {
     /// True if no two calls overlapped in any run.
     pub is_sequential: bool,
     pub reproduction: Reproduction,
+    /// Set if the requests ran as the tasks of a worker pool would.
+    pub pooled_requests: Option<PooledRequests>,
 }
 
 impl RecordedWorkflow {
@@ -83,7 +86,11 @@ impl RecordedWorkflow {
             compared: recorded_figures(runs, compared_count, unchanged.cost),
             unchanged,
             calls: runs.mean(|run| run.calls().count() as f64),
-            tasks: runs.mean(|run| run.tasks.len() as f64).round() as u64,
+            tasks: match &runs.pool {
+                Some(pool) => pool.task_count as u64,
+                None => runs.mean(|run| run.tasks.len() as f64).round() as u64,
+            },
+            pooled_requests: PooledRequests::find(&runs.traces),
             work: WorkBounds::new(&scenario),
             is_sequential: runs.likely().all(Workflow::is_sequential),
             // The cost of the recording is also taken from the simulation, so only the times can differ.
