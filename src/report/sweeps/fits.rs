@@ -42,7 +42,13 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
 
 /// Returns the nouns for one unit of size and for several sizes, such as `agent` and `team sizes`.
 fn nouns(terms: Terms) -> (&'static str, &'static str) {
-    if terms.is_workflow { ("slot", "concurrencies") } else { ("agent", "team sizes") }
+    if terms.is_pool {
+        ("worker", "pool sizes")
+    } else if terms.is_workflow {
+        ("slot", "concurrencies")
+    } else {
+        ("agent", "team sizes")
+    }
 }
 
 /// Describes the trend of a curve, and the law that fits it.

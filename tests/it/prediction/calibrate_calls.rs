@@ -12,7 +12,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::binary::{Ran, brooks};
-use crate::support::files::project;
+use crate::support::files::{project, root};
 use crate::support::json::{assert_near, number};
 use crate::support::notes::Notes;
 
@@ -172,4 +172,14 @@ fn logs_without_durations_or_answers_give_no_profile() {
 
     let untimed = "timestamp,model,input_tokens,output_tokens\n2026-03-02T09:00:00Z,gpt-4.1,10,5\n2026-03-02T09:00:09Z,gpt-4.1,12,6\n";
     calibrate(&project(&[("calls.csv", untimed)]), "").fails(2, "no call has a duration");
+}
+
+#[test]
+fn inspect_log_with_several_samples_gives_a_call_profile() {
+    let log =
+        std::fs::read_to_string(root().join("tests/acceptance/recordings/inputs/pilots/inspect/marked.json")).unwrap();
+    let folder = project(&[("eval.json", &log)]);
+    let report = brooks("calibrate eval.json -o mine.yaml --format json").within(&folder).run().json();
+    assert_eq!(report["way"], "calls");
+    assert_eq!(report["calls"], 16);
 }

@@ -165,3 +165,20 @@ fn request_ids_stay_requests_with_a_hint() {
     assert!(screen.contains("task=request_id"), "{screen}");
     assert_eq!(json(&folder, "sweep log.csv -n 1 --columns task=request_id")["recorded"]["agents"], 4);
 }
+
+#[test]
+fn baseline_of_a_pool_keeps_the_name_of_its_team() {
+    let folder = folder_with(&pool_log(HEADER, EPOCH));
+    brooks("baseline record log.csv -n 1,4").within(&folder).run().done();
+    assert!(folder.path().join("baselines/what-if-log.json").is_file());
+    brooks("check log.csv").within(&folder).run().done();
+}
+
+#[test]
+fn comparison_and_search_mark_sizes_beyond_the_log() {
+    let folder = folder_with(&pool_log(HEADER, EPOCH));
+    for command in ["compare log.csv", "optimal log.csv --deadline 15s"] {
+        let screen = brooks(command).within(&folder).run().done();
+        assert!(screen.contains("beyond the log"), "{screen}");
+    }
+}

@@ -124,6 +124,7 @@ impl<'a> RequestTimes<'a> {
     fn x_axis(&self) -> ChartAxis {
         match self.along {
             Along::Slots(owner) => ChartAxis::chosen(slots_noun(owner), AxisUnit::Whole),
+            Along::Concurrency if self.answer.pool().is_some() => ChartAxis::chosen("workers", AxisUnit::Whole),
             Along::Concurrency => ChartAxis::chosen("concurrency", AxisUnit::Whole),
             Along::Rate => ChartAxis::chosen("requests a minute", AxisUnit::Number),
             Along::Number => {

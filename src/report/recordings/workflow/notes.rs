@@ -14,7 +14,7 @@ use crate::report::wording::outcome::between;
 const MAX_ROLES: usize = 8;
 /// With fewer requests, the 95th percentile is little more than the slowest one.
 const ENOUGH_REQUESTS: usize = 20;
-const NO_LIMIT: &str = "no rate limit, since none was seen in the log.";
+const NO_LIMIT: &str = "no rate limit (none was seen in the log)";
 
 /// Describes the job of a handwritten workflow. Returns `None` under load, where a run has many requests.
 pub(super) fn describe_job(answer: &WorkflowSweep) -> Option<String> {
@@ -83,10 +83,10 @@ pub(super) fn basis(answer: &WorkflowSweep) -> Basis {
     };
     if let Some(text) = servers::describe_servers(answer) {
         lines.push(with_warning(&text));
-        return Basis { lines, assumed: pool::assumes_no_limit(answer).then(|| NO_LIMIT.to_owned()) };
+        return Basis { lines, assumed: pool::assumes_no_limit(answer).then(|| format!("{NO_LIMIT}.")) };
     }
     if pool::assumes_no_limit(answer) {
-        return Basis { lines, assumed: Some(format!("{} There is {NO_LIMIT}", servers::assumption(answer))) };
+        return Basis { lines, assumed: Some(format!("{NO_LIMIT}, and {}", servers::assumption(answer))) };
     }
     Basis { lines, assumed: answer.recorded.is_some().then(|| with_warning(servers::assumption(answer))) }
 }

@@ -20,7 +20,8 @@ pub(super) fn alarms(answer: &WorkflowSweep) -> Vec<String> {
 
 /// Returns the sentence that takes the place of the advice, if there is one.
 pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
-    servers::unknown_sharing_sentence(answer)
+    let sharing = if answer.depends_on_unknown_sharing() { servers::unknown_sharing_sentence(answer) } else { None };
+    sharing
         .or_else(|| slots::advice(answer))
         .or_else(|| recovery::describe_choice(answer))
         .or_else(|| paths::describe_means(answer))
@@ -29,6 +30,9 @@ pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
 /// Returns the sentences that follow the advice.
 pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
     let mut caveats = Vec::from_iter(reading::guessed_order_sentence(answer));
+    if !answer.depends_on_unknown_sharing() {
+        caveats.extend(servers::unknown_sharing_sentence(answer));
+    }
     caveats.extend(servers::describe_slowdowns(answer));
     caveats.extend(steps::remarks(answer));
     caveats.extend(doubt::speed_sentence(answer));

@@ -162,7 +162,7 @@ pub(super) fn assumption(answer: &WorkflowSweep) -> &'static str {
     } else if sweep_varies_servers {
         "the recorded calls shared no server."
     } else if answer.pool().is_some() {
-        "calls take as long with any number of workers."
+        "calls take as long in a pool of any size."
     } else {
         "calls take as long at any concurrency."
     }

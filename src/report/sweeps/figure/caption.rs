@@ -75,6 +75,7 @@ pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
 pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -> Option<String> {
     let most_rings = panels.iter().map(|panel| panel.marks().filter(|mark| mark.is_ringed).count()).max()?;
     let advice = match summary.plain_rule_tolerance() {
+        _ if summary.is_pool => "the advised number of workers".to_owned(),
         _ if summary.is_workflow => "the advised concurrency".to_owned(),
         Some(tolerance) => format!("the cheapest team within {} of the fastest", number::percent(tolerance)),
         None => "the advised team".to_owned(),

@@ -67,7 +67,9 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
 fn speedup_claim(summary: &SweepSummary, curve: &ShownCurve, agents: u32, speedup: &str) -> String {
     let baseline = unusual_baseline(summary).unwrap_or("one");
     let team = plural(number::count(agents.into()), "agent");
-    if summary.is_workflow {
+    if summary.is_pool {
+        format!("{agents} workers are {speedup} as fast as one")
+    } else if summary.is_workflow {
         format!("a concurrency of {agents} is {speedup} as fast as 1")
     } else if curve.is_scaled {
         format!("{team} do {speedup} as much work per hour as {baseline}")

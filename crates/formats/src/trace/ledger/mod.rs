@@ -72,7 +72,7 @@ impl Ledger {
         let earlier_calls = self.calls;
         self.add_steps(trace);
         self.runs += 1;
-        self.requests += usize::from(is_of_application(trace));
+        self.requests += usize::from(is_of_application(trace) && !trace.header.is_pool());
         if trace.header.is_ungrouped() {
             self.ungrouped_calls += self.calls - earlier_calls;
         }

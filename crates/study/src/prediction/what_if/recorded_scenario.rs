@@ -50,13 +50,12 @@ pub(super) fn build_scenario(
     seed: Option<u64>,
     attached: AttachedFile,
 ) -> Result<ScenarioFile, Problems> {
-    let name = trace.header.trace.rsplit('/').next().unwrap_or("recorded");
     // Only a learned policy comes with a profile file.
     let has_learned_policy = attached.name == PROFILE;
     let architecture = recorded_architecture(trace, has_learned_policy);
 
     let scenario = json!({
-        "name": format!("what if {name}"),
+        "name": scenario_name(trace),
         "workload": workload,
         "team": { "agents": trace.header.agents.len().max(1), "profile": profile },
         "architecture": architecture,
@@ -71,6 +70,10 @@ pub(super) fn build_scenario(
     };
     // Every JSON document is a YAML document.
     ScenarioFile::parse(&trace.header.trace, scenario.to_string().as_bytes(), &(Arc::new(read_file) as _))
+}
+
+pub(super) fn scenario_name(trace: &Trace) -> String {
+    format!("what if {}", trace.header.trace.rsplit('/').next().unwrap_or("recorded"))
 }
 
 /// Returns the `architecture` of a scenario that repeats the recording.

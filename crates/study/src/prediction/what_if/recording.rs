@@ -10,7 +10,7 @@ use crate::engine::{SortedSet, Time};
 use crate::experiment::advice::{RealRun, RunEvidence, Subject};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::as_workload::error;
-use crate::prediction::what_if::recorded_scenario::FILE;
+use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
@@ -67,7 +67,7 @@ impl PoolOrigin {
         let reading = if recording.session.is_some() {
             "the work of a team, which leaves out retries, rate limits and serial stages"
         } else {
-            "separate requests, so a time is that of one task"
+            "separate requests, one for each task"
         };
         let text = format!("{} does not apply to a worker pool, so the log is read as {reading}", one_line(cause));
         recording.notes.push(Note::new("not-as-pool", text));
@@ -343,7 +343,13 @@ impl RunPicker {
             }
             _ => vec![describe_left_out(self.picked().len(), count)],
         };
-        let file = workflow_scenario(name, &Arc::new(runs), prices)?;
+        let mut file = workflow_scenario(name, &Arc::new(runs), prices)?;
+        if self.is_for_baseline {
+            // A log finds its stored baseline by this name, whether or not it is read as a pool.
+            let quoted_name = serde_json::Value::from(scenario_name(&self.picked()[0])).to_string();
+            file = file.with(&[("name".to_owned(), quoted_name)])?;
+        }
+
         let origin = PoolOrigin { reading, runs: self, name: name.to_owned(), prices: prices.cloned() };
         Ok(Recording {
             file,

@@ -105,8 +105,11 @@ impl Builder<'_> {
 
     fn scale(&self, measure: &Measure, range: AxisRange, is_scaled: bool) -> Scale {
         let view = self.view();
-        let is_workflow = view.terms().is_workflow;
-        let baseline = if is_workflow {
+        let is_pool = view.terms().is_pool;
+        let serves_requests = view.terms().is_workflow && !is_pool;
+        let baseline = if is_pool {
+            "one worker"
+        } else if serves_requests {
             "a concurrency of 1"
         } else if view.sweep.rows.iter().any(|row| row.over_one_agent) {
             unusual_baseline(self.answer.summary()).unwrap_or("one agent")
@@ -117,11 +120,11 @@ impl Builder<'_> {
         let title = match measure.key {
             SPEEDUP if is_scaled => format!("Work per hour, relative to {baseline}"),
             SPEEDUP => format!("Speedup over {baseline}"),
-            TIME if is_workflow => match self.figures.columns[measure.column].title.as_str() {
+            TIME if serves_requests => match self.figures.columns[measure.column].title.as_str() {
                 TIME => "Time of a request".to_owned(),
                 figure => format!("Time of a request ({figure})"),
             },
-            key if is_workflow && SPENDING.contains(&key) => format!("{} of a request", measure.label),
+            key if serves_requests && SPENDING.contains(&key) => format!("{} of a request", measure.label),
             key if key == TIME || SPENDING.contains(&key) => format!("{} of a run{growth}", measure.label),
             _ => measure.label.clone(),
         };

@@ -73,7 +73,10 @@ pub(super) fn on_missing_amounts(calls: &Calls, models: &BTreeMap<&str, Calls>) 
     let answered_calls = calls.answered();
     let lacks_tokens = calls.input.counted_calls == 0 && calls.output.counted_calls == 0;
     if lacks_tokens {
-        notes.push(Note::new("missing-tokens", "the log has no tokens, so the profile has neither tokens nor prices"));
+        notes.push(Note::new(
+            "missing-tokens",
+            "the log has no input or output tokens, so the profile has neither tokens nor prices",
+        ));
         return notes;
     }
     for (kind, tally) in [("input", &calls.input), ("output", &calls.output)] {

@@ -187,6 +187,9 @@ impl WorkflowSweep {
             let baseline = if workflow.pool().is_some() { "self: one worker" } else { "self: a concurrency of 1" };
             baseline.clone_into(&mut answer.result.baseline);
         }
+        if workflow.pool().is_some() {
+            answer.mark_larger_pools(question);
+        }
         answer.finish_advice(question);
         Ok(Some(answer))
     }
@@ -199,12 +202,32 @@ impl WorkflowSweep {
             return;
         }
 
-        let depends_on_unknown_sharing = self.servers.open.is_some();
-        if depends_on_unknown_sharing {
+        if self.depends_on_unknown_sharing() {
             self.withhold_advice();
         }
         self.suggestions = self.suggest(question);
         self.diagnosis = self.diagnose(question.sweep);
+    }
+
+    /// Returns true if the advice depends on whether calls share a server, which the recording leaves open. For a pool,
+    /// a doubt about sizes below the best one does not count.
+    pub fn depends_on_unknown_sharing(&self) -> bool {
+        if self.servers.open.is_none() {
+            return false;
+        }
+        let best_size = self.best_rows().map(|row| self.result.rows[row].agents).min().unwrap_or(0);
+        let mut rows = self.rows.iter().zip(&self.result.rows);
+        self.pool().is_none() || rows.any(|(row, point)| point.agents >= best_size && row.range().is_some())
+    }
+
+    /// Marks the sizes beyond the log of a pool. Only the rows of a sweep come with that mark.
+    fn mark_larger_pools(&mut self, question: Question<'_>) {
+        for (number, row) in self.result.rows.iter_mut().enumerate() {
+            let Some(team) = question.file.logged_team_at(&question.sweep.point(number)) else { continue };
+            let mut appended = row.appended();
+            appended.is_extrapolated = team.is_extrapolated();
+            row.set_appended(appended);
+        }
     }
 
     /// Studies what holds back the focus row. If the suggestions are for that row, they say what halving a step saves.
