@@ -5,9 +5,10 @@ use crate::experiment::baseline::requests::StepFigure;
 use crate::experiment::baseline::{ClaimStatus, Overall};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::{first_few, one_line};
+use crate::report::checks::assertion_sentence;
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{CheckedScenario, claim_found_with, claim_name};
+use crate::report::checks::scenario::{CheckedScenario, claim_found_with};
 
 /// The maximum number of annotations for the results of a check. GitHub shows only ten per step.
 const MAX_ANNOTATIONS: usize = 10;
@@ -70,7 +71,7 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
     }
     let open_claims = entry.claims.iter().filter(|claim| claim.status != ClaimStatus::Satisfied).map(|claim| {
         let found = entry.change.values.shorten(&claim_found_with(claim, entry.names));
-        format!("{}: {}; {found}", claim.status.name(), claim_name(claim))
+        format!("{}: {}; {found}", claim.status.name(), assertion_sentence::sentence(claim))
     });
     lines.extend(first_few(open_claims, MAX_LISTED));
 

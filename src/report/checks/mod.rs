@@ -1,5 +1,6 @@
 //! Results of `brooks check`, for people and for CI servers.
 
+mod assertion_sentence;
 pub mod check;
 mod check_curves;
 mod curve_change;

@@ -12,6 +12,7 @@ use crate::experiment::baseline::{
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
+use crate::report::checks::assertion_sentence;
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::render::number;
@@ -228,7 +229,7 @@ pub(super) fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
 /// Counts the claims with a status and names the first of them. Returns `None` if there are none.
 fn claims_with_status(claims: &[AssertOutcome], status: ClaimStatus) -> Option<(usize, String)> {
     let matching: Vec<&AssertOutcome> = claims.iter().filter(|claim| claim.status == status).collect();
-    let first = claim_name(matching.first()?);
+    let first = assertion_sentence::sentence(matching.first()?);
     let names = if matching.len() > 1 { first + ", and more" } else { first };
     Some((matching.len(), names))
 }

@@ -7,10 +7,11 @@ use std::borrow::Cow;
 
 use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
+use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{claim_found_with, claim_name, short_difference, tolerance};
+use crate::report::checks::scenario::{claim_found_with, short_difference, tolerance};
 use crate::report::checks::{findings, timing_tables};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
@@ -171,7 +172,7 @@ pub(super) fn claims(entries: &[CheckResult]) -> Table {
         for claim in &entry.claims {
             let cells = [
                 entry.scenario.clone(),
-                claim_name(claim),
+                assertion_sentence::sentence(claim),
                 entry.change.values.shorten(&claim_found_with(claim, entry.names)),
                 number::count(claim.runs),
             ];

@@ -236,7 +236,10 @@ fn assertions_are_checked_without_baseline() {
     );
     place.write("mine.yaml", &format!("{SCENARIO}assert: [{{ speedup: {{ agents: 4, at_least: 3.99 }} }}]"));
     let (out, _) = place.gives("check mine.yaml", 1);
-    assert!(out.starts_with("fail: mine: 1 assertion violated: speedup at least 3.99 with 4 agents\n"), "{out}");
+    assert!(
+        out.starts_with("fail: mine: 1 assertion violated: the speedup is at least 3.99x with 4 agents\n"),
+        "{out}"
+    );
     place.write("mine.yaml", &format!("{SCENARIO}assert: [{{ speedup: {{ agents: 8, at_least: 3 }} }}]"));
     let (_, err) = place.gives("check mine.yaml", 2);
     assert!(err.contains("mine.yaml:8: assert[0].speedup: applies to no point of the sweep"), "{err}");

@@ -82,11 +82,11 @@ fn check_enforces_assertions_on_response_time_and_failed_requests() {
     let folder = TempDir::new().unwrap();
     for (scenario, claim, code, expected) in [
         (STREAM, "response: { at_most: 30s }", 0, "its assertion holds"),
-        (STREAM, "response: { at_most: 10s }", 1, "violated: response at most 10"),
-        (LOAD, "request_p95: { at_most: 3s }", 1, "violated: request_p95 at most 3"),
+        (STREAM, "response: { at_most: 10s }", 1, "violated: the mean response time is at most 10"),
+        (LOAD, "request_p95: { at_most: 3s }", 1, "violated: the p95 time of a request is at most 3"),
         (LOAD, "request_p95: { at_most: 20s }", 0, "its assertion holds"),
         (LOAD, "failed_requests: { at_most: 0.01 }", 0, "failed_requests at most 1"),
-        (STREAM, "request_p95: { at_most: 3s }", 1, "violated: request_p95 at most 3"),
+        (STREAM, "request_p95: { at_most: 3s }", 1, "violated: the p95 time of a request is at most 3"),
         (STREAM, "failed_requests: { at_most: 0.01 }", 2, "the workload is no workflow"),
     ] {
         write(&folder, &format!("{scenario}assert: [{{ {claim} }}]\n"));

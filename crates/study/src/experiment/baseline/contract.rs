@@ -402,12 +402,12 @@ fn test_peak(curve: &str, points: &[&MeasuredPoint<'_>], low: u32, high: u32) ->
         ClaimStatus::Inconclusive
     };
 
-    // The text reads like "4 agents against 8: -3.1 % [-4.0, -2.2]".
+    // The text reads like "time with 4 agents against 8: -3.1 % [-4.0, -2.2]".
     let [estimate, lower, upper] =
         [slowdown.estimate, slowdown.low, slowdown.high].map(|value| number::signed(100.0 * value, 1));
     let best_inside = inside.point.agents;
     let best_outside = outside.point.agents;
-    let text = format!("{best_inside} agents against {best_outside}: {estimate} % [{lower}, {upper}]");
+    let text = format!("time with {best_inside} agents against {best_outside}: {estimate} % [{lower}, {upper}]");
     // The finding reports the size of the faster team. A size has no interval, so the interval is unbounded.
     let agents = f64::from(if slowdown.estimate <= 0.0 { best_inside } else { best_outside });
     ClaimFinding {

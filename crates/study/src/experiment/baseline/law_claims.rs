@@ -53,13 +53,27 @@ fn test_follows(verdict: &LawVerdict, laws: &[String]) -> ClaimFinding {
         return without_figure(ClaimStatus::Violated, "follows nothing, because too few runs finish".to_owned());
     }
 
-    let found = verdict.follows.key();
+    let key = verdict.follows.key();
+    let found = law_name(key);
     if !verdict.is_settled {
         without_figure(ClaimStatus::Inconclusive, format!("follows {found}, but more runs could change that"))
-    } else if laws.iter().any(|law| law == found) {
+    } else if laws.iter().any(|law| law == key) {
         without_figure(ClaimStatus::Satisfied, format!("follows {found}"))
     } else {
-        without_figure(ClaimStatus::Violated, format!("follows {found}, not {}", alternatives(laws)))
+        let expected: Vec<&str> = laws.iter().map(|law| law_name(law)).collect();
+        without_figure(ClaimStatus::Violated, format!("follows {found}, not {}", alternatives(&expected)))
+    }
+}
+
+/// Names a value of `follows`.
+fn law_name(key: &str) -> &str {
+    match key {
+        "amdahl" => "Amdahl's law",
+        "gustafson" => "Gustafson's law",
+        "gunther" => "Gunther's law",
+        "limit" => "a hard limit",
+        "none" => "no law",
+        other => other,
     }
 }
 
