@@ -106,7 +106,7 @@ fn baseline(study: &Study) -> Option<String> {
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
     Some(format!(
-        "Speedups are over size 1, where the {origin} value is {}.",
+        "Speedups are relative to size 1, where the {origin} value is {}.",
         number::plain(kind.convert(1.0, study.one))
     ))
 }

@@ -22,7 +22,7 @@ pub(crate) const FITTED: &str = "The profiles were fitted to two of each model's
 pub(crate) const METHOD: [&str; 6] = [
     "Each job is 20 small functions. A centralized team (preassigned) gets its tasks up front, and a decentralized team \
      (self_claim) claims them from a board.",
-    "Speedups are over one agent under the same architecture. All figures but the finished runs are means of finished runs.",
+    "Speedups are relative to one agent under the same architecture. All figures but the finished runs are means of finished runs.",
     "A recorded point is the mean of 10 to 21 runs, first within each task suite and then over the suites, so it is noisy too.",
     "The paper's headline figures are quoted from it. The simulated medians are interpolated from the quantiles of each point, \
      which may move them by 5 %.",

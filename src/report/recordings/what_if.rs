@@ -27,6 +27,7 @@ use crate::record::METRICS;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Table};
 use crate::report::sweeps::{rows, sweep_table};
+use crate::report::wording::advice::baseline_in_words;
 use crate::trace::Trace;
 
 /// The assumptions if the work is simulated as segments of recorded length.
@@ -82,7 +83,7 @@ impl WhatIfReport<'_> {
         let run_count =
             if completed == runs { format!("{runs} runs") } else { format!("{completed} of {runs} runs completed") };
         let ranges = if has_ranges { " Brackets are 95 % prediction ranges." } else { "" };
-        format!("{run_count}.{ranges} Speedups are over {}.", result.baseline)
+        format!("{run_count}.{ranges} Speedups are relative to {}.", baseline_in_words(&result.baseline))
     }
 
     /// Describes the recording and its work.

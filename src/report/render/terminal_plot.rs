@@ -8,6 +8,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, SweepResult};
 use crate::report::render::canvas::{COLORS, Canvas, MARKS, painted};
+use crate::report::wording::advice::baseline_in_words;
 
 /// Rows of the drawing.
 const HEIGHT: usize = 14;
@@ -54,7 +55,7 @@ pub fn to_text(sweep: &SweepResult, color: bool) -> String {
         }
     }
 
-    let title = format!("speedup over {}", sweep.baseline);
+    let title = format!("speedup over {}", baseline_in_words(&sweep.baseline));
     format!("{}{}", plot.to_text(&title, "agents", color), legend(sweep, &curves, color))
 }
 

@@ -12,7 +12,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{narrow_table, speedup_title, wide_table};
 use crate::report::sweeps::{sweep_page, sweep_summary};
-use crate::report::wording::advice::above_amdahl;
+use crate::report::wording::advice::{above_amdahl, baseline_in_words};
 use crate::report::wording::conditions;
 use crate::report::{footer, runs::token_parts};
 
@@ -76,7 +76,7 @@ fn add_details(document: &mut Document, answer: &SweepAnswer<'_>, detail: Detail
         "brackets are 95 % confidence intervals of the mean"
     };
     document.paragraphs(answer.tested_assumptions()).paragraphs([sweep_page::endings(sweep) + "."]);
-    document.line(format!("Speedup is over {}; {intervals}.", sweep.baseline));
+    document.line(format!("Speedups are relative to {}; {intervals}.", baseline_in_words(&sweep.baseline)));
 }
 
 /// Adds the table of each curve. If a terminal has no room for all, it gets evenly spaced team sizes,

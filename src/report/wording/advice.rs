@@ -173,6 +173,14 @@ pub(in crate::report) fn baseline_name(is_one_agent: bool) -> &'static str {
     if is_one_agent { "one agent" } else { "the baseline" }
 }
 
+/// Drops the key from a baseline as results store it, such as `solo: one agent alone`.
+pub(in crate::report) fn baseline_in_words(stored: &str) -> &str {
+    match stored.split_once(':') {
+        Some(("self" | "solo", words)) => words.trim_start(),
+        _ => stored,
+    }
+}
+
 /// Compares a speedup with the work-span bound: "speedup 3.10x of at most 4.00x". The interval of the speedup is shown
 /// if its half-width is finite.
 pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> String {

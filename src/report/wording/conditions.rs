@@ -11,7 +11,8 @@ use crate::report::render::number;
 /// This axis is shown as the serial share, which is what `--serial` takes and what the line on the job states.
 pub(in crate::report) const PARALLEL_FRACTION: &str = "parallel_fraction";
 /// Axes whose key does not say what they are.
-const NAMES: [(&str, &str); 5] = [
+const NAMES: [(&str, &str); 6] = [
+    ("escalation.after", "escalation threshold"),
     (PARALLEL_FRACTION, "serial share"),
     ("latency.task", "task time"),
     ("latency.idle", "time of an idle call"),
@@ -131,10 +132,24 @@ fn setting_in_words(setting: &str, space: char) -> String {
     }
 }
 
-/// Returns true if an axis counts something or is a rate, so that "every" cannot precede its name. This is guessed from
-/// the key: a plural such as `slots`, the token count `system`, or a key with the word "per" such as `per_message`.
-pub(in crate::report) fn is_amount(axis: &str) -> bool {
-    axis.ends_with('s') || axis == "system" || axis.split(['_', '.']).any(|word| word == "per")
+/// Returns true if the name of an axis is known to read well after "every". Many keys, such as `escalation.after` or
+/// `slots`, do not.
+pub(in crate::report) fn is_singular_noun(axis: &str) -> bool {
+    const NOUNS: [&str; 12] = [
+        "capacity",
+        "cost",
+        "delay",
+        "latency",
+        "model",
+        "probability",
+        "profile",
+        "rate",
+        "share",
+        "size",
+        "threshold",
+        "time",
+    ];
+    name(axis).rsplit(' ').next().is_some_and(|word| NOUNS.contains(&word))
 }
 
 /// Names one end of a numeric axis, as the words after "with": `shorter tasks`, `more conflicts`.

@@ -96,6 +96,10 @@ pub(crate) fn smaller_teams(summary: &SweepSummary) -> Option<String> {
     let team = summary.logged_team(summary.largest_row()?)?;
     let concurrency = team.log.concurrency?;
     let applies = team.log.may_include_waits() && !team.has_stated_servers && summary.smallest_team()? < concurrency;
-    applies
-        .then(|| format!("If the logged times include queueing, teams of under {concurrency} are faster than shown."))
+    let teams = if concurrency == 2 {
+        "one agent is".to_owned()
+    } else {
+        format!("teams of fewer than {concurrency} agents are")
+    };
+    applies.then(|| format!("If the logged times include queueing, {teams} faster than shown."))
 }

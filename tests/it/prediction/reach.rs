@@ -88,7 +88,7 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     let note = talk.lines().find(|line| line.starts_with("note: ")).expect("four are more than one");
     assert!(note.contains("p was calibrated with 1 agent on 20 tasks with p = "), "{note}");
     assert!(
-        note.contains("outside of this range: 4 agents")
+        note.contains("but is used here with 4 agents")
             && note.contains("not validated on such teams (see brooks validate)"),
         "{note}"
     );
@@ -104,7 +104,7 @@ fn slow_warns_when_a_profile_is_used_outside_its_calibrated_range() {
     assert!(talk.contains("time errors in validations on teams: "), "{talk}");
     let (_, talk) = done(at, &[&["sweep", "paper", "--agents", "1..3", "-r", "5"][..], &four[4..]].concat());
     assert_eq!(talk.lines().filter(|line| line.starts_with("note: p was calibrated")).count(), 1, "{talk}");
-    assert!(talk.contains("outside of this range: up to 3 agents"), "{talk}");
+    assert!(talk.contains("but is used here with up to 3 agents"), "{talk}");
     let (_, talk) = done(at, &[&["run", "paper", "--agents", "1"][..], &four[4..]].concat());
     assert!(!talk.contains("was calibrated"), "{talk}");
     let refused = run(at, &["validate", "--holdout", "runs", "ones", "--update-profile", "p.yaml"]);

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::problem::plural;
+use crate::problem::{listed, plural};
 use crate::simulation::Scenario;
 use crate::team::{Accuracy, Envelope};
 use crate::workload::{Measure, TaskGraph};
@@ -33,8 +33,8 @@ pub fn outside(scenarios: &[&Scenario], context: Option<f64>) -> Option<String> 
             let range = describe_envelope(&learned.envelope);
             let error = describe_known_errors(&with_profile, &learned.accuracy);
             return Some(format!(
-                "{name} was calibrated with {range}; outside of this range: {}; {error}",
-                violations.join(", ")
+                "{name} was calibrated with {range}, but is used here with {}; {error}",
+                listed(&violations)
             ));
         }
     }

@@ -446,8 +446,11 @@ fn advice_across_conditions(view: &SweepView<'_>, advised: &[usize], has_gaps: b
     if has_gaps {
         return format!("Use {team}{ties}.");
     }
-    let every = if axis_names.iter().copied().any(conditions::is_amount) { "every value of" } else { "every" };
-    format!("Use {team} for {every} {conditions} tried{ties}.")
+    if axis_names.iter().copied().all(conditions::is_singular_noun) {
+        return format!("Use {team} for every {conditions} tried{ties}.");
+    }
+    let keys: Vec<String> = axis_names.iter().copied().map(conditions::title).collect();
+    format!("Use {team} for all tested values of {}{ties}.", listed(&keys))
 }
 
 /// Returns the names of the condition axes that the sweep varies, except for `scaling`.

@@ -502,7 +502,9 @@ impl<'a> SweepAnswer<'a> {
         if self.summary().has_different_baselines() {
             notes.push("Each curve's speedup is over its own baseline.".to_owned());
         } else if self.view.sweep.rows.iter().any(|row| row.over_one_agent) && self.summary().follows_laws() {
-            notes.extend(unusual_baseline(self.summary()).map(|baseline| format!("Speedups are over {baseline}.")));
+            notes.extend(
+                unusual_baseline(self.summary()).map(|baseline| format!("Speedups are relative to {baseline}.")),
+            );
         }
         notes.extend(columns::describe_precision(&self.view, is_detailed));
         notes

@@ -10,7 +10,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_page::facets::{Layout, setting};
 use crate::report::sweeps::sweep_page::provenance::Provenance;
 use crate::report::sweeps::sweep_table::unfinished;
-use crate::report::wording::advice::above_amdahl;
+use crate::report::wording::advice::{above_amdahl, baseline_in_words};
 
 /// The assumption behind every sweep.
 pub(super) const SIMULATED_AGENTS: &str =
@@ -186,7 +186,7 @@ pub(super) fn describe_method(sweep: &SweepResult, origin: &Provenance) -> Vec<S
             "{runs}{randomness}. Brackets and whiskers are 95 % confidence intervals of the mean; single runs vary \
              more."
         ),
-        format!("Speedup is over {}, by the same runs.", sweep.baseline),
+        format!("Speedups are relative to {}, on the same random draws.", baseline_in_words(&sweep.baseline)),
     ];
     lines.push(if sweep.scaled {
         // A scaled speedup compares work done per unit of time, and Gustafson's law is the law for such speedups.

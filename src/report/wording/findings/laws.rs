@@ -240,7 +240,7 @@ impl FindingWords<'_> {
         let reason = match self.summary.reason_above_law(curve) {
             Some(cause) if cause.kind.key == "fast_member" => {
                 let baseline = job::first_agent(curve.has_lead);
-                format!(", because speedups are over {baseline}, and other agents are faster")
+                format!(", because speedups are relative to {baseline}, and other agents are faster")
             }
             Some(cause) => format!(", because {}", gain_reason(&cause)),
             None => " here".to_owned(),

@@ -151,20 +151,20 @@ impl WhatIf {
         let per_million = |cost: f64, tokens: u64| 1e6 * cost / tokens.max(1) as f64;
         let [fresh_cost, write_cost, read_cost, output_cost] = bill.parts;
 
-        // Only tool loops reproduce the recorded use of the cache. Otherwise the three kinds of input get one mean
-        // price.
-        let uses_cache = self.has_tool_loops();
-        let mean_input_price = per_million(total - output_cost, used.input());
-        let input_price =
-            |cost: f64, tokens: u64| if uses_cache { per_million(cost, tokens) } else { mean_input_price };
+        // Only tool loops reproduce the recorded use of the cache. Otherwise all input gets one mean price.
+        let mut prices = if self.has_tool_loops() {
+            vec![
+                ("input", per_million(fresh_cost, used.fresh_input)),
+                ("cache_write", per_million(write_cost, used.cache_write + used.cache_write_1h)),
+                ("cached_input", per_million(read_cost, used.cache_read)),
+            ]
+        } else {
+            vec![("input", per_million(total - output_cost, used.input()))]
+        };
+        prices.push(("output", per_million(output_cost, used.output)));
 
-        let prices = [
-            ("input", input_price(fresh_cost, used.fresh_input)),
-            ("cache_write", input_price(write_cost, used.cache_write + used.cache_write_1h)),
-            ("cached_input", input_price(read_cost, used.cache_read)),
-            ("output", per_million(output_cost, used.output)),
-        ];
-        let settings = prices.map(|(key, price)| (format!("prices.{key}"), format!("{price:.6}")));
+        let settings: Vec<_> =
+            prices.iter().map(|(key, price)| (format!("prices.{key}"), format!("{price:.6}"))).collect();
         self.file = self.file.with(&settings)?;
         Ok(())
     }
