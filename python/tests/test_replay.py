@@ -25,7 +25,7 @@ def test_replay_reads_a_frame_and_a_path_alike(frame, tmp_path):
     ]:
         assert (read["summary"]["calls"], read["summary"]["input_tokens"]) == (4, 4000)
         assert read["summary"]["cost"] == pytest.approx(0.024)
-        assert read["text"].startswith("time 12.0 s")
+        assert "took 12.0 s" in read["text"]
 
 
 @pytest.mark.parametrize("function", [brooks.replay, brooks.advise, brooks.load])

@@ -24,6 +24,7 @@ mod rendering;
 mod reruns;
 mod response_search;
 mod run;
+mod run_setting;
 mod selection;
 
 #[doc(hidden)]

@@ -6,16 +6,19 @@ use crate::architecture::TeachingProtocol;
 use crate::commands::answer::Answer;
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
+use crate::commands::run_setting;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::causes::Subject;
-use crate::experiment::{LoggedRun, doubts, solo_baseline};
+use crate::experiment::{Laws, LoggedRun, doubts, solo_baseline};
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{Note, Problems};
-use crate::record::{Ending, Log, RunLanes, Stats, step_outcomes};
+use crate::record::{Ending, LaneSubject, Log, RunLanes, Stats, step_outcomes};
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Audience, RunAdvice};
+use crate::report::diagrams::text_timeline;
 use crate::report::diagrams::timeline::Timeline;
 use crate::report::faults::stall;
+use crate::report::render::lane_chart::LaneChart;
 use crate::report::runs::run::RunReport;
 use crate::report::runs::witness;
 use crate::report::wording::terms::Terms;
@@ -31,6 +34,8 @@ pub struct RunAnswer<'a> {
     /// The run of a workflow by role or by request, once it has been asked for.
     drawn: OnceLock<LoggedRun>,
     pub(crate) report: RunReport,
+    /// True if a narrative takes the place of the lanes.
+    pub(crate) is_narrated: bool,
 }
 
 impl<'a> RunAnswer<'a> {
@@ -66,7 +71,7 @@ impl<'a> RunAnswer<'a> {
             explain_protocol_stall(&mut report, file, &scenario, replication)?;
         }
 
-        Ok(RunAnswer { file, scenario, logged, replication, drawn: OnceLock::new(), report })
+        Ok(RunAnswer { file, scenario, logged, replication, drawn: OnceLock::new(), report, is_narrated: false })
     }
 
     /// Takes Amdahl's p from the task list, as a sweep does, if `job` is that of a real run in rounds.
@@ -74,6 +79,9 @@ impl<'a> RunAnswer<'a> {
     pub fn use_task_list_of(&mut self, job: &Job) {
         if let Some(fraction) = job.session().and_then(|session| session.listed_parallel_fraction(self.file)) {
             self.report.work.parallel_fraction = fraction;
+            if let Some(point) = &mut self.report.point {
+                point.laws.amdahl = Laws::new(&self.report.work, point.agents).amdahl;
+            }
         }
     }
 
@@ -105,7 +113,7 @@ impl<'a> RunAnswer<'a> {
         &self.report
     }
 
-    /// Returns the first line of `brooks run`, which for a stream gives the response time.
+    /// Returns the run in one line, which for a stream gives the response time.
     #[doc(hidden)]
     pub fn headline(&self) -> String {
         self.report.headline(Focus::new(self.file, None).time())
@@ -113,7 +121,25 @@ impl<'a> RunAnswer<'a> {
 
     /// Returns the report together with a diagnosis of the team's bottleneck. The diagnosis takes further runs.
     pub fn diagnosed(&self) -> DiagnosedRun<'_> {
-        DiagnosedRun::new(&self.report, self.file)
+        let mut diagnosed = DiagnosedRun::new(&self.report, self.file);
+        diagnosed.setting = run_setting::describe(self.file, &self.scenario, &self.report);
+        diagnosed.chart = self.lane_chart();
+        diagnosed
+    }
+
+    /// Returns the run in characters. A lesson's protocol and a workflow under load are not drawn this way.
+    fn lane_chart(&self) -> Option<LaneChart> {
+        let LoggedRun { facts, log, .. } = self.drawn();
+        let has_many_requests = log.workflow_lanes().is_some_and(|lanes| lanes.subject == LaneSubject::Request);
+        if has_many_requests || TeachingProtocol::named(&self.scenario.architecture_name).is_some() {
+            return None;
+        }
+
+        let mut chart = text_timeline::chart(facts, log)?;
+        if self.is_narrated {
+            chart.lanes.clear();
+        }
+        Some(chart)
     }
 
     /// Returns the document of `brooks run --format json`. Its key `assumed` is null, because this method makes no
@@ -211,8 +237,18 @@ impl Job {
         let title = self.timeline_title(&run.scenario, terms);
         let timeline = has_timeline.then(|| Timeline::new(&title, &run.drawn().facts, &run.drawn().log, terms));
 
-        let diagnosed = DiagnosedRun::of(report, diagnosis, terms.time);
-        let diagnosed = diagnosed.with_lanes(&RunLanes::new(&run.logged.log));
+        let mut diagnosed = DiagnosedRun::of(report, diagnosis, terms.time);
+        diagnosed.classes = Some(RunLanes::new(&run.logged.log).totals());
+        if audiences.contains(&Audience::People) {
+            diagnosed.chart = run.lane_chart();
+        }
+        if shows_run_report {
+            diagnosed.setting = run_setting::describe(file, &run.scenario, report);
+        }
+        // The user did not write the scenario of a recording, and is told what was read instead.
+        if self.is_recording() {
+            diagnosed.setting.description.clear();
+        }
 
         let doubts = self.doubts_about_run(&run.scenario);
         let advice = RunAdvice { report, diagnosed, workflow, doubts, timeline };

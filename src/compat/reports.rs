@@ -37,7 +37,7 @@ pub mod curve {
 /// The page of `brooks run`.
 pub mod run_page {
     use crate::report::answer_page::AnswerPage;
-    use crate::report::document::{Detail, Report};
+    use crate::report::document::Detail;
     use crate::report::run::RunReport;
 
     /// Returns the page of a run with its timeline, an SVG.

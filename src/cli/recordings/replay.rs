@@ -112,6 +112,7 @@ fn replay_with_lone_durations(console: &Console, args: &ReplayArgs) -> Result<Re
 fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Result<Replayed, Failure> {
     let mut billing = prices::Billing::new(&args.prices)?;
     let mut report = ReplayReport::default();
+    report.omits_lanes = !console.is_prose() && args.page.html.is_none();
     let requires_single_run = args.timeline.is_some() || args.trace_out.is_some();
     let wants_log = requires_single_run || args.page.html.is_some();
     // An exported trace needs the checksums of its source files.

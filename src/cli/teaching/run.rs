@@ -60,6 +60,7 @@ pub(in crate::cli) fn run(
     let mut run = RunAnswer::new(&file, args.replication, repeat(file.seed()))?;
     let job = input.job(file.clone());
     run.use_task_list_of(&job);
+    run.is_narrated = args.narrate;
     if console.is_prose() {
         run.report.anomalies = anomaly_summary(&run.scenario, args, job_flags, &run.logged.log);
     }

@@ -152,7 +152,8 @@ pub(in crate::cli) struct Console {
 
 impl Console {
     pub(in crate::cli) fn new(global: &Global) -> Console {
-        let is_color_disabled = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+        let is_color_disabled = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty())
+            || std::env::var_os("TERM").is_some_and(|terminal| terminal == "dumb");
         let color = match global.color {
             Color::Always => true,
             Color::Never => false,

@@ -32,7 +32,13 @@ impl RunAdvice<'_> {
 impl Report for RunAdvice<'_> {
     fn document(&self, detail: Detail) -> Document {
         if let Some(workflow) = self.workflow.shown() {
-            return workflow.document(detail);
+            let mut document = workflow.document(detail);
+            if let Some(chart) = self.diagnosed.chart.as_ref().filter(|chart| !chart.lanes.is_empty()) {
+                let mut picture = Document::default();
+                picture.gap().line("One simulated run:").lanes(chart.clone());
+                document.insert_after_opening(picture);
+            }
+            return document;
         }
         let mut document = self.diagnosed.document(detail);
         document.paragraphs(sentences(&self.doubts));
@@ -67,7 +73,7 @@ impl Advice for RunAdvice<'_> {
         if let Some(workflow) = self.workflow.shown() {
             return workflow.headline();
         }
-        let mut lines = vec![self.report.verdict()];
+        let mut lines = self.diagnosed.opening();
         lines.extend(sentences(&self.doubts));
         lines
     }

@@ -86,6 +86,7 @@ impl Paint {
         match self {
             Paint::Use(WORK) => SpanClass::Useful.name().to_owned(),
             Paint::Use(index) => use_label(index),
+            Paint::Waste(SpanClass::Wrong) => "wasted: errors".to_owned(),
             Paint::Waste(class) => format!("wasted: {}", class.name()),
             Paint::Conflict(effect) => format!("wasted: {}", effect.name()),
             Paint::LostUpdate => "overwritten and not repeated".to_owned(),

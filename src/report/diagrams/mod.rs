@@ -7,6 +7,7 @@ pub(crate) mod race;
 pub(super) mod space_time;
 mod step_tasks;
 pub mod task_graph;
+pub(crate) mod text_timeline;
 pub mod timeline;
 mod timeline_legend;
 pub(super) mod timeline_marks;

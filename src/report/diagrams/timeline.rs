@@ -230,7 +230,7 @@ mod tests {
         assert!(svg.contains(">bo &amp; &lt;co&gt;</text>"));
         assert!(svg.contains("<title>parse: 0 s to 12.4 s (wasted: duplicated)</title>"));
         assert!(svg.contains("<title>読む &quot;docs&quot;: 12.4 s to 15.0 s (wasted: interrupted)</title>"));
-        assert!(svg.contains("<title>lint: 12.4 s to 15.4 s (wasted: wrong)</title>"));
+        assert!(svg.contains("<title>lint: 12.4 s to 15.4 s (wasted: errors)</title>"));
         assert!(svg.contains("<title>waiting: queue: 15.4 s to 16.0 s</title>"));
         // Two useful steps, a queue, an idle call, and three waits at the barrier.
         for (class, bars) in [("p0", 2), ("p6", 1), ("p2", 1), ("p7", 3)] {

@@ -3,6 +3,7 @@
 //! A document is rendered as terminal text, as Markdown or as a "page", which is an HTML file. The "answer" is the
 //! opening text of a report, which states its main result.
 
+use crate::report::render::lane_chart::LaneChart;
 use crate::report::render::script::PageScript;
 use crate::report::render::table::Table;
 
@@ -40,6 +41,8 @@ pub(super) enum Block {
     Labelled(Vec<(&'static str, String)>),
     /// Trusted SVG or HTML, which only a page shows.
     Figure(Markup),
+    /// A timeline in characters. A page has a picture instead, and shows only the shares of time.
+    Lanes(LaneChart),
     /// Lines whose spacing matters.
     Verbatim(String),
     /// An empty line on a terminal.
@@ -153,6 +156,12 @@ impl Document {
         self.paragraphs(texts);
         self.blocks.extend(rest);
         self
+    }
+
+    /// Puts all blocks of another document directly after the opening text.
+    pub(crate) fn insert_after_opening(&mut self, other: Document) {
+        let start = self.opening_length();
+        self.blocks.splice(start..start, other.blocks);
     }
 
     /// Returns the number of blocks in the opening text.
@@ -301,6 +310,11 @@ impl Document {
     pub(crate) fn script(&mut self, script: PageScript) -> &mut Document {
         self.script = Some(script);
         self
+    }
+
+    /// Adds a timeline in characters, which a terminal fits to its width.
+    pub(crate) fn lanes(&mut self, chart: LaneChart) -> &mut Document {
+        self.push(Block::Lanes(chart))
     }
 
     /// Adds text in a fixed-width font: a character plot, a transcript or a file.

@@ -46,6 +46,7 @@ impl Document {
                 Block::Figure(Markup { heading, html, .. }) => {
                     writeln!(body, "<h2>{}</h2>\n<figure>{html}</figure>", escaped(heading))
                 }
+                Block::Lanes(chart) => body.write_str(&list(&chart.share_items(), &ListStyle::Labelled(chart.caption))),
                 Block::Verbatim(text) => {
                     let lines: Vec<String> = text.lines().map(escaped).collect();
                     writeln!(body, "<pre class=\"wide\" tabindex=\"0\">{}</pre>", lines.join("\n"))

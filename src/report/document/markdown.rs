@@ -1,7 +1,7 @@
 //! A document as Markdown.
 
 use crate::report::document::blocks::{Block, Document, ListStyle, Tone, with_label, without_columns};
-use crate::report::render::table::markdown;
+use crate::report::render::table::{TERMINAL_WIDTH, markdown};
 
 impl Document {
     /// Returns Markdown in which all text stays text.
@@ -25,6 +25,7 @@ impl Document {
                     parts.extend(lines.iter().map(|(label, text)| markdown(&with_label(label, text))));
                 }
                 Block::Table { table, caption, .. } => parts.extend([markdown(caption), table.to_markdown()]),
+                Block::Lanes(chart) => parts.push(fenced(&chart.to_text(false, TERMINAL_WIDTH))),
                 Block::Verbatim(text) => parts.push(fenced(text)),
                 Block::Figure(_) | Block::Gap => {}
             }

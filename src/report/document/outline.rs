@@ -24,6 +24,7 @@ impl Document {
                     page.tables.push((if caption.is_empty() { section.clone() } else { caption }, table));
                 }
                 Block::Figure(Markup { heading, html, .. }) => page.pictures.push((heading, html)),
+                Block::Lanes(chart) => page.method.extend(chart.share_items()),
                 Block::Gap => {}
             }
         }

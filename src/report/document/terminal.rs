@@ -88,6 +88,7 @@ impl Document {
                     }
                     out.push_str(&table_text(table, fit, color, table_width, detail.columns));
                 }
+                Block::Lanes(chart) => out.push_str(&chart.to_text(color, width)),
                 Block::Figure(_) => {}
                 Block::Verbatim(text) => push_lines(&mut out, text.lines()),
                 Block::Gap => out.push('\n'),

@@ -69,6 +69,8 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
         "Largest use of time that is not work, with its share of the team's time. It need not be the bottleneck.",
         &["time budget"],
     ),
+    ("useful", "Time spent on work whose result was kept.", &["wasted", "time budget"]),
+    ("wasted", "Time spent on errors, conflicts, duplicated work or interrupted work.", &["useful", "time budget"]),
     ("noticed", "Conflicts that a check, a test or the author found during the run.", &["conflict"]),
     ("tests failed", "Number of test runs that failed.", &["rework"]),
     ("blocked claims", "Claims of tasks whose dependencies were not done.", &["claim"]),

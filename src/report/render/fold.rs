@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr;
 
 /// The further lines of a folded line are indented by this much more than the first.
 const HANGING_INDENT: &str = "  ";
-/// Two or more spaces separate the phrases of a line, as in `calls 27    tests failed 3`.
+/// Two or more spaces separate the phrases of a line, as in `useful  42 %`.
 const PHRASE_GAP: &str = "  ";
 
 /// A part of a line that is never broken, with the spaces before it.

@@ -1,14 +1,10 @@
-//! The time budget of a run, as text and as JSON: how the total time of all agents divides into activities.
-
-use std::fmt::Write as _;
+//! The time budget of a run as JSON: how the total time of all agents divides into activities.
 
 use serde_json::{Map, Value};
 
 use crate::engine::Time;
-use crate::record::{ClassTimes, ConflictEffect, Metrics, NAMED_QUEUES, RunLanes, SpanClass, WaitingByCause};
+use crate::record::{ClassTimes, NAMED_QUEUES, SpanClass, WaitingByCause};
 use crate::report::json_seconds;
-use crate::report::render::number;
-use crate::report::wording::time_uses::limits_of_run;
 
 /// Returns the waiting by cause as JSON, with the queues named after their resources. The key `unknown_s` appears only
 /// if it is not zero, which happens only in recordings.
@@ -39,51 +35,6 @@ fn queues_json(waiting: &WaitingByCause, queues: &[String]) -> Value {
     document.into()
 }
 
-/// Returns the time budget of a run: a line of all parts, and one of the causes of waiting, the largest first.
-pub(in crate::report) fn budget_lines(run: &Metrics, queues: &[String]) -> String {
-    let budget = &run.budget;
-    let whole = budget.total().as_secs();
-    if whole <= 0.0 {
-        return format!("  agent-time {}\n", budget.total());
-    }
-
-    let shares = budget.parts().map(|(name, time)| format!("{name} {}", number::percent(time.as_secs() / whole)));
-    let mut text = format!("  agent-time {}    {}\n", budget.total(), shares.join("   "));
-    let time_uses = limits_of_run(run, queues);
-    let waits: Vec<String> = time_uses
-        .iter()
-        .filter(|time_use| time_use.is_waiting && time_use.share > 0.0)
-        .map(|wait| format!("{} {}", wait.short, number::percent(wait.share)))
-        .collect();
-    if !waits.is_empty() {
-        let _ = writeln!(text, "  waiting {}    {}", budget.waiting, waits.join("   "));
-    }
-    text
-}
-
-/// Returns the line that divides the lost time and the rework of a run into their classes, or `None` without waste.
-pub(in crate::report) fn waste_line(lanes: &RunLanes) -> Option<String> {
-    let classes = lanes.totals();
-    if classes.waste() == Time::ZERO {
-        return None;
-    }
-
-    let mut parts = Vec::new();
-    for class in SpanClass::WASTE {
-        if class == SpanClass::Overwritten {
-            parts.extend(ConflictEffect::ALL.map(|effect| (effect.name(), lanes.time_in_conflict(effect))));
-        } else {
-            parts.push((class.name(), classes.get(class)));
-        }
-    }
-    parts.retain(|&(_, time)| time > Time::ZERO);
-
-    let whole = classes.total().as_secs();
-    let shares: Vec<String> =
-        parts.iter().map(|(name, time)| format!("{name} {}", number::percent(time.as_secs() / whole))).collect();
-    Some(format!("  wasted {}    {}\n", classes.waste(), shares.join("   ")))
-}
-
 /// Returns the seconds in each class.
 pub(in crate::report) fn classes_json(classes: ClassTimes) -> Value {
     let mut document = Map::new();
@@ -96,7 +47,7 @@ pub(in crate::report) fn classes_json(classes: ClassTimes) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::{TimeBudget, WaitCause};
+    use crate::record::{Metrics, TimeBudget, WaitCause};
 
     fn run() -> Metrics {
         let seconds = |s: u64| Time::from_us(s * 1_000_000);
@@ -106,21 +57,6 @@ mod tests {
         }
         budget.set_waiting(seconds(30));
         Metrics { budget, ..Metrics::default() }
-    }
-
-    #[test]
-    fn budget_lists_causes_of_waiting_by_size() {
-        let queues = ["tests", "review"].map(str::to_owned);
-        let expected =
-            "  agent-time 1m 40s    work 60 %   service 10 %   coordination 0 %   waiting 30 %   lost 0 %   rework 0 %
-  waiting 30.0 s    lock 15 %   queue review 10 %   queue tests 5 %
-";
-        assert_eq!(budget_lines(&run(), &queues), expected);
-        let mut busy = run();
-        busy.budget.waiting = Time::ZERO;
-        busy.budget.waiting_by_cause = WaitingByCause::default();
-        assert_eq!(budget_lines(&busy, &queues).lines().count(), 1);
-        assert_eq!(budget_lines(&Metrics::default(), &[]), "  agent-time 0 s\n");
     }
 
     #[test]

@@ -1,16 +1,25 @@
-//! The report of a run together with the diagnosis of its team.
+//! The screen of a run: the answer, the job, the lanes, the counts, and what holds the team back.
 
 use serde_json::Value;
 
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::problem::Note;
-use crate::record::{ClassTimes, RunLanes};
+use crate::record::{ClassTimes, Ending, IncidentKind, Metrics};
 use crate::report::document::{Detail, Document, Report};
+use crate::report::footer;
+use crate::report::render::lane_chart::LaneChart;
 use crate::report::render::table::TERMINAL_WIDTH;
-use crate::report::runs::budget::{classes_json, waste_line};
+use crate::report::runs::budget::classes_json;
+use crate::report::runs::counts::{self, LabelledLine};
+use crate::report::runs::law_line::{LawLine, room_for_team};
+use crate::report::runs::losses::TeamLosses;
+use crate::report::runs::opening::Opening;
 use crate::report::runs::run::RunReport;
-use crate::report::wording::{causes, findings};
+use crate::report::runs::setting::RunSetting;
+use crate::report::runs::token_parts;
+use crate::report::wording::conditions::capitalised;
+use crate::report::wording::{causes, findings, incidents};
 
 /// What `brooks run` prints: one run, and what holds its team back.
 pub struct DiagnosedRun<'a> {
@@ -19,18 +28,14 @@ pub struct DiagnosedRun<'a> {
     /// The time by which the team is judged.
     time: TimeMetric,
     /// The time of the agents by class of activity. It is known only if the run was logged.
-    classes: Option<ClassTimes>,
-    /// The line on wasted time, if the run was logged and has any.
-    waste: Option<String>,
+    pub(crate) classes: Option<ClassTimes>,
+    pub(crate) chart: Option<LaneChart>,
+    pub(crate) setting: RunSetting,
 }
 
 impl<'a> DiagnosedRun<'a> {
     pub(crate) fn of(report: &'a RunReport, diagnosis: Option<Diagnosis>, time: TimeMetric) -> DiagnosedRun<'a> {
-        DiagnosedRun { report, diagnosis, time, classes: None, waste: None }
-    }
-
-    pub(crate) fn with_lanes(self, lanes: &RunLanes) -> DiagnosedRun<'a> {
-        DiagnosedRun { classes: Some(lanes.totals()), waste: waste_line(lanes), ..self }
+        DiagnosedRun { report, diagnosis, time, classes: None, chart: None, setting: RunSetting::default() }
     }
 
     /// Returns the bottleneck and the remedies that helped, one per line.
@@ -62,21 +67,114 @@ impl<'a> DiagnosedRun<'a> {
     pub(crate) fn picture(&self) -> Option<(String, String)> {
         Some((causes::HEADING.to_owned(), causes::picture(self.diagnosis.as_ref()?)?))
     }
+
+    /// Returns the lines of the answer.
+    pub(crate) fn opening(&self) -> Vec<String> {
+        Opening { report: self.report, setting: &self.setting, time: self.time, is_overloaded: self.is_overloaded() }
+            .lines()
+    }
+
+    fn is_overloaded(&self) -> bool {
+        self.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.enough_agents.is_some())
+    }
+
+    fn shows_tokens(&self) -> bool {
+        !self.setting.assumes_tokens && !self.setting.assumes_task_size
+    }
+
+    fn count_lines(&self, detail: Detail) -> Vec<LabelledLine> {
+        let run = &self.report.run;
+        let served_calls = run.llm_calls.saturating_sub(run.incidents.of(IncidentKind::RetriesExhausted));
+        let mut lines = vec![counts::calls(&Metrics { llm_calls: served_calls, ..*run }, self.shows_tokens())];
+        if !detail.is_screen() {
+            lines.extend(self.detail_lines());
+        }
+        lines.extend(counts::rounds(run));
+        lines.extend(counts::messages(run));
+
+        let mut events = Vec::new();
+        // On a screen, the legend already gives the time that noticed conflicts have taken.
+        if !detail.is_screen() {
+            events.push((run.conflicts_noticed, "noticed conflict"));
+        }
+        events.push((run.conflicts.saturating_sub(run.conflicts_noticed), "unnoticed conflict"));
+        if self.setting.has_tests {
+            events.push((run.failed_tests, "failed test"));
+        }
+        events.extend([(run.lost_claims, "lost claim"), (run.temporal_violations, "blocked claim")]);
+        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents)));
+        lines
+    }
+
+    fn detail_lines(&self) -> Vec<LabelledLine> {
+        let report = self.report;
+        let mut lines = Vec::new();
+        if self.shows_tokens() {
+            let cost = report.bill.and_then(|bill| counts::cost_by_token(bill.map(|(_, cost)| cost)));
+            lines.extend(cost.map(|text| ("Cost", text)));
+            if report.run.ending == Ending::Completed
+                && let Some(alone) = report.completed_alone()
+            {
+                lines.extend(token_parts::of_run(&report.run, alone).map(|text| ("Tokens", text)));
+            }
+        }
+        if report.run.agents > 1 {
+            lines.push(("Architecture", report.protocol.clone()));
+        }
+        lines
+    }
+
+    /// Returns the warnings on a stream, and the reason why no bottleneck is named.
+    fn remarks(&self, detail: Detail) -> Vec<String> {
+        let mut remarks = Vec::new();
+        if self.time == TimeMetric::Response && !self.is_overloaded() {
+            remarks.extend(self.report.unsettled_warning().map(|warning| warning.text().to_owned()));
+        }
+
+        let Some(diagnosis) = &self.diagnosis else { return remarks };
+        remarks.extend(diagnosis.stream.as_ref().map(|warning| warning.text().to_owned()));
+        // That a team has no bottleneck is left to verbose output, unless it was not studied or its runs fail.
+        let is_ordinary_diagnosis = diagnosis.runs > 0 && diagnosis.goal() == RemedyGoal::Time;
+        if detail.is_verbose || !is_ordinary_diagnosis {
+            remarks.extend(causes::without_bottleneck(diagnosis, ""));
+        }
+        remarks
+    }
 }
 
 impl Report for DiagnosedRun<'_> {
     fn document(&self, detail: Detail) -> Document {
-        let mut lines = self.causes();
-        if let Some(diagnosis) = &self.diagnosis {
-            // That a team has no bottleneck is normally left to verbose output. The note is always shown if the
-            // diagnosis made no runs, or if its goal is something other than saving time.
-            let is_ordinary_diagnosis = diagnosis.runs > 0 && diagnosis.goal() == RemedyGoal::Time;
-            if detail.is_verbose || !is_ordinary_diagnosis {
-                lines.extend(causes::without_bottleneck(diagnosis, ""));
+        let report = self.report;
+        let mut document = Document::titled(format!("{}: one run", report.scenario));
+        document.wrapped_headline(self.opening()).gap().paragraphs(&self.setting.description).end_section();
+        if let Some(chart) = &self.chart {
+            document.lanes(chart.clone()).gap();
+        }
+
+        let mut lines = self.count_lines(detail);
+        let mut quotes_serial_share = false;
+        if self.time == TimeMetric::Makespan && !self.setting.is_teaching_protocol && !self.setting.has_one_task {
+            lines.extend(room_for_team(report));
+            if let Some(law) = LawLine::new(report, &self.setting) {
+                quotes_serial_share = self.setting.states_serial_share && !law.is_exceeded();
+                lines.push(law.line());
             }
         }
-        let is_overloaded = self.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.enough_agents.is_some());
-        self.report.document_with(lines, self.time, is_overloaded, self.waste.as_deref(), detail)
+
+        let losses = self.diagnosis.as_ref().map(|diagnosis| TeamLosses {
+            diagnosis,
+            agents: report.run.agents,
+            shows_spending: self.shows_tokens(),
+            quotes_serial_share,
+        });
+        lines.extend(losses.iter().flat_map(|losses| losses.lines(detail)));
+        document.labelled_lines(lines).gap().paragraphs(self.remarks(detail));
+
+        // These lines hold commands, which must not be broken.
+        document.lines(losses.iter().flat_map(TeamLosses::remedies));
+        document.lines(report.anomalies.as_deref().map(capitalised));
+        document.end_section().footer(&footer(report.seed, &report.command));
+        document
     }
 
     fn json(&self) -> Value {
@@ -85,5 +183,24 @@ impl Report for DiagnosedRun<'_> {
 
     fn csv(&self) -> String {
         self.report.to_csv()
+    }
+}
+
+impl RunReport {
+    /// Returns text for a terminal. [`DiagnosedRun`] adds what holds the team back.
+    pub fn to_text(&self) -> String {
+        self.document(Detail::terminal(TERMINAL_WIDTH)).to_text(false, TERMINAL_WIDTH)
+    }
+
+    /// Returns Markdown: verdict, main figures, command.
+    pub fn to_markdown(&self) -> String {
+        self.document(Detail::MARKDOWN).to_markdown()
+    }
+
+    /// Returns the screen without the parts that need the run's log, its scenario or further runs.
+    pub(crate) fn document(&self, detail: Detail) -> Document {
+        let mut document = DiagnosedRun::of(self, None, TimeMetric::Makespan).document(detail);
+        document.paragraphs([capitalised(&self.limits()) + "."]).gap();
+        document
     }
 }

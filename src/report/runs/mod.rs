@@ -2,10 +2,15 @@
 
 pub mod attribution;
 pub(super) mod budget;
+pub(super) mod counts;
 pub(crate) mod delay;
 pub(super) mod diagnosed_run;
+mod law_line;
+mod losses;
+mod opening;
 pub(super) mod reached_limit;
 pub mod run;
 pub(super) mod run_verdict;
+pub(crate) mod setting;
 pub(super) mod token_parts;
 pub mod witness;

@@ -1,25 +1,20 @@
-//! Report of `brooks run`: verdict, where the time went, figures, command.
+//! The figures of one run, as JSON and CSV. `diagnosed_run.rs` lays out its screen.
 //!
 //! The run is compared with a *baseline*, which is one agent alone on the same work, and with the bounds on the speedup
-//! that follow from the task graph. The *answer* is the group of lines that opens the report.
+//! that follow from the task graph.
 
 use serde_json::{Map, Value};
 
 use crate::engine::Time;
-use crate::experiment::advice::TimeMetric;
 use crate::experiment::work_bounds::SerialShare;
 use crate::experiment::{Laws, PointResult, WorkBounds, sweep};
 use crate::record::{Ending, INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
-use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
-use crate::report::render::wrap::wrapped;
-use crate::report::runs::budget::{budget_lines, waiting_json};
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::runs::budget::waiting_json;
 use crate::report::runs::reached_limit::{ReachedLimit, certain_failure};
-use crate::report::wording::advice::baseline_name;
-use crate::report::wording::incidents;
 use crate::report::wording::time_uses::{limits_of_run, where_time_went};
-use crate::report::{footer, json_interval, json_number, preamble, runs::token_parts};
+use crate::report::{json_interval, json_number, preamble, runs::token_parts};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -42,7 +37,7 @@ pub struct RunReport {
     pub alone: Option<Metrics>,
     /// The name of the baseline in JSON and CSV: `self` or `solo`.
     pub baseline: String,
-    /// The baseline in words. Reports print this text after "speedup over".
+    /// The baseline in words.
     pub over: String,
     /// The architecture's name together with the parameters that the scenario gives it.
     pub protocol: String,
@@ -109,113 +104,8 @@ impl RunReport {
         }
     }
 
-    /// Returns text for a terminal.
-    pub fn to_text(&self) -> String {
-        self.document(Detail::terminal(TERMINAL_WIDTH)).to_text(false, TERMINAL_WIDTH)
-    }
-
-    /// Returns the lines of the answer: the verdict, the comparison with the baseline, the mean of all runs, the
-    /// `causes` and the advice. `time_metric` selects whether the verdict is on the response time or on the makespan.
-    pub(in crate::report) fn answer(
-        &self,
-        causes: Vec<String>,
-        time_metric: TimeMetric,
-        is_overloaded: bool,
-    ) -> Vec<String> {
-        let response_verdict = if time_metric == TimeMetric::Response { self.response(is_overloaded) } else { None };
-        let mut lines = Vec::new();
-        if let Some(verdict) = response_verdict {
-            lines.push(verdict);
-            if !is_overloaded {
-                lines.extend(self.steady_state().or_else(|| self.all_runs(time_metric)));
-                lines.extend(self.unsettled_warning().map(|warning| warning.text().to_owned()));
-            }
-        } else {
-            lines.push(self.verdict());
-            lines.extend(self.comparison());
-            lines.extend(self.all_runs(TimeMetric::Makespan));
-        }
-        lines.extend(causes);
-        lines.extend(self.advice());
-        lines
-    }
-
-    /// Returns the first line of the answer.
-    pub(crate) fn headline(&self, time_metric: TimeMetric) -> String {
-        // The answer always starts with a verdict, so it is never empty.
-        let is_overloaded = false;
-        self.answer(Vec::new(), time_metric, is_overloaded).swap_remove(0)
-    }
-
-    /// Builds the document. `causes` are further lines of the answer. `waste` is the line on wasted time, if any.
-    pub(in crate::report) fn document_with(
-        &self,
-        causes: Vec<String>,
-        time_metric: TimeMetric,
-        is_overloaded: bool,
-        waste: Option<&str>,
-        detail: Detail,
-    ) -> Document {
-        let mut document = Document::titled(format!("{}: one run", self.scenario));
-        document.headline(self.answer(causes, time_metric, is_overloaded)).gap();
-        if detail.is_page() {
-            document.table(self.figures_by_row(), TableFit::Whole);
-        } else if !detail.is_terminal() {
-            let mut table = self.table();
-            table.retain(|column, _| MAIN.contains(&column.key.as_str()));
-            document.table(table, TableFit::Whole);
-        }
-
-        let mut details =
-            vec![budget_lines(&self.run, &self.queues) + waste.unwrap_or_default(), wrapped(&self.figures())];
-        details.extend(self.remarks());
-        details.extend(detail.is_page().then(|| format!("one run; speedup over {}", self.over)));
-        document.line(self.limits()).details(details);
-        document.gap().footer(&footer(self.seed, &self.command));
-        document
-    }
-
-    /// Builds a table with one row for each of the main figures.
-    fn figures_by_row(&self) -> Table {
-        let mut table = Table::new(vec![Column::text("figure", "figure"), Column::number("value", "value")]);
-        let all = self.table();
-        for (column, cell) in all.columns().iter().zip(all.rows().iter().flatten()) {
-            let is_priced = column.key != "cost" || self.has_prices;
-            if is_priced && MAIN.contains(&column.key.as_str()) {
-                let quality = self.run.quality;
-                let is_quality = column.key == "quality";
-                let cell = if is_quality { Cell::number(quality, number::percent(quality)) } else { cell.clone() };
-                table.push(vec![Cell::text(column.title.clone()), cell]);
-            }
-        }
-        table
-    }
-
-    /// Returns the lines on cost, tokens, incidents and anomalies.
-    fn remarks(&self) -> Vec<String> {
-        let lines =
-            [self.cost_line(), self.token_line(), incidents::of_run(&self.run.incidents), self.anomalies.clone()];
-        lines.into_iter().flatten().map(|line| format!("  {line}")).collect()
-    }
-
-    /// Returns one line: the cost by kind of token.
-    fn cost_line(&self) -> Option<String> {
-        let parts = self.bill.as_ref()?.iter().filter(|(_, cost)| *cost > 0.0);
-        let parts: Vec<String> = parts.map(|(name, cost)| format!("{name} {}", number::money(*cost))).collect();
-        (!parts.is_empty()).then(|| format!("cost {}: {}", number::money(self.run.cost), parts.join(", ")))
-    }
-
-    /// Returns one line that compares a team's tokens with the baseline's. Returns `None` for a run of one agent, or
-    /// unless both runs completed.
-    fn token_line(&self) -> Option<String> {
-        if self.run.ending != Ending::Completed {
-            return None;
-        }
-        token_parts::of_run(&self.run, self.completed_alone()?)
-    }
-
     /// Returns the baseline run if it completed and this run has more than one agent.
-    fn completed_alone(&self) -> Option<&Metrics> {
+    pub(super) fn completed_alone(&self) -> Option<&Metrics> {
         self.alone.as_ref().filter(|alone| self.run.agents > 1 && alone.ending == Ending::Completed)
     }
 
@@ -234,69 +124,6 @@ impl RunReport {
         };
         let advice = self.certain_failure.or(limit_advice)?;
         Some(format!("what would help: {advice}"))
-    }
-
-    /// Returns the main figures of the run as short phrases, such as `calls 120`.
-    fn figures(&self) -> Vec<String> {
-        let run = &self.run;
-        let mut figures = Vec::new();
-        if run.rounds > 0 {
-            figures.push(format!("rounds {} ({} idle)", run.rounds, run.idle_rounds));
-        }
-        figures.push(format!("calls {}", number::count(u64::from(run.llm_calls))));
-        figures.push(self.token_figure());
-        figures.extend(self.count_figures());
-        if run.quality < 1.0 {
-            figures.push(format!("quality {}", number::percent(run.quality)));
-        }
-        figures
-    }
-
-    /// Returns the tokens, and their cost if they have prices: `tokens 31 k in, 850 out ($0.11; one agent $0.05)`.
-    fn token_figure(&self) -> String {
-        let input = number::tokens(self.run.input_tokens as f64);
-        let output = number::tokens(self.run.output_tokens as f64);
-        let tokens = format!("tokens {input} in, {output} out");
-        if !self.has_prices {
-            return tokens;
-        }
-
-        let baseline_cost = match self.completed_alone() {
-            Some(alone) => format!("; {} {}", baseline_name(alone.agents <= 1), number::money(alone.cost)),
-            None => String::new(),
-        };
-        format!("{tokens} ({}{baseline_cost})", number::money(self.run.cost))
-    }
-
-    /// Returns a phrase for each kind of event that occurred, such as `conflicts 5 (3 noticed)`.
-    fn count_figures(&self) -> Vec<String> {
-        let run = &self.run;
-        let unnoticed_note = if run.conflicts_noticed < run.conflicts {
-            format!(" ({} noticed)", number::count(u64::from(run.conflicts_noticed)))
-        } else {
-            String::new()
-        };
-        // A broadcast is sent once, but each of its copies can be lost.
-        let copies_note = if run.deliveries > u64::from(run.messages_sent) {
-            format!(" ({} counting each recipient)", number::count(run.deliveries))
-        } else {
-            String::new()
-        };
-        let counts = [
-            ("messages", run.messages_sent, copies_note.as_str()),
-            ("lost claims", run.lost_claims, ""),
-            ("blocked claims", run.temporal_violations, ""),
-            ("conflicts", run.conflicts, unnoticed_note.as_str()),
-            ("tests failed", run.failed_tests, ""),
-        ];
-
-        let mut figures = Vec::new();
-        for (name, count, note) in counts {
-            if count > 0 {
-                figures.push(format!("{name} {}{note}", number::count(u64::from(count))));
-            }
-        }
-        figures
     }
 
     /// Returns a JSON document.
@@ -407,11 +234,6 @@ impl RunReport {
         self.table().to_csv()
     }
 
-    /// Returns Markdown: verdict, main figures, command.
-    pub fn to_markdown(&self) -> String {
-        self.document(Detail::MARKDOWN).to_markdown()
-    }
-
     pub(in crate::report) fn laws(&self) -> Laws {
         Laws::new(&self.work, self.run.agents)
     }
@@ -421,21 +243,6 @@ impl RunReport {
         let alone = self.alone.as_ref().filter(|alone| alone.ending == Ending::Completed)?;
         let is_comparable = self.run.ending == Ending::Completed && self.run.makespan > Time::ZERO;
         is_comparable.then(|| alone.makespan.as_secs() / self.run.makespan.as_secs())
-    }
-}
-
-impl Report for RunReport {
-    fn document(&self, detail: Detail) -> Document {
-        let is_overloaded = false;
-        self.document_with(Vec::new(), TimeMetric::Makespan, is_overloaded, None, detail)
-    }
-
-    fn json(&self) -> Value {
-        self.to_json()
-    }
-
-    fn csv(&self) -> String {
-        self.to_csv()
     }
 }
 
@@ -464,21 +271,6 @@ fn metrics_json(metrics: Vec<&Metric>, run: &Metrics) -> Value {
     let pairs = metrics.into_iter().map(|metric| (metric.name.to_owned(), json_number((metric.of)(run))));
     Value::from(pairs.collect::<Map<_, _>>())
 }
-
-/// The keys of the main columns, which are shown in Markdown and on the page of a run.
-const MAIN: [&str; 11] = [
-    "architecture",
-    "agents",
-    "ending",
-    "makespan_s",
-    "speedup",
-    "amdahl_bound",
-    "llm_calls",
-    "input_tokens",
-    "output_tokens",
-    "cost",
-    "quality",
-];
 
 /// Returns a readable title for the most common metrics, and the name itself for any other metric.
 pub(crate) fn title(name: &str) -> &str {
@@ -585,18 +377,17 @@ mod tests {
     }
 
     #[test]
-    fn text_report_shows_the_verdict_the_time_budget_and_the_command_to_repeat() {
+    fn text_report_shows_the_answer_the_counts_and_the_command_to_repeat() {
         let expected = format!(
             "\
-done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35x of at most 4.00x
-baseline: one agent alone takes 2m 31s in this run; Amdahl's law (p = 0.9) predicts a speedup of 3.08x
+In this run, 4 agents take 1m 52s and cost $1.11. One agent takes 2m 31s and costs $0.42.
 
-where the time went: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
-  agent-time 7m 28s    work 31 %   service 4 %   coordination 6 %   waiting 33 %   lost 21 %   rework 4 %
-  waiting 2m 30s    barrier 25 %   queue tests 9 %
-  rounds 9 (1 idle)    calls 36    tokens 214 k in, 31 k out ($1.11; one agent $0.42)    lost claims 10
-  conflicts 17 (12 noticed)    tests failed 6
-  tokens: 2.46 x one agent (reading 41 k, history 60 k)
+Calls         36, with 214 k tokens in and 31 k out.
+Rounds        9, of which 1 completed no task.
+Incidents     5 unnoticed conflicts and 10 lost claims.
+Amdahl's law  In this run 4 agents reach 1.35x of the law's 3.08x (44 %).
+
+Where the time went: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %.
 
 seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture self_claim --seed 42
 ",
@@ -660,6 +451,6 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         let csv = report().to_csv();
         assert!(csv.starts_with("scenario,architecture,agents,ending,makespan_s,rounds,"));
         assert!(csv.lines().nth(1).is_some_and(|row| row.starts_with("paper-p09,self_claim,4,completed,112,9,1,36,")));
-        assert!(report().to_markdown().contains("|   time |"));
+        assert!(report().to_markdown().starts_with("**In this run, 4 agents take 1m 52s"));
     }
 }

@@ -18,6 +18,10 @@ const PARTS: [(&str, &str); 4] = [
 
 /// Returns `tokens: 2.3 x one agent (reading 41 k, history 60 k)`. Parts of zero are left out.
 pub(in crate::report) fn line(multiplier: f64, baseline: &str, parts: TokenParts) -> String {
+    format!("tokens: {} x {baseline}{}", number::significant(multiplier), explanation(multiplier, parts))
+}
+
+fn explanation(multiplier: f64, parts: TokenParts) -> String {
     let mut phrases = Vec::new();
     for ((name, _), tokens) in PARTS.iter().zip(parts) {
         if tokens > 0.0 {
@@ -27,7 +31,7 @@ pub(in crate::report) fn line(multiplier: f64, baseline: &str, parts: TokenParts
 
     let breakdown = if phrases.is_empty() { String::new() } else { format!(" ({})", phrases.join(", ")) };
     let reason = if multiplier < 1.0 { "; the team makes fewer calls or resends less history" } else { "" };
-    format!("tokens: {} x {baseline}{breakdown}{reason}", number::significant(multiplier))
+    breakdown + reason
 }
 
 /// Compares a point with its baseline. Returns `None` for one agent, or if there is no baseline that uses tokens.
@@ -44,7 +48,9 @@ pub(in crate::report) fn of_point(row: &PointResult) -> Option<String> {
 pub(in crate::report) fn of_run(run: &Metrics, alone: &Metrics) -> Option<String> {
     let parts = [run.reading_tokens, run.briefing_tokens, run.message_tokens, run.history_tokens];
     let baseline = baseline_name(alone.agents <= 1);
-    multiplier(run, alone).map(|multiplier| line(multiplier, baseline, parts.map(|tokens| tokens as f64)))
+    let multiplier = multiplier(run, alone)?;
+    let explanation = explanation(multiplier, parts.map(|tokens| tokens as f64));
+    Some(format!("{} times as many as {baseline}{explanation}.", number::significant(multiplier)))
 }
 
 /// Tokens of a run over those of one agent alone.
@@ -69,10 +75,10 @@ mod tests {
             ..Metrics::default()
         };
         let alone = Metrics { input_tokens: 90_000, output_tokens: 10_000, ..Metrics::default() };
-        let expected = "tokens: 2.30 x one agent (reading 41 k, briefing 8.0 k, history 60 k)";
+        let expected = "2.30 times as many as one agent (reading 41 k, briefing 8.0 k, history 60 k).";
         assert_eq!(of_run(&run, &alone).as_deref(), Some(expected));
         assert_eq!(of_run(&run, &Metrics::default()), None);
-        assert_eq!(of_run(&alone, &alone).as_deref(), Some("tokens: 1.00 x one agent"));
+        assert_eq!(of_run(&alone, &alone).as_deref(), Some("1.00 times as many as one agent."));
     }
 
     #[test]

@@ -10,11 +10,12 @@ use crate::experiment::causes::{
     Cause, CauseFinding, Diagnosis, NO_CHANGE, NOTABLE, NOTABLE_SAVING, PairedEffect, Remedy, RemedyGoal,
 };
 use crate::experiment::summary::findings::{Claim, DiagnosedTeam, Finding, Loss, of_diagnosis};
-use crate::problem::one_line;
+use crate::problem::{one_line, plural};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::number::{self, whole_percent as percent};
 use crate::report::render::shell::shell_word;
+use crate::report::wording::conditions::capitalised;
 use crate::scaling::Interval;
 use crate::scenario::TEAM_SIZE;
 
@@ -145,28 +146,34 @@ fn loss_subject<'a>(loss: &'a Loss, describe: &dyn Fn(&Cause) -> String) -> Loss
 /// Describes the largest cause of a loss, and what removing it would gain. For example: "Bottleneck: conflicts. The job
 /// would take 30 % less time without ..."
 fn loss_text(loss: &Loss, team: &str, describe: &dyn Fn(&Cause) -> String) -> String {
-    let LossSubject { name: subject, effect, removal, cause_count } = loss_subject(loss, describe);
-    let bottleneck_text = |gain: String| {
-        let others = loss.causes[cause_count..].iter().map(|(cause, effect)| (cause, effect.on(loss.goal).estimate));
-        format!("Bottleneck{team}: {subject}. {gain} {removal}.{}", runners_up(others))
+    let title = match loss.goal {
+        RemedyGoal::Cost => "Largest extra cost",
+        RemedyGoal::Quality => "Largest loss of quality",
+        RemedyGoal::Completion | RemedyGoal::Time => "Bottleneck",
     };
+    format!("{title}{team}: {}", cause_and_gain(loss, describe))
+}
 
-    match loss.goal {
-        RemedyGoal::Cost => {
-            let saving = cost_saving_clause(loss.team, effect);
-            format!("Largest extra cost{team}: {subject}. The job would {saving} {removal}.")
-        }
-        RemedyGoal::Quality => {
-            let gain = points(effect.quality.estimate);
-            format!("Largest loss of quality{team}: {subject}. Quality would be {gain} higher {removal}.")
-        }
+/// Describes a loss beside a label that gives its kind.
+pub(crate) fn loss_sentences(loss: &Loss) -> String {
+    capitalised(&cause_and_gain(loss, &name))
+}
+
+fn cause_and_gain(loss: &Loss, describe: &dyn Fn(&Cause) -> String) -> String {
+    let LossSubject { name: subject, effect, removal, cause_count } = loss_subject(loss, describe);
+    let gain = match loss.goal {
+        RemedyGoal::Cost => format!("The job would {}", cost_saving_clause(loss.team, effect)),
+        RemedyGoal::Quality => format!("Quality would be {} higher", points(effect.quality.estimate)),
         RemedyGoal::Completion => {
             let DiagnosedTeam { completed, runs, .. } = loss.team;
-            bottleneck_text(format!("{completed} of {runs} runs finish; {} would", completed_after(loss.team, effect)))
+            format!("{completed} of {runs} runs finish; {} would", completed_after(loss.team, effect))
         }
-        RemedyGoal::Time if loss.team.is_overloaded => format!("Bottleneck{team}: {subject}."),
-        RemedyGoal::Time => bottleneck_text(time_saving_clause(loss.team, effect)),
-    }
+        RemedyGoal::Time if loss.team.is_overloaded => return format!("{subject}."),
+        RemedyGoal::Time => time_saving_clause(loss.team, effect),
+    };
+
+    let others = loss.causes[cause_count..].iter().map(|(cause, effect)| (cause, effect.on(loss.goal).estimate));
+    format!("{subject}. {gain} {removal}.{}", runners_up(others))
 }
 
 /// Returns a clause such as "The job would take 30 % less time and cost 20 % less".
@@ -229,15 +236,26 @@ fn remedy_for(finding: &Finding, team_phrase: &str) -> Option<String> {
     let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
     let options: Vec<String> = set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
 
-    let outcome = if *goal == RemedyGoal::Completion {
-        let gain = format!("{} of {} runs finish", completed_after(*team, effect), team.runs);
-        Changes { gains: vec![gain], ..list_changes(*team, effect) }.to_text()
-    } else {
-        describe_effect(*team, effect)
-    };
+    let outcome = remedy_outcome(*goal, *team, effect);
     // A remedy that sets the size is about another team than the diagnosed one.
     let team_phrase = if set.iter().any(|setting| setting.starts_with(TEAM_SIZE)) { "" } else { team_phrase };
     Some(format!("{}:{} {outcome}.", options.join(" "), with_comma(team_phrase)))
+}
+
+/// Words a remedy that only changes the size of the team, as in "Try 12 agents (-n 12): 15 % less time."
+pub(crate) fn resizing(finding: &Finding) -> Option<String> {
+    let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
+    let [setting] = set.as_slice() else { return None };
+    let (TEAM_SIZE, size) = setting.split_once('=')? else { return None };
+    Some(format!("Try {} (-n {size}): {}.", plural(size, "agent"), remedy_outcome(*goal, *team, effect)))
+}
+
+fn remedy_outcome(goal: RemedyGoal, team: DiagnosedTeam, effect: &PairedEffect) -> String {
+    if goal != RemedyGoal::Completion {
+        return describe_effect(team, effect);
+    }
+    let gain = format!("{} of {} runs finish", completed_after(team, effect), team.runs);
+    Changes { gains: vec![gain], ..list_changes(team, effect) }.to_text()
 }
 
 fn with_comma(phrase: &str) -> String {

@@ -47,7 +47,7 @@ pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
 /// Returns the incidents of a run, such as `3 messages lost, 1 failover`, in lines of limited width; `None` without
 /// any.
 pub fn of_run(counts: &IncidentCounts) -> Option<String> {
-    let phrases = [added_figure_phrases(counts), count_phrases(counts)].concat();
+    let phrases = phrases(counts);
     if phrases.is_empty() {
         return None;
     }
@@ -63,6 +63,11 @@ pub fn of_run(counts: &IncidentCounts) -> Option<String> {
 
     // The last item needs no comma.
     lines.join("\n  ").strip_suffix(',').map(str::to_owned)
+}
+
+/// Returns a phrase for everything in `counts` that occurred.
+pub(in crate::report) fn phrases(counts: &IncidentCounts) -> Vec<String> {
+    [added_figure_phrases(counts), count_phrases(counts)].concat()
 }
 
 /// Returns a phrase such as `3 messages lost` for each kind of incident that occurred.

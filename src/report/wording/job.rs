@@ -21,6 +21,16 @@ const EXCLUSIVE_CLAIMS: &str = "takes a free task, and no two take the same (sel
 
 /// Returns `Job: 40 tasks, 10 % of the work serial.`; `None` if the scenario is not available.
 pub(crate) fn job_line(summary: &SweepSummary) -> Option<String> {
+    let has_one_team_size = summary.largest_team.is_none();
+    describe_job(summary, has_one_team_size)
+}
+
+/// Like [`job_line`], below an answer that names the team.
+pub(crate) fn job_line_without_team(summary: &SweepSummary) -> Option<String> {
+    describe_job(summary, false)
+}
+
+fn describe_job(summary: &SweepSummary, names_team: bool) -> Option<String> {
     let job = summary.job()?;
     // The figures are ranges, because the job can differ between the points of the sweep.
     let (fewest_tasks, most_tasks) = job.tasks;
@@ -41,8 +51,7 @@ pub(crate) fn job_line(summary: &SweepSummary) -> Option<String> {
         let share = between(least_serial, most_serial, |share| format!("{:.0}", 100.0 * share + 1e-9));
         parts.push(format!("{share} % of the work serial"));
     }
-    let has_one_team_size = summary.largest_team.is_none();
-    if has_one_team_size {
+    if names_team {
         parts.push(plural(summary.agents(0), "agent"));
     }
 

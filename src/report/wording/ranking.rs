@@ -33,7 +33,11 @@ pub(crate) fn removal(cause: &Cause) -> String {
 /// Returns "64 agents would take 71 % less time without dependencies between tasks, or 12 % less without conflicts",
 /// without a capital and a full stop. Returns `None` if no cause saves a notable share.
 pub(crate) fn clause(ranking: &CauseRanking, terms: Terms) -> Option<String> {
-    let team = terms.in_words(ranking.agents, "");
+    clause_about(&terms.in_words(ranking.agents, ""), ranking)
+}
+
+/// Like [`clause`], with `team` as its subject.
+pub(crate) fn clause_about(team: &str, ranking: &CauseRanking) -> Option<String> {
     if let Some(together) = ranking.together
         && let [first, second, ..] = &ranking.causes[..]
     {

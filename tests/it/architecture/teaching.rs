@@ -69,7 +69,7 @@ fn worker_in_doubt_asks_until_the_coordinator_is_back() {
     let text = command(line).run().exits(0).stdout;
 
     assert_eq!(text.matches("agent 2  sends \"what was decided?\"").count(), 3, "{text}");
-    assert!(text.contains("\ndone in "), "{text}");
+    assert!(text.contains("\nIn this run, "), "{text}");
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn raft_without_a_majority_stalls() {
     let crashes = [0, 1, 3].map(|agent| format!("{{agent: {agent}, at: 0.1s, recovery: never}}")).join(", ");
     let text =
         command(&format!("brooks run lessons/log -n 5 --set 'failure.crashes=[{crashes}]'")).run().exits(0).stdout;
-    assert!(text.starts_with("stalled after"), "{text}");
+    assert!(text.contains("agents stalled after"), "{text}");
 }
 
 /// Returns why a run of five replicas does not finish if the `dead` agents, counted from 0, crash at the start.

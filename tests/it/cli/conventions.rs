@@ -157,7 +157,7 @@ fn exit_codes_distinguish_kinds_of_failure() {
     let forgetful = path(&folder, "forgetful.yaml");
     let scenario = "workload: { chain: { tasks: 3 } }\nteam: { profile: { base: plain, orphan_rate: 1 } }";
     std::fs::write(&forgetful, scenario).expect("written");
-    assert!(said(&format!("run {forgetful}")).starts_with("stalled after"));
+    assert!(said(&format!("run {forgetful}")).contains(" stalled after"));
     fails(&format!("run {forgetful} --require-complete"), 1, "claimed and forgot");
     fails(&format!("sweep {forgetful} --reps 4 --require-complete"), 1, "4 runs did not complete");
     fails("plan conflicts --lint", 1, "112 pairs of tasks may conflict");

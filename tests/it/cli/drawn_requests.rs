@@ -97,8 +97,8 @@ fn exported_traces_of_a_load_replay_with_every_call() {
     for trace in ["t.steps.jsonl", "t.otlp.jsonl"] {
         folder.run(&format!("run desk.yaml --trace-out {trace}"));
         let replay = flat(&folder.run(&format!("replay {trace}")).stdout);
-        assert!(replay.contains("calls 12 "), "{replay}");
-        assert!(replay.contains("replayed in 40.0 s") || replay.contains("time 40.0 s"), "{replay}");
+        assert!(replay.contains("Calls 12,"), "{replay}");
+        assert!(replay.contains("took 40.0 s"), "{replay}");
     }
 
     // A request does not wait before it arrives or after its answer.

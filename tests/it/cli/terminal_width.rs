@@ -8,10 +8,15 @@ use crate::support::binary::brooks;
 
 /// Returns what a command shows on a terminal with this many columns.
 fn on_terminal(line: &str, columns: usize) -> String {
+    with_variable(line, columns, ("NO_COLOR", "1"))
+}
+
+fn with_variable(line: &str, columns: usize, variable: (&str, &str)) -> String {
     let folder = TempDir::new().unwrap();
     let output = Command::new("script")
         .args(["-qec", &format!("stty cols {columns} rows 24; \"$BROOKS\" {line}"), "typescript"])
-        .envs([("BROOKS", env!("CARGO_BIN_EXE_brooks")), ("NO_COLOR", "1"), ("SHELL", "/bin/sh")])
+        .env_remove("NO_COLOR")
+        .envs([("BROOKS", env!("CARGO_BIN_EXE_brooks")), variable, ("SHELL", "/bin/sh")])
         .current_dir(&folder)
         .stdin(Stdio::null())
         .output()
@@ -58,6 +63,25 @@ fn long_labels_are_broken_so_that_their_figures_stay_in_one_table() {
 fn wide_terminal_and_the_wide_flag_show_the_piped_output() {
     for (line, columns) in [("sweep hello -r 5 -q", 120), ("plan hello --wide", 80)] {
         assert_eq!(on_terminal(line, columns), brooks(line).run().done());
+    }
+}
+
+#[test]
+fn lanes_shrink_to_fit_a_narrow_terminal() {
+    for (columns, lane_width) in [(60, 60), (80, 62), (120, 62)] {
+        let text = on_terminal("replay traces/decentralized.steps.jsonl", columns);
+        let lanes = text.lines().filter(|line| line.starts_with("  Dev"));
+
+        assert_eq!(lanes.map(|line| line.chars().count()).collect::<Vec<_>>(), [lane_width; 3], "{text}");
+        assert!(text.lines().all(|line| line.chars().count() <= columns), "{text}");
+    }
+}
+
+#[test]
+fn dumb_terminal_gets_no_colour() {
+    for (terminal, has_colour) in [("xterm", true), ("dumb", false)] {
+        let text = with_variable("replay traces/decentralized.steps.jsonl", 80, ("TERM", terminal));
+        assert_eq!(text.contains('\x1b'), has_colour, "{text}");
     }
 }
 

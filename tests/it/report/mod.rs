@@ -13,6 +13,7 @@ mod lesson_causes;
 mod lesson_exercises;
 mod lesson_guesses;
 mod paper_figures;
+mod run_screen;
 mod screen;
 mod search_verdicts;
 mod seeds;

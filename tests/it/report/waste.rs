@@ -223,7 +223,7 @@ fn timeline_of_a_recording_tells_duplicates_from_fixes() {
     let svg = std::fs::read_to_string(folder.path().join("t.svg")).expect("the picture");
 
     assert!(svg.contains("0 s to 12.0 s (wasted: duplicated)"), "{svg}");
-    assert!(svg.contains("12.0 s to 20.0 s (wasted: wrong)"), "{svg}");
+    assert!(svg.contains("12.0 s to 20.0 s (wasted: errors)"), "{svg}");
 }
 
 #[test]

@@ -305,7 +305,7 @@ fn attempt_cut_off_by_run_end_counts_as_duplicate_work() {
     assert_eq!(judged_scenario(&scenario("at_commit"), "duplicate work").0, 1);
     assert_eq!(judged_scenario(&scenario("at_decision"), "duplicate work").0, 0);
     let run = brooks("run -").stdin(scenario("at_commit").as_bytes()).run().done();
-    assert!(run.contains("where the time went: duplicated work 50 %\n"), "{run}");
+    assert!(run.contains("50 %   on duplicated work\n"), "{run}");
 
     let document = brooks("run - --format json").stdin(scenario("at_commit").as_bytes()).run().json();
     let loss = finding(&document, "loss");
@@ -352,9 +352,9 @@ architecture: { consensus: { algorithm: two_phase_commit, run_by: harness } }
 failure: { crashes: [{ agent: 0, at: 1.5s, recovery: never }] }
 ";
     let run = brooks(&["run", "-"]).stdin(BLOCKED.as_bytes()).run().stdout;
-    assert!(run.contains("anomalies: 1 stall") && !run.contains("everybody waits"), "{run}");
+    assert!(run.contains("Anomalies: 1 stall") && !run.contains("everybody waits"), "{run}");
 
-    let end = run.strip_prefix("stalled after ").and_then(|rest| rest.split(" with").next()).expect("a stall");
+    let end = run.split_once("stalled after ").and_then(|(_, rest)| rest.split(".\n").next()).expect("a stall");
     let report = brooks(&["anomalies", "-"]).stdin(BLOCKED.as_bytes()).run().stdout;
     assert!(report.contains(&format!("{end}  nobody can act")) && !report.contains("reassign"), "{report}");
 }
@@ -438,7 +438,7 @@ fn anomalies_command_prints_verdict_table_and_examples() {
     assert_eq!((&json["anomalies"][3]["anomaly"], &json["anomalies"][3]["found"]), (&json!("lost update"), &json!(14)));
     assert_eq!(brooks("anomalies traces --format csv").run().stdout.lines().count(), ANOMALIES.len() + 1);
     let run = brooks("run conflicts").run().done();
-    assert!(run.contains("  anomalies: 14 lost updates; see brooks anomalies conflicts --seed 42\n"), "{run}");
+    assert!(run.contains("\nAnomalies: 14 lost updates; see brooks anomalies conflicts --seed 42\n"), "{run}");
 }
 
 #[test]

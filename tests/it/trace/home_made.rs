@@ -40,7 +40,7 @@ fn log_without_durations_is_priced_but_not_simulated() {
         assert_near(&json_of("replay", name, &text)["summary"]["cost"], 0.018);
         let folder = project(&[(name, text.as_str())]);
         let shown = brooks(&["replay", name]).within(&folder).run().exits(0).stdout;
-        assert!(shown.starts_with("cost $0.018") && !shown.contains("concurrency"), "{shown}");
+        assert!(shown.contains("cost $0.018") && !shown.contains("Workflow"), "{shown}");
         brooks(&["sweep", name]).within(&folder).run().fails(2, "`brooks replay` gives the tokens and costs");
     }
 }

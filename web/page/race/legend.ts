@@ -9,7 +9,7 @@ const FILLS: [Fill, string][] = [
   ['useful', 'useful work'],
   ['duplicated', 'wasted: another agent did it too'],
   ['overwritten', 'wasted:'],
-  ['wrong', 'wasted: a wrong answer'],
+  ['wrong', 'wasted: errors'],
   ['interrupted', 'wasted: the call completed nothing'],
   ['lost', 'overwritten and not repeated'],
   ['service', 'running tests or tools'],

@@ -72,7 +72,7 @@ impl<'a> Application<'a> {
         let mut lines = text::lines(&self.graph, self.requests.len());
         let slowest = self.slowest();
         lines.push(format!(
-            "slowest run: {}{}; FILE#slowest selects it",
+            "The slowest took {}{}. To see it alone, add #slowest to the file name.",
             slowest.run.recorded,
             slowest.id_in_brackets()
         ));

@@ -40,9 +40,9 @@ pub(super) fn lines(graph: &MergedGraph, runs: usize) -> Vec<String> {
     }
     lines.extend(flush(&mut stretch));
 
-    let mut output = with_title(&format!("workflow of {}:", plural(runs, "run")), &lines);
+    let mut output = with_title(&format!("Workflow of {}:", plural(runs, "request")), &lines);
     if has_inline_choice {
-        output.push("parts in { } ran only in that share of the cases".to_owned());
+        output.push("Parts in { } ran only in that share of the cases.".to_owned());
     }
     output
 }

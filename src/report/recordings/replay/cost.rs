@@ -1,17 +1,14 @@
-//! The cost of replayed runs whose calls cannot all be priced from their tokens.
+//! The cost of replayed runs.
 //!
 //! A `Bill` holds the cost that brooks computes from tokens and prices. For the remaining calls, the log may state a
 //! cost itself. A `StatedRest` sums these stated costs, and counts the calls whose cost is still unknown.
 
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::wording::bill_check::mismatches;
+use crate::report::runs::counts::cost_by_token;
+use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::scenario::PriceFile;
 use crate::trace::{Bill, BillCheck, StatedRest, Trace, TraceStep};
-
-pub(super) const WITHOUT_MODEL: &str =
-    "cost unknown; no call names its model: use --columns model=KEY, or model:=NAME for all calls";
-pub(super) const WITHOUT_TOKENS: &str = "cost unknown; no tokens are recorded";
 
 /// The cost of a part of a run, such as a role or a model.
 #[derive(Clone, Debug, Default)]
@@ -36,28 +33,70 @@ impl PartCost {
     }
 }
 
-/// Describes a cost that the log states, in whole or in part. For example: "cost $1.20, as the log states for 8 calls".
-pub(super) fn describe_stated_cost(bill: Option<&Bill>, stated: StatedRest, check: &BillCheck) -> String {
-    let token_cost = bill.map_or(0.0, Bill::cost);
-    let or_more = if stated.unknown > 0 { " or more" } else { "" };
-    let sum = format!("cost {}{or_more}", number::money(token_cost + stated.amount));
-    let calls = plural(stated.calls, "call");
+/// What a screen says about the cost.
+#[derive(Default)]
+pub(super) struct CostWords {
+    /// The words after "cost" in the answer, such as "at least $0.25".
+    pub(super) amount: Option<String>,
+    /// The parts of the cost, or the reason why it is unknown.
+    pub(super) explanation: Option<String>,
+    pub(super) warnings: Vec<String>,
+}
 
-    let mut lines = Vec::new();
-    if token_cost > 0.0 {
-        let amount = number::money(stated.amount);
-        lines.push(format!(
-            "{sum}: {} from tokens and prices, {amount} as the log states for {calls}",
-            number::money(token_cost)
-        ));
-    } else {
-        lines.push(format!("{sum}, as the log states for {calls}"));
-    }
-    if stated.unknown > 0 {
-        lines.push(format!("the cost of {} is unknown", plural(stated.unknown, "other call")));
+impl CostWords {
+    pub(super) fn unknown(has_tokens: bool) -> CostWords {
+        let reason = if has_tokens {
+            "no call names its model. Use --columns model=KEY, or model:=NAME for all calls"
+        } else {
+            "no tokens are recorded"
+        };
+        CostWords { explanation: Some(format!("Unknown, because {reason}.")), ..CostWords::default() }
     }
 
-    // The sum includes the stated cost of calls without tokens, so the warning about those calls is not needed.
-    lines.extend(mismatches(&BillCheck { without_tokens: None, ..*check }));
-    lines.join("\n")
+    pub(super) fn from_bill(bill: &Bill, check: &BillCheck) -> CostWords {
+        let unpriced = format!("{} of {} calls have no price: {}.", bill.unpriced, bill.calls, bill.unknown_models());
+        let mut words = CostWords::default();
+        if let Some(cost) = priced_cost(bill) {
+            // For a lower bound, `bounded_cost` already says "at least".
+            let or_more = if bill.unpriced > 0 && !check.is_lower_bound { " or more" } else { "" };
+            words.amount = Some(bounded_cost(cost, check) + or_more);
+            words.explanation = cost_by_token(bill.parts);
+            words.warnings.extend((bill.unpriced > 0).then_some(unpriced));
+        } else if bill.calls == 0 {
+            let has_tokens = false;
+            words = CostWords::unknown(has_tokens);
+        } else {
+            words.explanation = Some(format!("Unknown, because {unpriced}"));
+        }
+        words.warnings.extend(mismatches(check));
+        words
+    }
+
+    /// Describes a cost that the log states, in whole or in part.
+    pub(super) fn from_stated(bill: Option<&Bill>, stated: StatedRest, check: &BillCheck) -> CostWords {
+        let token_cost = bill.map_or(0.0, Bill::cost);
+        let or_more = if stated.unknown > 0 { " or more" } else { "" };
+        let amount = number::money(token_cost + stated.amount) + or_more;
+
+        let calls = plural(stated.calls, "call");
+        let mut explanation = format!("{} as the log states for {calls}.", number::money(stated.amount));
+        if token_cost > 0.0 {
+            explanation = format!("{} from tokens and prices, and {explanation}", number::money(token_cost));
+        }
+
+        let mut warnings = Vec::new();
+        if stated.unknown > 0 {
+            warnings.push(format!("The cost of {} is unknown.", plural(stated.unknown, "other call")));
+        }
+        // The sum includes the stated cost of calls without tokens, so the warning about those calls is not needed.
+        warnings.extend(mismatches(&BillCheck { without_tokens: None, ..*check }));
+        CostWords { amount: Some(amount), explanation: Some(explanation), warnings }
+    }
+}
+
+/// Returns the cost of the calls and embeddings that have a price, if any has.
+pub(super) fn priced_cost(bill: &Bill) -> Option<f64> {
+    let has_priced_calls = bill.calls > bill.unpriced;
+    // Embeddings add to the cost without counting as calls.
+    (has_priced_calls || bill.has_only_embeddings()).then(|| bill.cost())
 }

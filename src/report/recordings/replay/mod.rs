@@ -10,12 +10,14 @@
 //!
 //! A `Bill` is the cost that brooks computes from tokens and prices. A "stated" cost is one that the log gives itself.
 //!
-//! `ReplayReport` collects the runs, and chooses the layout for the terminal and the page. `ReplayedRun` provides the
-//! text, tables and JSON of one run. The *length* of a run is its wall-clock time.
+//! `ReplayReport` collects the runs, and `ReplayScreen` lays them out. `ReplayedRun` provides the
+//! counts, tables and JSON of one run. The *length* of a run is its wall-clock time.
 
 mod cost;
+mod lanes;
 mod pictures;
 mod run;
+mod screen;
 mod spending;
 mod stated;
 mod streams;
@@ -25,18 +27,14 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::OrderBy;
 use crate::experiment::causes::{Diagnosis, SweepSource};
 use crate::problem::plural;
 use crate::record::Metrics;
-use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::document::{Detail, Document, Report};
 use crate::report::footer_without_seed;
-use crate::report::recordings::replay::run::{
-    ReplayedRun, contradictions_note, describe_bill, describe_checked_bill, priced_cost,
-};
 use crate::report::render::html::by_width;
-use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table};
+use crate::report::render::table::{Column, TERMINAL_WIDTH, Table};
 use crate::report::wording::ledger;
 use crate::scaling::stats::quantile;
 use crate::scenario::PriceFile;
@@ -47,18 +45,17 @@ use crate::trace::read::lacks_durations;
 use crate::trace::replay::Replay;
 use crate::trace::{Bill, BillCheck, StatedRest, Trace};
 
+use cost::{CostWords, priced_cost};
+use lanes::RunPicture;
 pub(crate) use pictures::log_timeline;
-use spending::{Spending, time_cell};
+use run::ReplayedRun;
+use screen::ReplayScreen;
+use spending::Spending;
 use stated::StatedTotals;
 use workflow::WorkflowRun;
 
-/// The maximum number of rows of a table in a terminal.
-const MAX_ROWS: usize = 12;
 /// The roles are analysed only for the first run, and only if it has at most this many steps.
 const MAX_ANALYSED_STEPS: usize = 10_000;
-const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
-    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
-    Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
 
 /// Replayed runs.
 #[derive(Clone, Debug, Default)]
@@ -67,6 +64,8 @@ pub struct ReplayReport {
     pub(crate) bill_check: BillCheck,
     /// The rows and the cost of all runs.
     pub(crate) ledger: Ledger,
+    /// True if only JSON or CSV is wanted, which saves the work of drawing a run.
+    pub(crate) omits_lanes: bool,
 }
 
 impl ReplayReport {
@@ -97,6 +96,10 @@ impl ReplayReport {
             workflow,
             source: if is_analysed && is_timed_workflow { workflow_source(trace) } else { SweepSource::default() },
             diagnosis: None,
+            picture: if is_first && !self.omits_lanes { RunPicture::new(trace) } else { RunPicture::default() },
+            is_simulated: trace.header.source.format == "simulation",
+            has_workflow_lanes: trace.has_workflow_lanes(),
+            end_reason: trace.header.outcome.as_ref().and_then(|outcome| outcome.reason.clone()),
         });
     }
 
@@ -134,19 +137,6 @@ impl ReplayReport {
         self.runs.iter().filter_map(|run| run.workflow.as_ref()).collect()
     }
 
-    /// Describes the graph and the failures of the workflows among the runs, and ranks the roles of a single run. The
-    /// text is empty if no run is a workflow.
-    fn describe_workflows(&self) -> String {
-        if self.ledger.lacks_requests() {
-            return ledger::WITHOUT_REQUESTS.join("\n") + "\n";
-        }
-        let roles = match self.runs.as_slice() {
-            [only] => only.ranked_roles().map(|line| line + "\n").unwrap_or_default(),
-            _ => String::new(),
-        };
-        workflow::describe(&self.workflows()) + &roles
-    }
-
     /// Returns the spending of all runs if all are logs of real agents.
     fn spending_of_logs(&self) -> Option<Vec<&Spending>> {
         if self.runs.is_empty() {
@@ -159,79 +149,26 @@ impl ReplayReport {
         !self.runs.is_empty() && self.runs.iter().all(|run| run.is_untimed)
     }
 
-    /// Describes where time and money went.
-    fn headline(&self, spendings: &[&Spending], detail: Detail) -> String {
-        let cost = self.cost_lines(spendings);
-        let rows = ledger::line(&self.ledger, detail).map(|line| line + "\n").unwrap_or_default();
-        if self.is_untimed() {
-            let calls = self.describe_call_count(spendings);
-            let requests = plural(spendings.len(), "request");
-            return format!("{cost}\n{calls} in {requests}; time unknown, because no durations are recorded\n{rows}");
-        }
-
-        let time = spending::describe_times(&spending::elapsed(spendings));
-        match spendings.len() {
-            1 => format!("{time}\n{cost}\n{rows}"),
-            runs => format!("{} runs, total {time}\ntotal {cost}\n{rows}", number::count(runs as u64)),
-        }
-    }
-
-    /// Counts the calls of all runs, as in "12 calls and 3 embeddings".
-    fn describe_call_count(&self, spendings: &[&Spending]) -> String {
-        let calls: usize = self.runs.iter().map(|run| run.replay.metrics.llm_calls as usize).sum();
-        match spendings.iter().map(|log| log.embeddings).sum::<usize>() {
-            0 => plural(calls, "call"),
-            embeddings => format!("{} and {}", plural(calls, "call"), plural(embeddings, "embedding")),
-        }
-    }
-
     /// Describes the cost of all runs, or why it is unknown.
-    fn cost_lines(&self, spendings: &[&Spending]) -> String {
-        let stated = self.ledger.stated;
-        if stated.calls > 0 {
-            return cost::describe_stated_cost(self.ledger.total_bill().as_ref(), stated, &self.bill_check);
+    fn cost_words(&self) -> CostWords {
+        let bill = self.ledger.total_bill();
+        if self.ledger.stated.calls > 0 {
+            return CostWords::from_stated(bill.as_ref(), self.ledger.stated, &self.bill_check);
         }
 
-        let cost = match self.ledger.total_bill() {
-            Some(bill) => describe_checked_bill(&bill, &self.bill_check),
-            None if self.runs.iter().any(|run| run.has_tokens) => cost::WITHOUT_MODEL.to_owned(),
-            None => cost::WITHOUT_TOKENS.to_owned(),
+        let logs = self.spending_of_logs().unwrap_or_default();
+        let mut words = match bill {
+            Some(bill) => CostWords::from_bill(&bill, &self.bill_check),
+            None if logs.is_empty() => CostWords::default(),
+            None => CostWords::unknown(self.runs.iter().any(|run| run.has_tokens)),
         };
-        match spendings.iter().map(|log| log.calls_without_input).sum::<usize>() {
-            0 => cost,
-            calls => {
-                format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
-            }
+        let calls: usize = logs.iter().map(|log| log.calls_without_input).sum();
+        if calls > 0 && words.amount.is_some() {
+            words
+                .warnings
+                .push(format!("The input of {} is not recorded, and missing from the cost.", plural(calls, "call")));
         }
-    }
-
-    /// Compares the replays with the totals that their sources state, and counts the steps that are out of order.
-    fn describe_agreement(&self) -> Vec<String> {
-        let stated: Vec<&StatedTotals> = self.runs.iter().filter_map(|run| run.stated_totals.as_ref()).collect();
-        let contradictions = self.runs.iter().map(|run| run.replay.contradictions).sum();
-        stated::describe(&stated, self.runs.len()).into_iter().chain(contradictions_note(contradictions)).collect()
-    }
-
-    /// Builds a table of up to `max_rows` logged runs, ordered by descending billed cost and then by descending length.
-    fn log_table(&self, max_rows: usize) -> Table {
-        let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
-        runs.order_by(|a, b| {
-            b.billed_cost().total_cmp(&a.billed_cost()).then(b.replay.replayed.cmp(&a.replay.replayed))
-        });
-
-        let mut columns = vec![Column::text("trace", "run")];
-        columns.extend(["agents", "calls", "time", "cost"].map(|title| Column::number(title, title)));
-        let mut table = Table::new(columns);
-        for run in runs.into_iter().take(max_rows) {
-            table.push(vec![
-                Cell::text(run.trace.clone()),
-                Cell::count(run.agents.len() as u64),
-                Cell::count(u64::from(run.replay.metrics.llm_calls)),
-                time_cell(run.replay.replayed),
-                Cell::shown(run.cost(), number::money),
-            ]);
-        }
-        table
+        words
     }
 
     /// Returns true if there is no run.
@@ -253,8 +190,8 @@ impl ReplayReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool, command: &str) -> String {
-        let mut document = self.document(Detail::terminal(usize::MAX));
-        document.gap().footer(&footer_without_seed(command)).to_text(color, usize::MAX)
+        let mut document = self.document(Detail::terminal(TERMINAL_WIDTH));
+        document.end_section().footer(&footer_without_seed(command)).to_text(color, TERMINAL_WIDTH)
     }
 
     /// Returns the document with its pictures.
@@ -346,99 +283,28 @@ impl ReplayReport {
         });
         (runs.collect(), summary)
     }
-
-    /// Returns a note that a table shows only some runs, if it does. `selection` says which runs those are.
-    fn truncation_note(&self, max_rows: usize, selection: &str) -> Option<String> {
-        (self.runs.len() > max_rows).then(|| format!("  .. the {max_rows} {selection}; --format csv has all"))
-    }
-
-    /// Adds the report on several runs that are not all logs of real agents.
-    fn add_replays(&self, document: &mut Document, max_rows: usize) {
-        let total: Time = self.runs.iter().map(|run| run.replay.replayed).sum();
-        document
-            .headline([format!("{} replayed, in {total} in all", ledger::counted(self.runs.len(), "run"))])
-            .headline(self.describe_agreement())
-            .lines(self.ledger.total_bill().map(|bill| format!("total {}", describe_bill(&bill))));
-
-        // An error is shown only if it compares every run with its source, and not with its own import.
-        let are_all_stated = self.runs.iter().all(|run| run.stated_totals.is_some());
-        let mut table = self.table(max_rows);
-        table.retain(|column, _| match &column.key[..] {
-            "recorded_s" | "ape_percent" => are_all_stated,
-            "counts_equal" => false,
-            _ => true,
-        });
-        document.gap().table(table, TableFit::Whole);
-        document
-            .lines(self.truncation_note(max_rows, if are_all_stated { "with the largest errors" } else { "shown" }));
-    }
-
-    /// Adds the report on logs without durations, which has only tokens and costs.
-    fn add_untimed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, detail: Detail) {
-        let workflows = self.workflows();
-        let failures = workflow::errors(&workflows);
-        document.headline([self.headline(logs, detail), failures]).gap();
-        document.table(spending::model_table(logs), TableFit::Whole);
-        if workflow::has_several_roles(&workflows) {
-            document.gap().table(workflow::role_table(&workflows, max_rows), TableFit::Whole);
-        }
-    }
-
-    /// Adds the report on logs with durations. Its table lists roles, agents or runs, and a page has all that apply.
-    fn add_timed_logs(&self, document: &mut Document, logs: &[&Spending], max_rows: usize, detail: Detail) {
-        let is_page = detail.is_page();
-        let workflows = self.workflows();
-        // A page has a picture of the graph that many requests share, so it leaves out the graph in text.
-        let draws_graph = is_page && self.runs.len() > 1 && !self.ledger.lacks_requests();
-        let description = if draws_graph { workflow::errors(&workflows) } else { self.describe_workflows() };
-        document.headline([self.headline(logs, detail), description]).gap();
-        if let [run] = self.runs.as_slice() {
-            document.details([run.describe_counts()]).gap();
-        }
-
-        let are_all_workflows = workflows.len() == self.runs.len();
-        if are_all_workflows || (is_page && !workflows.is_empty()) {
-            document.table(workflow::role_table(&workflows, max_rows), TableFit::Whole);
-        }
-        if is_page {
-            document.heading("Models").table(spending::model_table(logs), TableFit::Whole);
-            document.heading(if self.runs.len() == 1 { "Agents" } else { "Runs" });
-        }
-        if is_page || !are_all_workflows {
-            let table = if let [run] = self.runs.as_slice() { run.agent_table() } else { self.log_table(max_rows) };
-            document.table(table, TableFit::Whole).lines(self.truncation_note(max_rows, "most expensive"));
-        }
-
-        if is_page {
-            let assumption = if draws_graph { workflow::assumption(&workflows) } else { None };
-            document.heading("Method").details(assumption.into_iter().chain([LOG_METHOD]));
-        }
-        document.gap().lines(self.describe_agreement());
-    }
 }
 
 impl Report for ReplayReport {
     fn document(&self, detail: Detail) -> Document {
-        let max_rows = if detail.is_terminal() { MAX_ROWS } else { usize::MAX };
-        let mut document = Document::default();
         if self.runs.is_empty() {
-            document.line("no runs to replay");
-        } else if let Some(logs) = self.spending_of_logs() {
-            if self.is_untimed() {
-                self.add_untimed_logs(&mut document, &logs, max_rows, detail);
-            } else {
-                self.add_timed_logs(&mut document, &logs, max_rows, detail);
-            }
-        } else if let [run] = self.runs.as_slice() {
-            run.add_to(&mut document);
-        } else {
-            self.add_replays(&mut document, max_rows);
+            let mut document = Document::default();
+            document.line("There are no runs to replay.").lines(ledger::line(&self.ledger, detail));
+            return document;
         }
-        // For logs, the ledger is part of the headline.
-        if self.spending_of_logs().is_none() {
-            document.lines(ledger::line(&self.ledger, detail));
-        }
-        document
+
+        let logs = self.spending_of_logs();
+        let screen = ReplayScreen {
+            runs: &self.runs,
+            is_untimed: logs.is_some() && self.is_untimed(),
+            logs,
+            workflows: self.workflows(),
+            ledger: &self.ledger,
+            cost: self.cost_words(),
+            replays: self.table(screen::max_rows(detail)),
+            detail,
+        };
+        screen.document()
     }
 
     fn json(&self) -> Value {

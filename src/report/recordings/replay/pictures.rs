@@ -101,7 +101,7 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
 }
 
 /// Returns the label of each agent's row: its kind, if the log records one, and its name.
-fn agent_labels(trace: &Trace) -> Vec<String> {
+pub(super) fn agent_labels(trace: &Trace) -> Vec<String> {
     let labels =
         trace.header.agents.iter().map(|agent| match agent.extra.get("x.kind").and_then(|kind| kind.as_str()) {
             Some(kind) => cut(&format!("{kind} {}", agent.name), MAX_NAME),
@@ -188,6 +188,22 @@ fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[Agen
     !data.is_empty()
 }
 
+/// Returns the start and end of each pause that a timeline shortens, given the result of `working_time`.
+pub(super) fn long_pauses(working: &AgentLifetime) -> Vec<(Time, Time)> {
+    let work_seconds = (working.end - working.total(AgentActivity::Other)).as_secs();
+    // A pause is shortened if it is longer than half of all working time, and among the `MAX_PAUSES` longest.
+    let mut pauses = Vec::new();
+    for &(start, end, activity) in &working.spans {
+        if activity == AgentActivity::Other && work_seconds > 0.0 && (end - start).as_secs() > work_seconds / 2.0 {
+            pauses.push((start, end));
+        }
+    }
+    pauses.order_by_key(|&(start, end)| Reverse(end - start));
+    pauses.truncate(MAX_PAUSES);
+    pauses.sort_unstable();
+    pauses
+}
+
 /// A time axis on which long pauses have a fixed width, so that a night between two prompts does not hide the work.
 struct PausedScale {
     left: f64,
@@ -200,18 +216,7 @@ struct PausedScale {
 impl PausedScale {
     /// Creates the scale from the result of `working_time`, in which `AgentActivity::Other` means that no agent works.
     fn new(left: f64, working: &AgentLifetime) -> PausedScale {
-        let work_seconds = (working.end - working.total(AgentActivity::Other)).as_secs();
-        // A pause is shortened if it is longer than half of all working time, and among the `MAX_PAUSES` longest.
-        let mut pauses = Vec::new();
-        for &(start, end, activity) in &working.spans {
-            if activity == AgentActivity::Other && work_seconds > 0.0 && (end - start).as_secs() > work_seconds / 2.0 {
-                pauses.push((start, end));
-            }
-        }
-        pauses.order_by_key(|&(start, end)| Reverse(end - start));
-        pauses.truncate(MAX_PAUSES);
-        pauses.sort_unstable();
-
+        let pauses = long_pauses(working);
         let unpaused_time = working.end - pauses.iter().map(|&(start, end)| end - start).sum::<Time>();
         let pixels_per_second = (WIDTH - PAUSE_WIDTH * pauses.len() as f64) / unpaused_time.as_secs().max(MIN_AXIS_S);
         PausedScale { left, end: working.end, pauses, pixels_per_second }

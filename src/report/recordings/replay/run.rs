@@ -1,32 +1,33 @@
 //! One replayed run as text, tables and JSON. The *length* of a run is its wall-clock time.
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::experiment::causes::{Diagnosis, SweepSource};
 use crate::prediction::what_if::Reproduction;
-use crate::report::document::{Document, TableFit};
+use crate::problem::one_line;
+use crate::record::Ending;
+use crate::report::document::Detail;
 use crate::report::json_seconds;
-use crate::report::recordings::replay::cost;
+use crate::report::recordings::replay::cost::priced_cost;
+use crate::report::recordings::replay::lanes::RunPicture;
 use crate::report::recordings::replay::spending::{ACTIVITIES, Spending, Times, time_cell};
 use crate::report::recordings::replay::stated::{StatedTotals, fine_percent};
-use crate::report::recordings::replay::workflow::WorkflowRun;
+use crate::report::recordings::replay::workflow::{self, WorkflowRun};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::runs::budget::{budget_lines, waiting_json};
-use crate::report::wording::bill_check::{bounded_cost, mismatches};
+use crate::report::runs::budget::waiting_json;
+use crate::report::runs::counts::{self, LabelledLine};
 use crate::report::wording::causes;
-use crate::report::wording::time_uses::{limits_of_run, where_time_went};
-use crate::trace::replay::{AgentTime, Replay};
-use crate::trace::{Bill, BillCheck, StatedRest};
+use crate::trace::replay::Replay;
+use crate::trace::{Bill, StatedRest};
 
 /// The lower limit, in seconds, for the denominator of a share of time. This avoids a division by zero.
 const MIN_TOTAL_S: f64 = 1e-9;
 
 /// One recorded run, with the results of its replay.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the recording")]
 pub(super) struct ReplayedRun {
     /// The name of the recording.
     pub(super) trace: String,
@@ -53,6 +54,13 @@ pub(super) struct ReplayedRun {
     pub(super) source: SweepSource,
     /// The analysis that ranks the roles of a workflow, filled in through `ReplayReport::only_run_mut`.
     pub(super) diagnosis: Option<Diagnosis>,
+    /// It is empty unless this is the first run.
+    pub(super) picture: RunPicture,
+    pub(super) is_simulated: bool,
+    /// True for a simulated workflow, whose `agents` are roles or requests.
+    pub(super) has_workflow_lanes: bool,
+    /// Why the run ended, in the words of the recording.
+    pub(super) end_reason: Option<String>,
 }
 
 /// Returns a cell with a time and its share of an agent's lifetime.
@@ -184,92 +192,50 @@ impl ReplayedRun {
         causes
     }
 
-    /// Adds the report on a single simulated run or run in rounds.
-    pub(super) fn add_to(&self, document: &mut Document) {
-        let time = match &self.stated_totals {
-            Some(totals) => totals.describe(),
-            None => format!("replayed in {}", self.replay.replayed),
-        };
-        document.headline([time]).lines(contradictions_note(self.replay.contradictions));
-        document.line(where_time_went(self.overhead_shares().into_iter())).gap();
-
-        let mut details = vec![budget_lines(&self.replay.metrics, &self.queues), self.describe_counts()];
-        if self.stated.calls > 0 {
-            details.push(format!(
-                "  {}",
-                cost::describe_stated_cost(self.bill.as_ref(), self.stated, &BillCheck::default())
-            ));
-        } else if let Some(bill) = &self.bill {
-            details.push(format!("  {}", describe_bill(bill)));
+    /// Says that the run did not finish, and why, as far as the recording tells.
+    pub(super) fn failure(&self) -> Option<String> {
+        if let Some(run) = &self.workflow {
+            return workflow::errors(&[run]);
         }
-        document.details(details);
-        document.gap().table(self.agent_table(), TableFit::Whole);
-    }
-
-    /// Returns the uses of time other than work with their shares, the largest first.
-    fn overhead_shares(&self) -> Vec<(String, f64)> {
-        let budget = &self.replay.metrics.budget;
-        let has_rounds = !self.replay.rounds.is_empty();
-        let knows_cause_of_some_waiting = budget.waiting_by_cause.unknown < budget.waiting;
-        if has_rounds || knows_cause_of_some_waiting {
-            let limits = limits_of_run(&self.replay.metrics, &self.queues);
-            limits.into_iter().map(|limit| (limit.name, limit.share)).collect()
-        } else {
-            self.broad_overhead_shares()
+        if self.replay.metrics.ending == Ending::Completed {
+            return None;
         }
-    }
 
-    /// Like `overhead_shares`, for a run that does not record why agents wait. Only broad causes can be named.
-    fn broad_overhead_shares(&self) -> Vec<(String, f64)> {
-        let budget = &self.replay.metrics.budget;
-        let sum = |part: fn(&AgentTime) -> Time| self.replay.agents.iter().map(part).sum::<Time>();
-        let waiting = match self.agents.len() {
-            1 => "time in which nothing was recorded",
-            _ => "waiting for other agents, or for nothing that was recorded",
+        let reason = match self.end_reason.as_deref() {
+            Some("stalled") => "it stalled".to_owned(),
+            Some("out_of_time") => "it stopped at a limit".to_owned(),
+            Some(other) => format!("the recording marks it as failed ({})", one_line(other)),
+            None => "the recording marks it as failed".to_owned(),
         };
-        let mut causes = vec![
-            ("waiting for a person", sum(|agent| agent.for_person)),
-            (waiting, sum(|agent| agent.waiting)),
-            ("wasted calls", budget.lost),
-            ("rework", budget.rework),
-            ("coordination", budget.coordination),
-        ];
-
-        causes.order_by_key(|(_, time)| std::cmp::Reverse(*time));
-        let total_seconds = budget.total().as_secs().max(MIN_TOTAL_S);
-        causes.into_iter().map(|(cause, time)| (cause.to_owned(), time.as_secs() / total_seconds)).collect()
+        let state = self.picture.witness.as_ref().map(|state| format!(" At the end: {state}.")).unwrap_or_default();
+        Some(format!("This run did not finish: {reason}.{state}"))
     }
 
-    /// Returns an indented line with the counts of the run, such as calls, tokens and failed tests.
-    pub(super) fn describe_counts(&self) -> String {
+    /// Returns the line on incidents. Beyond a default screen, there are also lines on the rounds.
+    pub(super) fn count_lines(&self, detail: Detail) -> Vec<LabelledLine> {
         let metrics = &self.replay.metrics;
-        let mut figures = vec![format!("calls {}", number::count(u64::from(metrics.llm_calls)))];
-        if metrics.rounds > 0 {
-            figures.insert(0, format!("rounds {} ({} idle)", metrics.rounds, metrics.idle_rounds));
-        }
-        if metrics.input_tokens + metrics.output_tokens > 0 {
-            let input = number::tokens(metrics.input_tokens as f64);
-            let output = number::tokens(metrics.output_tokens as f64);
-            let has_input = metrics.input_tokens > 0;
-            figures.push(if has_input {
-                format!("tokens {input} in, {output} out")
-            } else {
-                format!("tokens {output} out")
-            });
-        }
-
-        let counts = [
-            ("tests failed", metrics.failed_tests),
-            ("blocked claims", metrics.temporal_violations),
-            ("concurrent writes", metrics.concurrent_writes),
-            ("rewrites", metrics.rewrites_any),
+        // A simulation counts every rejected attempt as a failed test, even in a job without tests.
+        let has_tests = !self.is_simulated || self.queues.iter().any(|resource| resource == "tests");
+        let mut events = vec![
+            (metrics.concurrent_writes, "concurrent write"),
+            (if has_tests { metrics.failed_tests } else { 0 }, "failed test"),
+            (metrics.temporal_violations, "blocked claim"),
         ];
-        let counts = counts.into_iter().filter(|(_, count)| *count > 0);
-        figures.extend(counts.map(|(name, count)| format!("{name} {}", number::count(u64::from(count)))));
-        if metrics.straggler_gap_s > 0.0 {
-            figures.push(format!("straggler gap {}", Time::from_secs(metrics.straggler_gap_s)));
+
+        let mut lines = Vec::new();
+        if !detail.is_screen() {
+            events.push((metrics.rewrites_any, "rewrite"));
+            lines.extend(counts::rounds(metrics));
+            if metrics.straggler_gap_s > 0.0 {
+                let gap = number::seconds(metrics.straggler_gap_s);
+                lines.push((
+                    "Straggler gap",
+                    format!("The slowest reply of a round takes {gap} longer than the mean reply."),
+                ));
+            }
         }
-        format!("  {}\n", figures.join("    "))
+        lines.extend(counts::incidents(&events, Vec::new()));
+        lines
     }
 
     pub(super) fn agent_table(&self) -> Table {
@@ -313,52 +279,5 @@ impl ReplayedRun {
             table.push(row);
         }
         table
-    }
-}
-
-/// Describes a bill: its parts, and the calls without a price.
-pub(super) fn describe_bill(bill: &Bill) -> String {
-    describe_checked_bill(bill, &BillCheck::default())
-}
-
-/// Like [`describe_bill`], with the reasons to doubt the cost.
-pub(super) fn describe_checked_bill(bill: &Bill, check: &BillCheck) -> String {
-    // For a lower bound, `bounded_cost` already says "at least".
-    let or_more = if bill.unpriced > 0 && !check.is_lower_bound { " or more" } else { "" };
-    let mut text = match priced_cost(bill) {
-        Some(cost) => format!("cost {}{or_more}: {}", bounded_cost(cost, check), list_bill_parts(bill)),
-        None if bill.calls == 0 => cost::WITHOUT_TOKENS.to_owned(),
-        None => "cost unknown".to_owned(),
-    };
-
-    if bill.unpriced > 0 {
-        let _ = write!(text, "; {} of {} calls have no price: {}", bill.unpriced, bill.calls, bill.unknown_models());
-    }
-    for sentence in mismatches(check) {
-        let _ = write!(text, "\n{sentence}");
-    }
-    text
-}
-
-/// Lists the parts of a bill: `input $0.40, cache write $0.10, cache read $0.05, output $1.20`.
-fn list_bill_parts(bill: &Bill) -> String {
-    let names = ["input", "cache write", "cache read", "output"];
-    let parts = names.iter().zip(bill.parts).map(|(name, cost)| format!("{name} {}", number::money(cost)));
-    parts.collect::<Vec<_>>().join(", ")
-}
-
-/// Returns the cost of the calls and embeddings that have a price, if any has.
-pub(super) fn priced_cost(bill: &Bill) -> Option<f64> {
-    let has_priced_calls = bill.calls > bill.unpriced;
-    // Embeddings add to the cost without counting as calls.
-    (has_priced_calls || bill.has_only_embeddings()).then(|| bill.cost())
-}
-
-/// Returns a line about steps that were recorded out of order, if there are any.
-pub(super) fn contradictions_note(steps: usize) -> Option<String> {
-    match steps {
-        0 => None,
-        1 => Some("one step is recorded after another that ended later".to_owned()),
-        steps => Some(format!("{} steps are recorded after others that ended later", number::count(steps as u64))),
     }
 }

@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use super::cost::PartCost;
 use super::streams::lifetimes;
 use crate::engine::{OrderBy, SortedMap, Time};
+use crate::problem::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
@@ -200,14 +201,14 @@ pub(super) fn elapsed(runs: &[&Spending]) -> Times {
     std::array::from_fn(|index| runs.iter().map(|run| run.elapsed[index]).sum())
 }
 
-/// Describes wall-clock time, the largest part first: `time 40 s: model 70 %, tools 30 %`.
-pub(super) fn describe_times(times: &Times) -> String {
+/// Describes wall-clock time, the largest part first: "70 % in model calls and 30 % in tools.".
+pub(super) fn describe_times(times: &Times) -> Option<String> {
     let total: Time = times.iter().copied().sum();
     if total == Time::ZERO {
-        return "time unknown; no durations are recorded".to_owned();
+        return None;
     }
 
-    let labels = ACTIVITIES.map(|style| style.label);
+    let labels = ACTIVITIES.map(|style| after_share(style.activity));
     let mut parts: Vec<(Time, &str)> = times.iter().copied().zip(labels).collect();
     parts.order_by_key(|(time, _)| Reverse(*time));
 
@@ -215,10 +216,22 @@ pub(super) fn describe_times(times: &Times) -> String {
     for (time, label) in parts {
         let share = time.as_secs() / total.as_secs();
         if share >= MIN_SHARE {
-            shares.push(format!("{label} {}", number::percent(share)));
+            shares.push(format!("{} {label}", number::percent(share)));
         }
     }
-    format!("time {total}: {}", shares.join(", "))
+    Some(format!("{}.", listed(&shares)))
+}
+
+fn after_share(activity: AgentActivity) -> &'static str {
+    match activity {
+        AgentActivity::Model => "in model calls",
+        AgentActivity::Tool => "in tools",
+        AgentActivity::Compaction => "in compaction",
+        AgentActivity::FailedCall => "in failed calls",
+        AgentActivity::Person => "waiting for a person",
+        AgentActivity::Agent => "waiting for agents",
+        _ => "between steps (not recorded)",
+    }
 }
 
 /// Returns calls, tokens and cost by model.

@@ -4,12 +4,17 @@
 //! badly the log was read, so they are not compared here.
 
 use crate::engine::Time;
+use crate::problem::listed;
+use crate::report::document::Detail;
 use crate::report::render::number;
 use crate::report::runs::run::title;
 use crate::report::wording::ledger::counted;
 use crate::scaling::stats::quantile;
 use crate::trace::replay::Replay;
 use crate::trace::{Quality, Trace};
+
+/// A screen does not give the digits of an error up to this percentage.
+const NEGLIGIBLE_GAP: f64 = 0.1;
 
 /// A count that the source states, beside the same count of the replay.
 #[derive(Clone, Debug)]
@@ -54,49 +59,55 @@ impl StatedTotals {
         Some(StatedTotals { stated: replay.recorded?, replayed: replay.replayed, error_percent, counts })
     }
 
-    /// Returns a line such as `replayed in 20.2 s; the source recorded a total of 20.2 s: error 0.0140 %`.
-    pub(super) fn describe(&self) -> String {
-        let error = fine_percent(self.error_percent);
-        let mut parts = vec![format!(
-            "replayed in {}; the source recorded a total of {}: error {error}",
-            self.replayed, self.stated
-        )];
+    fn describe(&self, detail: Detail) -> String {
+        let mut sentences = Vec::new();
+        if detail.is_screen() && self.error_percent <= NEGLIGIBLE_GAP {
+            sentences.push(format!("The replayed and the recorded time agree within {NEGLIGIBLE_GAP} %."));
+        } else {
+            let error = fine_percent(self.error_percent);
+            sentences.push(format!(
+                "The replay takes {}, and the source recorded {}: an error of {error}.",
+                self.replayed, self.stated
+            ));
+        }
 
         let (equal, unequal): (Vec<&StatedCount>, Vec<&StatedCount>) =
             self.counts.iter().partition(|count| count.stated == count.replayed);
-        for count in unequal {
-            parts.push(format!("{}: {} recorded, {} replayed", title(count.name), count.stated, count.replayed));
+        for StatedCount { name, stated, replayed } in unequal {
+            sentences.push(format!("The count of {} differs: {stated} recorded, {replayed} replayed.", title(name)));
         }
-        if !equal.is_empty() {
+        if !equal.is_empty() && !detail.is_screen() {
             let names: Vec<&str> = equal.iter().map(|count| title(count.name)).collect();
-            parts.push(format!("its count of {} matches", names.join(", ")));
+            sentences.push(format!("The count of {} matches.", listed(&names)));
         }
-        parts.join("; ")
+        sentences.join(" ")
     }
 }
 
-/// Compares some of `all_runs` runs with their sources. Returns no lines if no source states a total.
-pub(super) fn describe(runs: &[&StatedTotals], all_runs: usize) -> Vec<String> {
+/// Compares some of `all_runs` runs with their sources. Returns `None` if no source states a total.
+pub(super) fn describe(runs: &[&StatedTotals], all_runs: usize, detail: Detail) -> Option<String> {
     match runs {
-        [] => return Vec::new(),
-        [only] if all_runs == 1 => return vec![only.describe()],
+        [] => return None,
+        [only] if all_runs == 1 => return Some(only.describe(detail)),
+        [only] => return Some(format!("Only one run has a recorded total. {}", only.describe(detail))),
         _ => {}
     }
 
     let mut errors: Vec<f64> = runs.iter().map(|run| run.error_percent).collect();
     errors.sort_by(f64::total_cmp);
     let [median, high, worst] = [0.5, 0.95, 1.0].map(|share| fine_percent(quantile(&errors, share)));
-    let mut lines = vec![format!(
-        "against the total time that the source recorded for {}, the error is {median} at the median, {high} at the \
-         95th percentile, {worst} at worst",
+    let mut sentences = vec![format!(
+        "Over {}, the replayed time differs from the recorded one by {median} at the median, {high} at the 95th \
+         percentile, and {worst} at worst.",
         counted(runs.len(), "run")
     )];
 
     let unequal = runs.iter().filter(|run| run.counts.iter().any(|count| count.stated != count.replayed)).count();
     if unequal > 0 {
-        lines.push(format!("in {}, a count differs from the one that the source recorded", counted(unequal, "run")));
+        sentences
+            .push(format!("In {}, a count differs from the one that the source recorded.", counted(unequal, "run")));
     }
-    lines
+    Some(sentences.join(" "))
 }
 
 /// Formats a percentage with four decimals, so that small errors stay visible.

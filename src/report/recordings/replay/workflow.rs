@@ -3,7 +3,6 @@
 //! A *role* is an agent or node of the framework, and a *fan-out* is a group of tasks that can run side by side.
 
 use std::cmp::Reverse;
-use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
@@ -11,6 +10,7 @@ use super::cost::PartCost;
 use super::streams::tool_pauses;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::{one_line, plural};
+use crate::report::document::Document;
 use crate::report::json_seconds;
 use crate::report::recordings::application::{Application, RecordedRequest};
 use crate::report::render::chart::svg::cut;
@@ -171,47 +171,54 @@ pub(super) fn as_application<T>(runs: &[&WorkflowRun], show: impl FnOnce(&Applic
     Some(show(&application))
 }
 
-/// Describes the graph of runs and their errors.
+/// Describes the graph of runs.
 #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
-pub(super) fn describe(runs: &[&WorkflowRun]) -> String {
-    let mut text = String::new();
-    let graphs = || runs.iter().filter_map(|run| run.graph.as_ref());
-    if let Some(first_graph) = graphs().next() {
-        // One run is shown by its own outline, and several by their merged graph.
-        let lines = match runs {
-            [_] => {
-                vec![format!("workflow: {}", cut(&one_line(&first_graph.outline().to_string()), MAX_OUTLINE_LENGTH))]
-            }
-            _ => as_application(runs, |application| application.lines()).unwrap_or_default(),
-        };
-        let concurrency = graphs().map(|graph| graph.width).max().unwrap_or(1);
-        let legend = if graphs().any(|graph| graph.widest() > 1) { "; parts in [ ] can run side by side" } else { "" };
-        let _ = writeln!(text, "{}\nrecorded with a concurrency of {concurrency}{legend}", lines.join("\n"));
-        text.extend(assumption(runs));
+pub(super) fn add_graph(document: &mut Document, runs: &[&WorkflowRun]) {
+    let graphs: Vec<&Workflow> = runs.iter().filter_map(|run| run.graph.as_ref()).collect();
+    let Some(first_graph) = graphs.first() else { return };
+
+    // One run is shown by its own outline, and several by their merged graph.
+    if runs.len() == 1 {
+        let outline = cut(&one_line(&first_graph.outline().to_string()), MAX_OUTLINE_LENGTH);
+        document.paragraphs([format!("Workflow: {outline}")]);
+    } else {
+        let lines = as_application(runs, |application| application.lines()).unwrap_or_default();
+        document.lines(lines);
     }
-    text + &errors(runs)
+
+    let mut sentences = Vec::new();
+    if graphs.iter().any(|graph| graph.widest() > 1) {
+        sentences.push("Parts in [ ] can run side by side.".to_owned());
+    }
+    sentences.push(match graphs.iter().map(|graph| graph.width).max() {
+        Some(width @ 2..) => format!("In the recording, up to {width} steps of a request ran at once."),
+        _ => "In the recording, the steps of a request ran one at a time.".to_owned(),
+    });
+    sentences.extend(assumption(runs).map(str::to_owned));
+    document.paragraphs([sentences.join(" ")]);
 }
 
 /// Returns a line that states the assumption, if a fan-out was inferred only from a role that repeats.
 pub(super) fn assumption(runs: &[&WorkflowRun]) -> Option<&'static str> {
-    let line = "a role that repeats in sequence is assumed to work on independent items\n";
+    let line = "A role that repeats in sequence is assumed to work on independent items.";
     runs.iter().any(|run| run.is_inferred).then_some(line)
 }
 
-/// Returns a line on the runs that ended in an error. The text is empty if there are none.
-pub(super) fn errors(runs: &[&WorkflowRun]) -> String {
+/// Returns a line on the runs that ended in an error, if there are any.
+pub(super) fn errors(runs: &[&WorkflowRun]) -> Option<String> {
     let mut counts: SortedMap<&str, usize> = SortedMap::new();
     for error in runs.iter().filter_map(|run| run.error.as_deref()) {
         *counts.entry(error).or_default() += 1;
     }
     // In a tie, the first error in alphabetical order is named.
-    let Some((commonest, _)) = counts.iter().min_by_key(|(_, count)| Reverse(**count)) else { return String::new() };
+    let (commonest, _) = counts.iter().min_by_key(|(_, count)| Reverse(**count))?;
 
-    let failed = if runs.len() > 1 { plural(counts.values().sum::<usize>(), "run") } else { "the run".to_owned() };
+    let failed =
+        if runs.len() > 1 { plural(counts.values().sum::<usize>(), "request") } else { "The request".to_owned() };
     let qualifier = if counts.len() > 1 { "most often " } else { "" };
     // "error" stands for a failure whose type was not recorded.
     let kind = if *commonest == "error" { String::new() } else { format!(" ({qualifier}{})", one_line(commonest)) };
-    format!("{failed} ended in an error{kind}\n")
+    Some(format!("{failed} ended in an error{kind}."))
 }
 
 pub(super) fn has_several_roles(runs: &[&WorkflowRun]) -> bool {

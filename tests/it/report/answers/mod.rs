@@ -91,11 +91,11 @@ fn stopped_run_names_the_limit_reached() {
     {
         let line = format!("run hello --set limits.{limit}");
         let text = brooks(&line).run().done();
-        assert!(text.starts_with(&format!("stopped at limits.{name} after 5m ")), "{text}");
-        assert!(text.contains("what would help: raise the limit, or "), "{text}");
+        assert!(text.contains(&format!("agents stopped at limits.{name} after 5m ")), "{text}");
+        assert!(text.contains("What would help: raise the limit, or "), "{text}");
         assert_eq!(brooks(&format!("{line} --format json")).run().json()["ending"], "out_of_time");
     }
-    assert!(brooks("run hello --set limits.time=60s").run().done().starts_with("out of time after 1m 00s "));
+    assert!(brooks("run hello --set limits.time=60s").run().done().contains("ran out of time after 1m 00s"));
 }
 
 /// A higher limit was advised to teams that never get a task done.
@@ -218,8 +218,10 @@ fn printed(text: &str) -> Vec<String> {
             words.extend(titles.map(|cell| cell.trim_end_matches(" by agents").to_owned()));
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));
-        } else if has_figures && !line.starts_with("   ") && line.starts_with("  agent-time") {
-            words.extend(cells.iter().filter_map(|cell| name(cell)));
+        } else if let Some(class) =
+            cells[0].strip_prefix(['█', 'x', '·', 'c', 's']).and_then(|rest| rest.strip_prefix(' '))
+        {
+            words.extend(name(class));
         }
     }
     words

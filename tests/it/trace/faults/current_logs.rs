@@ -153,7 +153,7 @@ fn reads_codex_completed_items() {
     let logs = Logs::of(&codex());
     assert_eq!((logs.counts(), logs.activities()), (vec![[3, 600, 30]], vec![[11, 3, 60, 0]]));
     assert_eq!(logs.json("import auto .")["traces"][0]["files_written"], 2);
-    assert!(brooks("replay .").within(&logs.0).run().done().contains("tests failed 1"));
+    assert!(brooks("replay .").within(&logs.0).run().done().contains("1 failed test"));
 }
 
 #[test]
@@ -387,7 +387,7 @@ fn replay_handles_empty_input_and_zero_length_runs() {
     let b = jsonl(&claude("b", 1)[1..]);
     let logs = Logs::new(&[("empty.steps.jsonl", "{}"), ("a.jsonl", &a), ("b.jsonl", &b)]);
     for (files, expected) in
-        [("empty.steps.jsonl", "no runs"), ("a.jsonl", "time unknown"), ("a.jsonl b.jsonl", "time unknown")]
+        [("empty.steps.jsonl", "no runs"), ("a.jsonl", "time is unknown"), ("a.jsonl b.jsonl", "time is unknown")]
     {
         let text = brooks(&format!("replay {files} --skip-bad --html page.html")).within(&logs.0).run().done();
         let page = std::fs::read_to_string(logs.0.path().join("page.html")).expect("written");

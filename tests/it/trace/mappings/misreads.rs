@@ -103,7 +103,7 @@ fn replay_uses_logged_cost_for_calls_without_tokens() {
 #[test]
 fn replay_says_that_the_cost_is_unknown_when_no_model_is_named() {
     let (stdout, _) = printed(&lines(&[without(call(0), &["model"])]));
-    assert!(stdout.contains("cost unknown; no call names its model"), "{stdout}");
+    assert!(stdout.contains("Unknown, because no call names its model"), "{stdout}");
 }
 
 #[test]

@@ -215,7 +215,7 @@ fn runs_that_end_in_an_error_are_not_completed() {
     let analyzed = brooks("analyze spans.jsonl").within(&folder).run().done();
     assert!(analyzed.contains("4 recorded runs, 2 completed, 2 failed"), "{analyzed}");
     let replayed = brooks("replay spans.jsonl").within(&folder).run().done();
-    assert!(replayed.contains("2 runs ended in an error"), "{replayed}");
+    assert!(replayed.contains("2 requests ended in an error"), "{replayed}");
 }
 
 #[test]
@@ -246,7 +246,7 @@ fn html_page_escapes_role_names() {
     let spans = Spans::in_sequence(&[("<b>lead</b>", 300), ("worker", 300), ("worker", 300)]);
     std::fs::write(folder.path().join("spans.json"), spans.text("app")).unwrap();
     let text = brooks("replay spans.json --html page.html").within(&folder).run().done();
-    assert!(text.contains("workflow: <b>lead</b> → [2 × worker]"), "{text}");
+    assert!(text.contains("Workflow: <b>lead</b> → [2 × worker]"), "{text}");
     let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();
     assert!(page.contains("2 side by side") && page.contains("&lt;b&gt;lead") && !page.contains("<b>lead"));
 }

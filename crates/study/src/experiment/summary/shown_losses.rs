@@ -15,6 +15,29 @@ pub struct ShownLosses {
     pub omits_largest: bool,
 }
 
+impl ShownLosses {
+    /// Returns the losses of a team outside a sweep. `is_serial_share_stated` leaves out the dependencies.
+    pub fn of_team(diagnosis: &Diagnosis, agents: u32, is_serial_share_stated: bool) -> ShownLosses {
+        ShownLosses::new(CauseRanking::of_row(0, agents, diagnosis.clone()), is_serial_share_stated)
+    }
+
+    fn new(mut ranking: CauseRanking, is_serial_share_stated: bool) -> ShownLosses {
+        let joint_causes = if ranking.together.is_some() { 2 } else { 0 };
+        let place = ranking.causes.iter().position(|finding| finding.cause.kind.key == "dependencies");
+        let omitted = place.filter(|&place| is_serial_share_stated && place >= joint_causes);
+        let Some(place) = omitted else { return ShownLosses { ranking, omits_largest: false } };
+        ranking.causes.remove(place);
+
+        // Splitting the work also splits the serial tasks, so that saving mostly repeats the serial share too.
+        let split = ranking.causes.iter().position(|finding| finding.cause.kind.key == "too_few_tasks");
+        let split = split.filter(|&split| split >= joint_causes);
+        if let Some(split) = split {
+            ranking.causes.remove(split);
+        }
+        ShownLosses { ranking, omits_largest: place == 0 || split == Some(0) }
+    }
+}
+
 impl SweepSummary {
     /// Ranks the causes of a diagnosed row, if it is the only advised one of a fixed job.
     pub(crate) fn rank_advised_team(&self, row: usize, diagnosis: &Diagnosis) {
@@ -52,23 +75,11 @@ impl SweepSummary {
 
     /// Leaves out the dependencies if those are only the serial share that the user stated. They stay if the law is no
     /// bound, or if they hide another cause.
-    fn without_serial_share(&self, curve: &LawVerdict, mut ranking: CauseRanking) -> Option<ShownLosses> {
+    fn without_serial_share(&self, curve: &LawVerdict, ranking: CauseRanking) -> Option<ShownLosses> {
         let applies_law = curve.above_law.is_none() && curve.largest()?.law.is_some();
         let is_serial_share_stated = applies_law && self.job().is_some_and(|job| job.is_amdahl_workload);
 
-        let joint_causes = if ranking.together.is_some() { 2 } else { 0 };
-        let place = ranking.causes.iter().position(|finding| finding.cause.kind.key == "dependencies");
-        let omitted = place.filter(|&place| is_serial_share_stated && place >= joint_causes);
-        let Some(place) = omitted else { return Some(ShownLosses { ranking, omits_largest: false }) };
-        ranking.causes.remove(place);
-
-        // Splitting the work also splits the serial tasks, so that saving mostly repeats the serial share too.
-        let split = ranking.causes.iter().position(|finding| finding.cause.kind.key == "too_few_tasks");
-        let split = split.filter(|&split| split >= joint_causes);
-        if let Some(split) = split {
-            ranking.causes.remove(split);
-        }
-        Some(ShownLosses { ranking, omits_largest: place == 0 || split == Some(0) })
+        Some(ShownLosses::new(ranking, is_serial_share_stated))
     }
 
     /// Returns the first cause of a `curve` that the ranking of the `fastest` curve lacks.

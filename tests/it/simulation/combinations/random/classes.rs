@@ -71,9 +71,11 @@ fn against_timeline(facts: &Facts, log: &Log) -> Option<String> {
     let svg = timeline::to_svg("case", facts, log);
 
     for class in SpanClass::WASTE {
-        let is_conflict = class == SpanClass::Overwritten;
-        let names =
-            if is_conflict { ConflictEffect::ALL.map(ConflictEffect::name).to_vec() } else { vec![class.name()] };
+        let names = match class {
+            SpanClass::Overwritten => ConflictEffect::ALL.map(ConflictEffect::name).to_vec(),
+            SpanClass::Wrong => vec!["errors"],
+            _ => vec![class.name()],
+        };
         let titles: Vec<String> = names.iter().map(|name| format!("(wasted: {name})</title>")).collect();
         let drawn: f64 =
             svg.lines().filter(|line| titles.iter().any(|title| line.contains(title))).map(last_bar_width).sum();

@@ -15,6 +15,12 @@ pub fn of_diagnosis(diagnosis: &Diagnosis, rows: &[usize]) -> Vec<Finding> {
     of_team(diagnosis, DiagnosedTeam::of(diagnosis), rows)
 }
 
+/// Like `of_diagnosis`, for a report on one team that may leave out tokens and costs.
+#[doc(hidden)]
+pub fn of_one_team(diagnosis: &Diagnosis, has_stated_spending: bool) -> Vec<Finding> {
+    of_team(diagnosis, DiagnosedTeam { has_stated_spending, ..DiagnosedTeam::of(diagnosis) }, &[])
+}
+
 /// Like `of_diagnosis`, given the facts by which the findings are worded.
 pub(super) fn of_team(diagnosis: &Diagnosis, team: DiagnosedTeam, rows: &[usize]) -> Vec<Finding> {
     let main_goal = diagnosis.goal();

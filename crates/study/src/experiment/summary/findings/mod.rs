@@ -12,7 +12,7 @@ mod losses;
 #[doc(hidden)]
 pub use claim::{Ceiling, Claim, DiagnosedTeam, Finding, Gap, KindComparison, Loss, Sensitivity, SerialLaw};
 #[doc(hidden)]
-pub use losses::of_diagnosis;
+pub use losses::{of_diagnosis, of_one_team};
 
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::experiment::summary::SweepSummary;

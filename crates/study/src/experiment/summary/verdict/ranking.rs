@@ -23,6 +23,10 @@ pub struct CauseRanking {
 
 impl CauseRanking {
     pub(in crate::experiment::summary) fn new(team: &JudgedTeam, diagnosis: Diagnosis) -> CauseRanking {
+        CauseRanking::of_row(team.point, team.agents, diagnosis)
+    }
+
+    pub(crate) fn of_row(row: usize, agents: u32, diagnosis: Diagnosis) -> CauseRanking {
         let joint = if diagnosis.goal() == RemedyGoal::Time { diagnosis.joint.as_ref() } else { None };
         let is_joint = |finding: &CauseFinding| joint.is_some_and(|joint| joint.causes.contains(&finding.cause));
 
@@ -34,7 +38,7 @@ impl CauseRanking {
         });
 
         let together = joint.map(|joint| joint.effect);
-        CauseRanking { row: team.point, agents: team.agents, causes, together, diagnosis }
+        CauseRanking { row, agents, causes, together, diagnosis }
     }
 
     /// Keeps only the cause whose share of the time has grown most since `before`. Returns `None` unless that growth is
