@@ -18,7 +18,7 @@ use crate::commands::Changes;
 use crate::commands::accepted::Kind;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
-use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
+use crate::experiment::baseline::{BaselineDetails, BaselineKind, ScenarioSource};
 use crate::prediction::what_if::RunPicker;
 use crate::problem::Note;
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
@@ -286,7 +286,7 @@ fn with_prices_of_called_models(
 ///
 /// Up to brooks 0.5, every table was read as the log of a team. Such a baseline is recognized by having no requests.
 fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
-    let baseline_lacks_requests = stored.is_some_and(|stored| stored.details.requests.is_empty());
+    let baseline_lacks_requests = stored.is_some_and(|stored| stored.details.kind() != BaselineKind::Requests);
     if baseline_lacks_requests && is_read_as_application(args) {
         args.columns = Some("as=team".to_owned());
     }

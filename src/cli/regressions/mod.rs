@@ -3,6 +3,5 @@
 pub(super) mod baseline;
 pub(super) mod baseline_input;
 pub(super) mod check;
-mod record_timings;
 mod timings_input;
 mod unrecorded;

@@ -8,11 +8,14 @@ use std::path::Path;
 use super::job::CheckJob;
 use crate::cli::args::CheckArgs;
 use crate::cli::input::RecordingFlags;
-use crate::cli::regressions::baseline::{pending_path, read};
+use crate::cli::regressions::baseline::files::read;
+use crate::cli::regressions::baseline::paths::pending_path;
 use crate::cli::regressions::baseline_input::{BaselineInput, InputReading};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{self, BaselineDetails, CheckVerdict, Grid, Overall, file, usual_replications};
+use crate::experiment::baseline::{
+    self, BaselineDetails, BaselineKind, CheckVerdict, Grid, Overall, file, usual_replications,
+};
 use crate::problem::plural;
 use crate::report::VERSION;
 use crate::report::checks::figures::figure_names;
@@ -89,7 +92,7 @@ fn handle_failed_check(
 /// Returns the runs per point of a new baseline: as many as before. For a recording it returns `None`, because the
 /// number of requests determines the number of runs.
 fn runs_to_record(job: &CheckJob, recorded: &baseline::RecordedBaseline) -> Option<u64> {
-    job.now.details.requests.is_empty().then_some(recorded.replications)
+    (job.now.details.kind() != BaselineKind::Requests).then_some(recorded.replications)
 }
 
 /// Returns true if a check that passed has found the scenario or its results to differ from the baseline, using the
@@ -174,7 +177,7 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
     advise_if_undecided(job, stored, result);
 
     let failed = requests.iter().filter(|request| request.failed).count();
-    if failed > 0 && stored.details.requests.is_empty() {
+    if failed > 0 && stored.details.kind() != BaselineKind::Requests {
         let all = plural(requests.len(), "request");
         result.warn(format!(
             "{name}: {failed} of {all} failed. The baseline holds no failures to compare; record it again"
@@ -209,7 +212,8 @@ fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
 
     // If the check lacked runs to decide, it has estimated how many would be enough.
     let Some(needed_runs) = result.checked.as_ref().and_then(|checked| checked.enough) else { return };
-    let only_baseline_lacks_requests = stored.details.requests.is_empty() && !job.now.details.requests.is_empty();
+    let only_baseline_lacks_requests =
+        stored.details.kind() != BaselineKind::Requests && job.now.details.kind() == BaselineKind::Requests;
     if only_baseline_lacks_requests {
         result.warn(format!(
             "{name}: to decide, record the baseline again from 50 or more requests: {}",

@@ -7,7 +7,7 @@
 
 use super::job::CheckJob;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{CheckVerdict, Overall, SweepEdits};
+use crate::experiment::baseline::{BaselineKind, CheckVerdict, Overall, SweepEdits};
 use crate::experiment::value_names;
 use crate::problem::plural;
 use crate::report::check::first_few;
@@ -107,7 +107,7 @@ fn why_points_cannot_be_matched(edits: &SweepEdits, result: &CheckResult) -> Opt
 /// Tells the user how to get a verdict on a sweep whose points could not be matched.
 fn advise_on_edited_sweep(job: &CheckJob, result: &mut CheckResult) {
     // For a recording, the number of requests determines the number of runs.
-    let runs = job.now.details.requests.is_empty().then_some(result.replications);
+    let runs = (job.now.details.kind() != BaselineKind::Requests).then_some(result.replications);
     let record = job.record_command(runs);
     let advice = format!("keep the recorded values in the sweep for one check, or accept the edit: {record}");
     result.advice.push(advice);

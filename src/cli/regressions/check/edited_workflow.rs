@@ -1,7 +1,7 @@
 //! Reports what the runs of a check may have missed about the edit of a handwritten workflow.
 
 use super::job::CheckJob;
-use crate::cli::regressions::baseline::overload_warning;
+use crate::cli::regressions::baseline::record::overload_warning;
 use crate::experiment::baseline::{CheckVerdict, EditDoubt, Overall};
 use crate::experiment::requests::open_ended_kind;
 use crate::problem::one_line;

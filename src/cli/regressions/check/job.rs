@@ -13,13 +13,14 @@ use std::path::{Path, PathBuf};
 use super::claims::Claims;
 use crate::cli::args::{CheckArgs, PriceArgs};
 use crate::cli::input::RecordingFlags;
-use crate::cli::regressions::baseline::{file_name, import_options, record_command};
+use crate::cli::regressions::baseline::command_lines::{import_options, record_command};
+use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline_input::{InputReading, Prepared};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::RequestComparison;
 use crate::experiment::baseline::{
-    self, Grid, OverriddenEdits, ScenarioSource, SweepEdits, TermChange, usual_replications,
+    self, BaselineKind, Grid, OverriddenEdits, ScenarioSource, SweepEdits, TermChange, usual_replications,
 };
 use crate::report::checks::result::Skipped;
 use crate::scenario::ScenarioFile;
@@ -106,7 +107,7 @@ impl CheckJob {
     fn custom_runs(&self) -> Option<u64> {
         let (_, stored) = self.baseline.as_ref()?;
         // For a recording, the number of requests determines the number of runs.
-        if !self.now.details.requests.is_empty() {
+        if self.now.details.kind() == BaselineKind::Requests {
             return None;
         }
         let runs = stored.recorded.replications;

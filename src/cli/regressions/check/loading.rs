@@ -7,16 +7,20 @@ use super::job::{CheckCommand, CheckJob};
 use super::reconcile::{baseline_error, reconcile_with_baseline};
 use super::timings::TimingsJob;
 use crate::cli::input::{Input, InputKind};
-use crate::cli::regressions::baseline::{
-    ONLY_FOR_RECORDINGS, default_record_command, file_name, import_options, list_folder, parse, read, record_command,
-    repeat_record_command,
+use crate::cli::regressions::baseline::command_lines::{
+    default_record_command, import_options, record_command, repeat_record_command,
 };
+use crate::cli::regressions::baseline::files::{list_folder, parse, read};
+use crate::cli::regressions::baseline::paths::file_name;
+use crate::cli::regressions::baseline::record::ONLY_FOR_RECORDINGS;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
 use crate::cli::regressions::timings_input::{is_table, may_be_table, name_of};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{Grid, OverriddenEdits, ScenarioSource, Settings, SweepEdits, stated_assertions};
+use crate::experiment::baseline::{
+    BaselineKind, Grid, OverriddenEdits, ScenarioSource, Settings, SweepEdits, stated_assertions,
+};
 use crate::plan::ReadOptions;
 use crate::report::checks::result::Skipped;
 use crate::scenario::{TEAM_SIZE, library};
@@ -146,7 +150,7 @@ fn timings_baseline(command: &CheckCommand, input: &str) -> Option<(PathBuf, Sto
     }
     let path = command.args.baselines.join(file_name(&name_of(input)));
     let stored = parse(&path, &read(&path).ok()??).ok()?;
-    stored.details.timings.is_some().then_some((path, stored))
+    (stored.details.kind() == BaselineKind::Timings).then_some((path, stored))
 }
 
 /// Returns the reason why a table of timings has no baseline.
@@ -182,7 +186,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
     match read(&path)? {
         Some(bytes) => {
             let stored = parse(&path, &bytes)?;
-            if stored.details.timings.is_some() {
+            if stored.details.kind() == BaselineKind::Timings {
                 return Err(of_other_kind(&path, &stored, scenario));
             }
             let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.recorded.source.clone() };

@@ -9,7 +9,7 @@ use crate::engine::SortedSet;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::{
-    self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
+    self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
 };
 use crate::experiment::corrections;
 use crate::experiment::requests::RequestFigure;
@@ -74,7 +74,7 @@ pub(super) fn baseline_error(code: &'static str, path: &Path, message: String, e
 fn skip_quality(settings: &Settings, job: &mut CheckJob) {
     const REASON: &str = "a recording does not show which answers are right";
     let is_asked_for = settings.tolerances.iter().any(|(metric, _)| metric == "quality");
-    let is_recording_of_requests = job.now.is_recording() && !job.now.details.requests.is_empty();
+    let is_recording_of_requests = job.now.is_recording() && job.now.details.kind() == BaselineKind::Requests;
     if !is_asked_for || !is_recording_of_requests {
         return;
     }

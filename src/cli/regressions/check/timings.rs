@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::job::CheckCommand;
 use super::reconcile::baseline_error;
 use super::repository::path_from_root;
-use crate::cli::regressions::baseline::repeat_record_command;
+use crate::cli::regressions::baseline::command_lines::repeat_record_command;
 use crate::cli::regressions::timings_input::{DECIMAL, TimingsInput};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::baseline::file::StoredBaseline;

@@ -61,7 +61,34 @@ pub struct BaselineDetails {
     pub timings: Option<TimingTable>,
 }
 
+/// What a baseline was recorded from, which decides how it is checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum BaselineKind {
+    /// A simulated sweep, whose points are compared.
+    Sweep,
+    /// A handwritten workflow. After an edit, both of its versions are simulated.
+    Workflow,
+    /// The recorded requests of an application, which are compared step by step.
+    Requests,
+    /// A table of measured timings. Nothing is simulated.
+    Timings,
+}
+
 impl BaselineDetails {
+    /// Returns the kind of the baseline. Its file does not name the kind, but has a section for each except a sweep.
+    pub fn kind(&self) -> BaselineKind {
+        if self.timings.is_some() {
+            BaselineKind::Timings
+        } else if !self.requests.is_empty() {
+            BaselineKind::Requests
+        } else if self.workflow.is_some() {
+            BaselineKind::Workflow
+        } else {
+            BaselineKind::Sweep
+        }
+    }
+
     /// Collects the details of a scenario. `requests` are the requests of its recording, if it has one.
     pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> BaselineDetails {
         let settings = if requests.is_empty() { String::new() } else { fingerprint_settings(file).to_string() };
@@ -90,7 +117,7 @@ impl BaselineDetails {
         let (Some(recorded), Some(present)) = (&self.contract, &now.contract) else { return Vec::new() };
         let mut changes = recorded.changes(present);
         // For any other input, an edited file changes the simulation, and is among the changed settings.
-        if !self.requests.is_empty() {
+        if self.kind() == BaselineKind::Requests {
             changes.extend(recorded.files.edits(&present.files).into_iter().map(TermChange::File));
         }
         changes

@@ -57,7 +57,7 @@ pub use check::{EditDoubt, Edits, check_edit};
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
 #[doc(hidden)]
-pub use details::BaselineDetails;
+pub use details::{BaselineDetails, BaselineKind};
 pub use difference::{Difference, DifferenceMethod};
 pub(crate) use earlier::{restore, restore_with_profiles};
 pub use grid::Grid;

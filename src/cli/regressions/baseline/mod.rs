@@ -1,0 +1,48 @@
+//! `brooks baseline`: records baselines, and reviews or accepts the results of failed checks.
+//!
+//! A baseline is a committed JSON file with the results of a scenario at each point of its sweep. A failed
+//! `brooks check` writes the new results beside it, as a *pending* baseline (`hello.json.new`). `review` compares the
+//! two files, and `accept` replaces the old one with the new one.
+
+pub(super) mod command_lines;
+pub(super) mod files;
+mod new_baseline;
+pub(super) mod paths;
+mod pending;
+pub(super) mod record;
+mod record_timings;
+mod review;
+
+use crate::cli::args::{PendingArgs, PriceArgs, RecordArgs};
+use crate::cli::input::RecordingFlags;
+use crate::cli::regressions::timings_input::TableFlags;
+use crate::cli::terminal::console::{CommandResult, Console};
+
+#[derive(Debug, clap::Subcommand)]
+pub(in crate::cli) enum BaselineAction {
+    /// Write the sweep of a scenario, or a table of measured timings, as a baseline file, to be committed
+    Record {
+        #[command(flatten)]
+        args: RecordArgs,
+        #[command(flatten)]
+        prices: PriceArgs,
+        #[command(flatten)]
+        flags: RecordingFlags,
+        #[command(flatten)]
+        table: Box<TableFlags>,
+    },
+    /// Show the differences between baselines and the results of failed checks
+    Review(PendingArgs),
+    /// Replace baselines with the results of failed checks
+    Accept(PendingArgs),
+}
+
+pub(in crate::cli) fn baseline(console: &Console, action: &BaselineAction) -> CommandResult {
+    match action {
+        BaselineAction::Record { args, prices, flags, table } => {
+            record::record(console, args, prices.prices.as_deref(), flags, table)
+        }
+        BaselineAction::Review(args) => review::review(console, args),
+        BaselineAction::Accept(args) => review::accept(console, args),
+    }
+}

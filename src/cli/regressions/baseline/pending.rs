@@ -1,0 +1,111 @@
+//! Reads the results of failed checks, and finds out whether they are out of date.
+
+use std::path::{Path, PathBuf};
+
+use super::command_lines::{check_command, repeat_record_command};
+use super::files::{list_folder, parse, read};
+use super::paths::{PENDING_SUFFIX, baseline_path, pending_path};
+use crate::cli::args::PendingArgs;
+use crate::cli::input::RecordingFlags;
+use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
+use crate::cli::terminal::console::Failure;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{BaselineKind, Grid, OverriddenEdits};
+use crate::report::check::first_few;
+use crate::report::checks::terms;
+
+/// The result of a failed check, which is waiting to be accepted.
+pub(super) struct Pending {
+    /// The path of the baseline that this result would replace.
+    pub(super) path: PathBuf,
+    /// The contents of the pending file.
+    pub(super) new: StoredBaseline,
+    /// The scenario that was checked, as it is now; `None` if it cannot be read.
+    pub(super) scenario: Option<Prepared>,
+}
+
+impl Pending {
+    pub(super) fn scenario_name(&self) -> &str {
+        self.new.details.checked.as_ref().unwrap_or(&self.new.recorded.source.scenario)
+    }
+
+    fn open_scenario(&self) -> Result<Prepared, Failure> {
+        let StoredBaseline { recorded, details, .. } = &self.new;
+        let prices = details.prices.as_deref().map(Path::new);
+        let input = BaselineInput::read(self.scenario_name(), prices, &RecordingFlags::default(), Some(&self.new))?;
+        input.prepare(&recorded.source, Some(recorded.seed))
+    }
+
+    /// Returns an error message if the scenario or its tolerances or assertions were edited after the check.
+    pub(super) fn staleness(&self) -> Option<String> {
+        let now = self.scenario.as_ref()?;
+        let StoredBaseline { recorded, details, .. } = &self.new;
+        let grid = Grid::new(&now.file).ok();
+        let has_same_points = grid.as_ref().is_some_and(|grid| grid.identity() == recorded.identity);
+        let has_same_requests = details.kind() != BaselineKind::Requests || details.requests == now.details.requests;
+        let has_same_runs = has_same_points && has_same_requests;
+
+        let mut changes = self.edited_settings(now, grid.as_ref(), has_same_runs);
+        changes.extend(details.term_changes(&now.details).iter().map(terms::change));
+        if has_same_runs && changes.is_empty() {
+            return None;
+        }
+
+        let examples = if changes.is_empty() { String::new() } else { format!(" ({})", first_few(&changes)) };
+        Some(format!(
+            "{} is out of date: {} has changed since the check{examples}. Run it again: {}",
+            pending_path(&self.path).display(),
+            self.scenario_name(),
+            check_command(&self.path)
+        ))
+    }
+
+    /// Describes the settings that were edited after the check. `has_same_runs` is true if the scenario still gives
+    /// the runs that were checked.
+    fn edited_settings(&self, now: &Prepared, grid: Option<&Grid>, has_same_runs: bool) -> Vec<String> {
+        // brooks derives the settings of a recording, so the user cannot have edited them.
+        if now.is_recording() {
+            return Vec::new();
+        }
+        if !has_same_runs {
+            return self.new.details.changed_settings(&now.details);
+        }
+        // The runs are the same, but the baseline's `-a`, `-n` or `--set` may hide an edit.
+        let Some(grid) = grid else { return Vec::new() };
+        terms::overridden_edits(&OverriddenEdits::find(&self.new, &now.details, grid, &[]))
+    }
+}
+
+/// Reads the pending results of the baselines that `args` names, or all those in the folder if it names none.
+pub(super) fn read_pending_results(args: &PendingArgs) -> Result<Vec<Pending>, Failure> {
+    let targets: Vec<PathBuf> = if args.targets.is_empty() {
+        let pending_files = list_folder(&args.baselines, &format!(".json{PENDING_SUFFIX}"))?;
+        pending_files
+            .iter()
+            .filter_map(|path| path.to_string_lossy().strip_suffix(PENDING_SUFFIX).map(PathBuf::from))
+            .collect()
+    } else {
+        args.targets.iter().map(|target| baseline_path(target, &args.baselines)).collect()
+    };
+
+    let mut results = Vec::new();
+    for path in targets {
+        let new = pending_path(&path);
+        let Some(bytes) = read(&new)? else {
+            if let Some(stored) = read(&path)?.and_then(|bytes| parse(&path, &bytes).ok())
+                && stored.details.kind() == BaselineKind::Timings
+            {
+                let record = repeat_record_command(&stored, &path, &stored.recorded.source.scenario);
+                let why = "holds measured timings, for which a check writes no results";
+                return Err(Failure::Usage(format!("{} {why}; to accept new timings: {record}", path.display())));
+            }
+            let new = new.display();
+            let check = check_command(&path);
+            return Err(Failure::Usage(format!("{new}: no such file; {check} writes it if the check fails")));
+        };
+        let mut pending = Pending { path, new: parse(&new, &bytes)?, scenario: None };
+        pending.scenario = pending.open_scenario().ok();
+        results.push(pending);
+    }
+    Ok(results)
+}

@@ -1,0 +1,191 @@
+//! `brooks baseline review` and `accept`: compare baselines with the results of failed checks, and replace them.
+
+use serde_json::json;
+
+use super::files::{parse, read};
+use super::paths::pending_path;
+use super::pending::{Pending, read_pending_results};
+use crate::cli::args::{Format, PendingArgs};
+use crate::cli::atomic_file;
+use crate::cli::regressions::baseline_input::{Prepared, compare};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::requests::infer_cut_offs;
+use crate::experiment::baseline::traffic::for_other_arrivals;
+use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline};
+use crate::report::check::{self, CheckedScenario, first_few};
+use crate::report::checks::point_names::PointNames;
+use crate::report::checks::result::CheckResult;
+use crate::report::checks::terms;
+use crate::report::document::Document;
+
+pub(super) fn review(console: &Console, args: &PendingArgs) -> CommandResult {
+    let pending = read_pending_results(args)?;
+    if pending.is_empty() {
+        console.status(&format!("nothing to review in {}", args.baselines.display()));
+    }
+
+    let mut entries = Vec::new();
+    for result @ Pending { path, .. } in &pending {
+        match compare_with_baseline(result)? {
+            Some(mut entry) => {
+                let accept = format!("brooks baseline accept {}", shell_word(&path.display().to_string()));
+                entry.advice.push(result.staleness().unwrap_or_else(|| format!("if that is meant: {accept}")));
+                entries.push(entry);
+            }
+            None => console.status(&format!("{}: is new", path.display())),
+        }
+    }
+
+    if entries.is_empty() && console.is_prose() {
+        return Ok(());
+    }
+    console.emit_with_footer(&check::Review(&entries), None, None)
+}
+
+pub(super) fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
+    let results = read_pending_results(args)?;
+    if results.is_empty() {
+        console.status(&format!("nothing to accept in {}", args.baselines.display()));
+    }
+
+    let stale: Vec<String> = results.iter().filter_map(Pending::staleness).collect();
+    if !stale.is_empty() {
+        return Err(Failure::Usage(stale.join("\n")));
+    }
+
+    let mut accepted = Vec::new();
+    for result @ Pending { path, scenario, .. } in &results {
+        if scenario.is_none() {
+            console.note(&format!("{} cannot be read, so it may have changed since the check", result.scenario_name()));
+        }
+        let summary = match compare_with_baseline(result) {
+            Ok(Some(entry)) => entry.summary(),
+            Ok(None) => "is new".to_owned(),
+            Err(_) => "replaces a baseline that could not be read, so nothing was compared".to_owned(),
+        };
+        let from = pending_path(path);
+        atomic_file::rename(&from, path).map_err(|error| Failure::Io { path: from, error })?;
+        accepted.push((path.display().to_string(), summary));
+    }
+
+    if console.format == Format::Json {
+        let mut document = crate::report::document(None, &command());
+        document["accepted"] =
+            accepted.iter().map(|(path, summary)| json!({ "baseline": path, "changed": summary })).collect();
+        console.print_json(&document);
+    } else if !accepted.is_empty() {
+        let lines = accepted.iter().map(|(path, summary)| format!("accepted {path}: {summary}"));
+        console.show(Document::default().lines(lines));
+    }
+    Ok(())
+}
+
+/// Compares a baseline with its pending replacement. Returns `None` if the baseline does not exist yet.
+fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failure> {
+    let Pending { path, new: pending, scenario } = result;
+    let Some(bytes) = read(path)? else { return Ok(None) };
+    let mut stored = parse(path, &bytes)?;
+    // In an old baseline, the replies that were cut off have to be inferred from the new recording.
+    if stored.is_up_to_0_6() {
+        infer_cut_offs(&mut stored.details.requests, &pending.details.requests);
+    }
+
+    let old = &stored.recorded;
+    let new = &pending.recorded;
+    let recordings = [&stored.details.requests[..], &pending.details.requests];
+    let both_have_requests = [stored.details.kind(), pending.details.kind()] == [BaselineKind::Requests; 2];
+    let steps = both_have_requests.then(|| compare(scenario.as_ref(), recordings, &[]));
+
+    let mut notes = describe_edits(&stored, pending, both_have_requests);
+    // If the arrivals have changed, only a part of the old baseline can still be compared.
+    let mut comparable = None;
+    if let Some((comparable_part, note)) = for_other_arrivals(&stored, &pending.details) {
+        comparable = Some(comparable_part);
+        notes.push(note);
+    }
+    let relabelled = scenario.as_ref().and_then(|scenario| relabel_points(scenario, &stored, new));
+    let recorded = comparable.as_ref().unwrap_or(old);
+    let checked = scenario
+        .as_ref()
+        .and_then(|scenario| review_edited_workflow(scenario, &stored, recorded, new))
+        .unwrap_or_else(|| baseline::review(recorded, relabelled.as_ref().unwrap_or(new)));
+
+    let grid = scenario.as_ref().and_then(|scenario| Grid::new(&scenario.file).ok());
+    let requests = grid.map(|grid| grid.requests_per_run()).unwrap_or_default();
+    let sizes = old.points.iter().map(|point| point.agents);
+    let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
+    let scenario = CheckedScenario {
+        scenario: new.scenario.clone(),
+        source: new.source.scenario.clone(),
+        baseline: Some(path.display().to_string()),
+        axes: old.axes.clone(),
+        replications: old.replications,
+        seed: old.seed,
+        checked: Some(checked),
+        claims: Vec::new(),
+        notes,
+        advice: Vec::new(),
+    };
+    let mut review = CheckResult::new(scenario, steps);
+    review.names = names;
+    review.change.requests = requests;
+    Ok(Some(review))
+}
+
+/// Judges the edit of a handwritten workflow as the check did, because the recorded runs may never reach it. `recorded`
+/// is the comparable part of `old`. Returns `None` for any other change, or if `new` is out of date.
+fn review_edited_workflow(
+    scenario: &Prepared,
+    old: &StoredBaseline,
+    recorded: &RecordedBaseline,
+    new: &RecordedBaseline,
+) -> Option<baseline::Checked> {
+    let file = &scenario.file;
+    let grid = Grid::new(file).ok().filter(|grid| grid.identity() == new.identity)?;
+    let edits = baseline::Edits::find(old, file, &grid);
+    if edits.workflow.is_none() && edits.arrivals.is_none() {
+        return None;
+    }
+
+    let counterparts = Alignment::is_needed(recorded, &grid).then(|| Alignment::new(file, &grid, old).counterparts().0);
+    let points = counterparts.as_ref().unwrap_or(&grid);
+    let (checked, _) = baseline::check_edit(file, recorded, points, &baseline::Settings::default(), &edits, &|_| ());
+    Some(checked)
+}
+
+/// Returns notes on the differences between two baselines other than their results.
+fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, both_have_requests: bool) -> Vec<String> {
+    let name = &pending.recorded.scenario;
+    let mut notes = Vec::new();
+
+    // A new recording changes the fingerprint by itself. That is expected, and does not count as an edit.
+    let is_only_new_recording = both_have_requests && stored.details.settings == pending.details.settings;
+    if let Some(model) = stored.older_model {
+        notes.push(format!("{name}: the old baseline is from model {model}; the model has changed since"));
+    } else if stored.recorded.identity != pending.recorded.identity && !is_only_new_recording {
+        let changes = stored.details.changed_settings(&pending.details);
+        let changes = if changes.is_empty() { String::new() } else { format!(": {}", first_few(&changes)) };
+        notes.push(format!("{name}: the scenario itself changed too{changes}"));
+    }
+
+    let term_changes: Vec<String> = stored.details.term_changes(&pending.details).iter().map(terms::change).collect();
+    if !term_changes.is_empty() {
+        notes.push(format!("{name}: the contract changed too: {}", term_changes.join("; ")));
+    }
+
+    let before = stored.recorded.points.len();
+    let after = pending.recorded.points.len();
+    if before != after {
+        notes.push(format!("{name}: {before} points before, {after} now"));
+    }
+    notes
+}
+
+/// Returns `new` with its points labelled as in the old baseline, so that an edited sweep is matched as in the check.
+/// Returns `None` if the labels already match, or if `new` is out of date.
+fn relabel_points(scenario: &Prepared, old: &StoredBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
+    let grid = Grid::new(&scenario.file).ok()?;
+    let is_needed = grid.identity() == new.identity && Alignment::is_needed(&old.recorded, &grid);
+    is_needed.then(|| Alignment::new(&scenario.file, &grid, old).relabelled(new))
+}
