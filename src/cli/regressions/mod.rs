@@ -3,5 +3,6 @@
 pub(super) mod baseline;
 pub(super) mod baseline_input;
 pub(super) mod check;
+mod timings_detection;
 mod timings_input;
 mod unrecorded;

@@ -1,7 +1,6 @@
 //! Reads a table of measured timings for `baseline record` and `check`.
 //!
-//! An input is such a table only if it is not a scenario, a plan or a recording. Its baseline stores the options with
-//! which it was read, by their names on the command line.
+//! Its baseline stores the options with which it was read, by their names on the command line.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,14 +8,15 @@ use std::path::Path;
 use clap::ValueEnum as _;
 
 use crate::cli::args::FitKind;
-use crate::cli::input::{InputKind, RecordingFlags, table_file};
-use crate::cli::terminal::console::{Failure, shell_word};
-use crate::experiment::baseline::timings::TimingTable;
-use crate::plan::has_no_plan_format;
-use crate::problem::{Note, Problem, Problems};
+use crate::cli::input::{RecordingFlags, table_file};
+use crate::cli::terminal::console::Failure;
+use crate::experiment::baseline::timings::{Incomparable, MatchedTable, TimingTable};
+use crate::problem::{Note, Problem, Problems, plural};
 use crate::report::fit::warnings_of;
-use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
-use crate::table::{SourceFile, inner_extension};
+use crate::report::render::number;
+use crate::table::SourceFile;
+use crate::table::measurements::Columns;
+use crate::table::measurements::runs::{RunTable, Titles};
 
 /// The only option of a recording that also applies to a table.
 pub(super) const DECIMAL: &str = "--decimal";
@@ -54,7 +54,7 @@ impl TableFlags {
     }
 }
 
-fn columns_of(options: &TableOptions) -> Columns {
+pub(super) fn columns_of(options: &TableOptions) -> Columns {
     let by = options.get("--by").into_iter().flat_map(|names| names.split(','));
     Columns {
         x: options.get("--x").cloned(),
@@ -66,133 +66,132 @@ fn columns_of(options: &TableOptions) -> Columns {
     }
 }
 
-/// Returns the name of a table's baseline: `timings` for `bench/timings.csv.gz`.
-pub(super) fn name_of(path: &str) -> String {
-    let unpacked = [".gz", ".zst"].iter().find_map(|ending| path.strip_suffix(ending)).unwrap_or(path);
-    Path::new(unpacked).file_stem().unwrap_or_default().to_string_lossy().into_owned()
-}
-
-/// Returns true for a file that is not a scenario or a plan by its name.
-pub(super) fn may_be_table(path: &str) -> bool {
-    Path::new(path).is_file() && !matches!(InputKind::of(path), InputKind::Scenario | InputKind::Plan)
-}
-
-/// Returns true if an input that is not valid as a scenario, a plan or a recording is probably meant as a table of
-/// timings. The table may still have problems.
-pub(super) fn is_table(path: &str, flags: &RecordingFlags) -> bool {
-    let options = flags.to_stored();
-    if !may_be_table(path) || options.keys().any(|option| option != DECIMAL) {
-        return false;
-    }
-    let Ok(file) = table_file::read(Path::new(path)) else { return false };
-    if has_team_sizes(&file) {
-        return true;
-    }
-    if InputKind::of(path) == InputKind::Recording {
-        return false;
-    }
-    match MeasuredTable::read(&file, &columns_of(&options)) {
-        Ok(table) => table.amounts.is_empty(),
-        Err(_) => false,
-    }
-}
-
-/// Returns true for a file of rows and columns, which is cheap to read a second time.
-fn is_delimited(path: &str) -> bool {
-    matches!(inner_extension(path).as_str(), "csv" | "tsv") && may_be_table(path)
-}
-
-/// Returns a note if a file that was read as a plan or a recording would also make a table of timings. A column of ids
-/// or of time stamps is enough for that.
-pub(super) fn note_on_other_reading(path: &str, flags: &RecordingFlags) -> Option<Note> {
-    if !is_delimited(path) || !flags.to_stored().is_empty() {
-        return None;
-    }
-    let file = table_file::read(Path::new(path)).ok().filter(has_team_sizes)?;
-    let x = MeasuredTable::read(&file, &Columns::default()).ok()?.measurements.x;
-    let text = format!(
-        "{path} is not read as a table of timings; if each row is a timed run, record it again with --x {}",
-        shell_word(&x)
-    );
-    Some(Note::warning("timings", text).with_key("--x"))
-}
-
-/// Adds to the error for a file of no known kind that it may be a table of timings with unknown names.
-pub(super) fn with_hint_on_columns(path: &str, failure: Failure) -> Failure {
-    match failure {
-        Failure::Problems(problems) if has_no_plan_format(&problems) && is_delimited(path) => {
-            let hint = "if each row is a timed run, name its columns: --x COLUMN --y COLUMN --kind time";
-            let details = format!("{hint}\n{}", problems.details());
-            problems.with_details(details.trim_end().to_owned()).into()
-        }
-        other => other,
-    }
-}
-
 /// A table of timings, with the remarks of its reader.
-pub(super) struct TimingsInput {
-    pub(super) table: TimingTable,
+pub(super) struct TimingsInput<T> {
+    pub(super) table: T,
     pub(super) notes: Vec<Note>,
 }
 
-impl TimingsInput {
-    /// Reads a table for a new baseline.
-    pub(super) fn read(path: &str, options: &TableOptions) -> Result<TimingsInput, Failure> {
-        let file = table_file::read(Path::new(path))?;
-        let measured = MeasuredTable::read(&file, &columns_of(options))
-            .map_err(|error| table_file::ambiguity_error(&file, error))?;
-        if let Some(amount) = measured.amounts.first() {
-            let message = format!("{amount} is an amount, and a check compares times or throughputs");
-            return Err(refusal(&file, message, "--kind time, to check it like a time"));
-        }
-
-        let input = TimingsInput::new(&measured);
-        if input.table.curves.iter().all(|curve| curve.sizes.len() < 2) {
-            let message = "no curve has finished runs at two or more sizes".to_owned();
-            return Err(refusal(&file, message, "runs at several sizes; --x and --by choose other columns"));
-        }
-        Ok(input)
+/// Reads a table for a new baseline.
+pub(super) fn read_new(path: &str, options: &TableOptions) -> Result<TimingsInput<TimingTable>, Failure> {
+    let file = table_file::read(Path::new(path))?;
+    let runs = RunTable::read(&file, &columns_of(options), Titles::Given)
+        .map_err(|error| table_file::ambiguity_error(&file, error))?;
+    if runs.is_amount {
+        let message = format!("{} is an amount, and a check compares times or throughputs", runs.y);
+        return Err(refusal(&file, message, "--kind time, to check it like a time"));
     }
 
-    /// Reads a table with the same columns as the `recorded` one.
-    pub(super) fn read_like(
-        path: &str,
-        options: &TableOptions,
-        recorded: &TimingTable,
-    ) -> Result<TimingsInput, Failure> {
-        let file = table_file::read(Path::new(path))?;
-        let wanted = columns_of(options);
-        let columns = &recorded.columns;
-
-        // The reader may rearrange a table, so its columns cannot always be asked for by name. Let it choose first.
-        let inferred = MeasuredTable::read(&file, &wanted)
-            .ok()
-            .filter(|table| table.measurements.x == columns.x && table.measurements.y == columns.y);
-        if let Some(table) = inferred.as_ref().filter(|table| table.by == columns.by) {
-            return Ok(TimingsInput::new(table));
+    let table = TimingTable::new(&runs);
+    let failed = plural(table.failed_runs, "failed run");
+    if table.curves.iter().all(|curve| curve.sizes.len() < 2) {
+        let mut message = "no curve has finished runs at two or more sizes".to_owned();
+        if table.failed_runs > 0 {
+            message = format!("{message}, and the table has {failed}");
         }
-
-        // New curves must not be pooled with the recorded one, so an empty grouping is not enforced.
-        let by = if columns.by.is_empty() { wanted.by.clone() } else { columns.by.clone() };
-        let kind = recorded.curves.first().map(|curve| curve.kind);
-        let named = Columns { x: Some(columns.x.clone()), y: Some(columns.y.clone()), kind, by, ..wanted };
-        match (MeasuredTable::read(&file, &named), inferred) {
-            (Ok(table), _) | (Err(_), Some(table)) => Ok(TimingsInput::new(&table)),
-            (Err(unread), None) => Err(unread.problems.into()),
-        }
+        return Err(refusal(&file, message, "runs at several sizes; --x and --by choose other columns"));
     }
 
-    fn new(measured: &MeasuredTable) -> TimingsInput {
-        let mut notes = measured.notes.clone();
-        for context in &measured.contexts {
-            for warning in warnings_of(context, &measured.measurements.x) {
-                if notes.iter().all(|note| note.text() != warning) {
-                    notes.push(Note::warning("fit", warning));
-                }
+    let mut notes = notes_on(&runs);
+    if table.failed_runs > 0 {
+        notes.push(Note::warning("rows-left-out", format!("left out {failed}")));
+    }
+    Ok(TimingsInput { table, notes })
+}
+
+/// Reads a table in the terms of the `recorded` one. `record` is the command that records the baseline again.
+pub(super) fn read_like(
+    path: &str,
+    options: &TableOptions,
+    recorded: &TimingTable,
+    record: &str,
+) -> Result<TimingsInput<MatchedTable>, Failure> {
+    if recorded.holds_names() {
+        return Ok(TimingsInput { table: MatchedTable::without_runs(recorded), notes: Vec::new() });
+    }
+    let file = table_file::read(Path::new(path))?;
+    let expected = format!("the recorded columns and units, or a new baseline: {record}");
+
+    // The reader may rearrange a table, so its columns cannot always be asked for by name. Let it choose first, and
+    // then prescribe more and more. The grouping comes last, because it would pool new curves with the recorded ones.
+    let columns = &recorded.columns;
+    let inferred = columns_of(options);
+    let named = Columns { x: Some(columns.x.clone()), y: Some(columns.y.clone()), ..inferred.clone() };
+    let with_kind = Columns { kind: recorded.curves.first().map(|curve| curve.kind), ..named.clone() };
+    let grouped = Columns { by: columns.by.clone(), ..with_kind.clone() };
+
+    if recorded.is_from_0_11()
+        && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given)
+        && recorded.was_recorded_from(&runs)
+    {
+        return Ok(TimingsInput { table: MatchedTable::unchanged(recorded), notes: notes_on(&runs) });
+    }
+
+    let mut incomplete = None;
+    let mut failure = refusal(&file, format!("the table does not give {} by {}", columns.y, columns.x), &expected);
+    for wanted in [inferred, named, with_kind, grouped] {
+        let mut runs = match RunTable::read(&file, &wanted, Titles::Recorded) {
+            Ok(runs) if recorded.has_columns_of(&runs) && !runs.is_amount => runs,
+            Ok(_) => continue,
+            Err(unread) => {
+                let advice = format!(
+                    "the baseline has {} by {}; to check other columns, record it again: {record}",
+                    columns.y, columns.x
+                );
+                failure = unread.problems.with_details(advice).into();
+                continue;
+            }
+        };
+        // The reader never chooses the rate of one thread by itself, so the baseline has the rate of all.
+        if runs.is_rate_per_thread && !options.contains_key("--y") {
+            for row in runs.curves.iter_mut().flat_map(|curve| &mut curve.finished) {
+                row.value *= row.n;
             }
         }
-        TimingsInput { table: TimingTable::new(measured), notes }
+
+        let table = MatchedTable::new(recorded, &runs).map_err(|reason| refusal(&file, describe(reason), &expected))?;
+        let input = TimingsInput { table, notes: notes_on(&runs) };
+        if input.table.is_complete() || !input.table.unrecorded_columns.is_empty() {
+            return Ok(input);
+        }
+        // Labels that contradict the recorded ones are final. Those of brooks 0.11.0 may come from other columns.
+        if !recorded.is_from_0_11() && runs.curves.iter().all(|curve| curve.name_by(&columns.by).is_some()) {
+            return Ok(input);
+        }
+        incomplete.get_or_insert(input);
     }
+    incomplete.ok_or(failure)
+}
+
+fn describe(reason: Incomparable) -> String {
+    match reason {
+        Incomparable::Units([before, now]) => {
+            format!("the baseline has {before} and the table has {now}, and the factor between their units is unknown")
+        }
+        Incomparable::Kinds([before, now]) => {
+            format!(
+                "the kind of measurement has changed from {} to {}, and cannot be converted",
+                before.name(),
+                now.name()
+            )
+        }
+        Incomparable::Magnitudes(factor) => format!(
+            "every size differs from the baseline by a factor of {} or more. The unit may have changed, but the \
+             baseline or the table does not state it",
+            number::count(factor as u64)
+        ),
+    }
+}
+
+/// Returns the reader's notes, and its warnings about the curves.
+fn notes_on(table: &RunTable) -> Vec<Note> {
+    let mut notes = table.notes.clone();
+    for warning in table.curves.iter().flat_map(|curve| warnings_of(&curve.context, &table.x)) {
+        if notes.iter().all(|note| note.text() != warning) {
+            notes.push(Note::warning("fit", warning));
+        }
+    }
+    notes
 }
 
 fn refusal(file: &SourceFile, message: String, expected: &str) -> Failure {

@@ -153,7 +153,12 @@ fn add_timing_tables(document: &mut Document, entries: &[CheckResult], length: L
             if !curve.name.is_empty() {
                 names.push(curve.name.as_str());
             }
-            let verdict = comparison.verdict_of(curve, false).name();
+            let verdict = if comparison.is_identical {
+                CheckVerdict::Identical
+            } else {
+                timings::stated_verdict(curve, entry.allowed.better)
+            };
+            let verdict = verdict.name();
             document.gap().lines((!names.is_empty()).then(|| format!("{} ({verdict}):", names.join(", "))));
 
             let table = timing_tables::table(comparison, curve, MOST_ROWS);

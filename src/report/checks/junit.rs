@@ -59,7 +59,12 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
         suite.add_test_case(case(entry, "claims", &name, overall, claim.status.name(), &found));
     }
     for Skipped { name, reason } in &entry.skipped {
-        suite.add_test_case(skipped("not checked", name, reason));
+        suite.add_test_case(skipped(entry, "not checked", name, reason));
+    }
+
+    let remarks: Vec<&str> = entry.remarks().collect();
+    if !remarks.is_empty() {
+        suite.set_system_out(remarks.join("\n"));
     }
     suite
 }
@@ -75,8 +80,8 @@ fn timing_cases(entry: &CheckResult, comparison: &TimingComparison, strict: bool
         cases.push(case(entry, "timings", name, Overall::new(verdict, strict), verdict.name(), &text));
     }
 
-    if comparison.failed_runs != [0, 0] {
-        let overall = if comparison.has_more_failures { Overall::Fail } else { Overall::Pass };
+    if comparison.failures.total.failed != [0, 0] {
+        let overall = if comparison.failures.is_worse { Overall::Fail } else { Overall::Pass };
         let text = describe_failures(comparison);
         cases.push(case(entry, "timings", "failed runs", overall, CheckVerdict::Worse.name(), &text));
     }
@@ -120,7 +125,7 @@ fn problem_suite(problems: &[(String, u32, String)]) -> TestSuite {
         };
 
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
-        status.set_message(text.as_str()).set_type("not checked");
+        status.set_message(text.as_str()).set_type("not checked").set_description(text.as_str());
         let mut case = TestCase::new(name, status);
         case.set_classname("setup");
         suite.add_test_case(case);
@@ -128,18 +133,23 @@ fn problem_suite(problems: &[(String, u32, String)]) -> TestSuite {
     suite
 }
 
-fn skipped(class: &str, name: &str, reason: &str) -> TestCase {
+/// Returns `SCENARIO.CLASS`. Many servers ignore the suite, and merge cases that have the same class and name.
+fn class_name(entry: &CheckResult, class: &str) -> String {
+    format!("{}.{class}", entry.scenario)
+}
+
+fn skipped(entry: &CheckResult, class: &str, name: &str, reason: &str) -> TestCase {
     let mut status = TestCaseStatus::skipped();
     status.set_message(reason);
     let mut case = TestCase::new(name, status);
-    case.set_classname(class);
+    case.set_classname(class_name(entry, class));
     case
 }
 
 /// Builds a test case with the status for `overall`. `class` groups the cases, and `kind` is the type of a failure.
 fn case(entry: &CheckResult, class: &str, name: &str, overall: Overall, kind: &str, text: &str) -> TestCase {
     if overall == Overall::Inconclusive && entry.allowed.inconclusive {
-        return skipped(class, name, &format!("inconclusive: {text}"));
+        return skipped(entry, class, name, &format!("inconclusive: {text}"));
     }
 
     let mut status = match overall {
@@ -149,11 +159,14 @@ fn case(entry: &CheckResult, class: &str, name: &str, overall: Overall, kind: &s
         Overall::Fail => TestCaseStatus::non_success(NonSuccessKind::Failure),
     };
     if overall != Overall::Pass {
-        status.set_message(text).set_type(kind);
+        // Some servers show only the body.
+        let mut body = vec![format!("{}: {name}: {text}", entry.scenario)];
+        body.extend_from_slice(&entry.advice);
+        status.set_message(text).set_type(kind).set_description(body.join("\n"));
     }
 
     let mut case = TestCase::new(name, status);
-    case.set_classname(class);
+    case.set_classname(class_name(entry, class));
     if overall == Overall::Pass {
         case.set_system_out(text);
     }

@@ -22,6 +22,7 @@ use std::ops::{Deref, DerefMut};
 use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure};
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, Overall, PointOutcome, RuleOutcome};
+use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
 use crate::report::checks::figures::{figure_name, figure_names, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
@@ -106,6 +107,8 @@ pub(crate) struct CheckResult {
     pub(crate) ledger: Option<Ledger>,
     /// The notes and the advice that `--github` also reports as warnings.
     pub(super) warnings: Vec<String>,
+    /// The warnings that the console has printed while the input was read.
+    pub(super) input_warnings: Vec<String>,
 }
 
 impl Deref for CheckResult {
@@ -166,6 +169,7 @@ impl CheckResult {
             dropped_points: Vec::new(),
             ledger: None,
             warnings: Vec::new(),
+            input_warnings: Vec::new(),
         }
     }
 
@@ -184,6 +188,18 @@ impl CheckResult {
     pub(crate) fn annotate(&mut self, note: String) {
         self.warnings.push(note.clone());
         self.notes.push(note);
+    }
+
+    /// Keeps the warnings among the notes on the input, for the reports that are read without the console.
+    pub(crate) fn add_input_warnings(&mut self, notes: &[Note]) {
+        for note in notes.iter().filter(|note| note.is_warning()) {
+            self.input_warnings.push(format!("{}: {}", self.base.scenario, note.line()));
+        }
+    }
+
+    /// Returns the warnings on the input, the notes and the advice.
+    pub(super) fn remarks(&self) -> impl Iterator<Item = &str> {
+        self.input_warnings.iter().chain(&self.notes).chain(&self.advice).map(String::as_str)
     }
 
     /// Lists something as not checked, with the reason.

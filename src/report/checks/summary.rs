@@ -108,7 +108,7 @@ fn edits(entry: &CheckResult) -> Option<String> {
 
 fn notes(entries: &[&CheckResult]) -> String {
     let mut text = String::new();
-    for note in entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)) {
+    for note in entries.iter().flat_map(|entry| entry.remarks()) {
         let _ = write!(text, "\n{}\n", escape_line(note));
     }
     text

@@ -21,7 +21,7 @@ const MIN_DURATION_S: f64 = 1e-5;
 /// the sizes with a finding.
 pub(super) fn table(comparison: &TimingComparison, curve: &CurveTimings, max_rows: usize) -> Table {
     let columns = &comparison.columns;
-    let unit = columns.seconds_per_unit.filter(|unit| {
+    let unit = curve.seconds_per_unit.filter(|unit| {
         let is_time = matches!(curve.kind, MeasurementKind::Time | MeasurementKind::Response);
         is_time && curve.sizes.iter().flat_map(|size| size.means).all(|mean| mean * unit >= MIN_DURATION_S)
     });
@@ -131,10 +131,11 @@ pub(super) fn csv_rows(scenario: &str, comparison: &TimingComparison) -> Vec<Vec
         }
     }
 
-    if comparison.failed_runs != [0, 0] {
-        let values = Some(comparison.failed_runs.map(|count| count as f64));
-        let verdict = if comparison.has_more_failures { CheckVerdict::Worse } else { CheckVerdict::Equivalent }.name();
-        let row = CsvRow { values, change: None, tolerance: None, runs: comparison.runs[1], verdict };
+    let failures = &comparison.failures;
+    if failures.total.failed != [0, 0] {
+        let values = Some(failures.total.failed.map(|count| count as f64));
+        let verdict = if failures.is_worse { CheckVerdict::Worse } else { CheckVerdict::Equivalent }.name();
+        let row = CsvRow { values, change: None, tolerance: None, runs: failures.total.runs[1], verdict };
         rows.push(row.cells([scenario, "", "failed_runs"]));
     }
     rows
@@ -168,10 +169,15 @@ impl CsvRow {
 /// Returns the value of `scenarios[].timings`.
 pub(super) fn to_json(comparison: &TimingComparison) -> Value {
     let columns = &comparison.columns;
+    let failures = &comparison.failures;
+    let failing_points = failures.points.iter().map(|point| {
+        json!({ "curve": point.curve, "size": point.size, "runs": point.counts.runs, "failed_runs": point.counts.failed })
+    });
     json!({
-        "x": columns.x, "y": columns.y, "runs": comparison.runs, "failed_runs": comparison.failed_runs,
-        "more_failures": comparison.has_more_failures, "runs_needed": comparison.runs_needed(),
+        "x": columns.x, "y": columns.y, "runs": failures.total.runs, "failed_runs": failures.total.failed,
+        "more_failures": failures.is_worse, "runs_needed": comparison.runs_needed(),
         "curves": comparison.curves.iter().map(|curve| curve_json(comparison, curve)).collect::<Vec<_>>(),
+        "more_failures_at": failing_points.collect::<Vec<_>>(),
     })
 }
 

@@ -4,7 +4,7 @@
 
 use crate::engine::{OrderBy, math};
 use crate::experiment::baseline::timings::{
-    ComparedSize, CurveTimings, TimingColumns, TimingComparison, TimingFinding,
+    ComparedSize, CurveTimings, EverySize, FailureCounts, TimingColumns, TimingComparison, TimingFinding,
 };
 use crate::experiment::baseline::{CheckVerdict, Difference};
 use crate::problem::{first_few, one_line, plural};
@@ -17,6 +17,8 @@ use crate::scaling::MeasurementKind;
 const MOST_NAMED: usize = 4;
 /// A column with a shorter name, such as `n` or `cs`, is not taken for a noun.
 const SHORTEST_NOUN: usize = 4;
+const NO_RECORDED_TIMES: &str =
+    "the baseline holds no times, because brooks 0.11.0 took the number in each test's name for its measurement";
 
 /// A relative change with its 90 % interval, as shares.
 #[derive(Clone, Copy)]
@@ -72,7 +74,8 @@ pub(super) fn figure_name(kind: MeasurementKind) -> &'static str {
 
 /// Returns the name of the column of sizes, without the prefix that hyperfine adds.
 pub(super) fn size_title(columns: &TimingColumns) -> &str {
-    columns.x.strip_prefix("parameter_").unwrap_or(&columns.x)
+    let in_json = columns.x.strip_prefix("parameters.").and_then(|rest| rest.strip_suffix(".value"));
+    in_json.or(columns.x.strip_prefix("parameter_")).unwrap_or(&columns.x)
 }
 
 /// Names a size: `16 threads` if its column is a plural noun, and otherwise `n = 16`.
@@ -115,7 +118,8 @@ impl<'a> CurveWords<'a> {
         allows_better: bool,
     ) -> CurveWords<'a> {
         // An improvement is stated even if it passes.
-        let finding = curve.decisive_finding(allows_better).or(curve.findings.first().copied());
+        let change = curve.findings.iter().copied().find(|finding| finding.verdict().is_change());
+        let finding = curve.decisive_finding(allows_better).or(change);
         CurveWords { comparison, curve, finding }
     }
 
@@ -127,6 +131,14 @@ impl<'a> CurveWords<'a> {
         let Some(finding) = self.finding else { return self.describe_pass() };
 
         match finding {
+            TimingFinding::WorseScaling | TimingFinding::WorseAt(_) if curve.every_size == Some(EverySize::Faster) => {
+                format!("every size is faster, but it scales worse: {}", self.speedups())
+            }
+            TimingFinding::BetterScaling | TimingFinding::BetterAt(_)
+                if curve.every_size == Some(EverySize::Slower) =>
+            {
+                format!("every size is slower, although {}", self.speedups())
+            }
             TimingFinding::WorseScaling | TimingFinding::WorseAt(_) => format!("it scales worse: {}", self.speedups()),
             TimingFinding::BetterScaling | TimingFinding::BetterAt(_) => {
                 format!("it scales better: {}", self.speedups())
@@ -134,12 +146,22 @@ impl<'a> CurveWords<'a> {
             TimingFinding::Slower | TimingFinding::Faster => {
                 curve.level.map(|level| describe_level(curve.kind, level)).unwrap_or_default()
             }
+            TimingFinding::MissingRuns if self.comparison.lacks_recorded_times => NO_RECORDED_TIMES.to_owned(),
             TimingFinding::MissingRuns if curve.sizes.is_empty() => "the recorded curve has no finished run".to_owned(),
             TimingFinding::MissingRuns => {
                 let sizes = curve.missing_sizes.iter().map(|size| self.size_name(*size));
                 format!("the table has no finished run at {}", short_list(sizes))
             }
             TimingFinding::UnknownNoise => "there are too few runs to tell a change from noise".to_owned(),
+            TimingFinding::UnrepeatedAt(index) => {
+                let ComparedSize { size, means: [before, now], .. } = curve.sizes[index];
+                format!(
+                    "the {} at {} changed by {}, but a single run may be an outlier",
+                    figure_name(curve.kind),
+                    self.size_name(size),
+                    signed_percent(now / before - 1.0)
+                )
+            }
             TimingFinding::OpenTrend => {
                 let loss = match tolerances.speedup {
                     Some(share) => format!("a loss of more than {} of the speedup", tolerance(share)),
@@ -209,6 +231,10 @@ impl<'a> CurveWords<'a> {
         let is_about_time = self.finding.is_some_and(TimingFinding::is_about_time);
         let has_new_scaling = !is_about_time && self.finding.is_some_and(|finding| finding.verdict().is_change());
         let mut lines = Vec::new();
+        if matches!(self.finding, Some(TimingFinding::UnrepeatedAt(_))) {
+            // The intervals would treat the change at that size as noise.
+            return lines;
+        }
 
         // This line shows whether the large size got slower, or only the small one faster.
         if has_new_scaling
@@ -277,10 +303,12 @@ pub(super) fn summary(comparison: &TimingComparison, allows_better: bool) -> Str
     if comparison.is_identical {
         return "the table is identical to the recorded one".to_owned();
     }
+    if comparison.lacks_recorded_times {
+        return NO_RECORDED_TIMES.to_owned();
+    }
     let curves = gravest_first(comparison, allows_better);
     let gravest = CurveWords::new(comparison, curves[0], allows_better);
-    let verdict = gravest.finding.map(TimingFinding::verdict);
-    if comparison.has_more_failures && verdict != Some(CheckVerdict::Worse) {
+    if comparison.failures.is_worse && curves[0].verdict(allows_better) != CheckVerdict::Worse {
         return format!("more runs fail: {}", describe_failures(comparison));
     }
 
@@ -298,22 +326,56 @@ pub(super) fn summary(comparison: &TimingComparison, allows_better: bool) -> Str
     if !curves[0].name.is_empty() {
         text = format!("{}: {text}", one_line(&curves[0].name));
     }
-    let alike = curves[1..].iter().filter(|curve| {
-        CurveWords::new(comparison, curve, allows_better).finding.map(TimingFinding::verdict) == verdict
-    });
-    match (alike.count(), verdict) {
-        (count @ 1.., Some(verdict)) => {
-            format!("{text} ({} of {} curves are {})", count + 1, curves.len(), verdict.name())
-        }
+    let verdict = stated_verdict(curves[0], allows_better);
+    match curves.iter().filter(|curve| stated_verdict(curve, allows_better) == verdict).count() {
+        count @ 2.. => format!("{text} ({count} of {} curves are {})", curves.len(), verdict.name()),
         _ => text,
     }
 }
 
-/// Returns `15 of 25 runs failed, against 0 of 25 before`.
+/// Returns the verdict of a curve, or `Better` if the curve passes only as an improvement.
+pub(super) fn stated_verdict(curve: &CurveTimings, allows_better: bool) -> CheckVerdict {
+    match curve.verdict(allows_better) {
+        CheckVerdict::Equivalent if !curve.findings.is_empty() => CheckVerdict::Better,
+        verdict => verdict,
+    }
+}
+
+/// Returns `5 of 6 runs failed at 8 workers, against 0 of 6 before`. The counts are those of the whole table, unless all
+/// failures are at one point.
 pub(super) fn describe_failures(comparison: &TimingComparison) -> String {
-    let [failed_before, failed_now] = comparison.failed_runs;
-    let [runs_before, runs_now] = comparison.runs;
-    format!("{failed_now} of {} failed, against {failed_before} of {runs_before} before", plural(runs_now, "run"))
+    let failures = &comparison.failures;
+    let places = short_list(
+        failures.points.iter().map(|point| size_name(&comparison.columns, point.size) + &in_brackets(&point.curve)),
+    );
+    let total = describe_counts(failures.total, "");
+    match &failures.points[..] {
+        [] => total,
+        _ if failures.total.failed[1] == failures.total.runs[1] => total,
+        [point] if point.counts.failed[1] == failures.total.failed[1] => {
+            describe_counts(point.counts, &format!(" at {places}"))
+        }
+        _ => format!("{total}; the rise is clear at {places}"),
+    }
+}
+
+fn describe_counts(counts: FailureCounts, place: &str) -> String {
+    let [failed_before, failed_now] = counts.failed;
+    let [runs_before, runs_now] = counts.runs;
+    format!(
+        "{failed_now} of {} failed{place}, against {failed_before} of {runs_before} before",
+        plural(runs_now, "run")
+    )
+}
+
+/// Returns a warning for each curve that `--allow-better` passes although it has lost speedup.
+pub(crate) fn lost_speedups(comparison: &TimingComparison) -> Vec<String> {
+    let curves = comparison.curves.iter().filter(|curve| curve.is_faster_with_less_speedup());
+    let warnings = curves.map(|curve| {
+        let speedups = CurveWords::new(comparison, curve, false).speedups();
+        format!("{speedups}{}; --allow-better accepts that because every size is faster, as it would also be on a faster machine", in_brackets(&curve.name))
+    });
+    first_few(warnings, MOST_NAMED)
 }
 
 /// Returns the lines below the verdict.
@@ -324,9 +386,13 @@ pub(super) fn explanation(comparison: &TimingComparison, allows_better: bool) ->
     let curves = gravest_first(comparison, allows_better);
     let gravest = CurveWords::new(comparison, curves[0], allows_better);
     let verdict = curves[0].verdict(allows_better);
-    let leads_with_failures = comparison.has_more_failures && verdict != CheckVerdict::Worse;
+    let leads_with_failures = comparison.failures.is_worse && verdict != CheckVerdict::Worse;
     if leads_with_failures {
-        return Vec::new();
+        let rule = comparison
+            .failures
+            .has_failed_requests
+            .then_some("a row in which most requests failed counts as a failed run");
+        return rule.into_iter().map(str::to_owned).collect();
     }
 
     let mut lines = gravest.evidence();
@@ -336,12 +402,12 @@ pub(super) fn explanation(comparison: &TimingComparison, allows_better: bool) ->
             *line = format!("{}: {line}", one_line(&curves[0].name));
         }
     }
-    if comparison.failed_runs[1] > 0 {
+    if comparison.failures.total.failed[1] > 0 {
         lines.push(format!("{}; failed runs are left out of the times", describe_failures(comparison)));
     }
 
     let would_pass = curves.iter().all(|curve| curve.verdict(true) == CheckVerdict::Equivalent);
-    if verdict == CheckVerdict::Better && would_pass {
+    if verdict.is_change() && would_pass && !comparison.failures.is_worse {
         lines.push("the baseline is out of date; --allow-better lets this pass".to_owned());
     }
     lines

@@ -557,7 +557,17 @@ fn field_in_column<'a>(head: &csv::StringRecord, row: &'a csv::StringRecord, col
 pub(crate) fn markdown(text: &str) -> String {
     let text = one_line(text);
     let mut escaped = String::with_capacity(text.len());
+    let mut copied = 0;
     for (index, c) in text.char_indices() {
+        if index < copied {
+            continue;
+        }
+        if let Some(word) = github_markup_at(&text, index) {
+            escaped.extend(["`", word, "`"]);
+            copied = index + word.len();
+            continue;
+        }
+
         let before = &text[..index];
         let after = &text[index + c.len_utf8()..];
         let is_markup = match c {
@@ -582,6 +592,28 @@ pub(crate) fn markdown(text: &str) -> String {
         escaped.push(c);
     }
     escaped
+}
+
+/// Returns the word that starts at `start`, if GitHub would turn it into a mention (`@name`), a link to an issue (`#12`)
+/// or a formula (`$x$`). GitHub finds those after it has removed backslashes, so only a code span prevents them.
+fn github_markup_at(text: &str, start: usize) -> Option<&str> {
+    let is_in_word = |c: char| c.is_alphanumeric() || "@#$_-/^{}".contains(c);
+    if text[..start].ends_with(is_in_word) {
+        return None;
+    }
+
+    let word = text[start..].split(|c| !is_in_word(c)).next()?;
+    let has_markup = word.match_indices(['@', '#', '$']).any(|(offset, sign)| {
+        let before = &text[..start + offset];
+        let after = &word[offset + 1..];
+        match sign {
+            "@" => !before.ends_with(char::is_alphanumeric) && after.starts_with(char::is_alphanumeric),
+            "#" => after.starts_with(|c: char| c.is_ascii_digit()),
+            // This is the end of a formula, which a price such as `$5` cannot be.
+            _ => before.contains('$') && !before.ends_with(' ') && !after.starts_with(char::is_alphanumeric),
+        }
+    });
+    has_markup.then_some(word)
 }
 
 fn ansi_code(tint: Tint) -> &'static str {

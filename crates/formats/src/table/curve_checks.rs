@@ -447,7 +447,22 @@ impl Curves<'_> {
 
     /// Returns the sizes at which many requests failed, with the share that did.
     pub(super) fn failures(&self, rows: &[usize], y: usize) -> Vec<(f64, f64)> {
-        let Some(failed_share) = self.failed_share(y) else { return Vec::new() };
+        self.failed_share(y).map_or_else(Vec::new, |failed_share| self.failing_sizes(rows, &failed_share))
+    }
+
+    /// Returns the share of failed requests in each row, if the table shows it. The success rate of agents is the
+    /// quality of finished runs, so it does not count.
+    pub(super) fn failed_request_shares(&self, y: usize) -> Vec<Option<f64>> {
+        let has_agents = self.survey.columns[self.x].name.counts_agents();
+        let is_quality = has_agents && self.share_column().is_some_and(|column| column.name.is_accuracy());
+        let share = if is_quality { None } else { self.failed_share_of_requests(y) };
+        (0..self.survey.table.rows())
+            .map(|row| share.as_ref()?(row).filter(|share| (0.0..=1.0).contains(share)))
+            .collect()
+    }
+
+    /// Like [`Self::failures`], with a given share for each row.
+    pub(super) fn failing_sizes(&self, rows: &[usize], failed_share: &dyn Fn(usize) -> Option<f64>) -> Vec<(f64, f64)> {
         let sizes = &self.survey.columns[self.x].numbers;
         let mut shares: Vec<(f64, f64)> = rows.iter().filter_map(|&row| sizes[row].zip(failed_share(row))).collect();
         shares.retain(|(n, share)| *n >= 1.0 && (0.0..=1.0).contains(share));
@@ -514,12 +529,14 @@ impl Curves<'_> {
         if let Some(has_failed) = failed_runs(self.survey) {
             return Some(Box::new(move |row| Some(if has_failed[row] { 1.0 } else { 0.0 })));
         }
+        self.failed_share_of_requests(y).or_else(|| self.failed_share_from_outcomes())
+    }
 
+    fn failed_share_of_requests(&self, y: usize) -> Option<FailedShare<'_>> {
         self.failed_share_from_failure_counts()
             .or_else(|| self.failed_share_from_share_column())
             .or_else(|| self.failed_share_from_failure_rate(y))
             .or_else(|| self.failed_share_from_success_counts())
-            .or_else(|| self.failed_share_from_outcomes())
     }
 
     /// Returns the first column of counts whose name is wanted.

@@ -67,7 +67,7 @@ fn sizes_in_labels(survey: &Survey, column: usize) -> Option<SizesInLabels> {
 }
 
 /// Adds a column of sizes if they appear only in names such as `redis_8_threads`.
-fn with_size_column(survey: &Survey, wanted: &Columns, context: &mut ImportContext) -> Option<Survey> {
+pub(super) fn with_size_column(survey: &Survey, wanted: &Columns, context: &mut ImportContext) -> Option<Survey> {
     let mut titles = survey.titles();
     let (source, SizesInLabels { word, sizes }) =
         (0..titles.len()).find_map(|column| sizes_in_labels(survey, column).map(|sizes| (column, sizes)))?;

@@ -15,6 +15,7 @@ use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::scaling::MeasurementKind;
 use crate::scaling::stats;
+use crate::table::column_identity::is_used_memory;
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::commas::DecimalMark;
 use crate::table::curve_columns::{self, Condition, Grouping};
@@ -179,6 +180,7 @@ fn may_be_setting(survey: &Survey, index: usize, sizes: &Classes, steps: Option<
     let column = &survey.columns[index];
     failures_in(survey, index).is_none()
         && !is_unit(column)
+        && (column.is_label() || !is_used_memory(&column.title))
         && !is_clock(column, steps)
         && !is_steady_amount(column)
         && !is_irregular_outcome(survey, index, sizes)
@@ -448,7 +450,7 @@ impl Curves<'_> {
         let has_values = |index: &usize| columns[*index].numbers.iter().any(Option::is_some) || self.rows.is_empty();
         let filled_columns: Vec<usize> = (0..columns.len()).filter(has_values).collect();
         let varies = |index: usize| self.span(index) > 1.0;
-        let is_available = |index: usize| index != self.x && !used.contains(&index) && varies(index);
+        let is_available = |index: usize| !self.holds_sizes(index) && !used.contains(&index) && varies(index);
 
         let mut measures = Vec::new();
         for &index in &filled_columns {
@@ -474,6 +476,12 @@ impl Curves<'_> {
         }
 
         self.best_first(&measures)
+    }
+
+    /// Returns true for the column of sizes, and for names that repeat the size, as `test_perf[8]` does.
+    fn holds_sizes(&self, index: usize) -> bool {
+        let columns = &self.survey.columns;
+        index == self.x || (columns[index].is_label() && columns[index].numbers == columns[self.x].numbers)
     }
 
     fn has_agents(&self) -> bool {

@@ -5,8 +5,9 @@
 //! count such as tokens, messages or cost, as opposed to a time or a rate.
 
 use crate::scaling::MeasurementKind;
+use crate::table::benchmarks::hyperfine::COMMAND;
+use crate::table::benchmarks::pytest::TEST;
 use crate::table::column_name::{ColumnName, Measure, RANK_LAST_LOOSE};
-use crate::table::hyperfine::COMMAND;
 use crate::table::measurement_columns::{
     Columns, Curves, LEAST_SIZES, grouping, guessed_size, labels, listed, measure_of, one_curve, setups,
     size_candidates,
@@ -175,6 +176,10 @@ impl<'a> Planner<'a, '_> {
         x: usize,
         labeller: Labeller,
     ) -> CurveColumns {
+        if self.wanted.by.is_empty() && fixed.first().is_some_and(|&column| self.title(column) == TEST) {
+            return CurveColumns { by: dividing_settings(self.survey, &fixed, x), pooled: Vec::new(), is_split: false };
+        }
+
         let has_commands = fixed.iter().any(|&column| self.title(column) == COMMAND);
         // Without `--by`, all fixed columns divide the curves, unless one of them holds hyperfine's commands.
         if self.wanted.by.is_empty() && !has_commands {
@@ -444,6 +449,26 @@ fn inferred_kind(curves: &Curves<'_>, y: usize) -> Option<MeasurementKind> {
         Measure::Score if curves.is_quality(y) => None,
         measure => measure.kind(),
     }
+}
+
+/// Returns the `settings` that tell curves apart. The first holds the names of tests, and counts if it varies at all.
+/// Each of the others must separate rows that have the same size and agree in the settings before it.
+fn dividing_settings(survey: &Survey, settings: &[usize], x: usize) -> Vec<usize> {
+    let mut by = Vec::new();
+    let mut points = survey.columns[x].by_number();
+    for &column in settings {
+        let values = classes_by(survey, &[column], x, labels);
+        let divides = if column == settings[0] {
+            values.count > 1
+        } else {
+            !points.determines(&values) && !survey.columns[column].name.has("seed run rep repeat repetition trial")
+        };
+        if divides {
+            points = points.and(&values);
+            by.push(column);
+        }
+    }
+    by
 }
 
 /// Partitions the rows by their labels in all of the `columns`.

@@ -9,6 +9,8 @@ pub mod answers;
 mod arrow_schema;
 mod benchmarks;
 mod cells;
+#[doc(hidden)]
+pub mod column_identity;
 mod column_name;
 pub(crate) mod column_vocabulary;
 pub mod commas;
@@ -19,7 +21,6 @@ mod curve_columns;
 pub(crate) mod empty_file;
 pub mod encoding;
 mod format;
-mod hyperfine;
 pub mod json;
 mod json_tables;
 pub(crate) mod json_tokens;

@@ -11,9 +11,10 @@ use crate::cli::args::RecordArgs;
 use crate::cli::atomic_file;
 use crate::cli::input::{RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
-use crate::cli::regressions::timings_input::{
-    TableFlags, TableOptions, is_table, note_on_other_reading, with_hint_on_columns,
+use crate::cli::regressions::timings_detection::{
+    is_markdown_export, is_table, note_on_other_reading, with_hint_on_columns,
 };
+use crate::cli::regressions::timings_input::{TableFlags, TableOptions};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
@@ -45,11 +46,11 @@ pub(super) fn record(
         return Err(Failure::Usage("baselines are found by scenario name; pass a file instead of stdin".to_owned()));
     }
 
-    // The options of a table settle what the input is. Without them, a table is the last thing that it can be.
+    // The options of a table settle what the input is. Without them, a table is usually the last thing that it can be.
     let mut table_options = table.to_stored();
     let has_table_options = !table_options.is_empty();
     table_options.extend(flags.to_stored());
-    if has_table_options {
+    if has_table_options || is_markdown_export(&source.scenario) {
         return record_timings(console, args, prices, table_options);
     }
     let input = match BaselineInput::read(&source.scenario, prices, flags, None) {

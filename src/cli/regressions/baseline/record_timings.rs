@@ -7,7 +7,8 @@ use serde_json::json;
 
 use crate::cli::args::{Format, RecordArgs};
 use crate::cli::input::RecordingFlags;
-use crate::cli::regressions::timings_input::{DECIMAL, TableOptions, TimingsInput, may_be_table, name_of};
+use crate::cli::regressions::timings_detection::{folder_error, may_be_table, name_of};
+use crate::cli::regressions::timings_input::{DECIMAL, TableOptions, TimingsInput, read_new};
 use crate::cli::terminal::console::{Console, Failure, command};
 use crate::experiment::baseline::timings::{FEWEST_RUNS, TimingTable, TimingTolerances};
 use crate::experiment::baseline::{BaselineDetails, Identity, RecordedBaseline, ScenarioSource, file};
@@ -29,13 +30,16 @@ impl TimingsBaseline {
     /// Reads the table that `args` names. `options` holds all options of tables and of recordings that were given.
     pub(super) fn new(args: &RecordArgs, options: TableOptions) -> Result<TimingsBaseline, Failure> {
         let path = &args.scenario.scenario;
+        if Path::new(path).is_dir() {
+            return Err(folder_error(path));
+        }
         if Path::new(path).exists() && !may_be_table(path) {
             return Err(Failure::Usage(format!(
                 "{path} is not a table; --x, --y, --kind and --by apply only to tables"
             )));
         }
         refuse_unused_options(args, &options)?;
-        let TimingsInput { table, notes } = TimingsInput::read(path, &options)?;
+        let TimingsInput { table, notes } = read_new(path, &options)?;
 
         // Nothing is simulated, so the baseline has no points, and its seed and fingerprints are not used.
         let name = name_of(path);

@@ -14,7 +14,9 @@ use crate::cli::regressions::baseline::files::{list_folder, parse, read};
 use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline::record::ONLY_FOR_RECORDINGS;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
-use crate::cli::regressions::timings_input::{is_table, may_be_table, name_of};
+use crate::cli::regressions::timings_detection::{
+    is_markdown_export, is_table, may_be_table, name_of, with_advice_on_table,
+};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::file::StoredBaseline;
@@ -180,7 +182,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
     let source = ScenarioSource { scenario: scenario.to_owned(), ..ScenarioSource::default() };
     let input = match read_input(command, scenario) {
         Err(_) if is_table(scenario, &command.flags) => return Err(without_timings_baseline(command, scenario)),
-        input => input?,
+        input => input.map_err(|failure| with_advice_on_table(scenario, failure))?,
     };
     let path = command.args.baselines.join(file_name(input.name()));
     match read(&path)? {
@@ -241,6 +243,15 @@ fn prepare_job(
     baseline: Option<(PathBuf, StoredBaseline)>,
     mut input: Option<BaselineInput>,
 ) -> Result<CheckJob, Failure> {
+    if let Some((path, _)) = &baseline
+        && is_markdown_export(&source.scenario)
+    {
+        let table = ScenarioSource { scenario: source.scenario, ..ScenarioSource::default() };
+        let message = format!("holds no times, because the table in {} was recorded as a plan", table.scenario);
+        let expected = format!("a new baseline: {}", record_command(&table, Some(path), None, None));
+        return Err(baseline_error("baseline-version", path, message, expected));
+    }
+
     let mut notes = Vec::new();
     if let Some((_, stored)) = &baseline
         && let Some(former) = former_built_in(&source, stored)

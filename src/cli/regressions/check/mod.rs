@@ -230,8 +230,13 @@ fn check_simulated(
         return Vec::new();
     }
 
+    let mut input_notes = Vec::new();
     for job in jobs {
+        let earlier_notes = console.notes();
         job.now.describe(console);
+        let mut notes = console.notes();
+        notes.retain(|note| !earlier_notes.contains(note));
+        input_notes.push(notes);
     }
     let total_runs = jobs.iter().map(|job| job.grid.points.len() as u64 * runs_per_point(job)).sum();
     let progress = Progress::new(console, total_runs);
@@ -241,7 +246,8 @@ fn check_simulated(
     console.verbose(&format!("checked in {:.2} s", took.as_secs_f64()));
 
     let mut results = Vec::with_capacity(finished_jobs.len());
-    for (mut result, job) in finished_jobs {
+    for ((mut result, job), notes) in finished_jobs.into_iter().zip(input_notes) {
+        result.add_input_warnings(&notes);
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         if let Err(failure) = update_pending(console, &command.args, job, &mut result) {
             failures.push(failure);

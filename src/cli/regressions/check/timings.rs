@@ -6,11 +6,14 @@ use super::job::CheckCommand;
 use super::reconcile::baseline_error;
 use super::repository::path_from_root;
 use crate::cli::regressions::baseline::command_lines::repeat_record_command;
-use crate::cli::regressions::timings_input::{DECIMAL, TimingsInput};
+use crate::cli::regressions::timings_input::{DECIMAL, TimingsInput, read_like};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::timings::{TimingComparison, TimingFinding, TimingTable, TimingTolerances};
+use crate::experiment::baseline::timings::{
+    CurveTimings, MatchedTable, TimingComparison, TimingFinding, TimingTable, TimingTolerances,
+};
 use crate::experiment::baseline::{Overall, Settings};
+use crate::problem::plural;
 use crate::report::check::CheckedScenario;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::timings as words;
@@ -22,7 +25,7 @@ pub(super) struct TimingsJob {
     source: String,
     baseline: PathBuf,
     recorded: TimingTable,
-    now: TimingsInput,
+    now: TimingsInput<MatchedTable>,
     /// The command that records the baseline again.
     record: String,
 }
@@ -49,13 +52,15 @@ impl TimingsJob {
 
         let mut options = stored.details.import.clone();
         options.extend(command.flags.to_stored().remove_entry(DECIMAL));
+        let recorded = recorded.clone().upgraded(options.contains_key("--by"));
+        let record = repeat_record_command(stored, path, source);
         Ok(TimingsJob {
             name: stored.recorded.scenario.clone(),
             source: source.to_owned(),
             baseline: path.to_owned(),
-            recorded: recorded.clone(),
-            now: TimingsInput::read_like(source, &options, recorded)?,
-            record: repeat_record_command(stored, path, source),
+            now: read_like(source, &options, &recorded, &record)?,
+            recorded,
+            record,
         })
     }
 
@@ -80,6 +85,7 @@ impl TimingsJob {
         let mut result = CheckResult::new(scenario, None);
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         result.repository_path = path_from_root(&self.source);
+        result.add_input_warnings(&self.now.notes);
 
         let comparison = self.compare(TimingTolerances::new(&settings.tolerances));
         let unchecked = words::not_checked(&comparison);
@@ -87,6 +93,13 @@ impl TimingsJob {
             result.skip(name, reason);
         }
         result.omissions.extend(words::describe_unchecked(&unchecked).map(|text| (Overall::Pass, text)));
+
+        self.annotate_failures(&comparison, &mut result);
+        if command.allow_better {
+            for warning in words::lost_speedups(&comparison) {
+                result.annotate(format!("{}: {warning}", self.name));
+            }
+        }
 
         let strict = false;
         match comparison.overall(command.allow_better, strict) {
@@ -106,6 +119,26 @@ impl TimingsJob {
         TimingComparison::new(&self.recorded, &self.now.table, tolerances)
     }
 
+    /// Points out the failed runs that the verdict does not explain.
+    fn annotate_failures(&self, comparison: &TimingComparison, result: &mut CheckResult) {
+        let name = &self.name;
+        let failures = &comparison.failures;
+        if !failures.is_worse && failures.total.has_risen() {
+            result.annotate(format!("{name}: more runs failed than in the baseline, but too few to rule out chance"));
+        }
+        if failures.in_new_curves > 0 {
+            result.annotate(format!(
+                "{name}: {} failed in curves that are not checked",
+                plural(failures.in_new_curves, "run")
+            ));
+        }
+        if failures.has_failed_requests && self.recorded.is_from_0_11() {
+            result.annotate(format!(
+                "{name}: a baseline of brooks 0.11.0 does not show whether these requests failed before too"
+            ));
+        }
+    }
+
     /// Adds what a reviewer should know about a check that has passed.
     fn add_cautions(&self, comparison: &TimingComparison, result: &mut CheckResult) {
         let name = &self.name;
@@ -115,7 +148,10 @@ impl TimingsJob {
         }
 
         let tolerances = comparison.tolerances;
+        let is_explained =
+            result.allowed.better && comparison.curves.iter().all(CurveTimings::is_faster_with_less_speedup);
         if tolerances.time.is_none()
+            && !is_explained
             && let Some((_, level)) = comparison.shifted_curve()
         {
             let way = if level.estimate > 0.0 { "slower" } else { "faster" };
@@ -134,11 +170,13 @@ impl TimingsJob {
     /// Says how the next check can decide.
     fn advice_on_doubt(&self, comparison: &TimingComparison) -> String {
         let record = &self.record;
-        let by = &self.now.table.columns.by;
-        if self.recorded.columns.by.is_empty() && !by.is_empty() {
-            let columns = listed(by);
+        if comparison.lacks_recorded_times {
+            return format!("record the baseline again: {record}");
+        }
+        if !self.now.table.unrecorded_columns.is_empty() {
+            let columns = listed(&self.now.table.unrecorded_columns);
             return format!(
-                "the baseline has one curve, but the rows now differ by {columns}; record it again: {record}"
+                "the rows now differ by {columns}, which the baseline has not stored; record it again: {record}"
             );
         }
         if comparison.curves.iter().any(|curve| curve.findings.contains(&TimingFinding::MissingRuns)) {
@@ -146,7 +184,7 @@ impl TimingsJob {
         }
 
         let runs = comparison.runs_needed();
-        if self.recorded.fewest_runs() >= runs {
+        if self.recorded.fewest_runs() >= runs || comparison.curves.iter().any(CurveTimings::needs_repeats) {
             return format!("to decide, run each size {runs} times");
         }
         format!("to decide, run each size {runs} times, before and after the change, and record the baseline again")

@@ -9,7 +9,7 @@ use memchr::memmem;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::scaling::MeasurementKind;
-use crate::table::benchmarks::{TitledCells, kept_columns, rebuilt};
+use crate::table::benchmarks::{EXIT_CODE, TitledCells, kept_columns, rebuilt};
 use crate::table::cells::CellValue;
 use crate::table::measurement_columns::Columns;
 use crate::table::source::{ImportContext, SourceFile};
@@ -17,6 +17,7 @@ use crate::table::survey::Survey;
 
 const TIME: &str = "real_time";
 const THREADS: &str = "threads";
+const ERROR: &str = "error_occurred";
 const RATES: [&str; 2] = ["items_per_second", "bytes_per_second"];
 const AGGREGATES: [&str; 6] = ["_mean", "_median", "_stddev", "_cv", "_BigO", "_RMS"];
 /// Parts of a name that are options of the run, and not arguments of the benchmark.
@@ -51,19 +52,38 @@ pub(in crate::table) fn results(
     survey: &Survey,
     file: &SourceFile,
     wanted: &mut Columns,
+    keeps_failures: bool,
     context: &mut ImportContext,
 ) -> Option<Survey> {
-    if survey.find(TIME).is_none() || survey.find("time_unit").is_none() {
+    if !is_result(survey) {
         return None;
     }
     let name_column = survey.find("name")?;
-    let rows = measured_rows(survey, name_column, context);
+    let rows = measured_rows(survey, name_column, keeps_failures, context);
     let names: Vec<String> = rows.iter().map(|row| survey.text(*row, name_column)).collect();
 
-    let columns = result_columns(survey, &rows, &names, wanted);
+    let mut columns = result_columns(survey, &rows, &names, wanted);
+    if keeps_failures && let Some(errors) = survey.find(ERROR) {
+        let codes = rows.iter().map(|&row| CellValue::Int(is_set(survey, row, errors).into()));
+        columns.push((EXIT_CODE.to_owned(), codes.collect()));
+    }
     let results = rebuilt(survey, &rows, &columns, wanted)?;
     choose_measure(survey, &results, &names, library_version(file), wanted, context);
     Some(results)
+}
+
+pub(in crate::table) fn is_result(survey: &Survey) -> bool {
+    survey.find(TIME).is_some() && survey.find("time_unit").is_some()
+}
+
+/// Returns true if `x` counts threads, and the version that wrote the file gives the rate `y` for one of them.
+pub(in crate::table) fn is_rate_per_thread(file: &SourceFile, x: &str, y: &str) -> bool {
+    let versions = PER_THREAD_TIME_SINCE..TOTAL_RATES_AGAIN_SINCE;
+    x == THREADS && RATES.contains(&y) && library_version(file).is_some_and(|version| versions.contains(&version))
+}
+
+fn is_set(survey: &Survey, row: usize, flag_column: usize) -> bool {
+    matches!(survey.text(row, flag_column).as_str(), "true" | "1")
 }
 
 /// Fills in the measure and its kind, as far as `wanted` leaves them open. `survey` is the original table, `results`
@@ -124,10 +144,11 @@ fn result_columns(survey: &Survey, rows: &[usize], names: &[String], wanted: &Co
     columns
 }
 
-/// Returns the rows of single runs that succeeded, and the means of benchmarks that list no single runs.
-fn measured_rows(survey: &Survey, name_column: usize, context: &mut ImportContext) -> Vec<usize> {
+/// Returns the rows of single runs, and the means of benchmarks that list no single runs.
+fn measured_rows(survey: &Survey, name_column: usize, keeps_failures: bool, context: &mut ImportContext) -> Vec<usize> {
     let run_type = survey.find("run_type");
-    let failures: Vec<usize> = ["error_occurred", "skipped"].iter().filter_map(|title| survey.find(title)).collect();
+    let left_out: &[&str] = if keeps_failures { &["skipped"] } else { &[ERROR, "skipped"] };
+    let failures: Vec<usize> = left_out.iter().filter_map(|title| survey.find(title)).collect();
 
     let mut rows = Vec::new();
     // The names of the `_mean` rows of the benchmarks that list single runs.
@@ -140,7 +161,7 @@ fn measured_rows(survey: &Survey, name_column: usize, context: &mut ImportContex
             Some(column) => survey.text(row, column) == "aggregate",
             None => AGGREGATES.iter().any(|suffix| name.ends_with(suffix)),
         };
-        let has_failed = failures.iter().any(|column| matches!(survey.text(row, *column).as_str(), "true" | "1"));
+        let has_failed = failures.iter().any(|column| is_set(survey, row, *column));
         if has_failed {
             failed += 1;
         } else if !is_aggregate {

@@ -29,6 +29,11 @@ impl JmhColumns {
         })
     }
 
+    /// Returns the number of threads in a row, unless they are the size `x`.
+    pub(in crate::table) fn fixed_threads(self, survey: &Survey, row: usize, x: usize) -> Option<f64> {
+        survey.columns[self.threads.filter(|threads| *threads != x)?].numbers[row]
+    }
+
     /// Returns what the column `y` measures in a row, if it is the score.
     ///
     /// JMH times the operations of each of its threads separately. If the size `x` is a parameter instead, one

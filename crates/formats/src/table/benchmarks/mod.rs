@@ -1,11 +1,17 @@
 //! Interprets the rows and columns in the result files of benchmark tools.
 
 pub(super) mod google;
+pub(super) mod hyperfine;
 pub(super) mod jmh;
+pub(super) mod pytest;
+pub(super) mod timed_runs;
 
 use crate::table::cells::{CellValue, DataTable};
 use crate::table::measurement_columns::Columns;
 use crate::table::survey::{Survey, plain};
+
+/// The column that marks the failed runs, if they are kept.
+const EXIT_CODE: &str = "exit_code";
 
 /// A column with its title, and a cell for each row that is kept.
 type TitledCells = (String, Vec<CellValue>);

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 
 use crate::problem::plural;
 use crate::scaling::MeasurementKind;
-use crate::table::benchmarks::{google, jmh};
+use crate::table::benchmarks::{google, hyperfine, jmh, pytest};
 use crate::table::containers;
 use crate::table::measurement_columns::Columns;
 use crate::table::measurement_plan::{ColumnPlan, Planner, Suggestion};
@@ -13,7 +13,7 @@ use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{Survey, plain};
 use crate::table::wanted_titles::WantedTitles;
 use crate::table::wide::{self, Preamble};
-use crate::table::{format, hyperfine, long};
+use crate::table::{format, long};
 
 /// The only axis of a sweep whose column comes after the measured columns.
 const SWEEP_MODEL: &str = "team.model";
@@ -44,10 +44,12 @@ const MAX_LEADING_COLUMNS: usize = 200;
 const MAX_WANTED_COLUMNS: usize = 50;
 
 /// Which columns of a table are examined.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::table) enum ColumnScope {
     /// The columns that a fit may need.
     Fitted,
+    /// The same columns, for a check. The failed runs of a benchmark tool keep their rows.
+    Checked,
     All,
 }
 
@@ -66,10 +68,8 @@ pub(in crate::table) struct ArrangedTable<'a> {
     /// The titles of the original columns that `series` tells apart.
     pub(in crate::table) sources: Vec<String>,
     pub(super) is_sweep: bool,
-    /// True for both exports of hyperfine, whose times are in seconds.
-    pub(super) is_hyperfine: bool,
-    /// The number of failed runs that the file lists, and the table does not.
-    pub(super) omitted_failures: usize,
+    /// True for hyperfine and pytest-benchmark, whose times are in seconds unless a column states their unit.
+    pub(super) is_from_timer: bool,
     /// True for a sweep's `runs.csv` and `points.csv`. Released JSON has their pooled fit, like that of any table that
     /// was split into curves.
     pub(super) counts_as_split: bool,
@@ -86,7 +86,8 @@ impl<'a> ArrangedTable<'a> {
         scope: ColumnScope,
         import: &mut ImportContext,
     ) -> Option<ArrangedTable<'a>> {
-        let ExtractedTable { file, fixed_by, omitted_failures } = extract_table(original, wanted, import);
+        let keeps_failures = scope == ColumnScope::Checked;
+        let ExtractedTable { file, fixed_by } = extract_table(original, wanted, keeps_failures, import);
         if !import.problems.is_empty() {
             return None;
         }
@@ -94,22 +95,22 @@ impl<'a> ArrangedTable<'a> {
 
         let producer = Producer::infer(&titles);
         let is_sweep = matches!(producer, Producer::Sweep | Producer::SweepPoints);
+        let is_from_timer = fixed_by.is_some() || matches!(producer, Producer::Hyperfine { .. });
         let fixed_by = producer.curve_columns(&titles).or(fixed_by);
-        let is_hyperfine = !is_sweep && fixed_by.as_ref().is_some_and(|columns| *columns == [hyperfine::COMMAND]);
-        if matches!(scope, ColumnScope::Fitted) && wanted.y.is_none() {
+        if scope != ColumnScope::All && wanted.y.is_none() {
             if has_title(&titles, "law_speedup") {
                 import.bad(&file.path, 1, "", "this table compares a sweep with a law", "the sweep's folder");
                 return None;
             }
             check_fixed_work(&file, &titles, producer, wanted, import);
         }
-        if matches!(scope, ColumnScope::Fitted) && is_sweep {
+        if scope != ColumnScope::All && is_sweep {
             warn_of_doubtful_rows(&file, &titles, import);
         }
         producer.apply_defaults(&titles, wanted);
 
         let surveyed = match scope {
-            ColumnScope::Fitted => surveyed_titles(&titles, wanted, producer),
+            ColumnScope::Fitted | ColumnScope::Checked => surveyed_titles(&titles, wanted, producer),
             ColumnScope::All => titles.clone(),
         };
         let survey = Survey::read(&file, &surveyed, wanted.decimal, import);
@@ -134,12 +135,11 @@ impl<'a> ArrangedTable<'a> {
             series: None,
             sources: Vec::new(),
             is_sweep,
-            is_hyperfine,
-            omitted_failures,
+            is_from_timer,
             counts_as_split: matches!(producer, Producer::SweepRuns | Producer::SweepPoints) && wanted.by.is_empty(),
             invalid_rows: import.problems.list().len(),
         };
-        table.keep_benchmark_results(original, wanted, import);
+        table.keep_benchmark_results(original, wanted, keeps_failures, import);
         Some(table.transposed_or_expanded(wanted, import))
     }
 
@@ -175,9 +175,15 @@ impl<'a> ArrangedTable<'a> {
     }
 
     /// Reduces the output of Google Benchmark or JMH to its results. Any other table stays as it is.
-    fn keep_benchmark_results(&mut self, file: &SourceFile, wanted: &mut Columns, import: &mut ImportContext) {
-        let results =
-            google::results(&self.survey, file, wanted, import).or_else(|| jmh::results(&self.survey, wanted, import));
+    fn keep_benchmark_results(
+        &mut self,
+        file: &SourceFile,
+        wanted: &mut Columns,
+        keeps_failures: bool,
+        import: &mut ImportContext,
+    ) {
+        let results = google::results(&self.survey, file, wanted, keeps_failures, import)
+            .or_else(|| jmh::results(&self.survey, wanted, import));
         if let Some(results) = results {
             self.replace(results);
         }
@@ -188,8 +194,11 @@ impl<'a> ArrangedTable<'a> {
         if let Some(transposed) = wide::transposed(&self.survey, wanted, import) {
             self.replace(transposed);
         } else if self.fixed_by.is_none() {
-            // The tables of hyperfine and of sweeps, whose curves are prescribed, have no shorthands.
             self.survey = long::expand_shorthands(self.survey, wanted, import);
+        } else if self.is_from_timer
+            && let Some(with_sizes) = long::with_size_column(&self.survey, wanted, import)
+        {
+            self.replace(with_sizes);
         }
         self
     }
@@ -271,30 +280,43 @@ struct ExtractedTable<'a> {
     file: Cow<'a, SourceFile>,
     /// The columns that identify curves, if the format of the file prescribes them. They stand in for `--by`.
     fixed_by: Option<Vec<String>>,
-    /// The number of failed runs that were left out of the table.
-    omitted_failures: usize,
 }
 
-/// Extracts the table from a file. For hyperfine's JSON, it also fills in the columns that `wanted` leaves open.
-fn extract_table<'a>(file: &'a SourceFile, wanted: &mut Columns, import: &mut ImportContext) -> ExtractedTable<'a> {
-    if let Some(runs) = hyperfine::runs(file) {
-        if wanted.x.is_none() {
-            wanted.x = runs.parameter;
+/// Extracts the table from a file. For the JSON of hyperfine and pytest-benchmark, it also fills in the columns that
+/// `wanted` leaves open.
+fn extract_table<'a>(
+    file: &'a SourceFile,
+    wanted: &mut Columns,
+    keeps_failures: bool,
+    import: &mut ImportContext,
+) -> ExtractedTable<'a> {
+    if let Some(runs) = hyperfine::runs(file).or_else(|| pytest::runs(file)) {
+        let has_failures = runs.failed_runs() > 0;
+        let failed = format!("{} with an exit code other than 0", plural(runs.failed_runs(), "run"));
+        if runs.has_columns(wanted) {
+            let bytes = runs.to_table(wanted, keeps_failures, import);
+            if bytes.is_empty() {
+                import.bad(&file.path, 0, "", format!("the file has only {failed}"), "runs that succeeded");
+            } else if has_failures && !keeps_failures {
+                import.leave_out(format!("{failed} left out"));
+            }
+            let table = SourceFile { path: file.path.clone(), bytes };
+            return ExtractedTable { file: Cow::Owned(table), fixed_by: Some(runs.curve_columns()) };
         }
-        wanted.y.get_or_insert_with(|| hyperfine::TIME.to_owned());
-        if runs.failed > 0 {
-            import.leave_out(format!("{} with an exit code other than 0 left out", plural(runs.failed, "run")));
+        if has_failures {
+            import.warn(
+                "unfinished-runs",
+                format!("hyperfine's summary includes {failed}; the default columns leave such runs out"),
+            );
         }
-        let fixed_by = Some(vec![hyperfine::COMMAND.to_owned()]);
-        return ExtractedTable { file: Cow::Owned(runs.file), fixed_by, omitted_failures: runs.failed };
     }
 
     if let Some(table) = google::without_machine_description(file) {
-        return ExtractedTable { file: Cow::Owned(table), fixed_by: None, omitted_failures: 0 };
+        return ExtractedTable { file: Cow::Owned(table), fixed_by: None };
     }
 
     let titles = WantedTitles { size: wanted.x.as_deref(), measure: wanted.y.as_deref() };
-    ExtractedTable { file: containers::table_in(file, titles, import), fixed_by: None, omitted_failures: 0 }
+    ExtractedTable { file: containers::table_in(file, titles, import), fixed_by: None }
 }
 
 /// Returns the titles of the columns. Reports a problem and returns `None` if the table has no usable header.

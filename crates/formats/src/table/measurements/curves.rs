@@ -1,17 +1,15 @@
 //! Groups the parsed rows of a table into curves.
 
-use crate::problem::{Note, TimeUnit, plural};
+use crate::problem::{Note, plural};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::{MeasurementKind, Sample};
 use crate::table::measurement_columns::LEAST_SIZES;
 use crate::table::measurements::model::{CurveContext, MeasuredRow, MeasuredTable, Measurements};
-use crate::table::measurements::reader::{CurveReader, MEASURE_CELLS, SIZE_CELLS, SpreadColumns, WEIGHT_CELLS};
+use crate::table::measurements::reader::{CurveReader, SpreadColumns, WEIGHT_CELLS};
 use crate::table::measurements::rows::ValidRow;
-use crate::table::name_words::words;
 use crate::table::run_endings::failed_runs;
 use crate::table::source::ImportContext;
 use crate::table::survey::Classes;
-use crate::table::units;
 
 /// A larger number of runs behind a mean is reduced to this.
 const MAX_RUNS: f64 = 1e9;
@@ -55,7 +53,6 @@ impl CurveReader<'_> {
                 source: source_of_row(first_row, valid_rows.len(), sources.len()),
                 doubts: pooling_doubt.iter().cloned().collect(),
                 rows: all_rows.clone(),
-                finished: finished_rows(all_rows, has_failed.as_deref(), valid_rows),
                 ..CurveContext::default()
             };
 
@@ -87,30 +84,7 @@ impl CurveReader<'_> {
             amounts: plan.amounts.iter().map(title).collect(),
             sources,
             notes: note_values.into_iter().map(with_released_code).collect(),
-            failed_runs: self.count_failed_runs(has_failed.as_deref(), valid_rows),
-            seconds_per_unit: self.seconds_per_unit(valid_rows),
         }
-    }
-
-    /// Counts the rows that are marked as failed, and those that have a size and an unusable result.
-    fn count_failed_runs(&self, has_failed: Option<&[bool]>, valid_rows: &[Option<ValidRow>]) -> usize {
-        let failed_rows = (0..valid_rows.len()).filter(|&row| {
-            let is_run = self.cells[SIZE_CELLS][row].number().is_some_and(|size| size >= 1.0);
-            let has_unusable_result = valid_rows[row].is_none() && !self.cells[MEASURE_CELLS][row].is_nothing();
-            is_run && (has_unusable_result || has_failed.is_some_and(|failed| failed[row]))
-        });
-        failed_rows.count()
-    }
-
-    /// Finds the unit of a time in its cells or in the name of its column.
-    fn seconds_per_unit(&self, valid_rows: &[Option<ValidRow>]) -> Option<f64> {
-        if !self.is_time() {
-            return None;
-        }
-        if valid_rows.iter().flatten().any(|valid| valid.is_in_seconds) {
-            return Some(1.0);
-        }
-        units::stated_in(&words(self.y)).map(|unit| unit.micros() / TimeUnit::Second.micros())
     }
 
     /// Notes how many failed runs were left out, and reports a table that gave no curve.
@@ -124,14 +98,14 @@ impl CurveReader<'_> {
     }
 
     /// Tells the user that the rows were split into curves by the columns `by`.
-    fn note_split(&self, by: &[String], import: &mut ImportContext) {
+    pub(super) fn note_split(&self, by: &[String], import: &mut ImportContext) {
         let x = self.x;
         let by = by.join(",");
         import.note(format!("rows with the same {x} differ by {by}, so each gets its own curve; --by chooses other columns, and --by none pools them"));
     }
 
     /// Warns that rows of different setups are pooled, if there are `pooled` columns.
-    fn pooling_doubt(&self, by: &[String], pooled: &[String]) -> Option<String> {
+    pub(super) fn pooling_doubt(&self, by: &[String], pooled: &[String]) -> Option<String> {
         if pooled.is_empty() {
             return None;
         }
@@ -195,7 +169,7 @@ fn source_of_row(row: usize, row_count: usize, source_count: usize) -> usize {
 }
 
 /// Joins the names and values of the columns that identify a curve. An architecture is shown by its value alone.
-fn curve_label(names: &[String], values: &[&str]) -> String {
+pub(super) fn curve_label(names: &[String], values: &[&str]) -> String {
     let parts = names
         .iter()
         .zip(values)
@@ -213,12 +187,6 @@ fn without_failures(rows: &[usize], failed: Option<&[bool]>, valid_rows: &[Optio
 
     let finished: Vec<usize> = rows.iter().copied().filter(|row| !failed[*row]).collect();
     if count_sizes(&finished) >= count_sizes(rows).min(LEAST_SIZES) { finished } else { rows.to_vec() }
-}
-
-/// Returns the measurements in those of the `rows` that are valid and not marked as failed.
-fn finished_rows(rows: &[usize], failed: Option<&[bool]>, valid_rows: &[Option<ValidRow>]) -> Vec<MeasuredRow> {
-    let finished = rows.iter().filter(|&&row| failed.is_none_or(|failed| !failed[row]));
-    finished.filter_map(|&row| Some(valid_rows[row].as_ref()?.row)).collect()
 }
 
 /// Merges two groups of runs that have the same team size.

@@ -2,7 +2,7 @@
 //!
 //! Reading has four steps: extract the table from its file and rearrange it to one measurement per row
 //! (`arrangement`), choose the columns (`measurement_plan`), and parse the rows into curves (`reader`, `rows`,
-//! `curves`). `kinds` decides what each curve measures.
+//! `curves`). `kinds` decides what each curve measures. `runs` takes the same steps for a check.
 //!
 //! A *curve* is the rows of one setup over all team sizes. A *wide* table has one column of measurements per setup, and
 //! is *stacked* to get one measurement per row. A *sweep* is the output of `brooks sweep`. A *doubt* is a warning about
@@ -14,6 +14,9 @@ mod kinds;
 mod model;
 mod reader;
 mod rows;
+#[doc(hidden)]
+pub mod runs;
+mod stated_unit;
 
 use crate::problem::Problems;
 use crate::scaling::{MeasurementKind, amdahl};
@@ -70,12 +73,7 @@ impl MeasuredTable {
         let mut import = ImportContext::default();
         let mut suggestion = Suggestion::new();
         let table = MeasuredTable::read_and_report(file, wanted.clone(), &mut import, &mut suggestion);
-        import.problems.set_code("table");
-
-        match table {
-            Some(table) if import.problems.is_empty() => Ok(table),
-            _ => Err(Unread { problems: import.problems.sorted(), suggestion }),
-        }
+        Unread::unless_clean(table, import.problems, suggestion)
     }
 
     /// Runs the four steps of reading. Problems go to `import`, and the options that would solve them to `suggestion`.
@@ -110,13 +108,9 @@ pub(super) fn read_curves(
     import: &mut ImportContext,
 ) -> Option<(MeasuredTable, Vec<Option<ValidRow>>)> {
     let reader = CurveReader::new(&table.file, plan, wanted, table.preamble.scaling(), import)?;
-    let rows = reader.parse_rows(import);
+    let rows = reader.parse_rows(None, import);
     let mut curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
     curves.is_split |= table.counts_as_split;
-    curves.failed_runs += table.omitted_failures;
-    if table.is_hyperfine && reader.is_time() {
-        curves.seconds_per_unit.get_or_insert(1.0);
-    }
     if plan.kind == MeasurementKind::Time {
         let bounds = table.amdahl_bounds();
         for context in &mut curves.contexts {

@@ -49,10 +49,6 @@ pub struct MeasuredTable {
     pub sources: Vec<String>,
     /// The notes of the `measurements`, which hold only their texts.
     pub notes: Vec<Note>,
-    /// The number of runs that failed, or that have a word such as `timeout` in place of their result.
-    pub failed_runs: usize,
-    /// The length of one unit of the measurements in seconds, if they are times and the table states their unit.
-    pub seconds_per_unit: Option<f64>,
 }
 
 /// Facts about a curve that come from the other columns of the table.
@@ -81,8 +77,6 @@ pub struct CurveContext {
     pub serial_share: Option<f64>,
     /// The indices of the curve's rows in the arranged table, including those that are not fitted.
     pub rows: Vec<usize>,
-    /// The rows of the runs that finished. A fit includes failed runs too if it would otherwise have too few sizes.
-    pub finished: Vec<MeasuredRow>,
 }
 
 impl CurveContext {
@@ -113,4 +107,19 @@ pub enum MeasuredWork {
 pub struct Unread {
     pub problems: Problems,
     pub suggestion: Suggestion,
+}
+
+impl Unread {
+    /// Returns the table if it was read without problems, and otherwise the error.
+    pub(super) fn unless_clean<T>(
+        table: Option<T>,
+        mut problems: Problems,
+        suggestion: Suggestion,
+    ) -> Result<T, Unread> {
+        problems.set_code("table");
+        match table {
+            Some(table) if problems.is_empty() => Ok(table),
+            _ => Err(Unread { problems: problems.sorted(), suggestion }),
+        }
+    }
 }

@@ -105,15 +105,23 @@ impl CurveReader<'_> {
     }
 
     /// Parses every row. A row that is left out or reported gives `None`.
-    pub(super) fn parse_rows(&self, import: &mut ImportContext) -> Vec<Option<ValidRow>> {
+    ///
+    /// A check passes which rows are marked as `failed`. They are not parsed, and any number of rows may lack a result.
+    pub(super) fn parse_rows(&self, failed: Option<&[bool]>, import: &mut ImportContext) -> Vec<Option<ValidRow>> {
         let survey = self.plan.curves.survey;
         let scales = self.unit_scales(import);
-        let has_enough_rows = (0..survey.table.rows()).filter(|row| !self.has_gap(*row)).count() >= ENOUGH_ROWS;
+        let has_enough_rows =
+            failed.is_some() || (0..survey.table.rows()).filter(|row| !self.has_gap(*row)).count() >= ENOUGH_ROWS;
         let is_amount = survey.columns[self.plan.y].name.is_amount();
 
         let mut tally = RowTally::default();
         let mut valid_rows = Vec::new();
         for (row, &line) in survey.table.positions.iter().enumerate() {
+            if failed.is_some_and(|failed| failed[row]) {
+                valid_rows.push(None);
+                continue;
+            }
+
             let cell = &self.cells[MEASURE_CELLS][row];
             // Zeros at the start of a table are left out even if the table is short.
             let earlier_row_count = row;

@@ -1,17 +1,18 @@
 //! Decides whether a table of timings passes against the recorded one.
 
-use super::curve::{CurveTimings, TimingFinding};
+use super::curve::{CurveTimings, EverySize, TimingFinding};
+use super::failures::TimingFailures;
+use super::matching::MatchedTable;
 use super::table::{FEWEST_RUNS, HALVED, TimingColumns, TimingTable, runs_to_rule_out, spread_of};
 use crate::engine::{OrderBy, math};
 use crate::experiment::baseline::check::FALSE_DISCOVERY_RATE;
 use crate::experiment::baseline::difference::Difference;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
-use crate::experiment::baseline::requests::p_of_more_failures;
 use crate::scaling::benjamini_hochberg;
 
 /// By default, a curve may lose this share of its speedup. A level that clearly exceeds it is reported.
 const USUAL_TOLERANCE: f64 = 0.2;
-/// The significance level for a single size and for failed runs. It is stricter than the level for a trend, because one
+/// The significance level for a single size. It is stricter than the level for a trend, because one
 /// disturbance can hit all runs of a size.
 const STRICT_LEVEL: f64 = 0.01;
 
@@ -62,7 +63,7 @@ impl TimingTolerances {
     }
 }
 
-/// The comparison of two tables of timings. Each array holds the recorded value and the present one.
+/// The comparison of two tables of timings.
 #[derive(Clone, Debug)]
 pub struct TimingComparison {
     /// The recorded columns.
@@ -74,51 +75,43 @@ pub struct TimingComparison {
     pub new_curves: Vec<String>,
     /// The sizes that a recorded curve lacks, each with the name of that curve.
     pub new_sizes: Vec<(String, f64)>,
-    /// The numbers of runs, including those that failed.
-    pub runs: [usize; 2],
-    pub failed_runs: [usize; 2],
-    /// True if clearly more runs fail.
-    pub has_more_failures: bool,
+    pub failures: TimingFailures,
+    /// True if the baseline holds the numbers in the names of tests, so that nothing can be compared.
+    pub lacks_recorded_times: bool,
     /// True if the table has exactly the recorded runs.
     pub is_identical: bool,
 }
 
 impl TimingComparison {
-    pub fn new(before: &TimingTable, now: &TimingTable, tolerances: TimingTolerances) -> TimingComparison {
-        let is_identical = before == now;
-        let mut curves: Vec<CurveTimings> =
-            before.curves.iter().map(|curve| CurveTimings::new(curve, now.curve(&curve.name))).collect();
+    pub fn new(before: &TimingTable, now: &MatchedTable, tolerances: TimingTolerances) -> TimingComparison {
+        let mut curves = Vec::new();
+        let mut new_sizes = Vec::new();
+        for (recorded, matched) in before.curves.iter().zip(&now.curves) {
+            let present = matched.as_ref().map(|matched| &matched.runs);
+            curves.push(CurveTimings::new(recorded, present));
+            let added = present.iter().flat_map(|curve| &curve.sizes).filter(|timed| recorded.at(timed.size).is_none());
+            new_sizes.extend(added.map(|timed| (recorded.name.clone(), timed.size)));
+        }
+
+        let is_identical = now.is_identical(before);
         if !is_identical {
             add_clear_changes(&mut curves, tolerances);
             add_changed_sizes(&mut curves, tolerances.of_trend());
             for curve in &mut curves {
                 add_doubts(curve, tolerances);
                 curve.findings.order_by(Ord::cmp);
+                curve.every_size = change_of_every_size(curve);
             }
         }
 
-        let mut new_curves = Vec::new();
-        let mut new_sizes = Vec::new();
-        for curve in &now.curves {
-            let Some(recorded) = before.curve(&curve.name) else {
-                new_curves.push(curve.name.clone());
-                continue;
-            };
-            let added = curve.sizes.iter().filter(|timed| recorded.at(timed.size).is_none());
-            new_sizes.extend(added.map(|timed| (curve.name.clone(), timed.size)));
-        }
-
-        let failed_runs = [before.failed_runs, now.failed_runs];
-        let runs = [before, now].map(|table| table.finished_runs() + table.failed_runs);
         TimingComparison {
             columns: before.columns.clone(),
             tolerances,
             curves,
-            new_curves,
+            new_curves: now.new_curves.iter().map(|curve| curve.name.clone()).collect(),
             new_sizes,
-            runs,
-            failed_runs,
-            has_more_failures: p_of_more_failures(failed_runs, runs) <= STRICT_LEVEL,
+            failures: TimingFailures::new(before, now),
+            lacks_recorded_times: before.holds_names(),
             is_identical,
         }
     }
@@ -130,7 +123,7 @@ impl TimingComparison {
 
     /// Returns the result of the check. With `strict`, only an identical table passes.
     pub fn overall(&self, allows_better: bool, strict: bool) -> Overall {
-        if self.has_more_failures || (strict && !self.is_identical) {
+        if self.failures.is_worse || (strict && !self.is_identical) {
             return Overall::Fail;
         }
         let by_curve = self.curves.iter().map(|curve| Overall::new(self.verdict_of(curve, allows_better), strict));
@@ -152,6 +145,9 @@ impl TimingComparison {
 
 fn runs_needed(curve: &CurveTimings, tolerances: TimingTolerances) -> u64 {
     let Some(noise) = curve.noise else { return FEWEST_RUNS };
+    if curve.needs_repeats() {
+        return FEWEST_RUNS;
+    }
     let sizes: Vec<f64> = curve.sizes.iter().map(|compared| compared.size).collect();
 
     let mut needed = FEWEST_RUNS;
@@ -259,4 +255,33 @@ fn add_doubts(curve: &mut CurveTimings, tolerances: TimingTolerances) {
     {
         curve.findings.push(TimingFinding::HalvedAt(index));
     }
+
+    // Without repeats, the scatter around the line may be a real change at one size instead of noise.
+    let is_open = curve.findings.iter().any(|finding| {
+        matches!(finding, TimingFinding::OpenTrend | TimingFinding::HalvedAt(_) | TimingFinding::OpenTime)
+    });
+    if is_open && !curve.has_repeats {
+        curve.findings.push(TimingFinding::UnrepeatedAt(most_unusual_size(curve)));
+    }
+}
+
+/// Returns the index of the size that has slowed down most, unless the other extreme is further from both the median
+/// change and no change.
+fn most_unusual_size(curve: &CurveTimings) -> usize {
+    let mut changes: Vec<(usize, f64)> = curve.sizes.iter().map(|size| size.slowdown.estimate).enumerate().collect();
+    changes.order_by(|(_, a), (_, b)| a.total_cmp(b));
+    let (fastest, lowest) = changes[0];
+    let (_, median) = changes[(changes.len() - 1) / 2];
+    let (slowest, highest) = changes[changes.len() - 1];
+    if median - lowest > highest - median && lowest.abs() > highest.abs() { fastest } else { slowest }
+}
+
+/// Tests whether every size is clearly faster, or every size clearly slower, by more than the usual tolerance.
+fn change_of_every_size(curve: &CurveTimings) -> Option<EverySize> {
+    let is_slower = curve.level?.estimate > 0.0;
+    let have_all_changed = curve.sizes.iter().all(|size| {
+        let is_clear = size.slowdown.p_outside(math::ln_1p(USUAL_TOLERANCE)) <= FALSE_DISCOVERY_RATE;
+        is_clear && (size.slowdown.estimate > 0.0) == is_slower
+    });
+    have_all_changed.then_some(if is_slower { EverySize::Slower } else { EverySize::Faster })
 }

@@ -21,6 +21,8 @@ pub enum TimingFinding {
     /// A recorded size has no finished run.
     MissingRuns,
     UnknownNoise,
+    /// One size stands out, and without repeats that may be a straggler.
+    UnrepeatedAt(usize),
     /// The interval of the trend allows the loss that a pass must rule out.
     OpenTrend,
     /// A measured speedup has halved, but that may be noise.
@@ -54,6 +56,13 @@ impl TimingFinding {
     }
 }
 
+/// A clear change of the time that every size shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EverySize {
+    Faster,
+    Slower,
+}
+
 /// A size that both tables have. Each array holds the recorded value and the present one.
 #[derive(Clone, Debug)]
 pub struct ComparedSize {
@@ -63,6 +72,8 @@ pub struct ComparedSize {
     pub means: [f64; 2],
     /// The speedups over the smallest compared size.
     pub speedups: [f64; 2],
+    /// How much this size has slowed down, as a logarithm.
+    pub slowdown: Difference,
     /// How much more this size has slowed down than the smallest, as a logarithm. `None` for the smallest size.
     pub loss: Option<Difference>,
 }
@@ -72,12 +83,17 @@ pub struct ComparedSize {
 #[derive(Clone, Debug)]
 pub struct CurveTimings {
     pub name: String,
-    /// The kind of measurement in the baseline. The present table's kind may have been inferred differently.
+    /// The kind of measurement in the baseline.
     pub kind: MeasurementKind,
+    /// The unit of a time, or the period of a rate, if the baseline has it.
+    pub seconds_per_unit: Option<f64>,
     pub sizes: Vec<ComparedSize>,
     /// The recorded sizes that have no finished run now.
     pub missing_sizes: Vec<f64>,
     pub noise: Option<f64>,
+    /// True if the noise comes from repeated runs, and not from the scatter around the line.
+    pub has_repeats: bool,
+    pub every_size: Option<EverySize>,
     /// `None` unless two or more sizes are compared.
     pub trend: Option<Difference>,
     /// `None` if no size is compared, and for a table of speedups, which has no times.
@@ -185,9 +201,12 @@ impl CurveTimings {
         CurveTimings {
             name: before.name.clone(),
             kind,
+            seconds_per_unit: before.seconds_per_unit,
             sizes: compare_sizes(kind, &pairs, &slowdowns, scatter),
             missing_sizes,
             noise: scatter.deviation(),
+            has_repeats: repeats.df > 0 && repeats.df == scatter.df,
+            every_size: None,
             trend: line.map(|line| with_interval(line.rise, line.weight, scatter)),
             level,
             findings: Vec::new(),
@@ -196,11 +215,38 @@ impl CurveTimings {
 
     /// Returns the gravest finding that counts.
     pub fn decisive_finding(&self, allows_better: bool) -> Option<TimingFinding> {
-        self.findings.iter().copied().find(|finding| !allows_better || finding.verdict() != CheckVerdict::Better)
+        self.findings.iter().copied().find(|finding| !allows_better || !self.is_improvement(*finding))
+    }
+
+    /// Returns true if `--allow-better` lets a finding pass. If all sizes agree, their times outweigh the speedup.
+    fn is_improvement(&self, finding: TimingFinding) -> bool {
+        match self.every_size {
+            Some(EverySize::Faster) => finding != TimingFinding::MissingRuns,
+            Some(EverySize::Slower) => false,
+            None => finding.verdict() == CheckVerdict::Better,
+        }
     }
 
     pub fn verdict(&self, allows_better: bool) -> CheckVerdict {
-        self.decisive_finding(allows_better).map_or(CheckVerdict::Equivalent, TimingFinding::verdict)
+        match self.decisive_finding(allows_better).map_or(CheckVerdict::Equivalent, TimingFinding::verdict) {
+            CheckVerdict::Better if self.every_size == Some(EverySize::Slower) => CheckVerdict::Worse,
+            verdict => verdict,
+        }
+    }
+
+    /// Returns true if the curve is undecided for lack of repeated runs.
+    pub fn needs_repeats(&self) -> bool {
+        self.findings.iter().any(|finding| matches!(finding, TimingFinding::UnrepeatedAt(_)))
+    }
+
+    /// Returns true if every size is faster, but the speedup is clearly lower or may be much lower.
+    pub fn is_faster_with_less_speedup(&self) -> bool {
+        let has_loss = self.findings.iter().any(|finding| {
+            matches!(finding, TimingFinding::WorseScaling | TimingFinding::WorseAt(_) | TimingFinding::HalvedAt(_))
+        });
+        let has_lower_trend =
+            self.trend.is_some_and(|trend| trend.low > 0.0) || self.findings.contains(&TimingFinding::OpenTrend);
+        self.every_size == Some(EverySize::Faster) && (has_loss || has_lower_trend)
     }
 }
 
@@ -215,7 +261,14 @@ fn compare_sizes(
         let size = pair[0].size;
         let means = pair.map(|timed| math::exp(timed.logarithms().mean()));
         let runs = pair.map(|timed| timed.runs.len());
-        let mut compared = ComparedSize { size, runs, means, speedups: [1.0; 2], loss: None };
+        let mut compared = ComparedSize {
+            size,
+            runs,
+            means,
+            speedups: [1.0; 2],
+            slowdown: with_interval(slowdown.value, slowdown.weight, scatter),
+            loss: None,
+        };
 
         if let Some(smallest) = sizes.first() {
             compared.speedups =

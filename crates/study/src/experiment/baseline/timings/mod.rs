@@ -6,9 +6,16 @@
 //! is the slowdown that all sizes share. The *noise* is the standard deviation of a single run.
 
 mod comparison;
+mod conversion;
 mod curve;
+mod earlier;
+mod failures;
+mod matching;
 mod table;
 
 pub use comparison::{TimingComparison, TimingTolerances};
-pub use curve::{ComparedSize, CurveTimings, TimingFinding};
+pub use conversion::Incomparable;
+pub use curve::{ComparedSize, CurveTimings, EverySize, TimingFinding};
+pub use failures::{FailedPoint, FailureCounts, TimingFailures};
+pub use matching::MatchedTable;
 pub use table::{FEWEST_RUNS, TimingColumns, TimingTable};

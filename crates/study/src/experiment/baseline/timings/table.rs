@@ -1,10 +1,13 @@
 //! The runs of a table of timings, as a baseline stores them.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::engine::{OrderBy, math};
 use crate::scaling::{MeasurementKind, Welford};
-use crate::table::measurements::{MeasuredRow, MeasuredTable};
+use crate::table::measurements::MeasuredRow;
+use crate::table::measurements::runs::{CurveRuns, RunTable};
 
 /// Fewer runs of each size are never advised, because they give only a rough estimate of the noise.
 pub const FEWEST_RUNS: u64 = 3;
@@ -38,7 +41,7 @@ pub struct TimingTable {
     pub curves: Vec<TimedCurve>,
 }
 
-/// The finished runs of one setup.
+/// The runs of one setup.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TimedCurve {
     /// Empty if no column identifies curves.
@@ -47,6 +50,15 @@ pub struct TimedCurve {
     pub kind: MeasurementKind,
     /// The sizes in ascending order.
     pub sizes: Vec<TimedSize>,
+    /// The settings that all rows share. Baselines of brooks 0.11.0 lack this field and the following ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub labels: Option<BTreeMap<String, String>>,
+    /// The unit of a time, or the period of a rate, if the table states it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seconds_per_unit: Option<f64>,
+    /// The size of each failed run, in ascending order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_at: Vec<f64>,
 }
 
 /// The measurements at one size.
@@ -67,23 +79,21 @@ enum StoredKind {
 }
 
 impl TimingTable {
-    pub fn new(table: &MeasuredTable) -> TimingTable {
-        let measurements = &table.measurements;
-        let mut curves = Vec::new();
-        for ((name, sample), context) in measurements.curves.iter().zip(&table.contexts) {
-            if !context.finished.is_empty() {
-                curves.push(TimedCurve { name: name.clone(), kind: sample.kind, sizes: by_size(&context.finished) });
-            }
-        }
+    pub fn new(table: &RunTable) -> TimingTable {
+        let mut curves: Vec<TimedCurve> = table.curves.iter().map(TimedCurve::new).collect();
+        let failed_runs = curves.iter().map(|curve| curve.failed_at.len()).sum();
+        curves.retain(|curve| !curve.sizes.is_empty());
         curves.order_by(|a, b| a.name.cmp(&b.name));
 
+        let first_unit = curves.first().and_then(|curve| curve.seconds_per_unit);
+        let has_one_unit = curves.iter().all(|curve| curve.is_time() && curve.seconds_per_unit == first_unit);
         let columns = TimingColumns {
-            x: measurements.x.clone(),
-            y: measurements.y.clone(),
+            x: table.x.clone(),
+            y: table.y.clone(),
             by: table.by.clone(),
-            seconds_per_unit: table.seconds_per_unit,
+            seconds_per_unit: if has_one_unit { first_unit } else { None },
         };
-        TimingTable { columns, failed_runs: table.failed_runs, curves }
+        TimingTable { columns, failed_runs, curves }
     }
 
     /// Returns false if a stored table has values that no reader gives.
@@ -93,7 +103,8 @@ impl TimingTable {
         let are_runs_valid = self
             .sizes()
             .all(|timed| timed.size >= 1.0 && !timed.runs.is_empty() && timed.runs.iter().all(|value| *value > 0.0));
-        !self.curves.is_empty() && are_curves_valid && are_runs_valid
+        let are_units_valid = self.curves.iter().all(|curve| curve.seconds_per_unit.is_none_or(|unit| unit > 0.0));
+        !self.curves.is_empty() && are_units_valid && are_curves_valid && are_runs_valid
     }
 
     /// Returns the sizes of all curves.
@@ -102,7 +113,7 @@ impl TimingTable {
     }
 
     pub fn finished_runs(&self) -> usize {
-        self.sizes().map(|timed| timed.runs.len()).sum()
+        self.curves.iter().map(TimedCurve::finished_runs).sum()
     }
 
     /// Returns the number of runs at the size that has the fewest.
@@ -123,13 +134,31 @@ impl TimingTable {
         });
         by_curve.max().unwrap_or(FEWEST_RUNS)
     }
-
-    pub(super) fn curve(&self, name: &str) -> Option<&TimedCurve> {
-        self.curves.binary_search_by(|curve| curve.name.as_str().cmp(name)).ok().map(|index| &self.curves[index])
-    }
 }
 
 impl TimedCurve {
+    pub(super) fn new(runs: &CurveRuns) -> TimedCurve {
+        let mut failed_at = runs.failed.clone();
+        failed_at.extend(runs.mostly_failed.iter().map(|row| row.n));
+        failed_at.order_by(f64::total_cmp);
+        TimedCurve {
+            name: runs.name.clone(),
+            kind: runs.kind,
+            sizes: by_size(&runs.finished),
+            labels: Some(runs.labels.clone()),
+            seconds_per_unit: runs.seconds_per_unit,
+            failed_at,
+        }
+    }
+
+    pub(super) fn is_time(&self) -> bool {
+        matches!(self.kind, MeasurementKind::Time | MeasurementKind::Response)
+    }
+
+    pub(super) fn finished_runs(&self) -> usize {
+        self.sizes.iter().map(|timed| timed.runs.len()).sum()
+    }
+
     pub(super) fn at(&self, size: f64) -> Option<&TimedSize> {
         self.sizes.binary_search_by(|timed| timed.size.total_cmp(&size)).ok().map(|index| &self.sizes[index])
     }
@@ -147,7 +176,7 @@ impl TimedSize {
 }
 
 /// Groups rows by their size. The runs are sorted too, so that the order of the rows does not matter.
-fn by_size(rows: &[MeasuredRow]) -> Vec<TimedSize> {
+pub(super) fn by_size(rows: &[MeasuredRow]) -> Vec<TimedSize> {
     let mut rows = rows.to_vec();
     rows.order_by(|a, b| a.n.total_cmp(&b.n).then(a.value.total_cmp(&b.value)));
     let groups = rows.chunk_by(|a, b| a.n.total_cmp(&b.n).is_eq());
