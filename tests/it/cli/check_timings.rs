@@ -10,20 +10,20 @@ use crate::support::binary::run_outside_ci as run;
 use crate::support::files::project;
 use crate::support::json::assert_near;
 
-const SIZES: [u32; 3] = [1, 4, 16];
+pub(super) const SIZES: [u32; 3] = [1, 4, 16];
 /// The three runs of each size differ by these factors, whose logarithms have a standard deviation of 0.0198.
-const LUCK: [f64; 3] = [1.0 / 1.02, 1.0, 1.02];
+pub(super) const LUCK: [f64; 3] = [1.0 / 1.02, 1.0, 1.02];
 
-fn perfect(size: u32) -> f64 {
+pub(super) fn perfect(size: u32) -> f64 {
     1600.0 / f64::from(size)
 }
 
 /// The loss grows evenly with the logarithm of the size, and halves the speedup of 16 agents.
-fn halved(size: u32) -> f64 {
+pub(super) fn halved(size: u32) -> f64 {
     perfect(size) * f64::from(size).sqrt().sqrt()
 }
 
-fn rows(prefix: &str, seconds: impl Fn(u32) -> f64) -> String {
+pub(super) fn rows(prefix: &str, seconds: impl Fn(u32) -> f64) -> String {
     let mut text = String::new();
     for luck in LUCK {
         for size in SIZES {
@@ -33,19 +33,19 @@ fn rows(prefix: &str, seconds: impl Fn(u32) -> f64) -> String {
     text
 }
 
-fn table(seconds: impl Fn(u32) -> f64) -> String {
+pub(super) fn table(seconds: impl Fn(u32) -> f64) -> String {
     format!("agents,seconds\n{}", rows("", seconds))
 }
 
 /// Records the table `before`, and replaces its file with `now`.
-fn rewritten(name: &str, before: &str, now: &str) -> TempDir {
+pub(super) fn rewritten(name: &str, before: &str, now: &str) -> TempDir {
     let folder = project(&[(name, before)]);
     run(&folder, &format!("baseline record {name}")).done();
     fs::write(folder.path().join(name), now).unwrap();
     folder
 }
 
-fn hyperfine(seconds: impl Fn(u32) -> f64, exit_code: impl Fn(u32) -> u8) -> String {
+pub(super) fn hyperfine(seconds: impl Fn(u32) -> f64, exit_code: impl Fn(u32) -> u8) -> String {
     let results = SIZES.map(|size| {
         json!({
             "command": format!("./job -j {size}"), "mean": seconds(size), "times": LUCK.map(|luck| luck * seconds(size)),
@@ -157,7 +157,10 @@ fn curves_are_matched_by_name_and_never_pooled() {
     assert!(run(&fewer, "check").exits(4).stdout.starts_with("inconclusive: t: lead"));
 
     let more = rewritten("t.csv", &format!("{header}{board}"), &format!("{header}{board}{}", rows("lead,", halved)));
-    assert!(run(&more, "check").exits(4).stdout.contains("differ by architecture"));
+    assert!(run(&more, "check").done().contains("not checked: lead"));
+
+    let unlabelled = rewritten("t.csv", &table(perfect), &both);
+    assert!(run(&unlabelled, "check").exits(4).stdout.contains("differ by architecture"));
 }
 
 #[test]
@@ -188,4 +191,83 @@ fn options_that_do_not_apply_to_an_input_are_refused() {
     run(&folder, "baseline record job.yaml -r 2").done();
     run(&folder, "check --tolerance speedup=5%").fails(2, "measured timings");
     assert!(run(&folder, "baseline record ids.csv -r 2 -n 1").exits(0).stderr.contains("--x agents"));
+}
+
+#[test]
+fn allow_better_follows_the_times_if_all_sizes_agree() {
+    let faster = rewritten("t.csv", &table(perfect), &table(|size| halved(size) / 3.0));
+    run(&faster, "check").exits(1);
+    let screen = run(&faster, "check --allow-better --github").done();
+    assert!(screen.lines().any(|line| line.starts_with("::warning") && line.contains("16.0x to 8.0x")), "{screen}");
+
+    let barely_faster = rewritten("t.csv", &table(perfect), &table(|size| halved(size) / 2.4));
+    run(&barely_faster, "check --allow-better").exits(1);
+
+    let slower = rewritten("t.csv", &table(halved), &table(|size| 3.0 * perfect(size)));
+    assert!(run(&slower, "check --allow-better").exits(1).stdout.contains("every size is slower"));
+
+    let slower_machine = rewritten("t.csv", &table(perfect), &table(|size| 3.0 * perfect(size)));
+    run(&slower_machine, "check --allow-better").done();
+}
+
+#[test]
+fn failures_at_one_size_fail_the_check_and_name_it() {
+    let folder = rewritten("t.json", &hyperfine(perfect, |_| 0), &hyperfine(perfect, |size| u8::from(size == 16)));
+
+    let screen = run(&folder, "check").exits(1).stdout;
+
+    assert!(screen.contains("3 of 3 runs failed at 16 threads"), "{screen}");
+}
+
+#[test]
+fn table_without_any_finished_run_fails() {
+    let before = "agents,seconds\n1,10\n2,5\n4,3\n";
+    for now in ["agents,seconds\n1,timeout\n2,timeout\n4,timeout\n", "agents,seconds,exit_code\n1,,1\n2,0,1\n4,0.1,1\n"]
+    {
+        let check = run(&rewritten("t.csv", before, now), "check --format json").json_with_code(1);
+        assert_eq!(check["scenarios"][0]["timings"]["failed_runs"], json!([0, 3]));
+    }
+}
+
+fn load_test(failed: u32) -> String {
+    format!("clients,requests,failed,rps\n1,1000,0,10\n2,1000,0,20\n4,1000,0,40.{failed}\n8,1000,{failed},80\n")
+}
+
+#[test]
+fn row_of_mostly_failed_requests_fails_unless_it_was_recorded_so() {
+    run(&rewritten("t.csv", &load_test(0), &load_test(900)), "check").exits(1);
+    run(&rewritten("t.csv", &load_test(800), &load_test(900)), "check").done();
+}
+
+#[test]
+fn warning_of_the_reader_reaches_every_report() {
+    let folder = rewritten("t.csv", &load_test(0), &load_test(300));
+
+    let annotations = run(&folder, "check --github --junit j.xml --markdown m.md").done();
+
+    let [junit, summary] = ["j.xml", "m.md"].map(|name| fs::read_to_string(folder.path().join(name)).unwrap());
+    for report in [annotations, junit, summary] {
+        assert!(report.contains("requests failed at clients = 8"), "{report}");
+    }
+}
+
+#[test]
+fn collapse_in_a_single_row_is_named_and_needs_three_runs() {
+    let start = "agents,seconds\n1,80\n2,40\n4,20\n8,10\n";
+    let folder = rewritten("t.csv", &format!("{start}16,5\n"), &format!("{start}16,50\n"));
+
+    let screen = run(&folder, "check").exits(4).stdout;
+
+    assert!(screen.contains("16 agents changed by +900 %") && screen.contains("3 times"), "{screen}");
+}
+
+#[test]
+fn labels_cannot_mention_people_link_issues_or_start_formulas() {
+    let start = format!("architecture,agents,seconds\n{}", rows("board,", perfect));
+    let label = "@name #12 $x$ for $5 at pass@1,";
+    let folder = rewritten("t.csv", &(start.clone() + &rows(label, perfect)), &(start + &rows(label, halved)));
+
+    let summary = run(&folder, "check --format markdown").exits(1).stdout;
+
+    assert!(summary.contains("`@name` `#12` `$x$` for $5 at pass@1") && !summary.contains(" @name"), "{summary}");
 }

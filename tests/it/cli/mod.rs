@@ -5,6 +5,7 @@ mod blocks;
 mod check;
 #[cfg(unix)]
 mod check_action;
+mod check_benchmarks;
 mod check_contract;
 mod check_edited_sweeps;
 mod check_edited_workflows;
