@@ -39,6 +39,10 @@ impl Grounds {
         Grounds { teams: Some(StudiedTeams::of_team(file)), ..Grounds::default() }
     }
 
+    pub(super) fn of_teams(teams: StudiedTeams) -> Grounds {
+        Grounds { teams: Some(teams), ..Grounds::default() }
+    }
+
     /// Returns the grounds of a comparison of variants that took `runs` runs. The defaults are tested on the advised
     /// team, and on each variant at the largest size.
     ///

@@ -4,6 +4,7 @@
 //! any format. This module does no I/O. "L11" is its layer in `docs/ARCHITECTURE.md`.
 
 pub(crate) mod accepted;
+mod advised_team;
 pub(crate) mod agent_flag;
 mod answer;
 mod causes;

@@ -66,8 +66,7 @@ pub(super) enum CauseVisibility {
     JsonOnly,
     /// JSON and the tables in a sweep's folder show them.
     JsonAndStoredTables,
-    /// Every format shows the bottleneck. No format shows other causes, such as why a speedup differs from a scaling
-    /// law.
+    /// Every format shows the bottleneck, and those for people also show what delays the other teams.
     BottleneckOnly,
 }
 
@@ -101,6 +100,10 @@ impl Reruns {
                 if findings.focus.time() != TimeMetric::Makespan {
                     findings.study_bottleneck();
                 }
+            }
+            (Causes::Text | Causes::Figures, CauseVisibility::BottleneckOnly) => {
+                findings.study_bottleneck();
+                findings.summary.rank_teams_of_one_size(findings.diagnosis());
             }
             (_, CauseVisibility::BottleneckOnly) => findings.study_bottleneck(),
             (Causes::Json, _) => {

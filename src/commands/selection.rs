@@ -13,13 +13,13 @@
 use std::sync::Arc;
 use std::sync::LazyLock;
 
+use crate::commands::advised_team::{AdvisedTeam, describe_search};
 use crate::commands::answer::Answer;
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::commands::reruns::CauseVisibility;
 use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
-use crate::experiment::assumptions::{fastest_of_largest, works_alone};
-use crate::experiment::causes::{Diagnosis, Subject as DiagnosedTeam};
+use crate::experiment::assumptions::{StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
@@ -33,6 +33,7 @@ use crate::prediction::what_if::{Capacity, WorkflowSweep};
 use crate::problem::{Note, Problems};
 use crate::report::answer::{Advice, WorkflowView};
 use crate::report::recordings::workflow::CapacityReport;
+use crate::report::runs::setting::RunSetting;
 use crate::report::selection::compare::as_sweep;
 use crate::report::selection::compare_report::CompareReport;
 use crate::report::selection::concurrency;
@@ -82,17 +83,6 @@ struct TeamChoice {
     /// The index of the team's variant.
     variant: usize,
     agents: u32,
-}
-
-/// Everything that is needed to diagnose the bottleneck of a team later.
-struct PendingDiagnosis {
-    file: ScenarioFile,
-    variant: Variant,
-    agents: u32,
-    /// The number of runs that the selection took, which limits the effort of the diagnosis.
-    runs: u64,
-    /// The number of runs behind the team's figures.
-    team_runs: u64,
 }
 
 /// What the runs of one variant say about the concurrency of a workflow.
@@ -298,12 +288,14 @@ impl Job {
         let advised_team = advised_index.and_then(|index| result.team(index));
         let advised_choice = advised_team.and_then(|team| team_choice(&result.question.variants, team));
         let doubts = self.selection_doubts(&result.question, advised_team, deadline_of, subject);
-        let grounds = self.selection_grounds(&result, advised_choice);
+        let grounds = self.selection_grounds(&result, advised_index);
 
         // The report on a workflow has its own diagnosis.
         let needs_diagnosis = selected_index.is_some() && !shows_workflow;
         let pending = if needs_diagnosis { self.prepare_diagnosis(&result, advised_choice) } else { None };
-        let diagnose_on_demand = move || pending.as_ref().and_then(diagnose);
+        let to_diagnose = pending.clone();
+        let focus = self.simulated_focus(replications);
+        let is_workflow = self.subject.is_workflow();
 
         // The other axes of a workflow, such as the size of a pool, are usually what its sweep advises on.
         let (fixed, unsearched_axes) = match self.file.workflow() {
@@ -314,14 +306,13 @@ impl Job {
         let report = OptimalReport {
             doubts,
             advised: advised_index,
-            diagnosis: LazyLock::new(Box::new(diagnose_on_demand)),
+            setting: if is_workflow { RunSetting::default() } else { describe_search(&result, advised_team, &focus) },
+            larger_teams: if is_workflow { None } else { result.larger_teams(Some(&self.file)) },
             policy,
-            terms: Terms {
-                is_workflow: self.subject.is_workflow(),
-                is_pool: self.subject.is_pool(),
-                time: result.time(),
-            },
-            workflow: self.workflow_view(workflow, shows_workflow, &self.simulated_focus(replications)),
+            terms: Terms { is_workflow, is_pool: self.subject.is_pool(), time: result.time() },
+            workflow: self.workflow_view(workflow, shows_workflow, &focus),
+            diagnosis: LazyLock::new(Box::new(move || to_diagnose?.diagnose())),
+            point: LazyLock::new(Box::new(move || pending?.point_in_sweep(&focus))),
             result,
             fixed,
             scenario: self.file.name().to_owned(),
@@ -365,20 +356,32 @@ impl Job {
         Ok(SelectionAdvice { subject, policy, advised_index, workflow, shows_workflow })
     }
 
-    /// Returns the source of a selection's assumptions, which are tested on the advised team and on the largest teams.
-    fn selection_grounds(&self, result: &OptimalResult, advised: Option<TeamChoice>) -> Grounds {
-        let advised = advised.map(|team| (team.variant, team.agents));
-        let largest = fastest_variant_and_largest_size(result);
-        Grounds::of_variants(&self.file, &result.question.variants, advised, largest, result.runs() as u64)
+    /// Returns the source of a selection's assumptions. They are tested on the advised team, or else the closest one, and
+    /// on the largest team of each variant in the table.
+    fn selection_grounds(&self, result: &OptimalResult, advised: Option<usize>) -> Grounds {
+        let variants = &result.question.variants;
+        let variant_and_size = |team: &CandidateTeam| Some((variant_of_team(variants, team)?, team.agents));
+
+        let mut largest: Vec<&CandidateTeam> = Vec::new();
+        for team in result.notable_teams(advised).into_iter().rev().map(|index| &result.teams[index]) {
+            if largest.iter().all(|other| other.organisation() != team.organisation()) {
+                largest.push(team);
+            }
+        }
+        largest.sort_by(|a, b| mean_time(a).total_cmp(&mean_time(b)));
+
+        let shown: Vec<(usize, u32)> = largest.into_iter().filter_map(variant_and_size).collect();
+        let main = advised.or_else(|| result.closest_team()).and_then(|index| variant_and_size(&result.teams[index]));
+        Grounds::of_teams(StudiedTeams::of_listed(&self.file, variants, main, &shown, result.runs() as u64))
     }
 
     /// Copies what the diagnosis of the advised team needs, so that the diagnosis can wait until a format shows it.
-    fn prepare_diagnosis(&self, result: &OptimalResult, advised: Option<TeamChoice>) -> Option<PendingDiagnosis> {
+    fn prepare_diagnosis(&self, result: &OptimalResult, advised: Option<TeamChoice>) -> Option<AdvisedTeam> {
         let team = advised?;
         let is_advised = |other: &&CandidateTeam| {
             other.agents == team.agents && variant_of_team(&result.question.variants, other) == Some(team.variant)
         };
-        Some(PendingDiagnosis {
+        Some(AdvisedTeam {
             file: self.file.clone(),
             variant: result.question.variants[team.variant].clone(),
             agents: team.agents,
@@ -610,26 +613,8 @@ fn team_of_size(result: &OptimalResult, size: u32) -> Option<usize> {
     result.teams.iter().position(|team| team.agents == size)
 }
 
-/// Returns the index of the fastest variant at the largest team size, and that size. Teams in which one agent does all
-/// the work do not compete.
-fn fastest_variant_and_largest_size(result: &OptimalResult) -> (Option<usize>, u32) {
-    let largest = result.teams.iter().map(|team| team.agents).max().unwrap_or(1);
-    let largest_teams =
-        result.teams.iter().filter(|team| team.agents == largest && !works_alone(largest, &team.architecture));
-    let mean_times = largest_teams.filter_map(|team| Some((team, result.outcome(team)?.time.mean)));
-    let Some((team, _)) = mean_times.min_by(|(_, one), (_, other)| one.total_cmp(other)) else {
-        return (None, largest);
-    };
-
-    (variant_of_team(&result.question.variants, team), largest)
-}
-
-/// Diagnoses a variant at one size. The suggested remedies do not change the settings that the selection has compared.
-fn diagnose(team: &PendingDiagnosis) -> Option<Diagnosis> {
-    let size = Node::from(team.agents);
-    let point = team.variant.at(&[(TEAM_SIZE, &size)]);
-    let compared: Vec<&str> = point.iter().map(|(path, _)| *path).chain(["architecture"]).collect();
-    DiagnosedTeam { file: &team.file, point: &point, compared: &compared, runs: team.runs }.diagnose_row(team.team_runs)
+fn mean_time(team: &CandidateTeam) -> f64 {
+    team.runs.figure(Objective::Time).map_or(f64::INFINITY, |time| time.mean)
 }
 
 fn advised_size(workflow: &WorkflowSweep) -> Option<u32> {

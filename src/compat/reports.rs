@@ -136,7 +136,7 @@ impl FitReport {
     /// Returns the page of all curves with their picture, an SVG.
     #[deprecated(note = "use `brooks fit --html`")]
     pub fn page(&self, title: &str, picture: Option<String>, footer: String) -> AnswerPage {
-        let page = fit::page(&PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }, title, picture);
+        let page = fit::page(&PrintedFit { fit: self, layout: &TableLayout::default() }, title, picture);
         AnswerPage { footer, ..page.into_outline() }
     }
 }

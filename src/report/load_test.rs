@@ -3,12 +3,13 @@
 use serde_json::{Value, json};
 
 use crate::experiment::load_test::ServerCurve;
-use crate::problem::one_line;
+use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::point_grid::with_bars;
 use crate::report::{footer_without_seed, with_header};
 use crate::scenario::servers_text;
 use crate::spec::ServerSpec;
@@ -77,7 +78,7 @@ impl LoadTestReport<'_> {
     fn headline(&self) -> Vec<String> {
         let [curve] = self.curves else {
             return vec![format!(
-                "The results are of {} setups. Use the setting of the one like your calls.",
+                "The load tests cover {} setups. Use the setting of the one that is most like your calls.",
                 self.curves.len()
             )];
         };
@@ -92,7 +93,7 @@ impl LoadTestReport<'_> {
             rounded(server.speedup(highest)),
             rounded(highest / server.speedup(highest)),
         );
-        vec![setting(curve), gain]
+        vec![gain]
     }
 
     fn settings(curves: &[ServerCurve]) -> Table {
@@ -177,13 +178,21 @@ impl Report for LoadTestReport<'_> {
         let title = if let [curve] = self.curves { name(curve) } else { "Load test".to_owned() };
         let mut document = Document::titled(title);
         document.wrapped_headline(self.headline()).gap();
+        if let [curve] = self.curves {
+            document.paragraphs([format!("Read {} of {}.", plural(curve.runs.len(), "run"), name(curve))]).gap();
+        }
         if detail.is_page() {
             document.figure("Throughput", &self.to_svg());
         }
 
         let mut points = self.points(self.curves);
         let is_single = self.curves.len() == 1;
-        points.retain(|column, _| column.key != "setting" && !(is_single && column.key == "curve"));
+        points.retain(|column, _| match column.key.as_str() {
+            "setting" => false,
+            "curve" => !is_single,
+            "basis" => !self.predict.is_empty(),
+            _ => true,
+        });
         let shown = if detail.is_screen() && self.predict.is_empty() {
             &self.curves[..self.curves.len().min(MOST_SETUPS)]
         } else {
@@ -197,7 +206,7 @@ impl Report for LoadTestReport<'_> {
             document.line(format!("-v shows all {} setups and their runs.", self.curves.len()));
         } else if points.rows().len() <= MOST_ROWS || !self.predict.is_empty() || detail.is_verbose || detail.is_page()
         {
-            document.table(points, TableFit::Wrap).gap();
+            document.table(with_bars(points, "speedup", detail), TableFit::Wrap).gap();
         } else {
             document.line(format!("-v shows the {} runs.", points.rows().len()));
         }
@@ -207,13 +216,16 @@ impl Report for LoadTestReport<'_> {
             document.paragraphs(self.warnings(curve).iter().map(|warning| format!("{prefix}{warning}")));
         }
         let scope = match self.curves {
-            [curve] => format!("{}, up to a concurrency of {:.0}", name(curve), curve.reach()),
+            [curve] => format!("such calls up to a concurrency of {:.0}", curve.reach()),
             _ => "calls of about that length".to_owned(),
         };
         document.paragraphs([format!(
             "Paste the setting into a scenario, or pass it with --set 'servers=[..]'. It holds for {scope}."
         )]);
-        document.footer(&footer_without_seed(self.command));
+        if let [curve] = self.curves {
+            document.line(setting(curve));
+        }
+        document.end_section().footer(&footer_without_seed(self.command));
         document
     }
 

@@ -9,6 +9,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{design_assumptions, design_notes};
 use crate::prediction::designs::{Contender, DesignComparison};
 use crate::prediction::what_if::RecordedSession;
+use crate::report::document::ProseReport;
 use crate::report::selection::designs;
 use crate::scenario::ScenarioFile;
 
@@ -52,7 +53,7 @@ pub(in crate::cli) fn compare(
     }
 
     let assumed = design_assumptions(&contenders);
-    let report = designs::report(&comparison);
+    let report = ProseReport(designs::report(&comparison));
     console.emit_assuming(&report, assumed.as_deref(), Some(comparison.seed), args.page.html.as_deref())
 }
 

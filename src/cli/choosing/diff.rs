@@ -18,12 +18,13 @@ use crate::experiment::baseline::requests::{RequestComparison, StepRow, Toleranc
 use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
 use crate::experiment::scenario_notes::AskedPoints;
+use crate::experiment::summary::job::variant_states_tokens;
 use crate::experiment::variant::Variant;
 use crate::problem::Note;
 use crate::record::Metrics;
 use crate::report;
 use crate::report::checks::steps;
-use crate::report::document::TableReport;
+use crate::report::document::{ProseReport, TableReport};
 use crate::report::runs::delay::DelayReport;
 use crate::scaling::Interval;
 use crate::scenario::ScenarioFile;
@@ -207,27 +208,35 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     // CSV consists of the table alone, so it has no place for an explanation.
     let needs_explanation = is_significant && console.format != Format::Csv;
     let delay = if needs_explanation { explain_delay(slower, faster, answer.runs[0] as u64) } else { None };
-    // The explanation goes after the first line of the verdict.
-    verdict.splice(1..1, delay.iter().flat_map(|delay| delay.lines(&slower.results.label)));
+    let states_tokens = sides.iter().any(states_tokens);
+    verdict.extend(delay.iter().flat_map(DelayReport::causes));
     if sides.iter().filter_map(|side| side.team.as_ref()).any(has_arrivals) {
         let caveat =
             "These are the times of whole runs, which depend on the arrivals; brooks compare gives response times.";
         verdict.push(caveat.to_owned());
     }
+    verdict.extend(delay.as_ref().and_then(|delay| delay.remedy(&slower.results.label, states_tokens)));
     json["gap"] = delay.as_ref().map(|delay| delay.gap_json(usize::from(difference.estimate > 0.0))).into();
     json["causes"] = delay.map(|delay| delay.to_json()).into();
 
+    let mut shown = answer.clone();
+    shown.further.retain(|(metric, _)| states_tokens || !matches!(metric.name, "input_tokens" | "output_tokens"));
     let output = TableReport {
         title: format!("{} against {}", first.results.label, second.results.label),
         subject: side_names(args),
         picture: Some(("Where the difference comes from", report::attribution::picture(&answer))),
         verdict,
         method: report::attribution::method(&answer),
-        table: Some(report::attribution::table(&answer, true)),
+        table: Some(report::attribution::table(&shown, true)),
         full: report::attribution::table(&answer, false),
         json,
     };
-    console.emit_assuming(&output, assumptions(args, sides).as_deref(), seed, args.page.html.as_deref())
+    console.emit_assuming(&ProseReport(output), assumptions(args, sides).as_deref(), seed, args.page.html.as_deref())
+}
+
+/// Returns false if the tokens of a side are only defaults.
+fn states_tokens(side: &Side) -> bool {
+    side.team.as_ref().is_none_or(|team| variant_states_tokens(&team.file, &team.variant.settings))
 }
 
 fn has_arrivals(team: &SimulatedTeam) -> bool {

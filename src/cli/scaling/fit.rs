@@ -198,9 +198,7 @@ fn print_fit(
     }
 
     let report = FitReport { x, y, curves, predict: args.predict.clone() };
-    // Plots are drawn only on a terminal. The inner value says whether they are in colour.
-    let plots = console.is_terminal.then_some(console.color);
-    let answer = PrintedFit { fit: &report, layout: &layout, plots };
+    let answer = PrintedFit { fit: &report, layout: &layout };
     if !console.is_prose() {
         for warning in answer.warnings() {
             console.tell(warning);
@@ -262,7 +260,9 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
             console.tell(Note::warning("fit", warning));
         }
     }
-    console.note("two team sizes determine no law; the serial fraction is by Karp and Flatt, as in brooks infer-p");
+    if !console.is_prose() {
+        console.note("two team sizes determine no law; the serial fraction is by Karp and Flatt, as in brooks infer-p");
+    }
 
     console.emit_with_footer(&TwoSizes { times, column: size_column }, None, None)?;
     if args.svg.is_some() || args.page.html.is_some() {

@@ -55,10 +55,14 @@ pub(crate) struct TableReport {
 }
 
 impl TableReport {
-    /// Returns the document, with these findings below the table.
-    pub(crate) fn document_with(&self, detail: Detail, findings: &[String]) -> Document {
+    /// Returns the document, whose prose a terminal wraps if `is_wrapped`.
+    fn document_with(&self, detail: Detail, is_wrapped: bool) -> Document {
         let mut document = Document::titled(&self.title);
-        document.headline(&self.verdict).gap();
+        if is_wrapped {
+            document.wrapped_headline(&self.verdict).gap();
+        } else {
+            document.headline(&self.verdict).gap();
+        }
         if let Some((heading, picture)) = &self.picture {
             document.figure(heading, picture);
         }
@@ -72,20 +76,21 @@ impl TableReport {
             document.table(table.clone(), TableFit::Wrap).gap();
         }
 
-        if !findings.is_empty() {
-            document.lines(findings).gap();
-        }
         if detail.is_page() {
             document.heading("Method");
         }
-        document.details(&self.method);
+        if is_wrapped {
+            document.paragraphs(&self.method);
+        } else {
+            document.details(&self.method);
+        }
         document
     }
 }
 
 impl Report for TableReport {
     fn document(&self, detail: Detail) -> Document {
-        self.document_with(detail, &[])
+        self.document_with(detail, false)
     }
 
     fn json(&self) -> Value {
@@ -94,6 +99,23 @@ impl Report for TableReport {
 
     fn csv(&self) -> String {
         self.full.to_csv()
+    }
+}
+
+/// A [`TableReport`] whose verdict and method are whole sentences, which are wrapped also in a pipe.
+pub(crate) struct ProseReport(pub(crate) TableReport);
+
+impl Report for ProseReport {
+    fn document(&self, detail: Detail) -> Document {
+        self.0.document_with(detail, true)
+    }
+
+    fn json(&self) -> Value {
+        self.0.json()
+    }
+
+    fn csv(&self) -> String {
+        self.0.csv()
     }
 }
 

@@ -12,6 +12,6 @@ mod sections;
 mod terminal;
 
 pub(crate) use blocks::{Document, TableFit, with_label};
-pub(crate) use common::{Listing, TableReport, WithFooter};
+pub(crate) use common::{Listing, ProseReport, TableReport, WithFooter};
 pub(crate) use report::{Detail, Report};
 pub(crate) use sections::Section;

@@ -161,7 +161,7 @@ fn push_labelled(out: &mut String, lines: &[(&str, String)], width: usize) {
     let indent = lines.iter().map(|(label, _)| label.width()).max().unwrap_or(0) + 2;
     for (label, text) in lines {
         let room = if label.is_empty() { usize::MAX } else { width.saturating_sub(indent) };
-        for (index, part) in broken(text, room).iter().enumerate() {
+        for (index, part) in text.split('\n').flat_map(|line| broken(line, room)).enumerate() {
             push_lines(out, [format!("{:indent$}{part}", if index == 0 { label } else { "" })]);
         }
     }

@@ -25,24 +25,21 @@ use crate::report::laws::fit_overview::{self, CurveView};
 use crate::report::laws::fit_parameters::{drop_empty_note_column, parameter_table};
 use crate::report::laws::fit_predict::{self, number_cell};
 use crate::report::laws::fit_verdict::VerdictWords;
-use crate::report::laws::fit_words::{methods, plain};
+use crate::report::laws::fit_words::{confidence_for_text, methods, plain};
+use crate::report::laws::{fit_law_lines, fit_reading};
+use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::render::{number, terminal_plot};
+use crate::report::sweeps::point_grid::{speedup_format, with_bars};
+use crate::report::wording::conditions::sentence;
 use crate::scaling::{MeasurementKind, Study, verdict};
 use crate::table::measurements::CurveContext;
 
-/// The number of lines on a screen that are available for the verdict and the table rows together.
-const SCREEN_ROWS: usize = 15;
-/// The lines that the table of predictions takes besides its rows, such as its header.
-const PREDICTION_EXTRA_LINES: usize = 2;
-/// The table of measurements is not thinned to fewer rows than this.
-const FEWEST_ROWS: usize = 6;
+/// The maximum number of sizes on a screen.
+const SCREEN_SIZES: usize = 12;
 /// The maximum number of curves on a screen.
 const SCREEN_CURVES: usize = 8;
 /// The maximum number of curves on a screen that also shows predictions.
 const SCREEN_CURVES_WITH_PREDICTIONS: usize = 4;
-/// A screen shows the parameters of every fitted law if there are at most this many laws.
-const SCREEN_LAWS: usize = 2;
 
 const NO_PREDICTION: &str = "no prediction for a curve that follows no law; measure more sizes, or name a law with --law to extrapolate it anyway";
 
@@ -59,26 +56,26 @@ pub struct FitReport {
 }
 
 impl FitReport {
-    /// Returns text for a terminal, with character plots if `pictures`.
+    /// Returns text for a terminal with all statistics, and with a bar for each speedup if `pictures`.
     pub fn to_text(&self, pictures: bool, color: bool) -> String {
-        let plots = if pictures { Some(color) } else { None };
-        let answer = PrintedFit { fit: self, layout: &TableLayout::default(), plots };
-        answer.document(Detail::terminal(usize::MAX).verbose(true)).to_text(color, usize::MAX)
+        let detail = if pictures { Detail::terminal(usize::MAX) } else { Detail::MARKDOWN };
+        let answer = PrintedFit { fit: self, layout: &TableLayout::default() };
+        answer.document(detail.verbose(true)).to_text(color, usize::MAX)
     }
 
     /// Returns Markdown.
     pub fn to_markdown(&self) -> String {
-        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.document(Detail::MARKDOWN).to_markdown()
+        PrintedFit { fit: self, layout: &TableLayout::default() }.document(Detail::MARKDOWN.verbose(true)).to_markdown()
     }
 
     /// Returns the points of all curves as CSV.
     pub fn to_csv(&self) -> String {
-        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.csv()
+        PrintedFit { fit: self, layout: &TableLayout::default() }.csv()
     }
 
     /// Returns JSON for programs: the figures of the only curve, or of each under `curves`.
     pub fn to_json(&self) -> Map<String, Value> {
-        PrintedFit { fit: self, layout: &TableLayout::default(), plots: None }.to_json()
+        PrintedFit { fit: self, layout: &TableLayout::default() }.to_json()
     }
 
     fn words(&self) -> VerdictWords<'_> {
@@ -90,7 +87,7 @@ impl FitReport {
         let study = curve.study;
         let best = study.best();
         let mut table = Table::new(vec![
-            Column::number("agents", if curve.omits_lead() { "agents" } else { "n" }),
+            Column::number("agents", if curve.omits_lead() { "agents" } else { &self.x }),
             Column::number("measurements", "runs"),
             Column::number("measured", &self.y),
             Column::number("fitted", "fitted"),
@@ -101,6 +98,7 @@ impl FitReport {
             Column::text("note", "note"),
         ]);
 
+        let show_speedup = speedup_format(study.sample.points.iter().map(|point| point.x / study.one));
         let superlinear = study.superlinear();
         for (group, point) in study.sample.groups.iter().zip(&study.sample.points) {
             let fitted_throughput = best.map(|best| best.fit.throughput(point.n));
@@ -115,7 +113,7 @@ impl FitReport {
                 number_cell(group.mean),
                 Cell::optional(fitted_value, number_cell),
                 Cell::optional(residual, |residual| Cell::number(residual, signed_percent(residual))),
-                Cell::speedup(Some(speedup)),
+                Cell::shown(Some(speedup), show_speedup),
                 Cell::number(speedup / point.n, number::percent(speedup / point.n)),
                 Cell::optional(serial_fraction, number_cell),
                 if superlinear.contains(&point.n) {
@@ -147,13 +145,6 @@ impl FitReport {
             _ => true,
         });
     }
-
-    fn plot(&self, study: &Study, color: bool) -> String {
-        let Some(fitted) = study.best() else { return String::new() };
-        let points: Vec<(f64, f64)> = study.sample.points.iter().map(|point| (point.n, point.x / study.one)).collect();
-        let curve = |n: f64| fitted.fit.throughput(n) / study.one;
-        terminal_plot::fitted(&points, curve, ["speedup", &self.x, fitted.fit.law.name], color)
-    }
 }
 
 /// Returns the serial fraction that the Karp-Flatt metric gives at a measured size, if it is defined there.
@@ -178,8 +169,6 @@ pub(in crate::report) fn axis(kind: MeasurementKind, y: &str) -> String {
 pub(crate) struct PrintedFit<'a> {
     pub(crate) fit: &'a FitReport,
     pub(crate) layout: &'a TableLayout,
-    /// `None` leaves out the character plots. `Some(true)` draws them in colour, and `Some(false)` without colour.
-    pub(crate) plots: Option<bool>,
 }
 
 /// Returns the JSON of `brooks fit` for a table, and the notes and warnings on it.
@@ -192,7 +181,7 @@ pub fn table_json(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>,
 #[doc(hidden)]
 pub fn table_json_and_notes(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>, Vec<Note>) {
     let MeasuredCurves { x, y, curves, .. } = table.measured;
-    let answer = PrintedFit { fit: &FitReport { x, y, curves, predict }, layout: &table.layout, plots: None };
+    let answer = PrintedFit { fit: &FitReport { x, y, curves, predict }, layout: &table.layout };
     (answer.to_json(), [table.layout.notes.clone(), answer.warnings()].concat())
 }
 
@@ -219,7 +208,7 @@ impl PrintedFit<'_> {
     fn prediction_table(&self, curve: &CurveView<'_>) -> Option<Table> {
         let title = format!("{} (predicted)", self.fit.y);
         let sizes = self.predicted_sizes(curve);
-        (!sizes.is_empty()).then(|| fit_predict::table(curve.study, sizes, &title))
+        (!sizes.is_empty()).then(|| fit_predict::table(curve.study, sizes, &self.fit.x, &title))
     }
 
     /// Returns a note on why predictions are missing or doubtful.
@@ -236,49 +225,8 @@ impl PrintedFit<'_> {
         Some(Note::new("prediction", NO_PREDICTION))
     }
 
-    /// Names the size, the measure, its kind and the grouping, with the options that change them.
-    fn describe_columns(&self) -> String {
-        let kind = self.describe_measurement_kind();
-        let by = if self.layout.by.is_empty() { "none".to_owned() } else { self.layout.by.join(", ") };
-        format!(
-            "size (--x): {}; measure (--y): {}; kind (--kind): {kind}; grouping (--by): {by}",
-            self.fit.x, self.fit.y
-        )
-    }
-
-    /// Says what the measurements were taken to be, such as `a throughput`.
-    fn describe_measurement_kind(&self) -> String {
-        let kinds: Vec<MeasurementKind> = self.fit.curves.iter().map(|(_, study)| study.sample.kind).collect();
-        let is_mixed = kinds.iter().any(|kind| *kind != kinds[0]);
-        if is_mixed && kinds.contains(&MeasurementKind::Throughput) {
-            return "a throughput in some curves and a time in others".to_owned();
-        }
-        if is_mixed {
-            return "the time of fixed work in some curves and of scaled work in others".to_owned();
-        }
-
-        match kinds.first() {
-            Some(MeasurementKind::Time) => "the time of fixed work".to_owned(),
-            Some(MeasurementKind::Response) => {
-                let why_scaled = self.layout.contexts.first().and_then(|context| context.scaled.as_ref());
-                why_scaled.map_or("a response time".to_owned(), |why| format!("the time of scaled work, as {why}"))
-            }
-            Some(MeasurementKind::Speedup) => "a speedup".to_owned(),
-            _ => "a throughput".to_owned(),
-        }
-    }
-
-    /// Returns the first lines: the answer, how the table was read, and any note on the predictions.
-    fn headline(&self, curves: &[CurveView<'_>]) -> Vec<String> {
-        let mut lines: Vec<String> = match curves {
-            [only] => self.fit.words().verdict(only).lines().map(ToOwned::to_owned).collect(),
-            _ => fit_overview::headline(curves, &self.fit.x),
-        };
-        // The description of the columns follows the first line of the answer, if there is one.
-        let position = lines.len().min(1);
-        lines.insert(position, self.describe_columns());
-        lines.extend(self.prediction_note(curves).as_ref().map(Note::line));
-        lines
+    fn reading(&self, curves: &[CurveView<'_>]) -> String {
+        fit_reading::line(curves, self.layout, &self.fit.x, &self.fit.y)
     }
 
     /// Returns the JSON of one curve, with its points and predictions.
@@ -339,41 +287,64 @@ impl PrintedFit<'_> {
             SCREEN_CURVES_WITH_PREDICTIONS
         };
         let table = fit_overview::table(curves, &self.fit.predict, self.layout.has_named_laws, max_curves);
-        document.headline(self.headline(curves)).gap().table(table, TableFit::Whole).gap();
+        document.wrapped_headline(fit_overview::headline(curves)).gap().paragraphs([self.reading(curves)]).gap();
+        document.table(with_bars(table, "gain", detail), TableFit::Wrap).gap();
+        document.paragraphs(self.warnings().iter().map(Note::line)).end_section();
 
         if detail.is_screen() {
             let rows = if curves.len() > max_curves { "These curves gain most and least. " } else { "" };
-            document.line(format!("{rows}-v, --format json and --format csv give every curve and its fitted law."));
+            document.paragraphs([format!("{rows}-v shows every curve with its sizes and its law.")]);
         }
     }
 
-    /// Adds the parameters, the measurements and the predictions of a curve, and a line on the methods.
-    fn add_curve_tables(&self, document: &mut Document, curve: &CurveView<'_>, detail: Detail) {
-        let study = curve.study;
-        let shows_all_laws = !detail.is_screen() || study.laws.len() <= SCREEN_LAWS;
-        let parameters = parameter_table(study, shows_all_laws);
-        let predictions = self.prediction_table(curve);
+    /// Adds everything below the answer on a curve: its measurements, predictions, laws and warnings.
+    fn add_curve(&self, document: &mut Document, curve: &CurveView<'_>, detail: Detail) {
+        self.add_measurements(document, curve, detail);
+        if let Some(table) = self.prediction_table(curve) {
+            document.captioned_table(caption("Predictions", detail), table, TableFit::Whole).gap();
+        }
+
+        let separator = if detail.is_terminal() { "\n" } else { " " };
+        let laws = fit_law_lines::lines(curve, &self.fit.words());
+        if !laws.is_empty() {
+            document
+                .labelled_lines(laws.into_iter().map(|(label, text)| (label, text.join(separator))).collect())
+                .gap();
+        }
+
+        document.paragraphs(curve.warnings(&self.fit.x).iter().map(|text| Note::warning("fit", text).line()));
+        document.paragraphs(self.prediction_note(std::slice::from_ref(curve)).as_ref().map(Note::line)).end_section();
+        if shows_statistics(detail) {
+            add_statistics(document, curve, detail);
+        }
+    }
+
+    fn add_measurements(&self, document: &mut Document, curve: &CurveView<'_>, detail: Detail) {
         let mut points = self.fit.points_table(curve);
+        let sizes = points.rows().len();
+        let mut notes = Vec::new();
+        if detail.is_screen() && sizes > SCREEN_SIZES {
+            thin_out(&mut points, curve, SCREEN_SIZES);
+            notes.push(format!("{SCREEN_SIZES} of {} sizes; -v shows all.", number::count(sizes as u64)));
+        }
+        if curve.study.sample.one().is_none() && !curve.omits_lead() {
+            notes.push("Size 1 was not measured, so the speedups rest on an estimate of it.".to_owned());
+        }
+
         drop_empty_note_column(&mut points);
-
-        // The measurements get the rows of the screen that the verdict and the other tables leave free.
-        let prediction_lines = predictions.as_ref().map_or(0, |table| table.rows().len() + PREDICTION_EXTRA_LINES);
-        let verdict_lines = self.fit.words().verdict(curve).lines().count();
-        let used_lines = verdict_lines + parameters.rows().len() + prediction_lines;
-        let room = SCREEN_ROWS.saturating_sub(used_lines).max(FEWEST_ROWS);
-        let is_thinned = detail.is_screen() && points.rows().len() > room;
-        if is_thinned {
-            thin_out(&mut points, curve, room);
+        if !shows_statistics(detail) {
+            points.retain(|column, _| match column.key.as_str() {
+                "residual" | "efficiency" | "karp_flatt" => false,
+                "fitted" => curve.law().is_some(),
+                _ => true,
+            });
         }
-
-        let tables = [("Parameters", Some(parameters)), ("Measurements", Some(points)), ("Predictions", predictions)];
-        for (caption, table) in tables {
-            let Some(table) = table else { continue };
-            // A page has no empty lines to set the tables apart.
-            document.captioned_table(if detail.is_page() { caption } else { "" }, table, TableFit::Whole).gap();
-        }
-        let verbose_hint = if shows_all_laws && !is_thinned { "" } else { "; -v shows all laws and sizes" };
-        document.line(methods(study) + verbose_hint).gap();
+        document.captioned_table(
+            caption("Measurements", detail),
+            with_bars(points, "speedup", detail),
+            TableFit::Whole,
+        );
+        document.table_note(&notes.join(" ")).gap();
     }
 
     /// Builds one table with the points of all curves. Each row also names its curve and the law of that curve.
@@ -418,14 +389,18 @@ impl Report for PrintedFit<'_> {
         }
 
         for curve in &curves {
-            if detail.is_terminal()
-                && let Some(color) = self.plots
-            {
-                document.verbatim(self.fit.plot(curve.study, color)).gap();
+            document.wrapped_headline(self.fit.words().answer(curve, &self.fit.y)).gap();
+            if is_single {
+                document.paragraphs([self.reading(&curves)]).gap();
             }
-            let headline = if is_single { self.headline(&curves) } else { vec![self.fit.words().verdict(curve)] };
-            document.headline(headline).gap();
-            self.add_curve_tables(&mut document, curve, detail);
+            self.add_curve(&mut document, curve, detail);
+        }
+
+        if !shows_statistics(detail) {
+            let has_parameters = curves.iter().any(|curve| curve.law().is_some_and(|law| law != "linear"));
+            let brackets = if has_parameters { "Brackets are 95 % intervals. " } else { "" };
+            document
+                .paragraphs([format!("{brackets}-v adds the statistical tests, the residuals and the other laws.")]);
         }
         document
     }
@@ -442,6 +417,22 @@ impl Report for PrintedFit<'_> {
         };
         without_escapes(&table.to_csv())
     }
+}
+
+fn shows_statistics(detail: Detail) -> bool {
+    detail.is_verbose || detail.is_page()
+}
+
+/// Only a page needs captions, because it has no empty lines to set its tables apart.
+fn caption(text: &str, detail: Detail) -> &str {
+    if detail.is_page() { text } else { "" }
+}
+
+/// Adds the parameters of all laws, the tests between them, and the methods.
+fn add_statistics(document: &mut Document, curve: &CurveView<'_>, detail: Detail) {
+    document.captioned_table(caption("Parameters", detail), parameter_table(curve.study), TableFit::Whole).gap();
+    document.paragraphs(curve.evidence().map(|evidence| sentence(&confidence_for_text(&evidence))));
+    document.paragraphs([sentence(&methods(curve.study))]).gap();
 }
 
 /// Returns the page of a fit with the picture of its curves, an SVG.

@@ -60,7 +60,7 @@ fn verdict_reason(curve: &CurveView<'_>, words: &VerdictWords<'_>, is_doubted: b
     } else if let Some(fitted) = study.follows() {
         confidence_for_json(study, fitted, is_doubted)
     } else if study.breaks_off() || !study.superlinear().is_empty() {
-        words.shape_in_words(curve).replace('\n', "; ")
+        words.shape(curve)
     } else {
         study.verdict.to_string()
     }

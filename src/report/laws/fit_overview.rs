@@ -5,11 +5,12 @@
 //! parameter `x` is the name of the column of team sizes.
 
 use crate::engine::OrderBy;
-use crate::problem::Note;
+use crate::problem::{Note, listed, one_line};
 use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::scaling::law_evidence::LawEvidence;
+use crate::report::sweeps::point_grid::speedup_format;
+use crate::scaling::law_evidence::{ConfidenceLevel, LawEvidence};
 use crate::scaling::{NoRegime, Study, Verdict};
 use crate::table::measurements::CurveContext;
 
@@ -23,6 +24,32 @@ pub(super) struct CurveView<'a> {
     pub(super) label: &'a str,
     pub(super) study: &'a Study,
     pub(super) context: Option<&'a CurveContext>,
+}
+
+/// The words for a law or a shape: a name for tables, and a verb with its complement for sentences.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct CurveClass {
+    pub(super) name: &'static str,
+    verb: &'static str,
+    complement: &'static str,
+}
+
+impl CurveClass {
+    fn new(name: &'static str, verb: &'static str, complement: &'static str) -> CurveClass {
+        CurveClass { name, verb, complement }
+    }
+
+    /// Returns `probably follow Amdahl's law`, with the doubt of the least certain curve in this class.
+    fn predicate(self, curves: &[CurveView<'_>]) -> String {
+        let CurveClass { verb, complement, .. } = self;
+        let members = curves.iter().filter(|curve| curve.class() == self);
+        let ending = if members.clone().count() == 1 { "s" } else { "" };
+        match members.filter_map(|curve| Some(curve.evidence()?.level())).min() {
+            Some(ConfidenceLevel::Low) => format!("may {verb} {complement}"),
+            Some(ConfidenceLevel::Medium) => format!("probably {verb}{ending} {complement}"),
+            _ => format!("{verb}{ending} {complement}"),
+        }
+    }
 }
 
 impl CurveView<'_> {
@@ -49,6 +76,22 @@ impl CurveView<'_> {
     /// size.
     pub(super) fn gain(&self) -> f64 {
         if self.omits_lead() { self.study.fastest_point().x / self.study.one } else { self.study.gain() }
+    }
+
+    /// Returns the size that the gain is relative to.
+    pub(super) fn baseline_size(&self) -> f64 {
+        if self.omits_lead() { 1.0 } else { self.study.sample.points.first().map_or(1.0, |first| first.n) }
+    }
+
+    pub(super) fn is_doubted(&self) -> bool {
+        // Only the presence of warnings matters, so they need no column name.
+        !self.warnings("").is_empty()
+    }
+
+    /// Returns the evidence for the curve's law, if it has one.
+    pub(super) fn evidence(&self) -> Option<LawEvidence<'_>> {
+        self.law()?;
+        Some(LawEvidence::new(self.study, self.study.follows()?, self.is_doubted()))
     }
 
     /// Returns a sentence on why the verdict is withheld, if the measurements of the curve cannot be compared.
@@ -86,42 +129,46 @@ impl CurveView<'_> {
         has_named_laws || self.study.laws.len() == 1 || self.law().is_some()
     }
 
-    /// Returns the curve's law or shape in a word or two.
-    pub(super) fn class(&self) -> &'static str {
+    /// Returns the curve's law or shape.
+    pub(super) fn class(&self) -> CurveClass {
         if self.has_unequal_work() {
-            return "unequal work";
+            return CurveClass::new("unequal work", "get", "no verdict because of unequal work");
         }
         if self.withheld().is_some() {
-            return "failed requests";
+            return CurveClass::new("failed requests", "get", "no verdict because of failed requests");
         }
         if !self.study.superlinear().is_empty() {
-            return "superlinear";
+            return CurveClass::new("superlinear", "rise", "faster than any law allows");
         }
 
         match self.law() {
-            Some("amdahl") => "Amdahl",
-            Some("gustafson") => "Gustafson",
-            Some("usl") => "Gunther",
-            Some("power") => "power law",
-            Some(law) => law,
+            Some("amdahl") => CurveClass::new("Amdahl", "follow", "Amdahl's law"),
+            Some("gustafson") => CurveClass::new("Gustafson", "follow", "Gustafson's law"),
+            Some("usl") => CurveClass::new("Gunther", "follow", "Gunther's law"),
+            Some("power") => CurveClass::new("power law", "follow", "a power law"),
+            Some("linear") => CurveClass::new("linear", "scale", "about linearly"),
+            Some("saturation") => CurveClass::new("saturation", "reach", "a ceiling"),
+            Some(law) => CurveClass::new(law, "follow", law),
             None => self.shape(),
         }
     }
 
     /// Returns the shape of a curve that follows no law.
-    fn shape(&self) -> &'static str {
+    fn shape(&self) -> CurveClass {
         if self.study.measured_peak().is_some() {
-            return "peaked";
+            return CurveClass::new("peaked", "peak", "without following a law");
         }
         if self.study.breaks_off() {
-            return "breaks off";
+            return CurveClass::new("breaks off", "break", "off at the largest size");
         }
 
         match self.study.verdict {
-            Verdict::NoRegime(NoRegime::Flat { .. }) => "flat",
-            Verdict::NoRegime(NoRegime::Falling { .. }) => "falling",
-            Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::TooFewSizes { .. }) => "undecided",
-            _ => "no law",
+            Verdict::NoRegime(NoRegime::Flat { .. }) => CurveClass::new("flat", "stay", "flat"),
+            Verdict::NoRegime(NoRegime::Falling { .. }) => CurveClass::new("falling", "get", "slower with size"),
+            Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::TooFewSizes { .. }) => {
+                CurveClass::new("undecided", "need", "more sizes")
+            }
+            _ => CurveClass::new("no law", "follow", "no law"),
         }
     }
 }
@@ -166,9 +213,9 @@ pub(super) fn warnings(curves: &[CurveView<'_>], x: &str) -> Vec<Note> {
     lines.into_iter().map(|text| Note::warning("fit", text)).collect()
 }
 
-/// Counts the curves by law, and adds their warnings.
-pub(super) fn headline(curves: &[CurveView<'_>], x: &str) -> Vec<String> {
-    let mut counts: Vec<(&str, usize)> = Vec::new();
+/// Counts the curves by law, and gives the range of their gains.
+pub(super) fn headline(curves: &[CurveView<'_>]) -> Vec<String> {
+    let mut counts: Vec<(CurveClass, usize)> = Vec::new();
     for class in curves.iter().map(CurveView::class) {
         match counts.iter_mut().find(|(known, _)| *known == class) {
             Some((_, count)) => *count += 1,
@@ -177,9 +224,29 @@ pub(super) fn headline(curves: &[CurveView<'_>], x: &str) -> Vec<String> {
     }
     counts.order_by(|(_, one), (_, other)| other.cmp(one));
 
-    let counts: Vec<String> = counts.iter().map(|(class, count)| format!("{count} {class}")).collect();
-    let count_line = format!("{} curves: {}", number::count(curves.len() as u64), counts.join(", "));
-    [count_line].into_iter().chain(warnings(curves, x).iter().map(Note::line)).collect()
+    let total = number::count(curves.len() as u64);
+    let laws = match counts[..] {
+        [(class, 2)] => format!("Both curves {}.", class.predicate(curves)),
+        [(class, _)] => format!("All {total} curves {}.", class.predicate(curves)),
+        _ => {
+            let clauses: Vec<String> =
+                counts.iter().map(|(class, count)| format!("{count} {}", class.predicate(curves))).collect();
+            format!("Of the {total} curves, {}.", listed(&clauses))
+        }
+    };
+    [laws].into_iter().chain(range_of_gains(curves)).collect()
+}
+
+fn range_of_gains(curves: &[CurveView<'_>]) -> Option<String> {
+    let judged = curves.iter().filter(|curve| curve.withheld().is_none());
+    let least = judged.clone().min_by(|a, b| a.gain().total_cmp(&b.gain()))?;
+    let most = judged.max_by(|a, b| a.gain().total_cmp(&b.gain()))?;
+    let show = speedup_format(curves.iter().map(CurveView::gain));
+    if show(least.gain()) == show(most.gain()) {
+        return None;
+    }
+    let [least, most] = [least, most].map(|curve| format!("{} ({})", show(curve.gain()), one_line(curve.name())));
+    Some(format!("Their best measured speedups range from {least} to {most}."))
 }
 
 /// Builds a table with one row per curve. If there are more than `max_curves`, it keeps the curves that gain most
@@ -187,7 +254,7 @@ pub(super) fn headline(curves: &[CurveView<'_>], x: &str) -> Vec<String> {
 pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: bool, max_curves: usize) -> Table {
     let mut columns =
         vec![Column::text("curve", "curve"), Column::text("law", "law"), Column::text("confidence", "confidence")];
-    let numbers = [("best", "fastest measured"), ("gain", "speedup"), ("smallest", "over size")];
+    let numbers = [("best", "fastest size"), ("gain", "speedup"), ("smallest", "over size")];
     columns.extend(numbers.map(|(key, title)| Column::number(key, title)));
     columns.extend(predict.iter().map(|n| Column::number(&format!("at_{n}"), &format!("predicted at {n}"))));
 
@@ -198,22 +265,18 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         shown.drain(kept_at_each_end..curves.len() - kept_at_each_end);
     }
 
+    let show_gain = speedup_format(curves.iter().map(CurveView::gain));
     let mut table = Table::new(columns);
     for curve in shown {
         let study = curve.study;
-        let fitted = if curve.law().is_some() { study.follows() } else { None };
-        // Only the presence of warnings matters, so they need no column name.
-        let is_doubted = !curve.warnings("").is_empty();
         let fastest = study.fastest_point();
-        let baseline_size =
-            if curve.omits_lead() { Some(1.0) } else { study.sample.points.first().map(|first| first.n) };
         let mut row = vec![
             Cell::text(curve.name()),
-            Cell::text(curve.class()),
-            Cell::optional(fitted, |fitted| Cell::text(LawEvidence::new(study, fitted, is_doubted).level().name())),
+            Cell::text(curve.class().name),
+            Cell::optional(curve.evidence(), |evidence| Cell::text(evidence.level().name())),
             size_cell(curve.agents(fastest.n)),
-            Cell::shown(Some(curve.gain()), number::significant),
-            Cell::optional(baseline_size, size_cell),
+            Cell::shown(Some(curve.gain()), show_gain),
+            size_cell(curve.baseline_size()),
         ];
 
         let predicting_law = if curve.is_predictable(has_named_laws) { study.best() } else { None };
@@ -223,6 +286,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         }
         table.push(row);
     }
+    table.retain(|column, cells| column.key != "smallest" || cells.iter().any(|cell| cell.raw != "1"));
     table
 }
 

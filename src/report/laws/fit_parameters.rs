@@ -7,9 +7,8 @@ use crate::scaling::Study;
 use crate::scaling::confidence::{Confidence, IntervalMethod};
 use crate::scaling::study::Fitted;
 
-/// Builds a table with one row per parameter. It has all laws if `shows_all_laws`, and otherwise only the laws that the
-/// verdict mentions.
-pub(super) fn parameter_table(study: &Study, shows_all_laws: bool) -> Table {
+/// Builds a table with one row per parameter.
+pub(super) fn parameter_table(study: &Study) -> Table {
     let mut table = Table::new(vec![
         Column::text("law", "law"),
         Column::text("parameter", "parameter"),
@@ -22,13 +21,8 @@ pub(super) fn parameter_table(study: &Study, shows_all_laws: bool) -> Table {
         Column::text("note", "note"),
     ]);
 
-    let best_law = study.best().map(|best| best.fit.law.name);
-    let peaked_law = study.peaked().map(|fit| fit.law.name);
     for fitted in &study.laws {
-        let is_mentioned = [best_law, peaked_law].contains(&Some(fitted.fit.law.name));
-        if shows_all_laws || is_mentioned {
-            push_parameter_rows(&mut table, fitted);
-        }
+        push_parameter_rows(&mut table, fitted);
     }
     drop_empty_note_column(&mut table);
     table
@@ -52,7 +46,9 @@ fn push_parameter_rows(table: &mut Table, fitted: &Fitted) {
             Cell::text(estimate.name),
             Cell::number(estimate.value, format_parameter(estimate.value)),
             Cell::optional(estimate.se, number_cell),
-            Cell::text(interval.map_or(number::NONE.to_owned(), |interval| format_interval(&interval))),
+            Cell::text(
+                interval.map_or(number::NONE.to_owned(), |interval| format_interval(&interval, format_parameter)),
+            ),
             in_first_row(number_cell(fit.rss)),
             in_first_row(Cell::count(fit.df as u64)),
             in_first_row(Cell::ratio(fit.aicc)),
@@ -67,11 +63,20 @@ pub(super) fn drop_empty_note_column(table: &mut Table) {
 
 /// Formats the estimate of a parameter with its confidence interval, such as `0.95 [0.93, 0.97]`.
 pub(super) fn estimate_with_interval(fitted: &Fitted, name: &str) -> String {
+    format_estimate(fitted, name, format_parameter)
+}
+
+/// Like [`estimate_with_interval`], with two significant digits.
+pub(super) fn rough_estimate(fitted: &Fitted, name: &str) -> String {
+    format_estimate(fitted, name, |value| number::plain(format!("{value:.1e}").parse().unwrap_or(value)))
+}
+
+fn format_estimate(fitted: &Fitted, name: &str, show: fn(f64) -> String) -> String {
     let estimates = fitted.fit.estimates();
     let Some(index) = estimates.iter().position(|estimate| estimate.name == name) else { return String::new() };
-    let value = format_parameter(estimates[index].value);
+    let value = show(estimates[index].value);
     match fitted.intervals.get(index) {
-        Some(Some(interval)) => format!("{value} {}", format_interval(interval)),
+        Some(Some(interval)) => format!("{value} {}", format_interval(interval, show)),
         _ => value,
     }
 }
@@ -94,9 +99,9 @@ pub(super) fn serial_share_with_interval(fitted: &Fitted) -> String {
     }
 }
 
-fn format_interval(interval: &Confidence) -> String {
-    let high = if interval.high.is_finite() { format_parameter(interval.high) } else { "no end".to_owned() };
-    format!("[{}, {high}]", format_parameter(interval.low))
+fn format_interval(interval: &Confidence, show: fn(f64) -> String) -> String {
+    let high = if interval.high.is_finite() { show(interval.high) } else { "no end".to_owned() };
+    format!("[{}, {high}]", show(interval.low))
 }
 
 /// Formats a parameter, with enough digits to distinguish a fraction such as 0.999975 from 1.

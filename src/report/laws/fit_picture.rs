@@ -129,7 +129,7 @@ fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
         Some((law, fitted)) => {
             FigureLine::new(labelled(curve.name(), law_name(law)), stroke_of(law), fitted_points(study, &fitted.fit))
         }
-        None => FigureLine::new(labelled(curve.name(), curve.class()), Stroke::Line, measured_points(study)),
+        None => FigureLine::new(labelled(curve.name(), curve.class().name), Stroke::Line, measured_points(study)),
     };
     [line, FigureLine::new("", Stroke::Dots, measured_points(study))].map(|line| line.styled(style))
 }

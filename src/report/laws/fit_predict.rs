@@ -72,7 +72,7 @@ fn in_measured_unit(kind: MeasurementKind, n: f64, [low, high]: [f64; 2]) -> [f6
 }
 
 /// Builds a table with one row per team size.
-pub(in crate::report) fn table(study: &Study, sizes: &[f64], value_title: &str) -> Table {
+pub(in crate::report) fn table(study: &Study, sizes: &[f64], size_title: &str, value_title: &str) -> Table {
     let law = study.best().map(|fitted| fitted.fit.law.name);
     let has_ceiling = law == Some("saturation");
     let contention_title = match law {
@@ -81,7 +81,7 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], value_title: &str) 
         _ => "lost",
     };
     let mut table = Table::new(vec![
-        Column::number("agents", "n"),
+        Column::number("agents", size_title),
         Column::number("value", value_title),
         Column::text("ci95", "95 % interval"),
         Column::number("speedup", "speedup"),

@@ -14,9 +14,8 @@ use crate::scaling::{FTest, Study};
 const LARGE_F: f64 = 1e4;
 
 /// Describes the confidence in a law for people, such as `medium confidence; too few points for AICc`.
-pub(in crate::report) fn confidence_for_text(study: &Study, fitted: &Fitted, is_doubted: bool) -> String {
-    let evidence = LawEvidence::new(study, fitted, is_doubted);
-    format!("{} confidence{}", evidence.level().name(), reasons(&evidence))
+pub(in crate::report) fn confidence_for_text(evidence: &LawEvidence<'_>) -> String {
+    format!("{} confidence{}", evidence.level().name(), reasons(evidence))
 }
 
 /// Describes the confidence in a law for JSON, such as `fairly sure; too few points for AICc`.

@@ -6,10 +6,11 @@
 use serde_json::{Value, json};
 
 use crate::engine::ROUNDING_ERROR;
-use crate::problem::one_line;
 use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::laws::fit_verdict::VerdictWords;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::wording::conditions::sentence;
 use crate::scaling::{amdahl, karp_flatt};
 
 /// Measured times of one agent and of a team.
@@ -132,19 +133,10 @@ impl TwoTimes {
         })
     }
 
-    /// Builds the document. `comparison` is a clause such as `4 agents are 2.50 times as fast as one`.
-    fn document_with(&self, comparison: &str) -> Document {
-        let e = self.serial_fraction();
-        let answer = format!(
-            "p = {:.3}: {} of the work is serial (Karp-Flatt e = {e:.4}); {comparison}\n{}",
-            1.0 - e,
-            number::percent(e),
-            self.limit_in_words(),
-        );
-
+    /// Adds the table of other sizes and its caveats below an answer.
+    fn with_predictions(&self, mut document: Document) -> Document {
         let (low, high) = self.range();
-        let mut document = Document::default();
-        document.headline([answer]).gap().table(self.table(), TableFit::Whole).gap().lines([
+        document.gap().table(self.table(), TableFit::Whole).gap().lines([
             format!("If each time is off by up to 5 %, p is between {low:.3} and {high:.3}.").as_str(),
             "Two times cannot separate serial work from overhead that grows with the team, such as waiting and merging.",
             "With such overhead, larger teams gain less than the table shows. Time a third team size and run brooks fit.",
@@ -156,7 +148,17 @@ impl TwoTimes {
 impl Report for TwoTimes {
     fn document(&self, _: Detail) -> Document {
         let agents = number::count(self.n as u64);
-        self.document_with(&format!("{agents} agents are {:.2} times as fast as one", self.speedup()))
+        let e = self.serial_fraction();
+        let answer = format!(
+            "p = {:.3}: {} of the work is serial (Karp-Flatt e = {e:.4}); {agents} agents are {:.2} times as fast as one",
+            1.0 - e,
+            number::percent(e),
+            self.speedup(),
+        );
+
+        let mut document = Document::default();
+        document.headline([answer, self.limit_in_words()]);
+        self.with_predictions(document)
     }
 
     fn json(&self) -> Value {
@@ -175,16 +177,22 @@ pub(crate) struct TwoSizes<'a> {
 }
 
 impl Report for TwoSizes<'_> {
-    fn document(&self, detail: Detail) -> Document {
-        let column = one_line(self.column);
-        let counts_agents = column == "n" || column.to_lowercase().contains("agent");
-        if counts_agents {
-            return self.times.document(detail);
-        }
+    fn document(&self, _: Detail) -> Document {
+        let size = VerdictWords { x: self.column }.size_in_words(self.times.n as u64);
+        let speedup = number::precise_speedup(self.times.speedup());
+        let serial = self.times.serial_fraction();
 
-        let size = number::count(self.times.n as u64);
-        let speedup = self.times.speedup();
-        self.times.document_with(&format!("{column} = {size} is {speedup:.2} times as fast as {column} = 1"))
+        let mut document = Document::default();
+        document.wrapped_headline([
+            format!("The speedup at {size} is {speedup}. Two sizes are too few to single out a law."),
+            format!(
+                "If Amdahl's law holds, {} of the work is serial (p = {:.3}).",
+                number::percent(serial),
+                1.0 - serial
+            ),
+            sentence(&self.times.limit_in_words()),
+        ]);
+        self.times.with_predictions(document)
     }
 
     fn json(&self) -> Value {

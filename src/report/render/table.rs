@@ -156,6 +156,15 @@ impl Table {
         self.rows.push(row);
     }
 
+    /// Adds a last column; missing cells are empty.
+    pub(crate) fn push_column(&mut self, column: Column, cells: impl IntoIterator<Item = Cell>) {
+        self.columns.push(column);
+        let mut cells = cells.into_iter();
+        for row in &mut self.rows {
+            row.push(cells.next().unwrap_or_default());
+        }
+    }
+
     /// Returns the columns.
     pub fn columns(&self) -> &[Column] {
         &self.columns

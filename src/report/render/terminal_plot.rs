@@ -21,8 +21,6 @@ const Y_AXIS_WIDTH: usize = 8;
 const MAX_COLUMNS_PER_SIZE: usize = 8;
 /// The y axis of a sweep ends at this multiple of the highest speedup.
 const SWEEP_HEADROOM: f64 = 1.25;
-/// The y axis of a fitted curve ends at this multiple of the highest data point.
-const FIT_HEADROOM: f64 = 1.2;
 /// If the x axis spans many more team sizes than this, only about this many are tried as labels.
 const LABEL_CANDIDATES: u32 = 4096;
 
@@ -62,44 +60,6 @@ pub fn to_text(sweep: &SweepResult, color: bool) -> String {
 /// Returns the mark and the index of the colour for the curve at `index`. Marks and colours repeat if they run out.
 fn curve_style(index: usize) -> (char, usize) {
     (MARKS[index % MARKS.len()], index % COLORS.len())
-}
-
-/// Plots data points, and the `curve` that was fitted to them as dots. Returns an empty string for fewer than two
-/// sizes. Each point is a team size and a value, and the points are sorted by size.
-pub(crate) fn fitted(
-    points: &[(f64, f64)],
-    curve: impl Fn(f64) -> f64,
-    [title, x_unit, law_name]: [&str; 3],
-    color: bool,
-) -> String {
-    let (Some(&(first_size, _)), Some(&(last_size, _))) = (points.first(), points.last()) else { return String::new() };
-    let smallest = first_size.round() as u32;
-    let largest = last_size.round() as u32;
-    if smallest == largest {
-        return String::new();
-    }
-
-    let top = points.iter().map(|&(_, value)| value).fold(0.0, f64::max) * FIT_HEADROOM;
-    let mut plot = SpeedupPlot::new(smallest, largest, top);
-
-    // The curve gets one dot per column.
-    let columns = (plot.width - plot.columns_per_size).max(1);
-    for column in 0..=columns {
-        let n = first_size + (last_size - first_size) * column as f64 / columns as f64;
-        if let Some(row) = plot.row(curve(n)) {
-            plot.canvas.put(row, column, '·', None);
-        }
-    }
-
-    for &(n, value) in points {
-        if let Some(row) = plot.row(value) {
-            let column = plot.column(n.round() as u32);
-            plot.canvas.put(row, column, MARKS[0], Some(0));
-        }
-    }
-
-    let mark = painted(MARKS[0], Some(0), color);
-    format!("{}  {mark} data  · {law_name}\n", plot.to_text(title, x_unit, color))
 }
 
 fn legend(sweep: &SweepResult, curves: &[Curve<'_>], color: bool) -> String {

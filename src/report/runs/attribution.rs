@@ -11,7 +11,7 @@ use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::render::waterfall::{WaterfallPart, waterfall};
-use crate::report::wording::time_uses::use_label;
+use crate::report::wording::time_uses::{USES, use_label};
 use crate::report::{json_interval, listed};
 
 /// A verdict names a use of time if it accounts for at least this share of the difference.
@@ -33,7 +33,7 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = &answer.labels;
     // The difference is the second team's makespan minus the first team's.
     let difference = answer.makespan.difference;
-    let time = number::interval_seconds(difference.estimate.abs(), difference.half_width);
+    let time = number::seconds(difference.estimate.abs());
 
     // A single run has no interval, so its difference is taken as it is.
     let is_single_run = !difference.half_width.is_finite();
@@ -41,12 +41,12 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let is_conclusive = is_single_run || excludes_zero;
     let is_always_equal = difference.estimate == 0.0 && (difference.half_width == 0.0 || is_conclusive);
     if is_always_equal {
-        return vec![format!("{first} and {second} take the same time in every run")];
+        return vec![format!("{first} and {second} take the same time in every run.")];
     }
     if !is_conclusive {
         let [first_runs, second_runs] = answer.completed;
         return vec![format!(
-            "{first} and {second} take the same time, as far as {} runs show: the difference is {}",
+            "{first} and {second} take the same time, as far as {} runs show: the difference is {}.",
             number::count(first_runs.min(second_runs) as u64),
             number::difference_seconds(difference.estimate, difference.half_width)
         )];
@@ -54,17 +54,18 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
 
     let [first_mean, second_mean] = answer.makespan.means;
     let (slower, faster) = if difference.estimate > 0.0 { (second, first) } else { (first, second) };
-    let is_second_faster = difference.estimate < 0.0;
-    let faster_mean = if is_second_faster { second_mean } else { first_mean };
-    let share = difference.estimate.abs() / faster_mean;
-    let mut lines = vec![format!("{slower} takes {time} longer than {faster} (+{})", number::percent(share))];
+    let faster_mean = first_mean.min(second_mean);
+    let share = number::percent(difference.estimate.abs() / faster_mean);
+    let [longer, shorter] = [first_mean.max(second_mean), faster_mean].map(number::seconds);
+    let mut lines =
+        vec![format!("{slower} takes {time} longer than {faster}: {longer} against {shorter}, or {share} more.")];
 
     let named_causes: Vec<String> = main_causes(answer)
         .iter()
-        .map(|cause| format!("{} ({})", use_label(cause.time_use), signed_seconds(cause.added_seconds)))
+        .map(|cause| format!("{} ({})", USES[cause.time_use].name, number::seconds(cause.added_seconds)))
         .collect();
     if !named_causes.is_empty() {
-        lines.push(format!("  where the time went: {}", listed(&named_causes)));
+        lines.push(format!("Per agent, the extra time goes to {}.", listed(&named_causes)));
     }
     lines
 }
@@ -85,10 +86,6 @@ fn main_causes(answer: &TimeAttribution) -> Vec<Cause> {
     causes
 }
 
-fn signed_seconds(seconds: f64) -> String {
-    format!("{}{}", if seconds < 0.0 { "-" } else { "+" }, number::seconds(seconds.abs()))
-}
-
 /// Returns lines that say what is compared, and which runs are left out.
 pub fn method(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = answer.completed;
@@ -103,12 +100,16 @@ pub fn method(answer: &TimeAttribution) -> Vec<String> {
         let [first_label, second_label] = &answer.labels;
         method.push(format!("A: {first_label}\nB: {second_label}"));
     }
-    method.push(format!("The rows split an agent's mean time by activity, and add up to the job's time; {runs}."));
+    method.push(format!("The rows split an agent's mean time by activity, and add up to the job's time."));
+    method.push(format!("They are based on {runs}."));
     for side in 0..2 {
         let missing = answer.runs[side] - answer.completed[side];
         if missing > 0 {
             let label = &answer.labels[side];
-            method.push(format!("left out: {missing} of {} runs of {label} that did not complete", answer.runs[side]));
+            method.push(format!(
+                "{missing} of {} runs of {label} did not complete, and are left out.",
+                answer.runs[side]
+            ));
         }
     }
     method
@@ -146,7 +147,8 @@ pub fn table(answer: &TimeAttribution, is_short: bool) -> Table {
         // A mean of zero counts as missing: a team without prices has no cost, for example. The short table needs a
         // value for both teams.
         let has_both_values = contribution.means.iter().all(|&mean| mean > 0.0);
-        if !is_short || has_both_values {
+        let is_perfect = metric.name == "quality" && contribution.means.iter().all(|&mean| mean >= 1.0);
+        if !is_short || (has_both_values && !is_perfect) {
             table.push(metric_row(metric.name, contribution));
         }
     }
@@ -220,6 +222,6 @@ mod tests {
             let is_waiting = name.starts_with("waiting_");
             assert_eq!(is_waiting, label.starts_with("waiting: "), "{name} {label}");
         }
-        assert_eq!(TIME_USES.len(), crate::report::wording::time_uses::USES.len());
+        assert_eq!(TIME_USES.len(), USES.len());
     }
 }

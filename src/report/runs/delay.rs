@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::experiment::causes::{Cause, Diagnosis, RemedyGoal, TeamGap};
-use crate::experiment::summary::findings::{Claim, of_diagnosis};
+use crate::experiment::summary::findings::{Claim, of_one_team};
 use crate::report::render::number;
 use crate::report::wording::causes;
 use crate::report::wording::team_gap::GapWords;
@@ -23,18 +23,9 @@ pub(crate) struct DelayReport {
 }
 
 impl DelayReport {
-    /// Returns the causes, and a remedy for the slower team, whose name is `label`.
-    pub(crate) fn lines(&self, label: &str) -> Vec<String> {
-        let mut lines = Vec::new();
-        if let Some(words) = self.gap_words() {
-            lines.extend(words.lines());
-        } else if let Some(sentence) = self.cause_sentence() {
-            lines.push(sentence);
-        }
-        if let Some(remedy) = self.time_remedy() {
-            lines.push(format!("For {label}, try {remedy}"));
-        }
-        lines
+    /// Returns the lines on the causes of the difference.
+    pub(crate) fn causes(&self) -> Vec<String> {
+        self.gap_words().map_or_else(|| Vec::from_iter(self.cause_sentence()), |words| words.lines())
     }
 
     fn gap_words(&self) -> Option<GapWords<'_>> {
@@ -61,15 +52,19 @@ impl DelayReport {
             format!("be {} smaller", number::percent(share))
         };
         let others = causes::runners_up(shares.map(|(cause, share)| (cause, share.min(1.0))));
-        Some(format!("Cause: {}. The difference would {effect} {}.{others}", causes::name(cause), cause.kind.off))
+        Some(format!(
+            "The main cause is {}. The difference would {effect} {}.{others}",
+            causes::name(cause),
+            cause.kind.off
+        ))
     }
 
-    /// Describes the first remedy that makes the slower team faster.
-    fn time_remedy(&self) -> Option<String> {
-        let findings = of_diagnosis(self.slower.as_ref()?, &[]);
+    /// Describes the first remedy that makes the slower team, whose name is `label`, faster.
+    pub(crate) fn remedy(&self, label: &str, states_tokens: bool) -> Option<String> {
+        let findings = of_one_team(self.slower.as_ref()?, states_tokens);
         let finding =
             findings.iter().find(|finding| matches!(finding.claim, Claim::Remedy { goal: RemedyGoal::Time, .. }))?;
-        causes::remedy(finding)
+        Some(format!("For {label}, try {}", causes::remedy(finding)?))
     }
 
     pub(crate) fn to_json(&self) -> Value {

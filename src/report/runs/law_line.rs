@@ -1,7 +1,8 @@
-//! Compares the speedup of one team with Amdahl's or Gustafson's law, for the screen of a run.
+//! Compares the speedup of one team with Amdahl's or Gustafson's law.
 
-use crate::experiment::Laws;
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::sweep::law_fits::predicted_speedup;
+use crate::experiment::{Laws, PointResult};
 use crate::record::Ending;
 use crate::report::render::number;
 use crate::report::runs::counts::LabelledLine;
@@ -10,7 +11,7 @@ use crate::report::runs::setting::RunSetting;
 use crate::report::wording::findings::laws::{bounding_law, times};
 use crate::report::wording::ledger::counted;
 
-pub(super) struct LawLine<'a> {
+pub(in crate::report) struct LawLine<'a> {
     setting: &'a RunSetting,
     agents: u32,
     speedup: f64,
@@ -50,8 +51,23 @@ impl<'a> LawLine<'a> {
         (line.speedup.is_finite() && line.predicted.is_finite()).then_some(line)
     }
 
+    /// Returns `None` unless the row has the speedup of a team over one agent.
+    pub(in crate::report) fn from_point(point: &PointResult, setting: &'a RunSetting) -> Option<LawLine<'a>> {
+        let line = LawLine {
+            setting,
+            agents: point.agents,
+            speedup: point.speedup?.estimate,
+            is_mean: point.completed > 1,
+            predicted: predicted_speedup(point, setting.is_scaled),
+            laws: point.laws,
+            has_serial_work: point.laws.amdahl < f64::from(point.agents) - ROUNDING_ERROR,
+        };
+        let is_team = point.agents > 1 && point.over_one_agent;
+        (is_team && line.speedup.is_finite() && line.predicted.is_finite()).then_some(line)
+    }
+
     /// Returns true if the team beats the law by enough to show in the printed figures.
-    pub(super) fn is_exceeded(&self) -> bool {
+    pub(in crate::report) fn is_exceeded(&self) -> bool {
         self.is_visibly_above(self.speedup, self.predicted)
     }
 
@@ -63,7 +79,7 @@ impl<'a> LawLine<'a> {
         times(speedup, self.speedup)
     }
 
-    pub(super) fn line(&self) -> LabelledLine {
+    pub(in crate::report) fn line(&self) -> LabelledLine {
         let team = counted(self.agents as usize, "agent");
         let law = self.times(self.predicted);
         let reached = self.times(self.speedup);

@@ -1,4 +1,4 @@
-//! What a team loses and what would help, for the screen of a run.
+//! What a team loses and what would help.
 
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::experiment::summary::findings::{Claim, Finding, of_one_team};
@@ -7,12 +7,12 @@ use crate::report::document::Detail;
 use crate::report::runs::counts::LabelledLine;
 use crate::report::wording::{causes, ranking};
 
-pub(super) struct TeamLosses<'a> {
-    pub(super) diagnosis: &'a Diagnosis,
-    pub(super) agents: u32,
-    pub(super) shows_spending: bool,
+pub(in crate::report) struct TeamLosses<'a> {
+    pub(in crate::report) diagnosis: &'a Diagnosis,
+    pub(in crate::report) agents: u32,
+    pub(in crate::report) shows_spending: bool,
     /// True if the line on Amdahl's law already gives the loss to the dependencies.
-    pub(super) quotes_serial_share: bool,
+    pub(in crate::report) quotes_serial_share: bool,
 }
 
 impl TeamLosses<'_> {
@@ -20,7 +20,7 @@ impl TeamLosses<'_> {
         of_one_team(self.diagnosis, self.shows_spending)
     }
 
-    pub(super) fn lines(&self, detail: Detail) -> Vec<LabelledLine> {
+    pub(in crate::report) fn lines(&self, detail: Detail) -> Vec<LabelledLine> {
         let findings = self.findings();
         let has_cost_remedy =
             findings.iter().any(|finding| matches!(finding.claim, Claim::Remedy { goal: RemedyGoal::Cost, .. }));
@@ -52,7 +52,7 @@ impl TeamLosses<'_> {
     }
 
     /// Returns a line for each change that helped in simulation.
-    pub(super) fn remedies(&self) -> Vec<String> {
+    pub(in crate::report) fn remedies(&self) -> Vec<String> {
         let mut findings = self.findings();
         findings.retain(|finding| !matches!(finding.claim, Claim::Loss(_)));
         findings

@@ -10,12 +10,12 @@ pub(crate) struct RunSetting {
     /// The lines `Job:` and `Agents:`.
     pub(crate) description: Vec<String>,
     /// True if nobody stated tokens or prices.
-    pub(super) assumes_tokens: bool,
+    pub(in crate::report) assumes_tokens: bool,
     /// True if there are prices, but nobody stated how much a task writes.
-    pub(super) assumes_task_size: bool,
+    pub(in crate::report) assumes_task_size: bool,
     pub(super) has_one_task: bool,
     pub(super) is_scaled: bool,
-    pub(super) states_serial_share: bool,
+    pub(in crate::report) states_serial_share: bool,
     /// True if one agent leads and does no tasks.
     pub(super) has_lead: bool,
     /// The name of the baseline's agent, if the others have a different profile.

@@ -75,7 +75,7 @@ pub(super) fn verdict_in_terms(comparison: &Comparison, terms: Terms) -> String 
 /// ```text
 /// 4 agents: self_claim is fastest, 1m 52s on average; next is preassigned, slower by 19.3 s
 /// ```
-pub(crate) fn fastest(comparison: &Comparison, terms: Terms) -> String {
+fn fastest(comparison: &Comparison, terms: Terms) -> String {
     let size = size_label(comparison, terms);
 
     // The entries are ranked, so the first one that completes a run is the winner.
@@ -120,8 +120,32 @@ pub(crate) fn fastest(comparison: &Comparison, terms: Terms) -> String {
     }
 }
 
+/// Returns what the table of one size does not show: that the teams do not differ, or that all lose to one agent.
+pub(super) fn remarks(comparison: &Comparison, terms: Terms) -> Vec<String> {
+    let Some(winner) = comparison.entries.iter().map(|entry| &entry.row).find(|row| row.completed > 0) else {
+        return Vec::new();
+    };
+
+    let mut remarks = Vec::new();
+    if comparison.entries.len() > 1 {
+        if comparison.entries.iter().all(|entry| entry.row.digest == winner.digest) {
+            remarks.push("There is no difference: all settings give the same runs.".to_owned());
+        } else if winner.runs == 1 {
+            remarks.push("One run may be luck; use --reps 100 to compare means.".to_owned());
+        }
+    }
+    if is_slower_than_one_agent(winner) && !terms.is_workflow {
+        remarks.push("Even the fastest is slower than one agent alone.".to_owned());
+    }
+    remarks
+}
+
+fn is_slower_than_one_agent(row: &PointResult) -> bool {
+    row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| loses_to_one_agent(speedup.high()))
+}
+
 /// Names the size of the compared teams, or says that their sizes differ.
-fn size_label(comparison: &Comparison, terms: Terms) -> String {
+pub(super) fn size_label(comparison: &Comparison, terms: Terms) -> String {
     let size = comparison.entries.first().map_or(comparison.agents, |entry| entry.row.agents);
     let is_mixed = comparison.entries.iter().any(|entry| entry.row.agents != size);
     if is_mixed { "teams of different sizes".to_owned() } else { terms.in_short(size, "") }
@@ -142,9 +166,8 @@ fn mean_time_phrase(row: &PointResult, metric: TimeMetric) -> String {
 /// Returns a warning if the fastest team completes too rarely, or is slower than one agent. It continues a sentence, so
 /// it starts with a comma unless it is empty.
 fn winner_caveat(row: &PointResult, terms: Terms) -> String {
-    let is_slower =
-        row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| loses_to_one_agent(speedup.high()));
-    let slower = if is_slower && !terms.is_workflow { ", and slower than one agent alone" } else { "" };
+    let slower =
+        if is_slower_than_one_agent(row) && !terms.is_workflow { ", and slower than one agent alone" } else { "" };
     if is_reliable(row) {
         slower.to_owned()
     } else {

@@ -8,15 +8,21 @@ use crate::experiment::advice::TimeMetric;
 use crate::experiment::compare::Comparison;
 use crate::experiment::doubts::sentences;
 use crate::experiment::refused::RefusedTeam;
+use crate::experiment::sweep::law_fits::has_lead;
 use crate::experiment::{PointResult, SweepResult};
-use crate::prediction::answer::Findings;
+use crate::prediction::answer::{Findings, VerdictBasis};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView, data};
 use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::render::table::Table;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::runs::setting::RunSetting;
+use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{compare, refused};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{sweep_page, sweep_table};
+use crate::report::wording::advice::baseline_in_words;
+use crate::report::wording::job::{agents_line, job_line_without_team};
 use crate::report::wording::terms::Terms;
 use crate::report::{footer, with_header};
 
@@ -114,27 +120,75 @@ impl CompareReport {
         ))
     }
 
-    /// Returns the notes on how the teams were compared. `in_full` adds the runs, the baseline and the variance
-    /// reduction.
-    fn method(&self, in_full: bool) -> Vec<String> {
+    /// Adds the sweep's table for the teams of one size, with their paired differences from the fastest.
+    fn add_teams(&self, document: &mut Document, answer: &SweepAnswer<'_>, comparison: &Comparison) {
+        let size = compare::size_label(comparison, self.terms());
+        if comparison.entries.is_empty() {
+            document.paragraphs([format!("With {size}, every architecture is refused.")]).gap();
+            return;
+        }
+
+        let rows = comparison.entries.iter().filter_map(|entry| {
+            self.rows
+                .rows
+                .iter()
+                .position(|row| row.agents == entry.row.agents && row.architecture == entry.row.architecture)
+        });
+        let points = answer.points();
+        let teams = answer.team_table(&points, rows.collect());
+        let mut table = teams.figures(&format!("with {size}"));
+        let mut legend = teams.legend(&table);
+
+        let entries = comparison.entries.iter();
+        let differences = entries.map(|entry| if self.is_overloaded(&entry.row) { None } else { entry.slower_by });
+        if differences.clone().any(|difference| difference.is_some()) {
+            let cells = differences.map(|difference| Cell::interval(difference, number::difference_seconds));
+            table.push_column(Column::number("slower_by_s", "slower by [95 %]"), cells);
+        }
+        teams.add_extra_delays(&mut table);
+
+        legend.extend(compare::remarks(comparison, self.terms()));
+        document.table(table, TableFit::Wrap).table_note(&legend.join(" ")).gap();
+    }
+
+    /// Adds the law and the losses of the diagnosed team.
+    fn add_losses(&self, document: &mut Document, detail: Detail) {
+        let Some((index, diagnosis)) = self.findings.diagnosis() else { return };
+        let summary = &self.findings.summary;
+        let row = &self.rows.rows[index];
+        let is_simulated = self.findings.verdict_basis() == Some(VerdictBasis::Simulated);
+        let has_law = is_simulated && summary.follows_laws() && !summary.is_workflow;
+
+        let lines = TeamLines {
+            setting: &RunSetting::new(summary, has_lead(row)),
+            agents: row.agents,
+            point: has_law.then_some(row),
+            diagnosis: Some(diagnosis),
+        };
+        let caption = format!("With {}:", self.terms().in_short(row.agents, summary.architecture(index)));
+        lines.add_to(document, &caption, detail);
+    }
+
+    /// Adds the table of all figures, the fastest of the `ranked` teams at each size, and the method.
+    fn add_details(&self, document: &mut Document, shown: &[Comparison], ranked: &[Comparison]) {
         let terms = self.terms();
+        let states_tokens = self.findings.summary.states_tokens();
+        let mut table = self.table(shown, terms, None);
+        table.retain(|column, _| states_tokens || column.key != "tokens.mean");
+        document.table(table, TableFit::Drop(compare::important(&self.comparisons))).gap();
+        document.paragraphs(ranked.iter().map(|comparison| compare::verdict_in_terms(comparison, terms))).end_section();
+
         let figure = if terms.time == TimeMetric::RequestP95 { "p95" } else { "mean" };
         let mut notes = vec![format!("Brackets are 95 % confidence intervals of the {figure}, for comparing teams.")];
         if compare::shows_requests(&self.comparisons, terms) {
             let noun = if terms.is_workflow { "request" } else { "task" };
             notes.push(format!("Calls, tokens and cost are those of one {noun}."));
         }
-        notes.extend(self.other_sizes_hint());
-        notes.extend(self.refusal_notes());
-        if in_full {
-            let baseline = if terms.is_workflow { "a concurrency of 1" } else { &self.rows.baseline };
-            notes.push(format!(
-                "{} of each, on the same random numbers; differences are paired; speedup over {baseline}",
-                plural(self.replications, "run"),
-            ));
-            notes.extend(compare::noise(&self.comparisons));
-        }
-        notes
+        let baseline = if terms.is_workflow { "a concurrency of 1" } else { baseline_in_words(&self.rows.baseline) };
+        let runs = plural(self.replications, "run");
+        notes.push(format!("Each team has {runs}, on the same random numbers. Speedups are relative to {baseline}."));
+        notes.extend(compare::noise(&self.comparisons));
+        document.paragraphs(notes);
     }
 }
 
@@ -161,13 +215,9 @@ impl Report for CompareReport {
             selected.iter().map(|comparison| comparison.as_shown(&self.findings.focus)).collect();
         let ranked: Vec<Comparison> =
             shown.iter().filter_map(|comparison| self.without_overloaded(comparison)).collect();
-        let verdict_for_size = if detail.is_verbose { compare::verdict_in_terms } else { compare::fastest };
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
-        document
-            .headline(answer.headline())
-            .lines(ranked.iter().map(|comparison| verdict_for_size(comparison, terms)))
-            .gap();
+        document.wrapped_headline(answer.headline()).gap();
 
         if detail.is_page() {
             let differences: String = ranked
@@ -181,20 +231,30 @@ impl Report for CompareReport {
             document.heading("Figures");
         }
 
-        document.table(self.table(&shown, terms, None), TableFit::Drop(compare::important(&self.comparisons))).gap();
-        let remarks = [answer.warnings(), answer.losses()].concat();
-        if !remarks.is_empty() {
-            document.lines(remarks).gap();
+        let summary = &self.findings.summary;
+        if !terms.is_workflow {
+            document.paragraphs(job_line_without_team(summary)).paragraphs(agents_line(summary));
         }
+        document.paragraphs([answer.common_figures(&answer.points()).join(" ")]).end_section();
+        for comparison in &shown {
+            self.add_teams(&mut document, &answer, comparison);
+        }
+        self.add_losses(&mut document, detail);
+
+        document.paragraphs(answer.warnings()).paragraphs(self.refusal_notes()).paragraphs(self.other_sizes_hint());
+        if single_size.is_some() {
+            document.line(format!("Showing 1 of {} team sizes; -v shows all.", self.comparisons.len()));
+        }
+        document.end_section();
 
         if detail.is_page() {
             document.heading("Method");
         }
-        document.details(self.method(detail.is_verbose || detail.is_page()));
-        if single_size.is_some() {
-            document.lines([format!("Showing 1 of {} team sizes; -v shows all.", self.comparisons.len())]);
+        let has_unlimited_width = detail.is_terminal() && detail.width == usize::MAX;
+        if detail.is_verbose || detail.is_page() || has_unlimited_width {
+            self.add_details(&mut document, &shown, &ranked);
         }
-        document.gap().footer(&footer(self.rows.seed, &self.command));
+        document.end_section().footer(&footer(self.rows.seed, &self.command));
         document
     }
 

@@ -7,7 +7,8 @@ use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamSt
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::selection::optimal::{closest_to_being_on_time, why_no_advice};
+use crate::report::selection::optimal::closest_to_being_on_time;
+use crate::report::selection::optimal_answer::why_no_advice;
 use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::Terms;

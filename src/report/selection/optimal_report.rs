@@ -4,26 +4,29 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
+use crate::experiment::PointResult;
 use crate::experiment::advice::{Policy, TimeMetric};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
-use crate::experiment::optimal::{CandidateTeam, OptimalResult};
+use crate::experiment::optimal::{CandidateTeam, LargerTeams, OptimalResult};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
-use crate::report::document::{Detail, Document, Report, TableReport};
+use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
 use crate::report::render::number;
-use crate::report::render::table::Table;
+use crate::report::runs::setting::RunSetting;
+use crate::report::selection::optimal_answer::{OptimalWords, sizes_tried};
+use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, front_picture, optimal, optimal_table, refused};
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
-use crate::report::wording::{advice, causes, findings};
+use crate::report::wording::{advice, findings};
 use crate::report::{footer, with_header};
 
 /// The largest number of concurrencies that one screen lists.
 const MOST_ROWS: usize = 12;
 
-/// A diagnosis needs further runs, so it is computed only when an output format first shows it.
-type LazyDiagnosis = LazyLock<Option<Diagnosis>, Box<dyn FnOnce() -> Option<Diagnosis> + Send>>;
+/// A study needs further runs, so it is made only when an output format first shows it.
+type LazyStudy<T> = LazyLock<Option<T>, Box<dyn FnOnce() -> Option<T> + Send>>;
 
 /// The result of the search for the best team, and the advice that follows from it.
 pub(crate) struct OptimalReport {
@@ -31,7 +34,11 @@ pub(crate) struct OptimalReport {
     /// The index of the advised team.
     pub(crate) advised: Option<usize>,
     /// The bottleneck of the advised team.
-    pub(crate) diagnosis: LazyDiagnosis,
+    pub(crate) diagnosis: LazyStudy<Diagnosis>,
+    /// The advised team's row in a sweep, which has its speedup.
+    pub(crate) point: LazyStudy<PointResult>,
+    pub(crate) setting: RunSetting,
+    pub(crate) larger_teams: Option<LargerTeams>,
     pub(crate) policy: Policy,
     pub(crate) terms: Terms,
     pub(crate) workflow: WorkflowView,
@@ -42,12 +49,6 @@ pub(crate) struct OptimalReport {
     pub(crate) scenario: String,
     pub(crate) seed: u64,
     pub(crate) command: String,
-}
-
-/// The table of a report, and the lines below it.
-struct Body {
-    table: Table,
-    method: Vec<String>,
 }
 
 impl OptimalReport {
@@ -67,9 +68,9 @@ impl OptimalReport {
         } else if self.terms.is_workflow {
             self.concurrency_advice()
         } else if is_long {
-            optimal::verdict(&self.result)
+            [self.words().answer(), optimal::details(self.words())].concat()
         } else {
-            optimal::short_verdict(&self.result)
+            self.words().answer()
         };
 
         let doubts = sentences(&self.doubts()).into_iter().filter(|doubt| !advice.contains(doubt)).collect();
@@ -86,73 +87,64 @@ impl OptimalReport {
         lines
     }
 
-    /// Returns the verdict, the table and the method for a screen, a page, or in full.
-    fn contents(&self, detail: Detail) -> TableReport {
-        let has_unlimited_width = detail.is_terminal() && detail.width == usize::MAX;
-        // The long form adds confidence intervals and the value of one more agent.
-        let is_long = !detail.is_page() && (detail.is_verbose || has_unlimited_width);
+    /// A budget asks about tokens, even if nobody stated them.
+    fn shows_tokens(&self) -> bool {
+        !self.setting.assumes_tokens || self.result.question.budget.is_some()
+    }
 
-        let chart = if detail.is_page() { self.chart() } else { None };
-        let verdict = self.verdict(is_long);
-        let body = if self.terms.is_workflow {
-            let max_rows = if is_long || detail.is_page() { usize::MAX } else { MOST_ROWS };
-            self.workflow_body(max_rows)
-        } else if is_long {
-            self.long_body(detail.width)
-        } else {
-            let method = if detail.is_page() { self.full_method() } else { self.short_method() };
-            Body { table: optimal_table::summary_with(&self.result, self.advised), method }
-        };
-
-        let subject = if self.terms.is_workflow { "concurrency" } else { "team" };
-        TableReport {
-            title: format!("{}: the best {subject}", self.scenario),
-            picture: chart.map(|svg| ("Time and cost of every team", svg)),
-            verdict,
-            method: body.method,
-            table: Some(body.table),
-            ..TableReport::default()
+    fn words(&self) -> OptimalWords<'_> {
+        let question = &self.result.question;
+        let has_guessed_cost = self.setting.assumes_task_size && question.budget.is_none();
+        let is_about_teams = question.sizes.iter().any(|&size| size > 1);
+        OptimalWords {
+            result: &self.result,
+            larger_teams: self.larger_teams,
+            quotes_spending: self.shows_tokens() && !has_guessed_cost,
+            omits_architecture: question.variants.len() == 1 && is_about_teams,
         }
     }
 
-    /// Lists up to about `max_rows` concurrencies of a workflow.
-    fn workflow_body(&self, max_rows: usize) -> Body {
-        let method = vec![format!("{} runs on the same random numbers.", number::count(self.result.runs() as u64))];
-        Body { table: concurrency::table(&self.result, self.advised, max_rows), method }
+    fn add_teams(&self, document: &mut Document, is_detailed: bool) {
+        let table = if self.terms.is_workflow {
+            concurrency::table(&self.result, self.advised, if is_detailed { usize::MAX } else { MOST_ROWS })
+        } else {
+            optimal_table::summary_with(&self.result, self.advised, self.shows_tokens())
+        };
+
+        // Without advice, the answer has already named the sizes.
+        let mut legend = Vec::new();
+        if self.advised.is_some() {
+            legend.extend(["* advised.".to_owned(), sizes_tried(&self.result)]);
+        }
+        let variants = &self.result.question.variants;
+        if !self.terms.is_workflow && variants.windows(2).any(|pair| pair[0].label != pair[1].label) {
+            legend.push("Each alternative is shown at its best size.".to_owned());
+        }
+        document.table(table, TableFit::Wrap).table_note(&legend.join(" ")).gap();
     }
 
-    /// Lists the teams with their intervals, in at most `width` characters. The method first says what was left out.
-    fn long_body(&self, width: usize) -> Body {
+    /// Adds the best teams and the Pareto front with their intervals, the details of the answer, and the method.
+    fn add_details(&self, document: &mut Document, detail: Detail) {
+        if detail.is_page() {
+            document.heading("Method");
+        }
+        if self.terms.is_workflow {
+            document.line(format!("{} runs on the same random numbers.", number::count(self.result.runs() as u64)));
+            return;
+        }
+
         let (mut table, hidden_teams) = optimal_table::short_with(&self.result, self.team());
+        table.retain(|column, _| column.key != "tokens.mean" || self.shows_tokens());
         // The advice and the response time rank right after the two columns that name the team.
         let mut important = optimal_table::IMPORTANT.to_vec();
         important.splice(2..2, ["advice", "response_s.mean"]);
-
-        let mut method = Vec::new();
-        if let Some(note) = table.fit(width, &important) {
-            method.push(note);
+        if !table.rows().is_empty() {
+            document.table(table, TableFit::Drop(important));
         }
         if hidden_teams > 0 {
-            let are = if hidden_teams == 1 { "is" } else { "are" };
-            method.push(format!("{} {are} in --format csv or json", plural(hidden_teams, "more team")));
+            document.table_note(&format!("--format csv or json adds {}.", plural(hidden_teams, "more team")));
         }
-        method.extend(self.full_method());
-        Body { table, method }
-    }
-
-    fn full_method(&self) -> Vec<String> {
-        let mut method = optimal::method(&self.result);
-        method.extend(self.fixed.clone());
-        method
-    }
-
-    /// Says only which teams and axes were left out, and how to see more.
-    fn short_method(&self) -> Vec<String> {
-        let mut method = optimal::left_out(&self.result);
-        method.extend(self.fixed.clone());
-        let teams = plural(self.result.teams.len(), "team");
-        method.push(format!("{teams} tried; -v shows confidence intervals and the method."));
-        method
+        document.gap().paragraphs(optimal::details(self.words())).paragraphs(optimal::method(&self.result));
     }
 
     /// Warns if the times of the advised team have not settled.
@@ -168,9 +160,33 @@ impl Report for OptimalReport {
             return workflow.document(detail);
         }
 
-        let mut bottleneck_lines = Vec::from_iter(self.unsettled_warning().map(|warning| warning.text().to_owned()));
-        bottleneck_lines.extend(self.diagnosis.as_ref().map(causes::lines).unwrap_or_default());
-        let mut document = self.contents(detail).document_with(detail, &bottleneck_lines);
+        let subject = if self.terms.is_workflow { "concurrency" } else { "team" };
+        let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
+        document.wrapped_headline(self.headline()).gap();
+        if detail.is_page() {
+            document.figure("Time and cost of every team", &self.chart().unwrap_or_default()).heading("Figures");
+        }
+        document.paragraphs(&self.setting.description);
+        document.paragraphs(self.fixed.iter().map(|fixed| format!("The {fixed}."))).end_section();
+
+        let has_unlimited_width = detail.is_terminal() && detail.width == usize::MAX;
+        let is_detailed = detail.is_verbose || detail.is_page() || has_unlimited_width;
+        self.add_teams(&mut document, is_detailed);
+
+        let diagnosis = self.diagnosis.as_ref();
+        if let Some(team) = self.team() {
+            let lines =
+                TeamLines { setting: &self.setting, agents: team.agents, point: self.point.as_ref(), diagnosis };
+            lines.add_to(&mut document, "", detail);
+        }
+        let warnings = [self.unsettled_warning(), diagnosis.and_then(|diagnosis| diagnosis.stream.clone())];
+        document.paragraphs(warnings.iter().flatten().map(Note::text)).end_section();
+
+        if is_detailed {
+            self.add_details(&mut document, detail);
+        } else {
+            document.paragraphs(refused::lines(&self.result.refused));
+        }
         document.end_section().footer(&footer(self.seed, &self.command));
         document
     }

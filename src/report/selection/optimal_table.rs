@@ -6,10 +6,12 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::{OrderBy, SECONDS_PER_HOUR, SortedSet};
+use crate::engine::{OrderBy, SECONDS_PER_HOUR};
 use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops};
+use crate::experiment::optimal::{
+    CandidateTeam, Objective, OptimalResult, Pays, Shortfall, SizeStep, TeamStanding, stops,
+};
 use crate::experiment::requests::RequestFigure;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
@@ -37,7 +39,7 @@ pub(in crate::report) fn cost(value: f64, has_prices: bool) -> String {
 }
 
 /// Formats a team's mean with its interval in the unit of the objective.
-pub(in crate::report) fn measured(team: &CandidateTeam, objective: Objective, has_prices: bool) -> String {
+fn measured(team: &CandidateTeam, objective: Objective, has_prices: bool) -> String {
     let Some(summary) = team.runs.figure(objective) else { return number::NONE.to_owned() };
     let Interval { estimate, half_width } = summary.interval();
     if objective == Objective::Time {
@@ -93,52 +95,97 @@ pub(in crate::report) fn short_organisation(answer: &OptimalResult, team: &Candi
     }
 }
 
-/// Builds the default table, with the smallest team first. It shows a sample of the front, the advised team, the best
-/// and the fastest team, and, under a limit on the response time, the next smaller team than the advised one.
+/// Builds the default table, with the smallest team first. It shows the advised team, a few smaller and larger ones, the
+/// fastest team, and the best team of each other architecture.
 pub fn summary(answer: &OptimalResult) -> Table {
-    summary_with(answer, answer.advised().map(|(advice, _)| advice.team))
+    let states_tokens = true;
+    summary_with(answer, answer.advised().map(|(advice, _)| advice.team), states_tokens)
 }
 
-/// Builds the `summary` table, given the index of the advised team.
-pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>) -> Table {
-    /// The table shows at most this many evenly spaced teams of the front.
-    const MOST_ON_FRONT: usize = 10;
+/// Builds the `summary` table, given the index of the advised team. Calls replace tokens that nobody stated.
+pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>, states_tokens: bool) -> Table {
+    let room_for_mark = if advised.is_some() { "  " } else { "" };
+    let mut table = Table::new(vec![
+        Column::number("agents", "agents"),
+        Column::text("architecture", "architecture"),
+        Column::number("time", &format!("{}{room_for_mark}", time_name(answer.time()))),
+        Column::number("response_p95", "p95"),
+        Column::number("simulated", "simulated"),
+        Column::number("cost", "cost"),
+        Column::number("tokens", "tokens"),
+        Column::number("calls", "calls"),
+        Column::number("quality", "quality"),
+        Column::number("completed", "finished"),
+        Column::number("on_time", "on time"),
+        Column::text("note", ""),
+    ]);
 
-    let front: Vec<usize> = (0..answer.teams.len()).filter(|&index| answer.teams[index].on_front).collect();
-    let stride = front.len().div_ceil(MOST_ON_FRONT).max(1);
-    let sample_of_front = front.iter().copied().step_by(stride);
-
-    // With a limit on the response time, the table also shows how the next smaller team fares.
-    let smaller = match advised {
-        Some(team) if answer.response_limit().is_some() => next_smaller(answer, team),
-        _ => None,
-    };
-    let fastest = answer.rule_choice().map(|choice| choice.fastest);
-    let notable_teams = [smaller, advised, answer.best, fastest].into_iter().flatten();
-    let shown: SortedSet<usize> = sample_of_front.chain(notable_teams).collect();
-
-    let extra_columns = vec![Column::number("on_time", "on time"), Column::text("note", "note")];
-    let mut table = Table::new([outcome::columns(), extra_columns].concat());
-    for index in shown {
+    for index in answer.notable_teams(advised) {
         let team = &answer.teams[index];
-        let name = team_names::in_short(team.agents, &short_organisation(answer, team));
-        let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
-        cells.push(Cell::shown(team.on_time.map(|share| share.estimate()), number::percent_of));
-        cells.push(Cell::text(match team.standing {
-            TeamStanding::Late => "late",
-            TeamStanding::Dear => "over budget",
-            _ => "",
-        }));
-        table.push(cells);
+        let figures = answer.outcome(team);
+        let figures = figures.as_ref();
+        let mut time = Cell::shown(figures.map(|figures| figures.judged().1.mean), number::seconds);
+        if advised == Some(index) {
+            time.shown.push_str(" *");
+            time.tint = Tint::Good;
+        } else {
+            time.shown.push_str(room_for_mark);
+        }
+
+        let calls = team.runs.row().and_then(PointResult::served_calls);
+        table.push(vec![
+            Cell::count(team.agents.into()),
+            Cell::text(short_organisation(answer, team)),
+            time,
+            Cell::shown(figures.and_then(|figures| figures.response_p95), number::seconds),
+            Cell::shown(figures.and_then(outcome::time_before_correction), number::seconds),
+            Cell::shown(figures.and_then(outcome::mean_cost), number::money),
+            Cell::shown(figures.and_then(outcome::tokens_if_unpriced), number::tokens),
+            Cell::optional(calls, |calls| Cell::count(calls.round() as u64)),
+            Cell::shown(figures.map(|figures| figures.quality.mean), number::percent),
+            Cell::shown(Some(team.runs.completing()), number::percent_of),
+            Cell::shown(team.on_time.map(|share| share.estimate()), |share| share_on_time(answer, share)),
+            Cell::text(remark(answer, team)),
+        ]);
     }
 
+    table.retain(|column, _| match column.key.as_str() {
+        "architecture" => answer.question.variants.len() > 1,
+        "tokens" => states_tokens,
+        "calls" => !states_tokens && !answer.has_prices,
+        _ => true,
+    });
     outcome::drop_uninformative(&mut table);
     table
 }
 
-/// Returns the next smaller team with the same architecture.
-fn next_smaller(answer: &OptimalResult, team: usize) -> Option<usize> {
-    answer.teams[..team].iter().rposition(|other| other.architecture == answer.teams[team].architecture)
+/// Formats a share in whole percent, unless it would then read like the required share.
+fn share_on_time(answer: &OptimalResult, share: f64) -> String {
+    let whole = number::whole_percent(share);
+    if whole == number::whole_percent(answer.question.on_time) { number::percent_of(share) } else { whole }
+}
+
+/// Says why a team cannot be advised, unless its share of runs on time already does.
+fn remark(answer: &OptimalResult, team: &CandidateTeam) -> String {
+    match answer.shortfall(team) {
+        Some(Shortfall::Incomplete) => "finishes too rarely".to_owned(),
+        Some(Shortfall::OverBudget) => "over budget".to_owned(),
+        Some(Shortfall::CloseToBudget) => "too close to the budget to tell".to_owned(),
+        Some(Shortfall::CloseToDeadline) => {
+            format!("too close to {} to tell", number::percent_of(answer.question.on_time))
+        }
+        Some(Shortfall::Late) | None => String::new(),
+    }
+}
+
+/// Files keep the standing's name. People see whether the team is known to miss a limit.
+fn standing_cell(answer: &OptimalResult, team: &CandidateTeam) -> Cell {
+    let shown = match answer.shortfall(team) {
+        Some(Shortfall::CloseToBudget | Shortfall::CloseToDeadline) => "undecided",
+        Some(Shortfall::OverBudget) => "over budget",
+        _ => standing(team),
+    };
+    Cell { shown: shown.to_owned(), ..Cell::text(standing(team)) }
 }
 
 /// Builds the table of all teams.
@@ -251,7 +298,7 @@ fn standard_cells(answer: &OptimalResult, team: &CandidateTeam) -> Vec<Cell> {
         mean_cell(answer, team, Objective::Quality),
         Cell::optional(team.worse_by, |by| Cell::number(by.estimate, format_difference(by, answer))),
         Cell::optional(team.on_time, share_cell),
-        Cell::text(standing(team)).tinted(tint),
+        standing_cell(answer, team).tinted(tint),
         Cell::text(if team.on_front { "yes" } else { "no" }),
         Cell::count(row.map_or(0, |row| row.runs) as u64),
         Cell::count(row.map_or(0, |row| row.completed) as u64),

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::experiment::requests::{RequestFigure, ResponseSearch, SizeOutcome, TriedSize};
 use crate::problem::{Note, one_line, plural};
 use crate::report::answer::Advice;
-use crate::report::document::{Detail, Document, Report, TableReport};
+use crate::report::document::{Detail, Document, ProseReport, Report, TableReport};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::request_sentences;
@@ -215,7 +215,7 @@ fn outcome_name(outcome: SizeOutcome) -> &'static str {
 
 impl Report for ResponseSearchReport {
     fn document(&self, detail: Detail) -> Document {
-        let mut document = self.table_report(detail).document(detail);
+        let mut document = ProseReport(self.table_report(detail)).document(detail);
         document.footer(&footer(self.seed, &self.command));
         document
     }

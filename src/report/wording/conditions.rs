@@ -179,6 +179,11 @@ pub(in crate::report) fn capitalised(clause: &str) -> String {
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
+/// Gives a clause a capital and a full stop.
+pub(in crate::report) fn sentence(clause: &str) -> String {
+    capitalised(clause) + "."
+}
+
 /// Names the points that share a figure: `A or B`, or `A, and 2 other points`.
 pub(crate) fn tied_points(names: &[String]) -> String {
     match names {

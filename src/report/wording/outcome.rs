@@ -154,17 +154,17 @@ fn time_range(team: &TeamOutcome) -> Option<String> {
 }
 
 /// Returns the mean time as it was simulated, or `None` if no recordings of real teams have corrected it.
-fn time_before_correction(team: &TeamOutcome) -> Option<f64> {
+pub(in crate::report) fn time_before_correction(team: &TeamOutcome) -> Option<f64> {
     team.correction.map(|factor| team.time.mean / factor)
 }
 
 /// Returns the mean cost of the run, task or request whose time is shown.
-fn mean_cost(team: &TeamOutcome) -> Option<f64> {
+pub(in crate::report) fn mean_cost(team: &TeamOutcome) -> Option<f64> {
     team.cost.map(|cost| team.request_spend.unwrap_or(cost.mean))
 }
 
 /// Returns the number of tokens, which stands in for the cost of a team without prices.
-fn tokens_if_unpriced(team: &TeamOutcome) -> Option<f64> {
+pub(in crate::report) fn tokens_if_unpriced(team: &TeamOutcome) -> Option<f64> {
     team.cost.is_none().then_some(team.request_spend.unwrap_or(team.tokens))
 }
 

@@ -2,8 +2,13 @@
 
 use std::ops::RangeInclusive;
 
+use crate::report::document::Detail;
+use crate::report::render::table::{Cell, Column, Table};
+
 /// The cells that a bar may take. With less room than that, there are no bars.
 const WIDTHS: RangeInclusive<usize> = 10..=24;
+/// The spaces between a table and its bars.
+const GAP: usize = 2;
 /// The scale ends at this multiple of the highest speedup, so that a distant bound does not flatten the curve.
 const HEADROOM: f64 = 2.0;
 
@@ -36,6 +41,24 @@ impl CurveBars {
         let scale = highest_bound.min(HEADROOM * highest);
         Some(bars.map(|bar| bar.map(|bar| bar.draw(scale, width)).unwrap_or_default()).collect())
     }
+}
+
+/// Draws a bar for each number in the column `key`, if the table is for a terminal that has room for them.
+pub(crate) fn with_bars(mut table: Table, key: &str, detail: Detail) -> Table {
+    let column = table.columns().iter().position(|column| column.key == key);
+    let Some(column) = column else { return table };
+    if !detail.is_terminal() {
+        return table;
+    }
+
+    let speedups = table.rows().iter().map(|row| row[column].raw.parse().ok());
+    let bars = speedups.map(|speedup| Some(SpeedupBar { speedup: speedup?, bound: None })).collect();
+    let rows: Vec<usize> = (0..table.rows().len()).collect();
+    let room = detail.width.min(detail.columns).saturating_sub(table.width() + GAP);
+    if let Some(bars) = (CurveBars { law: "", bars }).draw(&rows, room) {
+        table.push_column(Column::text("bar", ""), bars.into_iter().map(Cell::text));
+    }
+    table
 }
 
 impl SpeedupBar {

@@ -26,7 +26,7 @@ use crate::report::wording::logged_load::BEYOND_THE_LOG;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, team_names};
 use arrangement::{Arrangement, VaryingAxes, first_row};
-pub(crate) use bars::{CurveBars, SpeedupBar};
+pub(crate) use bars::{CurveBars, SpeedupBar, with_bars};
 pub(crate) use columns::{ColumnRole, FigureColumn, SpareColumn, gunther_column, law_columns, speedup_format};
 
 /// The line limit of a table that fits a screen.

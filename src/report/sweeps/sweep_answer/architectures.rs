@@ -7,10 +7,10 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, PointFigures};
+use crate::report::sweeps::sweep_answer::team_table::TeamTable;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::wording::causes;
 use crate::report::wording::findings::laws::bounding_law;
 
 /// Up to this many architectures fit side by side in the table of points.
@@ -65,60 +65,13 @@ impl<'a> ArchitectureComparison<'a> {
         one_line(self.view.findings.summary.architecture(curve.last_point())).into_owned()
     }
 
-    /// Returns true if the advised team is one of the compared ones.
-    pub(super) fn shows_advised(&self) -> bool {
-        self.curves.iter().any(|(_, row)| *row == self.advised)
-    }
-
-    /// Builds the table of the architectures at the compared size.
-    pub(super) fn at_one_size(&self, points: &PointFigures<'_>) -> Table {
-        let is_figure = |column: &&FigureColumn| {
-            column.key != "speedup" && column.role != ColumnRole::Law && column.is_informative()
-        };
-        let figures: Vec<&FigureColumn> = points.columns.iter().filter(is_figure).collect();
-        let delays: Vec<Option<String>> =
-            self.curves.iter().map(|&(curve, row)| self.extra_delay(curve, row)).collect();
-        let has_delays = delays.iter().any(Option::is_some);
-
-        let corner = format!("with {}", self.view.terms().in_short(self.agents, ""));
-        let mut columns = vec![Column::text("architecture", &corner)];
-        for figure in &figures {
-            let room_for_mark = if figure.role == ColumnRole::Main { "  " } else { "" };
-            columns.push(Column::number(figure.key, &format!("{}{room_for_mark}", figure.title)));
-        }
-        columns.extend(has_delays.then(|| Column::text("extra_delay", "extra delay")));
-
-        let mut table = Table::new(columns);
-        for (&(curve, row), delay) in self.curves.iter().zip(delays) {
-            let mut cells = vec![Cell::text(self.name(curve))];
-            cells.extend(figures.iter().map(|figure| self.marked_cell(figure, row)));
-            cells.extend(has_delays.then(|| Cell::text(delay.unwrap_or_default())));
-            table.push(cells);
-        }
-        table
-    }
-
-    fn marked_cell(&self, figure: &FigureColumn, row: usize) -> Cell {
-        let mut cell = figure.cells[row].clone();
-        if figure.role != ColumnRole::Main {
-            return cell;
-        }
-        if row == self.advised {
-            cell.shown.push_str(" *");
-            return cell.tinted(Tint::Good);
-        }
-        cell.shown.push_str("  ");
-        cell
-    }
-
-    /// Names the cause that delays an architecture but not the fastest one, unless it is as fast as the advised team.
-    fn extra_delay(&self, curve: &LawVerdict, row: usize) -> Option<String> {
-        let decision = &self.view.findings.decision;
-        if decision.advised.iter().any(|advised| advised.ties.contains(&row)) {
-            return None;
-        }
-        let (fastest, _) = self.curves[0];
-        self.view.findings.summary.extra_delay(curve, fastest).as_ref().map(causes::name)
+    /// Builds the table of the architectures at the compared size, and its legend.
+    pub(super) fn at_one_size(&self, points: &PointFigures<'_>) -> (Table, Vec<String>) {
+        let teams = TeamTable { view: self.view, points, rows: self.curves.iter().map(|&(_, row)| row).collect() };
+        let mut table = teams.figures(&format!("with {}", self.view.terms().in_short(self.agents, "")));
+        teams.add_extra_delays(&mut table);
+        let legend = teams.legend(&table);
+        (table, legend)
     }
 
     /// Builds the table of speedups, and a note on the sizes that it leaves out. One agent has a column only if its

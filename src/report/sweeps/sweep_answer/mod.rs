@@ -23,6 +23,7 @@ mod headline;
 mod provider;
 mod spending;
 mod stream;
+mod team_table;
 mod view;
 mod warnings;
 
@@ -34,7 +35,7 @@ use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::sentences;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::demand::Demand;
-use crate::experiment::summary::findings::{Claim, Finding, of_diagnosis};
+use crate::experiment::summary::findings::{Claim, Finding};
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::{Findings, VerdictBasis};
 use crate::problem::Note;
@@ -53,6 +54,7 @@ use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, outcome};
 use architectures::ArchitectureComparison;
 pub(in crate::report) use chart::StyledCurve;
+use team_table::TeamTable;
 use view::SweepView;
 
 /// The answer to a sweep, for a terminal, a page or the playground.
@@ -217,12 +219,14 @@ impl<'a> SweepAnswer<'a> {
         provider::covers_retries(&self.view)
     }
 
-    /// Explains where the diagnosed team loses time: its bottleneck and the remedies, one per line.
-    pub(crate) fn losses(&self) -> Vec<String> {
-        let Some((row, diagnosis)) = self.findings().diagnosis() else { return Vec::new() };
-        let telling = Telling { most: ON_SCREEN, is_about_cost: false, is_overview: false };
-        let told = self.finding_words().told(&of_diagnosis(diagnosis, &[row]), telling);
-        told.iter().flat_map(ToldFinding::lines).map(str::to_owned).collect()
+    /// Prepares a table of some `rows`, of which the fastest comes first.
+    pub(crate) fn team_table<'t>(&'t self, points: &'t PointFigures<'t>, rows: Vec<usize>) -> TeamTable<'t> {
+        TeamTable { view: &self.view, points, rows }
+    }
+
+    /// States the load of a stream, and the figures that have no column because they are the same at all `points`.
+    pub(crate) fn common_figures(&self, points: &PointFigures<'_>) -> Vec<String> {
+        stream::describe_load(&self.view).into_iter().chain(columns::describe_constant_figures(points)).collect()
     }
 
     /// Returns the warnings below a table of the points.
@@ -476,11 +480,7 @@ impl<'a> SweepAnswer<'a> {
     /// Replaces the table of points by the two tables that compare architectures, and adds the laws and findings.
     fn compare_architectures(&self, screen: &mut Screen, comparison: &ArchitectureComparison<'_>) {
         let points = self.points();
-        let at_one_size = comparison.at_one_size(&points);
-        let mut legend = if comparison.shows_advised() { points.legend("advised") } else { Vec::new() };
-        if at_one_size.columns().iter().any(|column| column.key == "calls") {
-            legend.extend(columns::describe_calls(self.sweep()));
-        }
+        let (at_one_size, mut legend) = comparison.at_one_size(&points);
         legend.extend(spending::fastest_of_other_size(&self.view));
         let (speedups, omission) = comparison.speedups(&points);
         screen.points = None;
@@ -515,8 +515,7 @@ impl<'a> SweepAnswer<'a> {
         grid.bars = columns::bars(&self.view);
         let points = self.points();
         let mut job_sentences = Vec::from_iter(job_line(self.summary()));
-        job_sentences.extend(stream::describe_load(&self.view));
-        job_sentences.extend(columns::describe_constant_figures(&points));
+        job_sentences.extend(self.common_figures(&points));
         let job = if job_sentences.is_empty() { Vec::new() } else { vec![job_sentences.join(" ")] };
 
         // The summary has one part for fixed work, and one part for work that grows with the team.

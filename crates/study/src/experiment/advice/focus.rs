@@ -178,7 +178,8 @@ impl Focus {
         }
     }
 
-    pub(crate) fn has_corrections(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_corrections(&self) -> bool {
         !self.corrections.is_empty()
     }
 

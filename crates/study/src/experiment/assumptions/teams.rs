@@ -186,6 +186,27 @@ impl StudiedTeams {
         }
         teams
     }
+
+    /// Like `of_variants`, but takes each variant at the size that a report shows. `shown` has the indices of these
+    /// variants with their sizes, the fastest team first.
+    pub fn of_listed(
+        file: &ScenarioFile,
+        variants: &[Variant],
+        advised: Option<(usize, u32)>,
+        shown: &[(usize, u32)],
+        runs: u64,
+    ) -> StudiedTeams {
+        let fastest = shown.iter().find(|&&(variant, size)| !works_alone(size, &variants[variant].label));
+        let main_variant = main_variant(variants, advised, fastest.map(|&(variant, _)| variant));
+
+        let points = Vec::from_iter(advised.map(|(variant, size)| point_of(&variants[variant], size)));
+        let mut teams = StudiedTeams::new(file, points, runs);
+        for &(variant, size) in shown.iter().filter(|&&team| advised != Some(team)) {
+            let list = if variant == main_variant { &mut teams.points } else { &mut teams.rivals };
+            list.push(point_of(&variants[variant], size));
+        }
+        teams
+    }
 }
 
 /// Returns the index of the variant on which every default is tried. This is the advised variant, or the first one

@@ -16,6 +16,8 @@
 
 mod front;
 mod further_runs;
+mod larger_teams;
+mod notable_teams;
 mod result;
 mod runs;
 mod steps;
@@ -39,6 +41,10 @@ use crate::scaling::{Interval, Proportion, Variances};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
+#[doc(hidden)]
+pub use larger_teams::LargerTeams;
+#[doc(hidden)]
+pub use notable_teams::Shortfall;
 pub use runs::{OBJECTIVES, Objective, Runs};
 pub use steps::{Pays, SizeStep, stops};
 

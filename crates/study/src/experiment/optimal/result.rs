@@ -197,10 +197,7 @@ impl OptimalResult {
     /// Returns a team in the form that `advise` takes. Its value is how much worse it is than the best team.
     fn as_tried_team<'t>(&'t self, team: &'t CandidateTeam) -> TriedTeam<'t> {
         // A twin is as good as the team that it equals.
-        let original = match team.standing {
-            TeamStanding::Twin(twin) => self.team(twin).unwrap_or(team),
-            _ => team,
-        };
+        let original = self.original(team);
         let mut worse = original.worse_by;
         if worse.is_none() && original.standing == TeamStanding::Best {
             worse = Some(Interval { estimate: 0.0, half_width: 0.0 });

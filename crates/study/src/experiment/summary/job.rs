@@ -93,6 +93,13 @@ pub(super) fn common_agents(store: &PointStore) -> Option<AgentOutline> {
     outlines.reduce(|common, outline| common.shared_with(&outline))
 }
 
+/// Returns true if a scenario, or one of the `settings` that change it, states tokens.
+#[doc(hidden)]
+pub fn variant_states_tokens(file: &ScenarioFile, settings: &[(String, Node)]) -> bool {
+    states_tokens(file, file.root())
+        || settings.iter().any(|(path, value)| is_about_tokens(file, path, value) || states_tokens(file, value))
+}
+
 /// Returns true if a part of a scenario states tokens, sizes or prices, or names a source that has its own tokens: a
 /// file, a recording, or a profile that has them.
 pub(super) fn states_tokens(file: &ScenarioFile, node: &Node) -> bool {

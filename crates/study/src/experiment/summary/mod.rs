@@ -236,6 +236,16 @@ impl SweepSummary {
         self.study_verdicts_after(None);
     }
 
+    /// Ranks the causes of teams that all have the same size, and studies nothing else.
+    pub fn rank_teams_of_one_size(&self, diagnosed: Option<(usize, &Diagnosis)>) {
+        if self.largest_team.is_some() || self.is_workflow || !self.follows_laws() {
+            return;
+        }
+        for curve in &self.verdicts.curves {
+            curve.rank_causes(&self.store, self.runs, diagnosed);
+        }
+    }
+
     /// Ranks the causes of the first curve, and studies nothing else.
     pub(crate) fn rank_first_curve(&self) -> Option<&verdict::CauseRanking> {
         let curve = self.verdicts.curves.first()?;

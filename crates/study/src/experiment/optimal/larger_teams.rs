@@ -1,0 +1,200 @@
+//! Decides whether teams beyond the searched sizes are worth trying.
+
+use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
+use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
+use crate::experiment::work_bounds::{TaskWeight, WorkBounds, least_width};
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
+use crate::simulation::Scenario;
+use crate::team::Role;
+use crate::workload::serial::serial_tasks;
+
+/// The offered size exceeds the size that the work alone needs by this factor, which leaves room for losses.
+const WORK_MARGIN: f64 = 1.25;
+/// The offered size exceeds the size that is extrapolated from the runs by this factor.
+const EXTRAPOLATION_MARGIN: f64 = 1.1;
+/// Under Amdahl's law, all further doublings together save as much time as the last one. Twice that allows for noise.
+const REMAINING_GAIN_FACTOR: f64 = 2.0;
+/// The bounds are on mean times. They are applied only if at least this share of the runs must be on time.
+const MIN_SHARE_FOR_BOUNDS: f64 = 0.8;
+/// Times and sizes that differ by less than this share are equal.
+const SLACK: f64 = 1e-6;
+
+/// What larger teams promise. `offer` is the size up to which they are worth trying.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub enum LargerTeams {
+    /// A team is advised, but a larger one may be better.
+    MayBeBetter { offer: u64, is_largest_advised: bool },
+    /// No team is on time. The work alone takes `needed` agents, if that is more than were tried.
+    MayBeOnTime { offer: u64, needed: Option<u64> },
+    /// The serial work takes this many seconds, which leaves no time for the rest.
+    TooSerial(f64),
+    /// The critical path takes this many seconds, which is beyond the deadline.
+    PathTooLong(f64),
+    /// No team is on time, and the largest has an agent for every task that can run.
+    NoMoreTasks,
+    /// No team is on time, and the last doubling of the size gained too little.
+    LevelledOff,
+}
+
+/// The limits that a job sets for all teams.
+struct JobLimits {
+    /// The size beyond which agents find no task.
+    useful_size: Option<u64>,
+    times: Option<JobTimes>,
+}
+
+/// The expected seconds of all tasks, of the critical path, and of the tasks that nothing can overlap.
+#[derive(Clone, Copy, PartialEq)]
+struct JobTimes {
+    work: f64,
+    span: f64,
+    serial: f64,
+}
+
+impl JobTimes {
+    /// Returns `None` if the time of a task is unknown, or depends on its agent.
+    fn new(scenario: &Scenario) -> Option<JobTimes> {
+        let weight = TaskWeight::new(scenario);
+        let is_uniform = scenario.team.windows(2).all(|pair| pair[0].profile == pair[1].profile);
+        if !weight.is_time() || !is_uniform {
+            return None;
+        }
+
+        let WorkBounds { work, span, .. } = WorkBounds::expected(scenario);
+        let graph = &scenario.graph;
+        let serial_ids = if scenario.graphs.is_none() { serial_tasks(graph) } else { Vec::new() };
+        Some(JobTimes { work, span, serial: serial_ids.into_iter().map(|id| weight.of(&graph[id])).sum() })
+    }
+
+    /// Returns false if a team is clearly faster than these times allow, as it can be with hedged calls.
+    fn bound(self, team: &CandidateTeam) -> bool {
+        let shortest = self.span.max(self.serial + (self.work - self.serial) / f64::from(team.agents));
+        team.runs
+            .figure(Objective::Time)
+            .is_none_or(|time| time.mean + 2.0 * time.half_width >= shortest * (1.0 - SLACK))
+    }
+}
+
+impl JobLimits {
+    fn new(result: &OptimalResult, file: Option<&ScenarioFile>, largest: u32) -> JobLimits {
+        let size = Node::from(largest);
+        let variants = result.question.variants.iter();
+        let scenarios: Vec<Scenario> =
+            variants.filter_map(|variant| file?.at(&variant.at(&[(TEAM_SIZE, &size)])).ok()).collect();
+        let Some((first, others)) = scenarios.split_first() else {
+            return JobLimits { useful_size: result.width, times: None };
+        };
+
+        let leads =
+            scenarios.iter().map(|scenario| scenario.team.iter().filter(|agent| agent.role != Role::Worker).count());
+        let useful_size = least_width(first).map(|width| width + leads.min().unwrap_or(0) as u64);
+
+        let needs_times = result.best.is_none() && result.time() == TimeMetric::Makespan;
+        if !needs_times || result.question.on_time < MIN_SHARE_FOR_BOUNDS {
+            return JobLimits { useful_size, times: None };
+        }
+        let times = JobTimes::new(first).filter(|&times| {
+            others.iter().all(|other| JobTimes::new(other) == Some(times))
+                && result.teams.iter().all(|team| times.bound(team))
+        });
+        JobLimits { useful_size, times }
+    }
+
+    /// Limits a wanted size to the useful ones. Returns `None` if the `largest` size tried has reached that limit.
+    fn offer(&self, largest: u32, wanted: u64) -> Option<u64> {
+        let offer = self.useful_size.map_or(wanted, |useful| wanted.min(useful));
+        (offer > u64::from(largest)).then_some(offer)
+    }
+}
+
+impl OptimalResult {
+    /// Returns `None` if larger teams are beside the point. Without the `file`, only the runs are considered.
+    #[doc(hidden)]
+    pub fn larger_teams(&self, file: Option<&ScenarioFile>) -> Option<LargerTeams> {
+        let largest = self.teams.iter().map(|team| team.agents).max()?;
+        let limits = JobLimits::new(self, file, largest);
+        match self.advised() {
+            Some((_, advised)) => self.beyond_advice(advised, largest, &limits),
+            None => self.beyond_late_teams(largest, &limits),
+        }
+    }
+
+    fn beyond_advice(&self, advised: &CandidateTeam, largest: u32, limits: &JobLimits) -> Option<LargerTeams> {
+        if self.response_limit().is_some() {
+            return None;
+        }
+        let offer = limits.offer(largest, 2 * u64::from(largest))?;
+        if advised.agents == largest {
+            return Some(LargerTeams::MayBeBetter { offer, is_largest_advised: true });
+        }
+
+        // Sizes often tie, because tasks come in whole rounds, so the best team need not be the largest.
+        let is_among_best = self.teams.iter().any(|team| {
+            team.agents == largest && matches!(self.original(team).standing, TeamStanding::Best | TeamStanding::Alike)
+        });
+        let wants_speed = match self.question.objective {
+            Objective::Time => self.question.deadline.is_none(),
+            objective => objective == Objective::CostWithTime,
+        };
+        let tolerated = (1.0 + AdviceGoal::default().time_tolerance) * self.shortest_time_up_to(largest)?;
+        let has_levelled_off = self.shortest_time_up_to(largest / 2).is_some_and(|time| time <= tolerated);
+        (is_among_best && wants_speed && !has_levelled_off)
+            .then_some(LargerTeams::MayBeBetter { offer, is_largest_advised: false })
+    }
+
+    fn beyond_late_teams(&self, largest: u32, limits: &JobLimits) -> Option<LargerTeams> {
+        let deadline = self.question.deadline?;
+        if self.teams.iter().any(|team| team.standing == TeamStanding::Dear) {
+            return None;
+        }
+        if let Some(JobTimes { span, serial, .. }) = limits.times
+            && span > deadline * (1.0 + SLACK)
+        {
+            return Some(if serial >= deadline {
+                LargerTeams::TooSerial(serial)
+            } else {
+                LargerTeams::PathTooLong(span)
+            });
+        }
+
+        let largest_teams =
+            self.completing_teams().filter(|team| team.agents == largest && team.in_budget != Some(false));
+        let times = largest_teams.map(|team| team.runs.quantile(Objective::Time, self.question.on_time));
+        let reached = times.reduce(f64::min)?;
+
+        let mut wanted = 2 * u64::from(largest);
+        let mut needed = None;
+        if let Some(JobTimes { work, serial, .. }) = limits.times
+            && serial < deadline
+        {
+            let by_work = ((work - serial) / (deadline - serial) - SLACK).ceil();
+            let by_runs = f64::from(largest) * (reached - serial) / (deadline - serial);
+            if by_work > f64::from(largest) {
+                needed = Some(by_work as u64);
+                wanted = (WORK_MARGIN * by_work).max(EXTRAPOLATION_MARGIN * by_runs).ceil() as u64;
+            }
+        }
+        let Some(offer) = limits.offer(largest, wanted) else { return Some(LargerTeams::NoMoreTasks) };
+
+        let shortest = self.shortest_time_up_to(largest)?;
+        let last_gain = self.shortest_time_up_to(largest / 2).map_or(f64::INFINITY, |time| time - shortest);
+        let is_small_gain = last_gain <= AdviceGoal::default().time_tolerance * shortest;
+        // A limit on the response time is about single tasks, which the times of the runs do not show.
+        let stays_late = self.response_limit().is_some() || reached - REMAINING_GAIN_FACTOR * last_gain > deadline;
+        Some(if is_small_gain && stays_late {
+            LargerTeams::LevelledOff
+        } else {
+            LargerTeams::MayBeOnTime { offer, needed }
+        })
+    }
+
+    fn completing_teams(&self) -> impl Iterator<Item = &CandidateTeam> {
+        self.teams.iter().filter(|team| team.runs.completing() >= COMPLETING)
+    }
+
+    fn shortest_time_up_to(&self, agents: u32) -> Option<f64> {
+        let teams = self.completing_teams().filter(|team| team.agents <= agents);
+        teams.filter_map(|team| Some(team.runs.figure(Objective::Time)?.mean)).reduce(f64::min)
+    }
+}

@@ -1,0 +1,133 @@
+//! Picks the few teams that explain the result of a search, and says which limits they miss.
+
+use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
+
+/// Why a team cannot be advised.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Shortfall {
+    Incomplete,
+    Late,
+    OverBudget,
+    /// The interval of its share of runs on time includes the required share.
+    CloseToDeadline,
+    /// The interval of its cost includes the budget.
+    CloseToBudget,
+}
+
+impl OptimalResult {
+    /// Returns the team whose runs a twin repeats, or else the team itself.
+    #[doc(hidden)]
+    pub fn original<'a>(&'a self, team: &'a CandidateTeam) -> &'a CandidateTeam {
+        match team.standing {
+            TeamStanding::Twin(index) => self.team(index).unwrap_or(team),
+            _ => team,
+        }
+    }
+
+    /// Returns `None` for a team within all limits. A limit that is clearly missed comes before one that is close.
+    #[doc(hidden)]
+    pub fn shortfall(&self, team: &CandidateTeam) -> Option<Shortfall> {
+        let team = self.original(team);
+        let is_late = team.on_time.is_some_and(|share| share.high < self.question.on_time);
+        let is_over_budget = self
+            .question
+            .budget
+            .is_some_and(|budget| team.runs.summary(Objective::Cost).is_none_or(|cost| cost.interval().low() > budget));
+
+        match team.standing {
+            TeamStanding::Incomplete => Some(Shortfall::Incomplete),
+            TeamStanding::Late if is_late => Some(Shortfall::Late),
+            TeamStanding::Late | TeamStanding::Dear if is_over_budget => Some(Shortfall::OverBudget),
+            TeamStanding::Late => Some(Shortfall::CloseToDeadline),
+            TeamStanding::Dear => Some(Shortfall::CloseToBudget),
+            _ => None,
+        }
+    }
+
+    /// Returns the index of the team that misses the limits by least: the cheapest of those that are on time, or else
+    /// the one that comes closest to being on time.
+    #[doc(hidden)]
+    pub fn closest_team(&self) -> Option<usize> {
+        let with_standing =
+            |standing| (0..self.teams.len()).filter(move |&index| self.teams[index].standing == standing);
+        self.lowest(with_standing(TeamStanding::Dear), |team| loss(team, Objective::Cost))
+            .or_else(|| self.lowest(with_standing(TeamStanding::Late), |team| self.lateness(team)))
+    }
+
+    /// Orders teams by how far they are from being on time. With a limit on the response time, this is the share of
+    /// late tasks. Otherwise it is the time within which the required share of the runs finish.
+    #[doc(hidden)]
+    pub fn lateness(&self, team: &CandidateTeam) -> f64 {
+        if self.response_limit().is_some() {
+            1.0 - team.on_time.map_or(0.0, |share| share.estimate())
+        } else {
+            team.runs.quantile(Objective::Time, self.question.on_time)
+        }
+    }
+
+    /// Returns the ascending indices of the `advised` team, its neighbours in size, the fastest and the best team, and
+    /// the best team of each other architecture. Without advice, the closest team takes its place.
+    #[doc(hidden)]
+    pub fn notable_teams(&self, advised: Option<usize>) -> Vec<usize> {
+        let last = self.teams.len().checked_sub(1);
+        let Some(main) = advised.or(self.best).or_else(|| self.closest_team()).or(last) else { return Vec::new() };
+        let CandidateTeam { agents, architecture, .. } = &self.teams[main];
+
+        let sizes = self.indices_of(architecture).map(|index| self.teams[index].agents);
+        let next_smaller = sizes.clone().filter(|size| size < agents).max();
+        let half = sizes.clone().min_by_key(|size| size.abs_diff(agents / 2));
+        let double = sizes.clone().filter(|size| size > agents).min_by_key(|size| size.abs_diff(2 * agents));
+        let mut notable = vec![main];
+        for size in [sizes.min(), half, next_smaller, double].into_iter().flatten().filter(|size| size != agents) {
+            // A size has several teams in a search of mixes.
+            notable.extend(
+                self.best_among(self.indices_of(architecture).filter(|&index| self.teams[index].agents == size)),
+            );
+        }
+
+        let completing =
+            (0..self.teams.len()).filter(|&index| self.shortfall(&self.teams[index]) != Some(Shortfall::Incomplete));
+        notable.extend(self.lowest(completing, |team| loss(team, Objective::Time)));
+        match self.rule_choice() {
+            Some(choice) => notable.extend([choice.fastest].into_iter().chain(choice.lower_quality)),
+            None => notable.extend(self.best),
+        }
+
+        for variant in self.question.variants.iter().filter(|variant| variant.label != *architecture) {
+            notable.extend(self.best_among(self.indices_of(&variant.label)));
+        }
+        notable.sort_unstable();
+        notable.dedup();
+        notable
+    }
+
+    fn indices_of(&self, architecture: &str) -> impl Iterator<Item = usize> + Clone {
+        (0..self.teams.len()).filter(move |&index| self.teams[index].architecture == architecture)
+    }
+
+    /// Returns the team that answers the question best. If none is within the limits, it returns the fastest one under a
+    /// deadline, and otherwise the cheapest.
+    fn best_among(&self, indices: impl Iterator<Item = usize> + Clone) -> Option<usize> {
+        let has_deadline = self.question.deadline.is_some();
+        let objective = match self.question.objective {
+            Objective::Time if has_deadline => Objective::Cost,
+            objective => objective,
+        };
+        let fallback = if has_deadline || self.question.budget.is_none() { Objective::Time } else { Objective::Cost };
+
+        let eligible = indices.clone().filter(|&index| self.shortfall(&self.teams[index]).is_none());
+        self.lowest(eligible, |team| loss(team, objective))
+            .or_else(|| self.lowest(indices, |team| loss(team, fallback)))
+    }
+
+    /// Returns the first of the teams with the lowest figure.
+    fn lowest(&self, indices: impl Iterator<Item = usize>, figure: impl Fn(&CandidateTeam) -> f64) -> Option<usize> {
+        let figures = indices.map(|index| (index, figure(self.original(&self.teams[index]))));
+        figures.min_by(|(_, a), (_, b)| a.total_cmp(b)).map(|(index, _)| index)
+    }
+}
+
+fn loss(team: &CandidateTeam, objective: Objective) -> f64 {
+    team.runs.figure(objective).map_or(f64::INFINITY, |figure| objective.loss(figure.mean))
+}

@@ -1,0 +1,44 @@
+//! The line in which `brooks fit` says how it has read a table.
+
+use crate::experiment::measured_curves::TableLayout;
+use crate::problem::{one_line, plural};
+use crate::report::laws::fit_overview::CurveView;
+use crate::report::render::number;
+use crate::report::render::shell::shell_word;
+use crate::scaling::MeasurementKind;
+
+/// Counts the measurements, says what they were taken to be, and names the options that change that.
+pub(super) fn line(curves: &[CurveView<'_>], layout: &TableLayout, x: &str, y: &str) -> String {
+    let runs: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
+    let runs = plural(number::count(runs as u64), "run");
+    let extent = match curves {
+        [only] => format!("at {}", plural(number::count(only.study.sample.points.len() as u64), "size")),
+        _ => format!("in {} curves", number::count(curves.len() as u64)),
+    };
+
+    let mut kinds: Vec<MeasurementKind> = curves.iter().map(|curve| curve.study.sample.kind).collect();
+    kinds.dedup();
+    let mut options = vec![format!("--x {}", shell_word(x)), format!("--y {}", shell_word(y))];
+    if let [kind] = kinds[..] {
+        options.push(format!("--kind {}", kind.name()));
+    }
+    if !layout.by.is_empty() {
+        options.push(format!("--by {}", shell_word(&layout.by.join(","))));
+    }
+    one_line(&format!("Read {runs} {extent}, {} ({}).", meaning(&kinds, layout), options.join(" "))).into_owned()
+}
+
+fn meaning(kinds: &[MeasurementKind], layout: &TableLayout) -> String {
+    let words = match kinds {
+        [MeasurementKind::Time] => "assuming that each did the same job",
+        [MeasurementKind::Response] => match layout.contexts.first().and_then(|context| context.scaled.as_ref()) {
+            Some(reason) => return format!("as times of scaled work, because {reason}"),
+            None => "as response times",
+        },
+        [MeasurementKind::Speedup] => "as speedups",
+        [] | [_] => "as throughputs",
+        _ if kinds.contains(&MeasurementKind::Throughput) => "as throughputs in some curves and times in others",
+        _ => "as times of fixed work in some curves and of scaled work in others",
+    };
+    words.to_owned()
+}

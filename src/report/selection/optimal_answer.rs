@@ -1,0 +1,290 @@
+//! The opening sentences of `brooks optimal`: the advised team and the reason for it, or why there is none.
+
+use crate::engine::SECONDS_PER_HOUR;
+use crate::experiment::advice::{AdviceGoal, TeamOutcome};
+use crate::experiment::optimal::{
+    CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, TeamStanding,
+};
+use crate::problem::plural;
+use crate::report::listed;
+use crate::report::render::number;
+use crate::report::selection::optimal_table::{cost, short_organisation};
+use crate::report::wording::{advice, outcome, team_names};
+use crate::scaling::kim_nelson::End;
+
+/// A suggested number of replications is rounded up to a multiple of this.
+const REPLICATION_STEP: u64 = 1000;
+/// A sentence lists up to this many sizes. More are counted.
+const MOST_LISTED_SIZES: usize = 8;
+/// An offer of larger teams that cannot try every size tries this many.
+const OFFERED_SIZES: u64 = 4;
+
+/// The result of a search, with what its scenario adds to the answer.
+#[derive(Clone, Copy)]
+pub(super) struct OptimalWords<'a> {
+    pub(super) result: &'a OptimalResult,
+    pub(super) larger_teams: Option<LargerTeams>,
+    /// False if the tokens or dollars rest only on defaults.
+    pub(super) quotes_spending: bool,
+    /// True if another line names the only architecture.
+    pub(super) omits_architecture: bool,
+}
+
+impl OptimalWords<'_> {
+    pub(super) fn answer(self) -> Vec<String> {
+        let mut lines = self
+            .advice()
+            .unwrap_or_else(|| [why_no_advice(self.result, "team")].into_iter().chain(self.closest_team()).collect());
+        lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger)));
+        lines
+    }
+
+    /// Returns the advice, the range of its times and the reason for it; `None` if no team is advised.
+    fn advice(self) -> Option<Vec<String>> {
+        let result = self.result;
+        let (_, team) = result.advised()?;
+        let figures = result.outcome(team)?;
+
+        // Ties and the certainty of the decision apply only to a search for the shortest time.
+        let is_only_about_time = result.question.objective == Objective::Time && result.question.deadline.is_none();
+        let decision = if is_only_about_time { result.decision() } else { None };
+        let ties = match &decision {
+            Some(decision) if team.agents > 1 => {
+                outcome::ties_clause(&decision.ties, |index| short_organisation(result, &result.teams[index]))
+            }
+            _ => String::new(),
+        };
+
+        let (_, time) = figures.judged();
+        let average = if time.sd > 0.0 { " on average" } else { "" };
+        let mut lines = vec![format!("Use {}: {}{average}{ties}.", self.name(team), self.figures(&figures))];
+        // The range is about whole runs, so it does not go with the figures of one task.
+        if figures.request_spend.is_none() && time.sd > 0.0 {
+            let mut times = figures;
+            times.cost = None;
+            lines.push(outcome::range(&times));
+        }
+        if self.organisation(team).is_empty() {
+            lines = vec![lines.join(" ")];
+        }
+
+        lines.push(self.reason());
+        let outcomes: Vec<_> = result.teams.iter().filter_map(|team| result.outcome(team)).collect();
+        lines.extend(outcome::correction_note(outcomes.iter()));
+
+        let has_run_out = result.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut);
+        if has_run_out || decision.is_some_and(|decision| !decision.is_settled) {
+            lines.push("The limit on runs was reached before the best team was certain (raise --max-reps).".to_owned());
+        }
+        Some(lines)
+    }
+
+    fn figures(self, team: &TeamOutcome) -> String {
+        if self.quotes_spending { outcome::figures(team) } else { outcome::time_and_quality(team, "") }
+    }
+
+    fn name(self, team: &CandidateTeam) -> String {
+        team_names::in_words(team.agents, &self.organisation(team))
+    }
+
+    /// Returns an empty name for a plain single agent, and for an architecture that is named elsewhere.
+    fn organisation(self, team: &CandidateTeam) -> String {
+        let matters = team.agents > 1 || team.mix.is_some() || single_agent_needs_name(self.result, team);
+        if matters && !self.omits_architecture { short_organisation(self.result, team) } else { String::new() }
+    }
+
+    /// Explains why the advised team was chosen.
+    fn reason(self) -> String {
+        let result = self.result;
+        let question = &result.question;
+        let choice = result.rule_choice();
+        let reason = match (choice, question.deadline) {
+            (None, _) => {
+                // The objective is cost or quality alone, so the usual rule of advice does not apply.
+                let zone = number::percent_of(question.indifference_zone);
+                let which = if question.objective == Objective::Cost { "fastest" } else { "smallest" };
+                format!("It is the {which} team within {zone} of the best {}.", question.objective.name())
+            }
+            (Some(_), Some(deadline)) if question.objective == Objective::Time => {
+                return match response_goal(result) {
+                    Some(goal) => format!("It is the cheapest team that answers {goal} of their arrival."),
+                    None => format!(
+                        "It is the cheapest team that was shown to finish within {} in at least {} of runs.",
+                        number::seconds(deadline),
+                        number::percent_of(question.on_time)
+                    ),
+                };
+            }
+            (Some(choice), _) => {
+                let mut goal = AdviceGoal::default();
+                let puts_price_on_time = question.objective == Objective::CostWithTime;
+                goal.value_of_hour = puts_price_on_time.then_some(SECONDS_PER_HOUR * question.pays.second());
+                advice::reason_with_rival(&goal, &choice, &|index| self.team_with_figures(&result.teams[index]))
+            }
+        };
+
+        match limits(result) {
+            Some(limits) => format!("{reason} Only teams that meet {limits} count."),
+            None => reason,
+        }
+    }
+
+    fn team_with_figures(self, team: &CandidateTeam) -> String {
+        let figures = self.result.outcome(team).map(|outcome| self.figures(&outcome)).unwrap_or_default();
+        format!("{}: {figures}", team_names::in_short(team.agents, &self.organisation(team)))
+    }
+
+    /// Names the team that misses the limits by least.
+    fn closest_team(self) -> Option<String> {
+        let result = self.result;
+        let team = result.team(result.closest_team()?)?;
+        let name = self.name(team);
+        if team.standing == TeamStanding::Dear {
+            let which = if result.question.deadline.is_some() { " that is on time" } else { "" };
+            let amount = cost(team.runs.figure(Objective::Cost)?.mean, result.has_prices);
+            return Some(format!("The cheapest team{which} is {name}, at {amount} a run."));
+        }
+
+        let share = team.on_time?;
+        let [estimate, low, high] = [share.estimate(), share.low, share.high].map(number::percent_of);
+        let unit = if result.response_limit().is_some() { "tasks" } else { "runs" };
+        let figure = if runs_to_be_sure(result).is_some() {
+            format!("{estimate} of {unit} are on time (95 % interval {low} to {high})")
+        } else if result.response_limit().is_some() {
+            format!("{estimate} of {unit} are on time")
+        } else {
+            let time = number::seconds(result.lateness(team));
+            format!("{} of its runs finish within {time}", number::percent_of(result.question.on_time))
+        };
+        Some(format!("The closest team is {name}: {figure}."))
+    }
+}
+
+/// Returns `95 % of tasks within 1m 00s`, if the question limits the response time.
+pub(super) fn response_goal(result: &OptimalResult) -> Option<String> {
+    let limit = number::seconds(result.response_limit()?);
+    Some(format!("{} of tasks within {limit}", number::percent_of(result.question.on_time)))
+}
+
+/// Returns `the deadline of 10m 00s and the budget of $2.00`; `None` without limits.
+fn limits(result: &OptimalResult) -> Option<String> {
+    let question = &result.question;
+    let deadline = match response_goal(result) {
+        Some(goal) => Some(format!("the goal of {goal}")),
+        None => question.deadline.map(|deadline| format!("the deadline of {}", number::seconds(deadline))),
+    };
+    let budget = question.budget.map(|budget| format!("the budget of {}", cost(budget, result.has_prices)));
+    let limits: Vec<String> = deadline.into_iter().chain(budget).collect();
+    (!limits.is_empty()).then(|| listed(&limits))
+}
+
+/// Returns true if a single agent differs from a plain one, for example because it reviews its own work.
+fn single_agent_needs_name(result: &OptimalResult, agent: &CandidateTeam) -> bool {
+    let single_agents = result.teams.iter().filter(|team| team.agents == 1);
+    let original = result.original(agent);
+    advice::needs_name(
+        single_agents.map(|team| (team.architecture.as_str(), std::ptr::eq(result.original(team), original))),
+    )
+}
+
+/// Explains why nothing is advised, and which sizes were tried. `what` is the noun for a candidate, such as `team`.
+pub(super) fn why_no_advice(result: &OptimalResult, what: &str) -> String {
+    let tried = sizes_tried(result);
+    let (Some(limits), Some(_)) = (limits(result), result.closest_team()) else {
+        return format!("No {what} completes 99 % of its runs. {tried}");
+    };
+    let Some(runs) = runs_to_be_sure(result) else { return format!("No {what} meets {limits}. {tried}") };
+
+    // Choosing among the teams takes a first stage of `FIRST` further replications, which must also fit under
+    // `--max-reps`. The suggested maximum is twice the runs, which leaves room for that stage.
+    let max_reps =
+        if runs + FIRST > result.question.most { format!(" --max-reps {}", 2 * runs) } else { String::new() };
+    format!("There are too few runs to be sure that a {what} meets {limits}; try --reps {runs}{max_reps}. {tried}")
+}
+
+/// Estimates how many replications would show that a team is within the limits, rounded up to a thousand.
+///
+/// Returns `None` if a team is already shown to be within the limits, or if the estimates of every team miss them.
+pub fn runs_to_be_sure(answer: &OptimalResult) -> Option<u64> {
+    if answer.best.is_some() {
+        return None;
+    }
+    let candidates =
+        answer.teams.iter().filter(|team| matches!(team.standing, TeamStanding::Late | TeamStanding::Dear));
+    let fewest_runs = candidates.filter_map(|team| team.runs_needed(&answer.question)).reduce(f64::min)?;
+    Some((fewest_runs / REPLICATION_STEP as f64).ceil() as u64 * REPLICATION_STEP)
+}
+
+fn sizes(result: &OptimalResult) -> Vec<u64> {
+    let mut sizes: Vec<u64> = result.teams.iter().map(|team| team.agents.into()).collect();
+    sizes.sort_unstable();
+    sizes.dedup();
+    sizes
+}
+
+/// Returns "All sizes from 1 to 54 were tried."
+pub(super) fn sizes_tried(result: &OptimalResult) -> String {
+    let sizes = sizes(result);
+    let is_consecutive = sizes.windows(2).all(|pair| pair[1] == pair[0] + 1);
+    let names: Vec<String> = sizes.into_iter().map(number::count).collect();
+    match &names[..] {
+        [only] => format!("Only size {only} was tried."),
+        [first, _, .., last] if is_consecutive => format!("All sizes from {first} to {last} were tried."),
+        [first, .., last] if names.len() > MOST_LISTED_SIZES => {
+            format!("{} sizes from {first} to {last} were tried.", names.len())
+        }
+        _ => format!("Sizes {} were tried.", listed(&names)),
+    }
+}
+
+fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String {
+    match larger {
+        LargerTeams::MayBeBetter { offer, is_largest_advised } => {
+            let opening = if is_largest_advised { "It is the largest size tried. " } else { "" };
+            let gain = if result.question.objective == Objective::Time { "faster" } else { "better" };
+            format!("{opening}Larger teams may be {gain}; try {}.", size_option(result, None, offer))
+        }
+        LargerTeams::MayBeOnTime { offer, needed: Some(needed) } => {
+            let agents = plural(number::count(needed), "agent");
+            format!("At least {agents} are needed; try {}.", size_option(result, Some(needed), offer))
+        }
+        LargerTeams::MayBeOnTime { offer, needed: None } => {
+            format!("Larger teams may be fast enough; try {}.", size_option(result, None, offer))
+        }
+        LargerTeams::TooSerial(seconds) => {
+            format!("The serial work alone takes {}, so no size is fast enough.", number::seconds(seconds))
+        }
+        LargerTeams::PathTooLong(seconds) => {
+            format!(
+                "The critical path, the longest chain of tasks, alone takes {}, so no size is fast enough.",
+                number::seconds(seconds)
+            )
+        }
+        LargerTeams::NoMoreTasks => {
+            "Larger teams are unlikely to help, because no more tasks can run at once.".to_owned()
+        }
+        LargerTeams::LevelledOff => {
+            "Larger teams are unlikely to help, because half the largest size is already about as fast.".to_owned()
+        }
+    }
+}
+
+/// Returns the option that extends the search to `offer` agents. It lists a few sizes if all would be too many teams.
+fn size_option(result: &OptimalResult, needed: Option<u64>, offer: u64) -> String {
+    let largest = sizes(result).pop().unwrap_or(1);
+    let variants = &result.question.variants;
+    // The number of mixes grows with the square of the size.
+    let has_mixes = variants.iter().any(|variant| variant.mix.is_some());
+    if has_mixes {
+        return format!("-n {largest},{offer}");
+    }
+    if offer.saturating_mul(variants.len() as u64) <= MOST_TEAMS as u64 {
+        return format!("--max-agents {offer}");
+    }
+
+    let first = needed.unwrap_or(largest).min(offer);
+    let mut sizes: Vec<String> =
+        (0..OFFERED_SIZES).map(|step| (first + (offer - first) * step / (OFFERED_SIZES - 1)).to_string()).collect();
+    sizes.dedup();
+    format!("-n {}", sizes.join(","))
+}

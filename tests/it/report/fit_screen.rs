@@ -1,0 +1,74 @@
+//! The screen of `fit`: an answer in words, bars, and statistics only under `-v`.
+
+use crate::support::binary::brooks;
+
+/// Returns a table of two runs at each size, 0.5 % either side of `seconds`.
+fn times(sizes: &[u32], seconds: fn(f64) -> f64) -> String {
+    let mut rows = vec!["threads,seconds".to_owned()];
+    for &size in sizes {
+        rows.extend([0.995, 1.005].map(|noise| format!("{size},{}", noise * seconds(size.into()))));
+    }
+    rows.join("\n") + "\n"
+}
+
+/// Peaks at sqrt(0.95 / 0.0095) = 10 threads, which take 600 * 2.305 / 10 = 138 seconds.
+fn gunther(n: f64) -> f64 {
+    600.0 * (1.0 + 0.05 * (n - 1.0) + 0.0095 * n * (n - 1.0)) / n
+}
+
+fn amdahl(n: f64) -> f64 {
+    600.0 * (0.2 + 0.8 / n)
+}
+
+fn screen(table: &str, options: &str) -> String {
+    brooks(format!("fit - --resamples 20 {options}").trim()).stdin(table.as_bytes()).run().done()
+}
+
+#[test]
+fn fit_names_the_peak_with_the_noun_of_the_table() {
+    let text = screen(&times(&[1, 2, 4, 8, 16, 32], gunther), "");
+
+    assert!(text.starts_with("The measurements follow Gunther's law"), "{text}");
+    for part in ["138 seconds for 10 threads, 4.3 times", "8 is fastest", "σ = 0.05 [", "κ = 0.0095 ["] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    assert!(!text.contains("agent"), "{text}");
+}
+
+#[test]
+fn bars_are_proportional_to_the_speedup() {
+    let text = screen(&times(&[1, 2, 4, 8, 16], amdahl), "");
+
+    let bars: Vec<usize> = text.lines().map(|line| line.matches('█').count()).filter(|&cells| cells > 0).collect();
+    assert_eq!(bars, [6, 10, 15, 20, 24], "{text}");
+}
+
+#[test]
+fn statistics_appear_only_in_verbose_output() {
+    let table = times(&[1, 2, 4, 8, 16], amdahl);
+    let plain = screen(&table, "");
+    let verbose = screen(&table, "-v");
+
+    assert_eq!(plain.lines().next(), verbose.lines().next());
+    for term in ["AICc", "RSS", "F(1, ", "Karp-Flatt"] {
+        assert!(verbose.contains(term) && !plain.contains(term), "{term}: {plain}{verbose}");
+    }
+}
+
+#[test]
+fn answer_carries_its_doubt() {
+    for (sizes, opening) in [(&[1, 4, 8, 16][..], "probably follow"), (&[1, 4, 16], "may follow")] {
+        let text = screen(&times(sizes, amdahl), "");
+        assert!(text.starts_with(&format!("The measurements {opening} Amdahl's law")), "{text}");
+        assert!(text.lines().any(|line| line.starts_with("Doubt ") && line.contains("sizes")), "{text}");
+    }
+}
+
+#[test]
+fn long_table_is_thinned_but_keeps_the_fastest_size() {
+    let sizes: Vec<u32> = (1..=60).collect();
+    let text = screen(&times(&sizes, gunther), "");
+
+    assert!(text.contains("12 of 60 sizes"), "{text}");
+    assert!(text.lines().any(|line| line.trim_start().starts_with("10 ") && line.contains('█')), "{text}");
+}
