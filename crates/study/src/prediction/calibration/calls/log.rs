@@ -112,7 +112,7 @@ impl CallLog {
             }
         }
 
-        if kind == RunKind::Request {
+        if kind == RunKind::Request && self.pool.is_none() {
             let request = RequestRecord::of(trace);
             let seconds = (is_timed || request.failed).then(|| request.seconds());
             runs.requests.push(Attempt { start: origin, seconds, has_failed: request.failed, tokens: None });
