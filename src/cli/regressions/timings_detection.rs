@@ -82,7 +82,7 @@ pub(super) fn note_on_other_reading(path: &str, flags: &RecordingFlags) -> Optio
     Some(Note::warning("timings", text).with_key("--x"))
 }
 
-/// Says how to write or to name a table of timings, if an input of no known kind may be meant as one.
+/// Like [`with_advice_on_table`], and says how to name the columns of a table whose titles are unknown.
 pub(super) fn with_hint_on_columns(path: &str, failure: Failure) -> Failure {
     match failure {
         Failure::Problems(problems) if has_no_plan_format(&problems) && is_delimited(path) => {
@@ -106,6 +106,9 @@ pub(super) fn with_advice_on_table(path: &str, failure: Failure) -> Failure {
         Failure::Problems(_) | Failure::Refused(_) | Failure::Usage(_) if has_results(Path::new(path), MAX_DEPTH) => {
             folder_error(path)
         }
+        Failure::Problems(problems) if has_no_plan_format(&problems) && Path::new(path).is_dir() => problems
+            .with_details("if it holds the results of a benchmark, pass one file with all sizes".to_owned())
+            .into(),
         other => other,
     }
 }

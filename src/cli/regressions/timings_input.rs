@@ -128,11 +128,15 @@ pub(super) fn read_like(
     }
 
     let mut incomplete = None;
+    let mut with_other_columns = None;
     let mut failure = refusal(&file, format!("the table does not give {} by {}", columns.y, columns.x), &expected);
     for wanted in [inferred, named, with_kind, grouped] {
         let mut runs = match RunTable::read(&file, &wanted, Titles::Recorded) {
             Ok(runs) if recorded.has_columns_of(&runs) && !runs.is_amount => runs,
-            Ok(_) => continue,
+            Ok(runs) => {
+                with_other_columns = Some(runs);
+                continue;
+            }
             Err(unread) => {
                 let advice = format!(
                     "the baseline has {} by {}; to check other columns, record it again: {record}",
@@ -149,7 +153,11 @@ pub(super) fn read_like(
             }
         }
 
-        let table = MatchedTable::new(recorded, &runs).map_err(|reason| refusal(&file, describe(reason), &expected))?;
+        let mut table =
+            MatchedTable::new(recorded, &runs).map_err(|reason| refusal(&file, describe(reason), &expected))?;
+        if let Some(whole) = &with_other_columns {
+            table.add_new_columns(recorded, whole);
+        }
         let input = TimingsInput { table, notes: notes_on(&runs) };
         if input.table.is_complete() || !input.table.unrecorded_columns.is_empty() {
             return Ok(input);

@@ -147,7 +147,9 @@ impl<'a> CurveWords<'a> {
                 curve.level.map(|level| describe_level(curve.kind, level)).unwrap_or_default()
             }
             TimingFinding::MissingRuns if self.comparison.lacks_recorded_times => NO_RECORDED_TIMES.to_owned(),
-            TimingFinding::MissingRuns if curve.sizes.is_empty() => "the recorded curve has no finished run".to_owned(),
+            TimingFinding::MissingRuns if curve.sizes.is_empty() => {
+                "no finished run matches the recorded curve".to_owned()
+            }
             TimingFinding::MissingRuns => {
                 let sizes = curve.missing_sizes.iter().map(|size| self.size_name(*size));
                 format!("the table has no finished run at {}", short_list(sizes))
@@ -373,7 +375,10 @@ pub(crate) fn lost_speedups(comparison: &TimingComparison) -> Vec<String> {
     let curves = comparison.curves.iter().filter(|curve| curve.is_faster_with_less_speedup());
     let warnings = curves.map(|curve| {
         let speedups = CurveWords::new(comparison, curve, false).speedups();
-        format!("{speedups}{}; --allow-better accepts that because every size is faster, as it would also be on a faster machine", in_brackets(&curve.name))
+        format!(
+            "{speedups}{}. This passes because every size is faster, but a faster machine could explain that too",
+            in_brackets(&curve.name)
+        )
     });
     first_few(warnings, MOST_NAMED)
 }

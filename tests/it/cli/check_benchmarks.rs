@@ -167,3 +167,20 @@ fn results_that_are_not_one_table_get_advice() {
         run(&folder, &format!("{command} results")).fails(2, "one file");
     }
 }
+
+#[test]
+fn edited_command_is_compared_and_named() {
+    let edited = hyperfine(halved, |_| 0).replace("./job", "./job --fast");
+
+    let screen = run(&rewritten("t.json", &hyperfine(perfect, |_| 0), &edited), "check").exits(1).stdout;
+
+    assert!(screen.contains("./job --fast -j {n}"), "{screen}");
+}
+
+#[test]
+fn new_column_of_a_wide_table_is_listed_as_not_checked() {
+    let before = "threads,redis_ms,valkey_ms\n1,80,90\n2,40,45\n4,20,23\n8,10,12\n";
+    let now = "threads,redis_ms,valkey_ms,draft_ms\n1,81,91,70\n2,40,45,35\n4,20,23,18\n8,10,12,9\n";
+
+    assert!(run(&rewritten("t.csv", before, now), "check").done().contains("not checked: column draft_ms"));
+}

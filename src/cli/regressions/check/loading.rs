@@ -113,11 +113,14 @@ fn is_baseline_file(command: &CheckCommand, target: &str) -> bool {
 /// importer options, the target is taken to be a recording.
 fn is_input(command: &CheckCommand, target: &str) -> bool {
     let has_importer_options = !command.flags.to_stored().is_empty();
-    if InputKind::of(target) == InputKind::Recording || has_importer_options {
+    if InputKind::of(target) == InputKind::Recording
+        || has_importer_options
+        || timings_baseline(command, target).is_some()
+    {
         return true;
     }
     let Ok(input) = Input::open(target, ReadOptions::default()) else {
-        return timings_baseline(command, target).is_some() || is_table(target, &command.flags);
+        return is_table(target, &command.flags);
     };
     input.recording.is_some() || !input.file.task_names().is_empty()
 }
@@ -248,7 +251,7 @@ fn prepare_job(
     {
         let table = ScenarioSource { scenario: source.scenario, ..ScenarioSource::default() };
         let message = format!("holds no times, because the table in {} was recorded as a plan", table.scenario);
-        let expected = format!("a new baseline: {}", record_command(&table, Some(path), None, None));
+        let expected = format!("a new baseline: {} --replace", record_command(&table, Some(path), None, None));
         return Err(baseline_error("baseline-version", path, message, expected));
     }
 

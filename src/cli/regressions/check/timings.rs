@@ -13,7 +13,7 @@ use crate::experiment::baseline::timings::{
     CurveTimings, MatchedTable, TimingComparison, TimingFinding, TimingTable, TimingTolerances,
 };
 use crate::experiment::baseline::{Overall, Settings};
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::report::check::CheckedScenario;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::timings as words;
@@ -94,6 +94,14 @@ impl TimingsJob {
         }
         result.omissions.extend(words::describe_unchecked(&unchecked).map(|text| (Overall::Pass, text)));
 
+        for [before, now] in &self.now.table.edited_labels {
+            result.notes.push(format!(
+                "{}: \"{}\" is compared with the recorded \"{}\"",
+                self.name,
+                one_line(now),
+                one_line(before)
+            ));
+        }
         self.annotate_failures(&comparison, &mut result);
         if command.allow_better {
             for warning in words::lost_speedups(&comparison) {
@@ -105,6 +113,8 @@ impl TimingsJob {
         match comparison.overall(command.allow_better, strict) {
             Overall::Pass => self.add_cautions(&comparison, &mut result),
             Overall::Inconclusive => result.warn(format!("{}: {}", self.name, self.advice_on_doubt(&comparison))),
+            // A table without finished runs cannot be recorded.
+            Overall::Fail if comparison.curves.iter().all(|curve| curve.sizes.is_empty()) => {}
             Overall::Fail => {
                 result
                     .advice

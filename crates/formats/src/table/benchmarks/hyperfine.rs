@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 
 use crate::table::benchmarks::timed_runs::{Benchmark, TimedRuns};
 use crate::table::cells::MAX_CELL_TEXT;
-use crate::table::json::{at, list, text, value_of};
+use crate::table::json::{as_number, at, list, text, value_of};
 use crate::table::source::SourceFile;
 use crate::table::survey::Survey;
 use crate::table::unit_column;
@@ -57,7 +57,7 @@ pub(in crate::table) fn runs(file: &SourceFile) -> Option<TimedRuns> {
 
 fn benchmark(result: &Value) -> Option<Benchmark> {
     let runs = runs_of_version_1(result).or_else(|| runs_of_version_2(result))?;
-    let finished = runs.iter().filter(|run| run.exit_code.is_none_or(|code| code.as_i64() == Some(0)));
+    let finished = runs.iter().filter(|run| run.exit_code.is_none_or(|code| as_number(code) == Some(0.0)));
     let times: Vec<Value> = finished.map(|run| run.seconds.clone()).collect();
 
     // Version 1 writes a command's name in place of the command.
@@ -105,7 +105,7 @@ fn runs_of_version_2(result: &Value) -> Option<Vec<Run<'_>>> {
 fn wall_seconds(metrics: &Value, figure: &str) -> Option<Value> {
     let time = metrics.get("time_wall_clock")?;
     let unit = text(time, "unit").map_or(Some(1.0), unit_column::seconds)?;
-    Some(time.get(figure)?.as_f64().map(|number| number * unit).into())
+    Some(as_number(time.get(figure)?).map(|number| number * unit).into())
 }
 
 /// Returns true for a JSON object with the key `results` near its start. This saves parsing other files.

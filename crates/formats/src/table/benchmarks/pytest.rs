@@ -11,7 +11,7 @@ use crate::table::source::SourceFile;
 /// The column of the names of the tests.
 pub(in crate::table) const TEST: &str = "test";
 /// A fast test has many thousands of rounds. They are averaged in at most this many batches, to keep baselines small.
-const MAX_RUNS: usize = 200;
+const MAX_RUNS: usize = 50;
 
 /// Returns the rounds of each test, or `None` for other files.
 pub(in crate::table) fn runs(file: &SourceFile) -> Option<TimedRuns> {

@@ -7,7 +7,11 @@ use super::table::{TimedCurve, TimingTable};
 use crate::table::column_identity::{is_same_measure, setting_key};
 use crate::table::measurements::runs::{CurveRuns, RunTable};
 
+/// The labels that say what was measured.
+const SUBJECTS: [&str; 5] = ["architecture", "benchmark", "command", "name", "test"];
+
 /// The present table in the terms of the recorded one.
+#[derive(Default)]
 pub struct MatchedTable {
     /// The present version of each recorded curve, if there is exactly one.
     pub(super) curves: Vec<Option<MatchedCurve>>,
@@ -15,6 +19,8 @@ pub struct MatchedTable {
     pub(super) new_curves: Vec<TimedCurve>,
     /// The columns that now divide a recorded curve, if the baseline does not say which part it has recorded.
     pub unrecorded_columns: Vec<String>,
+    /// The recorded and the present command or name, if the only curve has been renamed.
+    pub edited_labels: Vec<[String; 2]>,
 }
 
 pub(super) struct MatchedCurve {
@@ -71,6 +77,9 @@ impl MatchedTable {
                         failed_requests_at,
                     });
                     is_new[index] = false;
+                    if before.curves.len() == 1 {
+                        matched.edited_labels = edited_labels(recorded, curve);
+                    }
                 }
                 _ => matched.unrecorded_columns.clone_from(&added_columns),
             }
@@ -84,7 +93,7 @@ impl MatchedTable {
     /// Returns a table that has none of the recorded curves.
     pub fn without_runs(before: &TimingTable) -> MatchedTable {
         let curves = before.curves.iter().map(|_| None).collect();
-        MatchedTable { curves, new_curves: Vec::new(), unrecorded_columns: Vec::new() }
+        MatchedTable { curves, ..MatchedTable::default() }
     }
 
     /// Returns the recorded table itself.
@@ -93,7 +102,16 @@ impl MatchedTable {
             .curves
             .iter()
             .map(|curve| Some(MatchedCurve { runs: curve.clone(), failed_requests_at: Vec::new() }));
-        MatchedTable { curves: curves.collect(), new_curves: Vec::new(), unrecorded_columns: Vec::new() }
+        MatchedTable { curves: curves.collect(), ..MatchedTable::default() }
+    }
+
+    /// Lists the columns that a table with one column per curve has gained. `whole` was read with all its columns.
+    pub fn add_new_columns(&mut self, before: &TimingTable, whole: &RunTable) {
+        let (recorded, added): (Vec<&CurveRuns>, Vec<&CurveRuns>) =
+            whole.curves.iter().partition(|curve| before.curves.iter().any(|old| old.name == curve.name));
+        if self.new_curves.is_empty() && recorded.len() == before.curves.len() {
+            self.new_curves = added.into_iter().map(TimedCurve::new).collect();
+        }
     }
 
     /// Returns true if every recorded curve was found.
@@ -118,6 +136,12 @@ fn has_recorded_labels(curve: &CurveRuns, recorded: &TimedCurve, columns: &[Stri
         let key = setting_key(title);
         labels.get(&key).is_none_or(|label| curve.labels.get(&key) == Some(label))
     })
+}
+
+fn edited_labels(recorded: &TimedCurve, now: &CurveRuns) -> Vec<[String; 2]> {
+    let Some(labels) = &recorded.labels else { return Vec::new() };
+    let pairs = SUBJECTS.iter().filter_map(|key| Some([labels.get(*key)?.clone(), now.labels.get(*key)?.clone()]));
+    pairs.filter(|[before, present]| before != present).collect()
 }
 
 /// The only curve of a table has no name, so it is named by the recorded columns `by`.
