@@ -641,7 +641,8 @@ fn reconcile_with_selection(workflow: &mut WorkflowSweep, result: &OptimalResult
     if is_default_question(&result.question) && !advised_size_fails {
         return true;
     }
-    workflow.choose(result.teams[selected_index].agents, concurrency::reason(result))
+    let terms = Terms::of_workflow(workflow.pool().is_some());
+    workflow.choose(result.teams[selected_index].agents, concurrency::reason(result, terms))
 }
 
 /// Returns true if a team of this size completes its runs too rarely.

@@ -2,7 +2,6 @@
 //! of steps that may run at once.
 
 use crate::engine::SECONDS_PER_HOUR;
-use crate::experiment::advice::TimeMetric;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
 use crate::report::listed;
 use crate::report::render::number;
@@ -12,8 +11,6 @@ use crate::report::selection::optimal_answer::why_no_advice;
 use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::Terms;
-
-const TERMS: Terms = Terms { is_workflow: true, is_pool: false, time: TimeMetric::Makespan };
 
 /// Returns the settings of a candidate, if they differ between candidates.
 fn variant(answer: &OptimalResult, team: &CandidateTeam) -> String {
@@ -25,20 +22,21 @@ pub(super) fn verdict(
     answer: &OptimalResult,
     advised: Option<&CandidateTeam>,
     condition: Option<String>,
+    terms: Terms,
 ) -> Vec<String> {
     if let Some(team) = advised
         && let Some(figures) = answer.outcome(team)
     {
-        let name = TERMS.in_words(team.agents, &variant(answer, team));
+        let name = terms.in_words(team.agents, &variant(answer, team));
         let opening = condition.map_or("Use".to_owned(), |condition| format!("{condition}, the best is"));
-        return vec![format!("{opening} {name}: {}.", outcome::figures(&figures)), reason(answer)];
+        return vec![format!("{opening} {name}: {}.", outcome::figures(&figures)), reason(answer, terms)];
     }
 
-    let mut lines = vec![why_no_advice(answer, "concurrency")];
+    let mut lines = vec![why_no_advice(answer, terms.candidate())];
     let misses_deadline_or_budget =
         answer.teams.iter().any(|team| matches!(team.standing, TeamStanding::Late | TeamStanding::Dear));
     if misses_deadline_or_budget {
-        lines.extend(closest_to_deadline(answer));
+        lines.extend(closest_to_deadline(answer, terms));
     } else {
         lines.push(incomplete_runs_hint(answer));
     }
@@ -56,13 +54,13 @@ fn incomplete_runs_hint(answer: &OptimalResult) -> String {
 }
 
 /// Names the concurrency that comes closest to the deadline; `None` without a deadline.
-fn closest_to_deadline(answer: &OptimalResult) -> Option<String> {
+fn closest_to_deadline(answer: &OptimalResult, terms: Terms) -> Option<String> {
     let has_deadline = answer.question.deadline.is_some();
     if !has_deadline {
         return None;
     }
     let team = closest_to_being_on_time(answer)?;
-    let name = TERMS.in_words(team.agents, &variant(answer, team));
+    let name = terms.in_words(team.agents, &variant(answer, team));
     let on_time = answer.question.on_time;
     let time = team.runs.quantile(Objective::Time, on_time);
     Some(format!("The closest is {name}: up to {} in {} of runs.", number::seconds(time), number::percent_of(on_time)))
@@ -70,7 +68,7 @@ fn closest_to_deadline(answer: &OptimalResult) -> Option<String> {
 
 /// Suggests a higher concurrency if every concurrency tried is late and the workflow could use more. `widest` is the
 /// largest number of steps that can run at once.
-pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize) -> Option<String> {
+pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize, terms: Terms) -> Option<String> {
     let highest = answer.teams.iter().map(|team| team.agents).max()?;
     let time = closest_to_being_on_time(answer)?.runs.quantile(Objective::Time, answer.question.on_time);
     let deadline = answer.question.deadline?;
@@ -78,13 +76,14 @@ pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize) -> 
     if !are_all_late || widest <= highest as usize {
         return None;
     }
+    let (size, steps) = (terms.candidate(), if terms.is_pool { "tasks" } else { "steps" });
     Some(format!(
-        "No concurrency above {highest} was tried, but up to {widest} steps can run at once; try -n {highest},{widest}."
+        "No {size} above {highest} was tried, but up to {widest} {steps} can run at once; try -n {highest},{widest}."
     ))
 }
 
 /// Explains by which goal and limits the concurrency was chosen.
-pub(crate) fn reason(answer: &OptimalResult) -> String {
+pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
     let question = &answer.question;
     let goal = match question.objective {
         Objective::Time if question.deadline.is_none() => "the shortest time".to_owned(),
@@ -106,12 +105,16 @@ pub(crate) fn reason(answer: &OptimalResult) -> String {
     }
     let within = if limits.is_empty() { String::new() } else { format!(" within {}", listed(&limits)) };
 
-    let tie_breaker = if question.objective == Objective::Cost { "fastest" } else { "lowest concurrency" };
+    let tie_breaker = if question.objective == Objective::Cost {
+        "fastest".to_owned()
+    } else {
+        format!("lowest {}", terms.candidate())
+    };
     format!("It was chosen for {goal}{within}. Of equally good ones, it is the {tie_breaker}.")
 }
 
 /// Builds a table of the candidates, evenly thinned out to `max_rows`. The advised candidate is always kept.
-pub(super) fn table(answer: &OptimalResult, advised: Option<usize>, max_rows: usize) -> Table {
+pub(super) fn table(answer: &OptimalResult, advised: Option<usize>, max_rows: usize, terms: Terms) -> Table {
     let extra_columns = [Column::number("completed", "completed"), Column::number("on_time", "on time")];
     let mut table = Table::new([outcome::columns(), extra_columns.to_vec()].concat());
     table.set_title("team", "");
@@ -121,7 +124,7 @@ pub(super) fn table(answer: &OptimalResult, advised: Option<usize>, max_rows: us
         if index % stride != 0 && advised != Some(index) {
             continue;
         }
-        let name = TERMS.in_short(team.agents, &variant(answer, team));
+        let name = terms.in_short(team.agents, &variant(answer, team));
         let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
         let completed = team.runs.row().map(|row| row.completed as f64 / row.runs as f64);
         cells.push(Cell::shown(completed, number::percent_of));

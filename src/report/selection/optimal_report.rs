@@ -79,10 +79,10 @@ impl OptimalReport {
 
     /// Returns the advice on the concurrency of a workflow, and a hint if a higher one is worth trying.
     fn concurrency_advice(&self) -> Vec<String> {
-        let mut lines = concurrency::verdict(&self.result, self.team(), self.workflow.condition());
+        let mut lines = concurrency::verdict(&self.result, self.team(), self.workflow.condition(), self.terms);
         if let Some(advice) = &self.workflow.advice {
             let max_parallel_steps = advice.report.answer.widest;
-            lines.extend(concurrency::higher_concurrency_hint(&self.result, max_parallel_steps));
+            lines.extend(concurrency::higher_concurrency_hint(&self.result, max_parallel_steps, self.terms));
         }
         lines
     }
@@ -106,7 +106,7 @@ impl OptimalReport {
 
     fn add_teams(&self, document: &mut Document, is_detailed: bool) {
         let table = if self.terms.is_workflow {
-            concurrency::table(&self.result, self.advised, if is_detailed { usize::MAX } else { MOST_ROWS })
+            concurrency::table(&self.result, self.advised, if is_detailed { usize::MAX } else { MOST_ROWS }, self.terms)
         } else {
             optimal_table::summary_with(&self.result, self.advised, self.shows_tokens())
         };
@@ -160,7 +160,7 @@ impl Report for OptimalReport {
             return workflow.document(detail);
         }
 
-        let subject = if self.terms.is_workflow { "concurrency" } else { "team" };
+        let subject = self.terms.candidate();
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {

@@ -14,6 +14,10 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
+    pub(crate) fn of_workflow(is_pool: bool) -> Terms {
+        Terms { is_workflow: true, is_pool, time: TimeMetric::Makespan }
+    }
+
     pub(crate) fn of(focus: &Focus) -> Terms {
         Terms { is_workflow: focus.subject.is_workflow(), is_pool: focus.subject.is_pool(), time: focus.time() }
     }
@@ -26,6 +30,17 @@ impl Terms {
             "concurrency"
         } else {
             "agents"
+        }
+    }
+
+    /// Returns the noun for one of the candidates that are compared.
+    pub(in crate::report) fn candidate(self) -> &'static str {
+        if self.is_pool {
+            "number of workers"
+        } else if self.is_workflow {
+            "concurrency"
+        } else {
+            "team"
         }
     }
 

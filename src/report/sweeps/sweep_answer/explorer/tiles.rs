@@ -189,7 +189,8 @@ impl Builder<'_> {
     }
 
     fn size_name(&self) -> &'static str {
-        if self.view().terms().is_workflow { "concurrency" } else { "team size" }
+        let terms = self.view().terms();
+        if terms.is_workflow { terms.candidate() } else { "team size" }
     }
 
     fn size_layer(&self, rows: &[Option<usize>]) -> (Layer, Vec<Tile>) {
