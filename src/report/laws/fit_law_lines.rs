@@ -69,7 +69,9 @@ fn label(law: &'static str) -> &'static str {
 /// Returns "It fits every size within 2 %, and peaks at 10 to 11 agents."
 fn closeness(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> String {
     let factor = Miss::largest(fit, &study.sample.points).map_or(1.0, |miss| miss.factor);
-    let fits = format!("It fits every size within {}", at_most(factor - 1.0));
+    let miss = at_most(factor - 1.0);
+    let fits =
+        if factor > FAR_MISS { format!("It is up to {miss} off") } else { format!("It fits every size within {miss}") };
     let Some(peak) = fit.peak().and(study.peak) else { return format!("{fits}.") };
 
     if peak.high.is_finite() {
@@ -94,6 +96,9 @@ fn parameters(curve: &CurveView<'_>, fitted: &Fitted, words: &VerdictWords<'_>) 
         }
         "saturation" if undetermined_knee(study, fit).is_some() => {
             vec!["Too few smaller sizes were measured to tell where the ceiling starts.".to_owned()]
+        }
+        "saturation" if estimate_of(fit, "p") > 1.0 - MIN_SERIAL_SHARE => {
+            vec!["Below the ceiling, the speedup is linear.".to_owned()]
         }
         "amdahl" | "gustafson" | "saturation" => {
             let scope = if fit.law.name == "saturation" { "Below the ceiling, the" } else { "The" };

@@ -31,7 +31,7 @@ impl VerdictWords<'_> {
         let mut lines = vec![labelled(curve.label, &self.shape(curve))];
         if let Some(peak) = self.predicted_peak(curve.study, y) {
             lines.push(format!("{peak} {}.", fastest_size(curve)));
-        } else if curve.study.has_notable_gain() {
+        } else if curve.study.has_notable_gain() && curve.study.superlinear().is_empty() {
             let gain = self.gain(curve.study, curve.gain(), curve.baseline_size());
             lines.push(format!("{}: {gain}.", fastest_size(curve)));
         }

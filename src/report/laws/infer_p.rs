@@ -186,7 +186,7 @@ impl Report for TwoSizes<'_> {
         document.wrapped_headline([
             format!("The speedup at {size} is {speedup}. Two sizes are too few to single out a law."),
             format!(
-                "If Amdahl's law holds, {} of the work is serial (p = {:.3}).",
+                "If Amdahl's law holds, {} of the work is serial, so the parallel share is p = {:.3}.",
                 number::percent(serial),
                 1.0 - serial
             ),

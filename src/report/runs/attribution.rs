@@ -41,7 +41,8 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let is_conclusive = is_single_run || excludes_zero;
     let is_always_equal = difference.estimate == 0.0 && (difference.half_width == 0.0 || is_conclusive);
     if is_always_equal {
-        return vec![format!("{first} and {second} take the same time in every run.")];
+        let scope = if answer.completed == answer.runs { "" } else { " that finishes, but not all do" };
+        return vec![format!("{first} and {second} take the same time in every run{scope}.")];
     }
     if !is_conclusive {
         let [first_runs, second_runs] = answer.completed;
@@ -55,10 +56,15 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let [first_mean, second_mean] = answer.makespan.means;
     let (slower, faster) = if difference.estimate > 0.0 { (second, first) } else { (first, second) };
     let faster_mean = first_mean.min(second_mean);
-    let share = number::percent(difference.estimate.abs() / faster_mean);
+    let share = difference.estimate.abs() / faster_mean;
+    let relation = if share < 1.0 {
+        format!("{} more", number::percent(share))
+    } else {
+        format!("{} times as long", number::factor(1.0 + share))
+    };
     let [longer, shorter] = [first_mean.max(second_mean), faster_mean].map(number::seconds);
     let mut lines =
-        vec![format!("{slower} takes {time} longer than {faster}: {longer} against {shorter}, or {share} more.")];
+        vec![format!("{slower} takes {time} longer than {faster}: {longer} against {shorter}, or {relation}.")];
 
     let named_causes: Vec<String> = main_causes(answer)
         .iter()
@@ -90,7 +96,7 @@ fn main_causes(answer: &TimeAttribution) -> Vec<Cause> {
 pub fn method(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = answer.completed;
     let runs = if answer.is_paired {
-        format!("{} of each on the same random numbers", plural(first as u32, "run"))
+        format!("{} of each on the same random numbers", plural(answer.runs[0], "run"))
     } else {
         format!("{} and {} runs", number::count(first as u64), number::count(second as u64))
     };

@@ -144,11 +144,16 @@ fn is_slower_than_one_agent(row: &PointResult) -> bool {
     row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| loses_to_one_agent(speedup.high()))
 }
 
+/// Returns the size of the compared teams; `None` if their sizes differ. `solo` is one agent at any size.
+pub(super) fn common_size(comparison: &Comparison) -> Option<u32> {
+    let rows = comparison.entries.iter().map(|entry| &entry.row);
+    let size = rows.clone().map(|row| row.agents).max().unwrap_or(comparison.agents);
+    rows.filter(|row| row.architecture != "solo").all(|row| row.agents == size).then_some(size)
+}
+
 /// Names the size of the compared teams, or says that their sizes differ.
 pub(super) fn size_label(comparison: &Comparison, terms: Terms) -> String {
-    let size = comparison.entries.first().map_or(comparison.agents, |entry| entry.row.agents);
-    let is_mixed = comparison.entries.iter().any(|entry| entry.row.agents != size);
-    if is_mixed { "teams of different sizes".to_owned() } else { terms.in_short(size, "") }
+    common_size(comparison).map_or("teams of different sizes".to_owned(), |size| terms.in_short(size, ""))
 }
 
 /// Returns a phrase such as `1m 52s on average`, which names the metric unless it is the makespan. The phrase is empty

@@ -106,9 +106,7 @@ impl CompareReport {
     fn other_sizes_hint(&self) -> Option<String> {
         let sizes = self.swept_sizes.as_ref()?;
         let [only] = &self.comparisons[..] else { return None };
-        // The hint names `only.agents` as the compared size, which is wrong if no team has that size.
-        let has_team_of_that_size = only.entries.iter().any(|entry| entry.row.agents == only.agents);
-        if !has_team_of_that_size || sizes.len() < 2 {
+        if compare::common_size(only) != Some(only.agents) || sizes.len() < 2 {
             return None;
         }
 
@@ -147,6 +145,9 @@ impl CompareReport {
         }
         teams.add_extra_delays(&mut table);
 
+        if comparison.entries.iter().any(|entry| (1..entry.row.runs).contains(&entry.row.completed)) {
+            legend.push("The figures cover only finished runs.".to_owned());
+        }
         legend.extend(compare::remarks(comparison, self.terms()));
         document.table(table, TableFit::Wrap).table_note(&legend.join(" ")).gap();
     }

@@ -35,6 +35,9 @@ impl OptimalWords<'_> {
         let mut lines = self
             .advice()
             .unwrap_or_else(|| [why_no_advice(self.result, "team")].into_iter().chain(self.closest_team()).collect());
+        if self.result.best.is_none() && self.result.closest_team().is_none() {
+            lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
+        }
         lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger)));
         lines
     }
@@ -99,6 +102,7 @@ impl OptimalWords<'_> {
         let question = &result.question;
         let choice = result.rule_choice();
         let reason = match (choice, question.deadline) {
+            (_, None) if result.teams.len() == 1 => "No other team was tried.".to_owned(),
             (None, _) => {
                 // The objective is cost or quality alone, so the usual rule of advice does not apply.
                 let zone = number::percent_of(question.indifference_zone);
@@ -240,7 +244,8 @@ pub(super) fn sizes_tried(result: &OptimalResult) -> String {
 fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String {
     match larger {
         LargerTeams::MayBeBetter { offer, is_largest_advised } => {
-            let opening = if is_largest_advised { "It is the largest size tried. " } else { "" };
+            let opening =
+                if is_largest_advised && result.teams.len() > 1 { "It is the largest size tried. " } else { "" };
             let gain = if result.question.objective == Objective::Time { "faster" } else { "better" };
             format!("{opening}Larger teams may be {gain}; try {}.", size_option(result, None, offer))
         }

@@ -86,7 +86,7 @@ fn team_near_the_required_share_is_not_called_late() {
 
 #[test]
 fn compare_shows_the_paired_difference_and_its_cause() {
-    let text = brooks("compare - -a self_claim,lead_dynamic").stdin(PLAIN_JOB.as_bytes()).run().done();
+    let text = brooks("compare - -a solo,self_claim,lead_dynamic").stdin(PLAIN_JOB.as_bytes()).run().done();
 
     assert!(text.contains("Job: 8 tasks") && text.contains("with 4 agents"), "{text}");
     assert!(text.contains("slower by [95 %]") && text.contains("extra delay"), "{text}");
@@ -101,4 +101,10 @@ fn compare_and_diff_show_tokens_only_if_they_were_stated() {
             assert_eq!(text.contains(" tokens "), is_stated, "{text}");
         }
     }
+}
+
+#[test]
+fn diff_does_not_call_teams_equal_without_saying_that_one_stalls() {
+    let text = brooks("diff - -r 20 --between orphan_rate=0,orphan_rate=0.1").stdin(PLAIN_JOB.as_bytes()).run().done();
+    assert!(text.lines().next().is_some_and(|answer| answer.contains("not all do")), "{text}");
 }

@@ -228,7 +228,10 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
     let sizes = rows.iter().map(|&row| view.sweep.rows[row].agents);
     let smallest = sizes.clone().min();
     let largest = sizes.max();
-    let is_largest = largest == Some(agents) && smallest < Some(agents);
+    // In a comparison at one size, only `solo` is smaller.
+    let has_one_size =
+        view.is_comparison && view.findings.summary.verdicts.curves.iter().all(|curve| curve.points.len() == 1);
+    let is_largest = largest == Some(agents) && smallest < Some(agents) && !has_one_size;
     // Below two agents there is no smaller team to try, so the lower end is mentioned only from three agents on.
     let is_smallest = agents > 2 && smallest == Some(agents) && largest > Some(agents);
     let is_fastest = choice.fastest == choice.team;

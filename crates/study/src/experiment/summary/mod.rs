@@ -236,9 +236,10 @@ impl SweepSummary {
         self.study_verdicts_after(None);
     }
 
-    /// Ranks the causes of teams that all have the same size, and studies nothing else.
+    /// Ranks the causes of each team, if each was tried at one size only, and studies nothing else.
     pub fn rank_teams_of_one_size(&self, diagnosed: Option<(usize, &Diagnosis)>) {
-        if self.largest_team.is_some() || self.is_workflow || !self.follows_laws() {
+        let has_several_sizes = self.verdicts.curves.iter().any(|curve| curve.points.len() > 1);
+        if has_several_sizes || self.is_workflow || !self.follows_laws() {
             return;
         }
         for curve in &self.verdicts.curves {
