@@ -11,7 +11,7 @@ use crate::plan::has_no_plan_format;
 use crate::problem::{Note, Problem, Problems};
 use crate::table::inner_extension;
 use crate::table::load_test::is_load_test;
-use crate::table::measurements::runs::is_benchmark_export;
+use crate::table::measurements::runs::{has_columns_of_calls, is_benchmark_export};
 use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
 
 /// The number of entries of a folder that are searched for results.
@@ -67,8 +67,18 @@ fn is_delimited(path: &str) -> bool {
     matches!(inner_extension(path).as_str(), "csv" | "tsv") && may_be_table(path)
 }
 
+/// Returns true for a table of timings that passes for a log of calls only because its runs have time stamps.
+pub(super) fn is_stamped_table(path: &str, flags: &RecordingFlags) -> bool {
+    if !is_delimited(path) || !flags.to_stored().is_empty() {
+        return false;
+    }
+    table_file::read(Path::new(path)).is_ok_and(|file| {
+        !has_columns_of_calls(&file) && has_team_sizes(&file) && MeasuredTable::read(&file, &Columns::default()).is_ok()
+    })
+}
+
 /// Returns a note if a file that was read as a plan or a recording would also make a table of timings. A column of ids
-/// or of time stamps is enough for that.
+/// is enough for that.
 pub(super) fn note_on_other_reading(path: &str, flags: &RecordingFlags) -> Option<Note> {
     if !is_delimited(path) || !flags.to_stored().is_empty() {
         return None;

@@ -15,7 +15,7 @@ use crate::report::render::table::{Cell, Column, Table, markdown};
 use crate::scaling::MeasurementKind;
 
 /// A shorter time is shown in the table's own unit, because a duration would round it too much.
-const MIN_DURATION_S: f64 = 1e-5;
+const MIN_DURATION_S: f64 = 1e-9;
 
 /// Returns the old and the new measurements of a curve, in at most `max_rows` rows. They include the largest size, and
 /// the sizes with a finding.
@@ -56,7 +56,7 @@ pub(super) fn table(comparison: &TimingComparison, curve: &CurveTimings, max_row
 
 /// Formats a measured time. Benchmarks are often short, so a time below a minute keeps three digits.
 fn duration(seconds: f64) -> String {
-    let units = [(60.0, 1.0, "s"), (1.0, 1e3, "ms"), (1e-3, 1e6, "µs")];
+    let units = [(60.0, 1.0, "s"), (1.0, 1e3, "ms"), (1e-3, 1e6, "µs"), (1e-6, 1e9, "ns")];
     match units.into_iter().rfind(|(limit, ..)| seconds < *limit) {
         Some((_, factor, symbol)) => format!("{} {symbol}", number::significant(seconds * factor)),
         None => number::seconds(seconds),
@@ -171,7 +171,10 @@ pub(super) fn to_json(comparison: &TimingComparison) -> Value {
     let columns = &comparison.columns;
     let failures = &comparison.failures;
     let failing_points = failures.points.iter().map(|point| {
-        json!({ "curve": point.curve, "size": point.size, "runs": point.counts.runs, "failed_runs": point.counts.failed })
+        json!({
+            "curve": point.curve, "size": point.size,
+            "runs": point.counts.runs, "failed_runs": point.counts.failed,
+        })
     });
     json!({
         "x": columns.x, "y": columns.y, "runs": failures.total.runs, "failed_runs": failures.total.failed,

@@ -158,7 +158,7 @@ impl<'a> CurveWords<'a> {
             TimingFinding::UnrepeatedAt(index) => {
                 let ComparedSize { size, means: [before, now], .. } = curve.sizes[index];
                 format!(
-                    "the {} at {} changed by {}, but a single run may be an outlier",
+                    "the {} at {} changed by {}, but single runs cannot tell a change from an outlier",
                     figure_name(curve.kind),
                     self.size_name(size),
                     signed_percent(now / before - 1.0)
@@ -343,8 +343,8 @@ pub(super) fn stated_verdict(curve: &CurveTimings, allows_better: bool) -> Check
     }
 }
 
-/// Returns `5 of 6 runs failed at 8 workers, against 0 of 6 before`. The counts are those of the whole table, unless all
-/// failures are at one point.
+/// Returns `5 of 6 runs failed at 8 workers, against 0 of 6 before`. The counts are those of the whole table, unless
+/// all failures are at one point.
 pub(super) fn describe_failures(comparison: &TimingComparison) -> String {
     let failures = &comparison.failures;
     let places = short_list(

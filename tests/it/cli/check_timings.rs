@@ -113,7 +113,7 @@ fn allow_better_passes_a_gain_but_not_a_loss() {
     let loss = rewritten("timings.csv", &table(perfect), &table(halved));
 
     run(&gain, "check").exits(1);
-    run(&gain, "check --allow-better").done();
+    assert!(!run(&gain, "check --allow-better").done().contains("machine"));
     run(&loss, "check --allow-better").exits(1);
     assert!(run(&loss, "check --tolerance speedup=60%").done().contains("wider tolerance"));
 }
@@ -270,4 +270,19 @@ fn labels_cannot_mention_people_link_issues_or_start_formulas() {
     let summary = run(&folder, "check --format markdown").exits(1).stdout;
 
     assert!(summary.contains("`@name` `#12` `$x$` for $5 at pass@1") && !summary.contains(" @name"), "{summary}");
+}
+
+#[test]
+fn time_stamps_do_not_turn_a_table_of_timings_into_a_log() {
+    let stamped = |seconds: fn(u32) -> f64| {
+        let mut text = "timestamp,threads,duration_s\n".to_owned();
+        for (hour, row) in rows("", seconds).lines().enumerate() {
+            let _ = writeln!(text, "2026-03-02T{hour:02}:00:00Z,{row}");
+        }
+        text
+    };
+
+    let screen = run(&rewritten("t.csv", &stamped(perfect), &stamped(halved)), "check").exits(1).stdout;
+
+    assert!(screen.contains("16.0x to 8.0x"), "{screen}");
 }

@@ -12,7 +12,7 @@ use crate::cli::atomic_file;
 use crate::cli::input::{RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::regressions::timings_detection::{
-    is_markdown_export, is_table, note_on_other_reading, with_hint_on_columns,
+    is_markdown_export, is_stamped_table, is_table, note_on_other_reading, with_hint_on_columns,
 };
 use crate::cli::regressions::timings_input::{TableFlags, TableOptions};
 use crate::cli::regressions::unrecorded::Unrecorded;
@@ -59,6 +59,10 @@ pub(super) fn record(
     };
 
     let prepared = input.prepare(&source, console.seed)?;
+    let asks_for_simulation = source.has_overrides() || args.reps.is_some() || prices.is_some();
+    if prepared.is_recording() && !asks_for_simulation && is_stamped_table(&source.scenario, flags) {
+        return record_timings(console, args, prices, table_options);
+    }
     if prices.is_some() && prepared.details.prices.is_none() {
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }

@@ -120,6 +120,8 @@ impl TimingsBaseline {
         if self.table.fewest_runs() >= needed {
             return None;
         }
+        let has_commands = self.table.curves[0].labels.as_ref().is_some_and(|labels| labels.contains_key("command"));
+        let how = if has_commands { " (hyperfine: --export-json)" } else { "" };
         Some(match self.table.noise() {
             Some(noise) if needed > FEWEST_RUNS => format!(
                 "The runs vary by {}. Run each size {needed} times, or checks will often be inconclusive.",
@@ -127,8 +129,7 @@ impl TimingsBaseline {
             ),
             Some(_) => format!("Run each size {needed} times or more, so that a check knows the noise well."),
             None => format!(
-                "Each size has one row, so the noise is unknown. Give {needed} or more runs of each size their own rows \
-                 (hyperfine: --export-json)."
+                "Each size has one row, so the noise is unknown. Give {needed} or more runs of each size their own rows{how}."
             ),
         })
     }

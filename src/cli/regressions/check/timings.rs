@@ -158,11 +158,10 @@ impl TimingsJob {
         }
 
         let tolerances = comparison.tolerances;
-        let is_explained =
-            result.allowed.better && comparison.curves.iter().all(CurveTimings::is_faster_with_less_speedup);
+        // Another machine does not explain a change in scaling.
         if tolerances.time.is_none()
-            && !is_explained
-            && let Some((_, level)) = comparison.shifted_curve()
+            && let Some((curve, level)) = comparison.shifted_curve()
+            && curve.findings.is_empty()
         {
             let way = if level.estimate > 0.0 { "slower" } else { "faster" };
             result.annotate(format!(

@@ -14,7 +14,7 @@ pub(in crate::table) const COMMAND: &str = "command";
 /// Columns that identify the CSV of version 1 and of version 2. The first holds the mean times.
 const CSV_COLUMNS: [&[&str]; 2] =
     [&["mean", COMMAND, "stddev", "median", "user"], &["time_wall_clock_mean", COMMAND, "time_wall_clock_unit"]];
-/// The key `results` must occur within this many bytes from the start of a JSON file. In version 2, it follows the metadata.
+/// The key `results` must occur within this many bytes from the start of a JSON file. Metadata may precede it.
 const HEAD_BYTES: usize = 4096;
 /// The maximum number of characters that are kept of a command that is too long.
 const MAX_PROGRAM_CHARS: usize = 60;

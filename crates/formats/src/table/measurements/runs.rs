@@ -9,6 +9,7 @@ use crate::scaling::proportion::MAJORITY;
 use crate::table::benchmarks::jmh::JmhColumns;
 use crate::table::benchmarks::{google, hyperfine, pytest};
 use crate::table::column_identity::{is_same_measure, setting_key};
+use crate::table::column_name::{ColumnName, Measure};
 use crate::table::format::{self, TableFormat};
 use crate::table::measurement_columns::{Columns, labels, setups};
 use crate::table::measurement_plan::Suggestion;
@@ -60,7 +61,7 @@ pub struct CurveRuns {
 }
 
 impl CurveRuns {
-    /// Returns the name that the curve would have if the columns `by` identified it, or `None` if it lacks their labels.
+    /// Returns the curve's name in a table that is grouped `by` these columns, or `None` if it lacks their labels.
     pub fn name_by(&self, by: &[String]) -> Option<String> {
         let values = by.iter().map(|title| self.labels.get(&setting_key(title)).map(String::as_str));
         Some(curve_label(by, &values.collect::<Option<Vec<_>>>()?))
@@ -82,6 +83,19 @@ pub fn is_benchmark_export(file: &SourceFile) -> bool {
         return true;
     }
     format::names(file, &mut ImportContext::default()).is_some_and(|titles| hyperfine::mean_column(&titles).is_some())
+}
+
+/// Returns true if the titles suggest that each row is a call: they name its tokens, its model, or what it belongs to.
+pub fn has_columns_of_calls(file: &SourceFile) -> bool {
+    let titles = format::names(file, &mut ImportContext::default()).unwrap_or_default();
+    let names: Vec<ColumnName> = titles.iter().map(|title| ColumnName::new(title)).collect();
+    // The results of a load test name their model too.
+    let has_rate = names.iter().any(|name| name.measure() == Some(Measure::Rate));
+    names.iter().any(|name| {
+        let is_id = name.has("id") && !name.has("run commit build model");
+        let names_step = name.is_one_member() || name.has("role step span tool parent");
+        name.is_amount() || is_id || names_step || (name.has("model") && !has_rate)
+    })
 }
 
 impl RunTable {

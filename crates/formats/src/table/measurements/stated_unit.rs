@@ -6,7 +6,7 @@ use crate::table::name_words::{is_listed, words};
 use crate::table::survey::Survey;
 use crate::table::{unit_column, units};
 
-/// Returns the unit of the time in column `y` of a row, in seconds. `usual` is the unit of the tool that wrote the table.
+/// Returns the unit of the time in column `y` of a row, in seconds. `usual` is the default of the tool, if any.
 pub(super) fn of_time(survey: &Survey, y: usize, row: usize, usual: Option<f64>) -> Option<f64> {
     let title = &survey.columns[y].title;
     let title_words = words(title);
@@ -23,7 +23,7 @@ pub(super) fn of_time(survey: &Survey, y: usize, row: usize, usual: Option<f64>)
     }
 }
 
-/// Returns the period of the rate in column `y` of a row, in seconds: 60 for `requests_per_minute`, or 0.001 for `ops/ms`.
+/// Returns the period of the rate in column `y` of a row, in seconds: 60 for `requests_per_minute`.
 pub(super) fn of_rate(survey: &Survey, y: usize, row: usize) -> Option<f64> {
     if let Some(unit) = unit_cell(survey, y, row) {
         // A unit such as `MB/s` can also change in what it counts, so its period does not suffice to convert it.

@@ -27,7 +27,7 @@ impl TimingTable {
         MEANS_OF_RUNS.contains(&self.columns.y.as_str())
     }
 
-    /// Returns true if brooks 0.11.0 would have stored this table for `now`. It took rows of failed requests as finished.
+    /// Returns true if brooks 0.11.0 would have stored this table for `now`. It ignored failed requests.
     pub fn was_recorded_from(&self, now: &RunTable) -> bool {
         let mut failed_runs = 0;
         let mut curves = BTreeMap::new();
