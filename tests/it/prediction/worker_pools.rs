@@ -27,12 +27,13 @@ fn pool_log(header: &str, origin: f64) -> String {
         free_at[worker] += seconds + 0.25;
         let cells = header.split(',').map(|name| match name {
             "start" => format!("{start:.3}"),
-            "timestamp" => format!("{:.3}", start + seconds),
+            "timestamp" | "time" => format!("{:.3}", start + seconds),
             "duration" | "duration_s" => seconds.to_string(),
             "worker" => format!("worker-{worker}"),
             "model" => "gpt-4o-mini".to_owned(),
             "input_tokens" | "output_tokens" => (100 + task).to_string(),
             "status" => "200".to_owned(),
+            "step" => ["draft", "review"][task % 2].to_owned(),
             _ => format!("doc-{task}"),
         });
         writeln!(text, "{}", cells.collect::<Vec<_>>().join(",")).unwrap();
@@ -60,7 +61,8 @@ fn times(folder: &TempDir, line: &str) -> Vec<f64> {
 fn pool_is_recognised_under_any_header_and_clock() {
     let starts = ["start,duration_s,worker,task", "start,duration_s,task_id", "start,duration_s,task"];
     let ends = ["timestamp,duration_s,worker,task", "timestamp,duration_s,task_id"];
-    for columns in starts.into_iter().chain(ends) {
+    let items = ["start,duration_s,file", "timestamp,duration_s,worker,item_id", "time,duration_s,doc_id,step"];
+    for columns in starts.into_iter().chain(ends).chain(items) {
         for origin in [EPOCH, 0.0] {
             let folder = folder_with(&pool_log(&format!("{columns},model,input_tokens,output_tokens"), origin));
             let sweep = json(&folder, "sweep log.csv -n 1");
@@ -68,6 +70,16 @@ fn pool_is_recognised_under_any_header_and_clock() {
             assert_near(&sweep["rows"][0]["makespan_s.mean"], 89.0, 0.001);
         }
     }
+}
+
+#[test]
+fn items_of_a_log_that_is_no_pool_stay_unused() {
+    let mut log = "start,duration_s,doc_id,model,input_tokens,output_tokens\n".to_owned();
+    for call in 0..30 {
+        writeln!(log, "{},2.5,doc-{call},gpt-4o-mini,100,10", 3 * call).unwrap();
+    }
+    let folder = folder_with(&log);
+    assert!(brooks("replay log.csv").within(&folder).run().stderr.contains("doc_id."));
 }
 
 #[test]

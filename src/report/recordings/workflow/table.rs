@@ -3,7 +3,6 @@
 //! A point is one simulated setting of the sweep, and gets one row. A column's role (`Main`, `Kept` or `Spare`) decides
 //! whether it may be left out when the table is too wide.
 
-use crate::experiment::advice::TimeMetric;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep};
 use crate::report::measured;
@@ -53,7 +52,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Poin
     columns.extend(failure_column(answer, if shows_exact_failures { number::percent_of } else { number::percent }));
     columns.extend(request_table::load_columns(&requests));
 
-    let terms = Terms { is_workflow: true, is_pool: answer.pool().is_some(), time: TimeMetric::Makespan };
+    let terms = Terms::of_workflow(answer.pool().is_some());
     PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 

@@ -173,6 +173,7 @@ pub fn is_answer_table(head: &Head<'_>) -> bool {
     // Otherwise the result depends on how many of the task, the grade, the model and the answer have a column.
     match known_count {
         0 | 1 => false,
+        2 if grade.is_none() && answer.is_none() && header.has_timed_calls() => false,
         2 => !header.may_be_plan(),
         _ => true,
     }
@@ -215,6 +216,13 @@ impl TableHead<'_, '_> {
     fn may_be_plan(&self) -> bool {
         let task_columns = named(&self.names, &[TASKS]);
         !task_columns.is_empty() && !task_columns.iter().any(|&column| self.repeats_tasks(column))
+    }
+
+    /// Returns true if the rows have a time stamp beside their duration, as in a log of calls.
+    fn has_timed_calls(&self) -> bool {
+        let [_, _, durations, _] = amounts(&self.names);
+        let stamp = self.find_column(&["time|datetime|logged at|created at|ended at|finished at"]);
+        stamp.is_some_and(|stamp| durations.iter().any(|&duration| duration != stamp))
     }
 
     /// Returns true for tasks with a column of grades such as `passed` or `attempt 1`.

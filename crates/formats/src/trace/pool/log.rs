@@ -12,7 +12,7 @@ use crate::trace::model::{Operation, Quality, Trace, TraceStep};
 /// The agent of all calls in a log that names no workers.
 const UNNAMED_WORKER: &str = "worker";
 /// The codes of the importer's notes on how calls form requests, and on the side of their time stamps.
-const NOTES_ON_REQUESTS: [&str; 2] = ["one-request-assumed", "unknown-agents"];
+const NOTES_ON_REQUESTS: [&str; 3] = ["one-request-assumed", "unknown-agents", "stamps-fit-as-ends"];
 const NOTES_ON_SIDE: [&str; 2] = ["times-read-as-ends", "unclear-stamps"];
 
 /// A recording that was recognised as a pool.
@@ -52,22 +52,33 @@ impl PoolLog {
             return Some(PoolLog { trace: trace.clone(), pool, reading: None });
         }
         let ids = runs.first()?.header.table_ids()?;
-        if ids.place == IdPlace::Requests { None } else { PoolLog::on_better_side(runs, &ids) }
+        match ids.place {
+            IdPlace::Requests => None,
+            // Requests that pass through several roles are a workflow, whose advice is about those roles.
+            IdPlace::Runs | IdPlace::Agents => PoolLog::on_better_side(runs, &ids, true),
+            IdPlace::Tasks => PoolLog::despite_roles(runs, &ids),
+        }
+    }
+
+    /// Takes the agents for workers, or else ignores them if they may be roles.
+    fn despite_roles(runs: &[Trace], ids: &TableIds) -> Option<PoolLog> {
+        let with_agents = PoolLog::on_better_side(runs, ids, true);
+        if with_agents.is_none() && ids.has_roles { PoolLog::on_better_side(runs, ids, false) } else { with_agents }
     }
 
     /// If stamps are read on the wrong side of their calls, the calls of one slot overlap, and so need more slots.
-    fn on_better_side(runs: &[Trace], ids: &TableIds) -> Option<PoolLog> {
-        let as_imported = PoolLog::join(runs, ids, None);
+    fn on_better_side(runs: &[Trace], ids: &TableIds, keeps_agents: bool) -> Option<PoolLog> {
+        let as_imported = PoolLog::join(runs, ids, None, keeps_agents);
         let other_side = match ids.guessed_side {
             Some(StampSide::Start) => StampSide::End,
             Some(StampSide::End) => StampSide::Start,
             None => return as_imported,
         };
-        let corrected = PoolLog::join(runs, ids, Some(other_side));
+        let corrected = PoolLog::join(runs, ids, Some(other_side), keeps_agents);
         as_imported.into_iter().chain(corrected).min_by_key(|log| log.pool.workers)
     }
 
-    fn join(runs: &[Trace], ids: &TableIds, corrected_side: Option<StampSide>) -> Option<PoolLog> {
+    fn join(runs: &[Trace], ids: &TableIds, corrected_side: Option<StampSide>, keeps_agents: bool) -> Option<PoolLog> {
         if runs.len() != ids.runs {
             return None;
         }
@@ -85,7 +96,7 @@ impl PoolLog {
         for run in runs {
             let origin = margin + if runs.len() == 1 && !is_dated { Time::ZERO } else { run.header.table_start()? };
             for step in &run.steps {
-                let mut call = copy_call(run, step, ids.place, &mut builder)?;
+                let mut call = copy_call(run, step, ids.place, keeps_agents, &mut builder)?;
                 move_call(&mut call, origin, corrected_side);
                 builder.push(call);
             }
@@ -130,21 +141,32 @@ impl PoolReading {
 
 impl PooledRequests {
     pub fn find(runs: &[Trace]) -> Option<PooledRequests> {
-        let ids = runs.first()?.header.table_ids().filter(|ids| ids.place == IdPlace::Requests)?;
-        let slots = PoolLog::on_better_side(runs, &ids)?.pool.workers;
+        let ids = runs.first()?.header.table_ids()?;
+        let stays_requests = ids.place == IdPlace::Requests || (ids.place == IdPlace::Runs && ids.has_roles);
+        if !stays_requests {
+            return None;
+        }
+        let slots = PoolLog::despite_roles(runs, &ids)?.pool.workers;
         Some(PooledRequests { column: ids.column, slots })
     }
 }
 
 /// Copies a call of `run` for the trace in `builder`. Returns `None` if it has no task.
-fn copy_call(run: &Trace, step: &TraceStep, place: IdPlace, builder: &mut Builder) -> Option<TraceStep> {
+fn copy_call(
+    run: &Trace,
+    step: &TraceStep,
+    place: IdPlace,
+    keeps_agents: bool,
+    builder: &mut Builder,
+) -> Option<TraceStep> {
     let agent = &run.header.agents.get(step.agent.index())?.name;
     let task = match place {
         IdPlace::Tasks => &run.header.tasks.get(step.task?.index())?.id,
         IdPlace::Agents => agent,
         IdPlace::Runs | IdPlace::Requests => &run.header.trace,
     };
-    let has_workers = place != IdPlace::Agents && run.quality("gen_ai.agent.name") == Some(Quality::Recorded);
+    let has_workers =
+        keeps_agents && place != IdPlace::Agents && run.quality("gen_ai.agent.name") == Some(Quality::Recorded);
 
     let mut call = step.clone();
     call.id = format!("call-{}", builder.steps().len() + 1).into();

@@ -26,6 +26,9 @@ pub(in crate::trace) struct TableIds {
     /// How the only time stamp of a call was read, if neither its name nor a mapping says what it marks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) guessed_side: Option<StampSide>,
+    /// True if the agents come from a column such as `step`, and so need not be workers.
+    #[serde(default)]
+    pub(in crate::trace) has_roles: bool,
 }
 
 /// Where the importer has put the ids.

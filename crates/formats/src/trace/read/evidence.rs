@@ -42,7 +42,8 @@ impl Evidence {
 
         let Some((_, detection_reason)) = ends.detect(&name) else {
             let lists_team_runs = ends.team_runs_hint(&name).is_some();
-            return if lists_team_runs { Evidence::Ambiguous } else { Evidence::None };
+            let is_text_log = || name.ends_with(".log") && is_text_log_of_calls(source, &name);
+            return if lists_team_runs || is_text_log() { Evidence::Ambiguous } else { Evidence::None };
         };
 
         // Some importers accept almost any table, so the rows need a closer look.
@@ -64,6 +65,11 @@ impl Evidence {
         let has_tokens = names_of(&head).iter().any(|column| column.to_lowercase().contains("token"));
         if has_tokens || rows_are_calls() { Evidence::Certain } else { Evidence::Ambiguous }
     }
+}
+
+/// Returns true for lines of text that count tokens. They need a mapping, which the reader of recordings drafts.
+fn is_text_log_of_calls(source: &dyn Source, name: &str) -> bool {
+    super::import::draft(source, name).is_some_and(|draft| draft.is_of_text_log() && draft.maps_tokens())
 }
 
 fn holds_recording(source: &dyn Source, folder: &Path) -> bool {

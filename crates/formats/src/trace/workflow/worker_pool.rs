@@ -8,7 +8,7 @@ use crate::engine::Time;
 use crate::trace::model::Trace;
 use crate::trace::pool::{PoolStage, PoolTask};
 
-/// The role of workers that have no name in common, such as thread ids.
+/// The role of workers that have no name in common, such as thread ids, or only a letter.
 const WORKER: &str = "worker";
 /// The index of the span under which pauses are reported.
 const PROGRAM_SPAN: Option<usize> = Some(0);
@@ -19,7 +19,7 @@ pub(super) fn steps(trace: &Trace, stages: &[PoolStage]) -> FlatSteps {
     let workers: BTreeSet<&str> = main_calls.map(|call| agent(trace, &trace.steps[call.step])).collect();
     let stems: BTreeSet<&str> = workers.iter().map(|name| role_stem(name)).collect();
     let common_role = match stems.first() {
-        Some(&stem) if stems.len() == 1 => stem,
+        Some(&stem) if stems.len() == 1 && stem.len() > 1 => stem,
         _ => WORKER,
     };
     FlatSteps::new(trace, |step| {

@@ -142,6 +142,10 @@ impl Draft {
         self.is_text && !self.parts.is_empty()
     }
 
+    pub(crate) fn maps_tokens(&self) -> bool {
+        self.parts.iter().any(|part| part.contains("_tokens="))
+    }
+
     /// Returns the lines that are printed.
     pub(crate) fn text(&self) -> String {
         let mut text = format!("draft of a mapping for {} (docs/calls.md explains the parts):\n", one_line(&self.file));

@@ -8,7 +8,7 @@ use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
-use super::{merging, sendings, subject};
+use super::{merging, sendings, subject, task_ids};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
@@ -63,6 +63,9 @@ impl Layout {
         let should_find_call_ids = rows.rules.repairs_recordings() && !mapping.pairs_rows();
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
+        }
+        if rows.rules.is_current() && preset.is_none() && !map.contains_key(&StepField::Task) {
+            wanted.extend(rows.names.iter().filter(|name| task_ids::names_item(name)).cloned());
         }
         wanted.sort_unstable();
         wanted.dedup();

@@ -86,6 +86,17 @@ pub(super) fn settle(
     StampReading { has_only_ends, doubt }
 }
 
+/// Warns if the stamps of a team's log, which are always read as starts, fit better as ends.
+pub(super) fn warn_of_ends(source: &MappedTable<'_>, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
+    let are_rounded = requests::have_rounded_starts(groups);
+    if !is_side_open(source) || !requests::are_stamped_at_end(groups, are_rounded, source.rules) {
+        return;
+    }
+    let (file, name) = (source.file, source.stamp_column());
+    let message = format!("{file}: {name} is read as the start of each call, but fits better as --columns end={name}");
+    context.tell(Note::warning("stamps-fit-as-ends", message).with_key("--columns"));
+}
+
 /// Judges by the names of the events, or else by the times. The rules of older baselines leave the side open here.
 fn find_side(source: &MappedTable<'_>, groups: &[Vec<TimedRow>]) -> SideFinding {
     let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);

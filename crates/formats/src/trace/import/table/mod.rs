@@ -317,7 +317,7 @@ fn read_table(
         return Vec::new();
     }
 
-    let columns = layout.indices();
+    let mut columns = layout.indices();
     drop_totals(file, &columns, &mut layout, context);
     let mut dates = dates::DateColumns { file, table: &mut layout.table, map: &mut layout.map, columns: &columns };
     if !dates.convert_texts(context) || !settle_numbers(file, &columns, &layout.wanted, dates.table, context) {
@@ -328,22 +328,20 @@ fn read_table(
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
-    let Layout { map, table, preset, is_team, .. } = &layout;
-    let is_application = !is_team && describes_calls(map);
-    let source = MappedTable {
-        file,
-        source_file,
-        names,
-        table,
-        map,
-        columns,
-        preset: *preset,
-        is_application,
-        rules: reading.rules,
-        removed: RefCell::default(),
+    let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name());
+    let items = if maps_task {
+        None
+    } else {
+        task_ids::item_column(&mapped_table(flat, &layout, columns.clone()), &layout.wanted)
     };
+    if let Some(column) = items {
+        columns.extend(layout.wanted.binary_search(&column.name).ok().map(|index| (StepField::Task, index)));
+        layout.map.insert(StepField::Task, column);
+    }
+
+    let source = mapped_table(flat, &layout, columns);
     let (mut traces, times) = rows::read(&source, context);
-    if preset.is_none()
+    if layout.preset.is_none()
         && let Some(first) = traces.first_mut()
     {
         final_columns::describe(&source, &times, mapping, &layout.merged).store_in(first);
@@ -355,10 +353,25 @@ fn read_table(
 
     let removed = source.removed.into_inner();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();
-    debug_assert_eq!(step_count + removed.total(), table.rows(), "a row was removed without a reason");
+    debug_assert_eq!(step_count + removed.total(), layout.table.rows(), "a row was removed without a reason");
     reading.removed.add_all(&layout.removed);
     reading.removed.add_all(&removed);
     traces
+}
+
+fn mapped_table<'a>(flat: &FlatRows<'a>, layout: &'a Layout, columns: SortedMap<StepField, usize>) -> MappedTable<'a> {
+    MappedTable {
+        file: &flat.file.path,
+        source_file: flat.file,
+        names: flat.names,
+        table: &layout.table,
+        map: &layout.map,
+        columns,
+        preset: layout.preset,
+        is_application: !layout.is_team && describes_calls(&layout.map),
+        rules: flat.rules,
+        removed: RefCell::default(),
+    }
 }
 
 /// Unmaps the unusable columns of times, and checks that the remaining columns suffice. Returns false after a reported

@@ -76,6 +76,9 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         let mut steps = source.group_by_run(events, &clock, context);
         untimed::estimate(source, &mut steps.groups, context);
+        if task_ids::find(source).is_some() {
+            lone_stamps::warn_of_ends(source, &steps.groups, context);
+        }
         steps
     };
     let StampReading { has_only_ends, doubt } = steps.stamps;

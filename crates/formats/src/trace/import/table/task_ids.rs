@@ -1,14 +1,59 @@
 //! Notes which column of a table may identify the tasks of a worker pool. `trace::pool` decides whether it is one.
 
+use std::cell::RefCell;
+
 use super::cells::MappedTable;
 use super::lone_stamps;
-use super::map::{self, MappedColumn, StepField};
-use super::rows::SettledTimes;
+use super::map::{self, MappedColumn, StepField, TimeNotation};
+use super::rows::{self, SettledTimes};
+use crate::engine::SortedSet;
+use crate::table::{CellValue, ImportContext};
 use crate::trace::model::{Operation, Trace};
-use crate::trace::pool::{FEWEST_TASKS, IdPlace, StampSide, TableIds};
+use crate::trace::pool::{FEWEST_TASKS, IdPlace, PoolLog, StampSide, TableIds};
 
 /// Columns that order the tasks, which are then not independent. The names are folded.
 const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
+
+/// The things that pools work through, and the endings with which a column identifies one.
+const ITEMS: [&str; 11] =
+    ["task", "item", "doc", "document", "file", "url", "page", "row", "record", "sample", "example"];
+const ID_ENDINGS: [&str; 6] = ["", "id", "idx", "index", "name", "path"];
+
+/// Returns true for a name such as `doc_id` or `filename`.
+pub(super) fn names_item(column: &str) -> bool {
+    let name = folded_key(column);
+    ITEMS.iter().filter_map(|item| name.strip_prefix(*item)).any(|ending| ID_ENDINGS.contains(&ending))
+}
+
+fn folded_key(column: &str) -> String {
+    map::plain(column.rsplit('.').next().unwrap_or_default())
+}
+
+/// Returns an unused column of items, if the table is a pool with those items as its tasks. `names` are the columns
+/// of `source.table`.
+pub(super) fn item_column(source: &MappedTable<'_>, names: &[String]) -> Option<MappedColumn> {
+    if !source.is_application || source.has(StepField::Task) || source.has(StepField::Run) {
+        return None;
+    }
+    let is_unused = |name: &str| source.map.values().all(|column| column.name != name);
+    let count_ids =
+        |index| source.table.column(index).iter().filter_map(CellValue::text).collect::<SortedSet<_>>().len();
+    let candidates = (0..names.len()).filter(|&index| names_item(&names[index]) && is_unused(&names[index]));
+    // Of a document and its row in the log, the coarser id keeps the calls of a task together.
+    let (_, index) = candidates.map(|index| (count_ids(index), index)).filter(|(ids, _)| *ids >= FEWEST_TASKS).min()?;
+
+    let column = MappedColumn { name: names[index].clone(), unit: TimeNotation::Unknown, is_explicit: false };
+    let mut map = source.map.clone();
+    let mut columns = source.columns.clone();
+    map.insert(StepField::Task, column.clone());
+    columns.insert(StepField::Task, index);
+    let trial = MappedTable { map: &map, columns, removed: RefCell::default(), ..*source };
+    find(&trial)?;
+
+    let (mut traces, times) = rows::read(&trial, &mut ImportContext::default());
+    store(&trial, &times, &mut traces);
+    PoolLog::find(&traces).map(|_| column)
+}
 
 /// Returns the column of ids, and where the importer puts them. Returns `None` for a table that cannot be a pool's log.
 pub(super) fn find<'a>(source: &MappedTable<'a>) -> Option<(&'a MappedColumn, IdPlace)> {
@@ -32,8 +77,11 @@ pub(super) fn find<'a>(source: &MappedTable<'a>) -> Option<(&'a MappedColumn, Id
 
 /// Returns true for a column that is named like a task, and that the user has not mapped to something else.
 fn is_guessed_task(column: &MappedColumn) -> bool {
-    let name = map::plain(column.name.rsplit('.').next().unwrap_or_default());
-    !column.is_explicit && StepField::Task.column_names().contains(&name.as_str())
+    !column.is_explicit && (is_named_as(StepField::Task, column) || names_item(&column.name))
+}
+
+fn is_named_as(field: StepField, column: &MappedColumn) -> bool {
+    field.column_names().contains(&folded_key(&column.name).as_str())
 }
 
 /// Describes the ids of a table in the first of its runs.
@@ -48,7 +96,11 @@ pub(super) fn store(source: &MappedTable<'_>, times: &SettledTimes, traces: &mut
 
     let side = if times.has_only_ends { StampSide::End } else { StampSide::Start };
     let guessed_side = lone_stamps::is_side_open(source).then_some(side);
+    let has_roles = source
+        .map
+        .get(&StepField::Agent)
+        .is_some_and(|agent| !agent.is_explicit && !is_named_as(StepField::Agent, agent));
     if let Some(first) = traces.first_mut() {
-        first.header.set_table_ids(&TableIds { column: column.name.clone(), place, runs, guessed_side });
+        first.header.set_table_ids(&TableIds { column: column.name.clone(), place, runs, guessed_side, has_roles });
     }
 }
