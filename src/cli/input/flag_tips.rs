@@ -11,11 +11,13 @@ use crate::scenario::keys;
 /// The keys of a profile that only label it. Nobody who types `--model` or `--name` means them.
 const PROFILE_LABELS: [&str; 4] = ["name", "about", "origin", "model"];
 /// The commands that need a scenario file instead of `--tasks`, each with the commands that follow `brooks new`.
-const FILE_COMMANDS: [(&str, &[&str]); 4] = [
+const FILE_COMMANDS: [(&str, &[&str]); 6] = [
     ("record", &["baseline record"]),
     ("check", &["baseline record", "check"]),
     ("anomalies", &["anomalies"]),
     ("explore", &["explore"]),
+    ("plan", &["plan"]),
+    ("forecast", &["forecast"]),
 ];
 
 pub(super) fn has_option(command: &Command, name: &str) -> bool {
@@ -69,7 +71,7 @@ fn profile_key(flag: &str) -> Option<String> {
 fn advice_to_write_file(root: &Command, command: &Command, words: &[OsString]) -> Option<String> {
     let (_, next_commands) = FILE_COMMANDS.iter().find(|(name, _)| *name == command.get_name())?;
     let words: Vec<String> = words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
-    if !words.iter().any(|word| word.split('=').next() == Some("--tasks")) {
+    if !has_task_count(&words) {
         return None;
     }
 
@@ -79,6 +81,12 @@ fn advice_to_write_file(root: &Command, command: &Command, words: &[OsString]) -
     ];
     lines.extend(next_commands.iter().map(|next| format!("brooks {next} job.yaml")));
     Some(lines.join("\n  ") + "\n")
+}
+
+/// Returns true if `--tasks` is followed by a number. `brooks plan` has its own `--tasks`, which takes no value.
+fn has_task_count(words: &[String]) -> bool {
+    let parts: Vec<&str> = words.iter().flat_map(|word| word.split('=')).collect();
+    parts.windows(2).any(|pair| pair[0] == "--tasks" && pair[1].starts_with(|first: char| first.is_ascii_digit()))
 }
 
 /// Returns the options among `words` that `brooks new` writes to a file, with their values, quoted for a shell.

@@ -17,10 +17,13 @@ const INTRODUCTION: &str =
 const NO_TASKS: &str = "these options describe a job of equal tasks, so they need --tasks:
   brooks new job.yaml --tasks 200 --serial 10% --latency 30s --error-rate 0.1";
 
+/// The sections in which a flag can list several values.
+const LISTED_SECTIONS: [&str; 3] = [PROFILE_KEY, "rate_limits", "architecture"];
+
 /// The column at which comments start.
 const COMMENT_COLUMN: usize = 36;
 /// The comments on keys. A section that contains one of these keys gets a line for each of its keys.
-const COMMENTS: [(&str, &str); 21] = [
+const COMMENTS: [(&str, &str); 19] = [
     ("workload.amdahl.tasks", "number of equal tasks"),
     ("workload.amdahl.parallel_fraction", "1 minus the share of tasks that run one after another"),
     ("workload.amdahl.free", "when the parallel tasks can start, relative to the serial ones"),
@@ -37,11 +40,9 @@ const COMMENTS: [(&str, &str); 21] = [
     ("rate_limits", "what the provider allows the whole team"),
     ("replications", "runs of each team"),
     ("seed", "the same seed gives the same results"),
-    ("sweep", "`brooks sweep` tries every combination"),
-    ("sweep.agents", "team sizes"),
+    ("sweep", "`brooks sweep` tries every combination, in place of the values above"),
+    ("sweep.agents", "team sizes; `brooks optimal` also tries only these"),
     ("sweep.architecture", "ways to divide the tasks"),
-    ("sweep.workload.amdahl.tasks", "these replace the number above"),
-    ("sweep.workload.amdahl.parallel_fraction", "these replace the fraction above"),
 ];
 
 #[derive(Debug, Args)]
@@ -124,20 +125,26 @@ impl NewJob {
     }
 }
 
-/// Returns the document of a job, in which `brooks run` finds the same team as in the flags.
+/// Returns the document of a job. The commands for a single team ignore axes, so that team gets the first value of each
+/// list, instead of a default that the user never gave.
 fn document(job: &Job) -> Node {
     let file = job.scenario();
-    let mut team = Vec::new();
-    if file.root().get(TEAM_SIZE).is_none() {
-        team.push((TEAM_SIZE.to_owned(), DEFAULT_TEAM.to_string()));
+    let mut settings = Vec::new();
+    if file.root().get(TEAM_SIZE).is_none() && file.root().get("team.members").is_none() {
+        settings.push((TEAM_SIZE.to_owned(), DEFAULT_TEAM.to_string()));
     }
-    for axis in file.axes().iter().filter(|axis| [TEAM_SIZE, "architecture"].contains(&axis.path.as_str())) {
-        if let [only] = &axis.values[..] {
-            team.push((axis.path.clone(), only.to_string()));
+    for axis in file.axes() {
+        let is_own_value = if axis.path == TEAM_SIZE {
+            axis.values.len() == 1
+        } else {
+            LISTED_SECTIONS.iter().any(|section| axis.path.starts_with(section))
+        };
+        if is_own_value && let Some(first) = axis.values.first() {
+            settings.push((axis.path.clone(), first.to_string()));
         }
     }
-    // Listed members may need a larger team, and then decide its size themselves.
-    let mut root = file.with(&team).as_ref().unwrap_or(file).root().clone();
+    // The first values may not suit a team of the default size, and a sweep does not need them.
+    let mut root = file.with(&settings).as_ref().unwrap_or(file).root().clone();
 
     // This label only keeps an empty profile from being the default one.
     if root.get(PROFILE_KEY).is_some_and(|profile| profile.entries().len() > 1) {

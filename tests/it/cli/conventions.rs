@@ -173,7 +173,8 @@ fn exit_codes_distinguish_kinds_of_failure() {
     let nowhere = folder.path().display();
     for (line, expected) in [
         ("dance", "unrecognized"),
-        ("run", "required"),
+        ("run", "no job is given"),
+        ("replay", "required"),
         ("run helo", "did you mean \"hello\"?"),
         ("run hello --set agents", "expected PATH=VALUE"),
         ("run hello --set agnets=3", "did you mean \"team.agents\"?"),

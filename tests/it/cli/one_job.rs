@@ -58,6 +58,16 @@ fn a_written_job_keeps_its_axes_and_finds_its_profiles_from_another_folder() {
 }
 
 #[test]
+fn one_run_of_a_written_job_uses_the_first_value_of_each_list() {
+    let folder = project(&[]);
+    let job = "--tasks 8 --latency 7s,9s --rate-limit 9,none -r 2 --set diagnosis.runs=0";
+    brooks(&format!("new job.yaml {job}")).within(&folder).run().exits(0);
+
+    assert_near(&json(&folder, "run job.yaml")["metrics"]["makespan_s"], 14.0, 1e-9);
+    assert_eq!(json(&folder, "sweep job.yaml")["rows"], json(&folder, &format!("sweep {job}"))["rows"]);
+}
+
+#[test]
 fn commands_for_one_size_use_four_agents() {
     let folder = project(&[("mine.yaml", "latency: 10s")]);
     let job = "--tasks 8 --profile mine.yaml --set replications=2 --set diagnosis.runs=0";
@@ -85,6 +95,8 @@ fn job_flags_are_refused_where_they_would_be_ignored() {
         ("run --serial 10%", "brooks run --tasks"),
         ("compare hello amdahl --tasks 9", "brooks new"),
         ("diff hello amdahl --serial 10%", "brooks new"),
+        ("plan --tasks 9 --serial 0.1", "brooks new job.yaml --tasks 9 --serial 0.1"),
+        ("plan hello --tasks --nothing", "unexpected argument"),
         ("diff --tasks 9", "--between"),
         ("new - --latency 3s", "need --tasks"),
         ("new --latency 3s", "<PATH>"),
