@@ -357,7 +357,7 @@ impl Job {
     }
 
     /// Returns the source of a selection's assumptions. They are tested on the advised team, or else the closest one, and
-    /// on the largest team of each variant in the table.
+    /// on the largest team of each other variant in the table.
     fn selection_grounds(&self, result: &OptimalResult, advised: Option<usize>) -> Grounds {
         let variants = &result.question.variants;
         let variant_and_size = |team: &CandidateTeam| Some((variant_of_team(variants, team)?, team.agents));

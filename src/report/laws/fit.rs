@@ -300,7 +300,12 @@ impl PrintedFit<'_> {
     /// Adds everything below the answer on a curve: its measurements, predictions, laws and warnings.
     fn add_curve(&self, document: &mut Document, curve: &CurveView<'_>, detail: Detail) {
         self.add_measurements(document, curve, detail);
-        if let Some(table) = self.prediction_table(curve) {
+        if let Some(mut table) = self.prediction_table(curve) {
+            table.retain(|column, _| match column.key.as_str() {
+                "work" | "contention" | "coherency" => shows_statistics(detail),
+                "speedup" => curve.study.sample.kind != MeasurementKind::Speedup,
+                _ => true,
+            });
             document.captioned_table(caption("Predictions", detail), table, TableFit::Whole).gap();
         }
 
@@ -331,6 +336,9 @@ impl PrintedFit<'_> {
             notes.push("Size 1 was not measured, so the speedups rest on an estimate of it.".to_owned());
         }
 
+        if curve.study.sample.kind == MeasurementKind::Speedup {
+            points.set_title("measured", "measured");
+        }
         drop_empty_note_column(&mut points);
         if !shows_statistics(detail) {
             points.retain(|column, _| match column.key.as_str() {

@@ -142,14 +142,19 @@ fn meaning_of_share(curve: &CurveView<'_>, fit: &Fit) -> String {
     }
 }
 
-/// Names the size that reaches half of Amdahl's limit, unless one agent already does.
-fn halfway(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> Option<String> {
-    if fit.law.name != "amdahl" || study.is_far_below_limit(fit) {
+/// Returns the size that reaches half of Amdahl's limit; `None` for other laws.
+fn halfway_size(fit: &Fit) -> Option<f64> {
+    if fit.law.name != "amdahl" {
         return None;
     }
     let limit = fit.limit()? / fit.throughput(1.0);
-    let size = (amdahl::agents_for(limit / 2.0, estimate_of(fit, "p"))? - ROUNDING_SLACK).ceil() as u64;
-    (size > 1).then(|| format!("Half of the highest possible speedup is reached at {}.", words.size_in_words(size)))
+    Some((amdahl::agents_for(limit / 2.0, estimate_of(fit, "p"))? - ROUNDING_SLACK).ceil())
+}
+
+fn halfway(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> Option<String> {
+    let size = halfway_size(fit)? as u64;
+    let is_telling = size > 1 && !study.is_far_below_limit(fit);
+    is_telling.then(|| format!("Half of the highest possible speedup is reached at {}.", words.size_in_words(size)))
 }
 
 /// Says how well the law fits against which the chosen one was tested.
@@ -216,7 +221,10 @@ fn reason_for_doubt(curve: &CurveView<'_>, evidence: &LawEvidence<'_>) -> Option
         return None;
     }
 
-    let reason = if let Some(cap) = evidence.lowering_cap() {
+    let largest = curve.study.sample.points.last()?.n;
+    let reason = if halfway_size(&curve.study.follows()?.fit).is_some_and(|size| size > largest) {
+        "the measured sizes are too small to show where the speedup levels off"
+    } else if let Some(cap) = evidence.lowering_cap() {
         cap.reason
     } else if evidence.lack_of_fit.is_some() {
         "the law misses the measurements by more than their noise explains"

@@ -6,6 +6,7 @@
 
 use crate::engine::OrderBy;
 use crate::problem::{Note, listed, one_line};
+use crate::report::laws::fit_parameters::serial_share;
 use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -254,7 +255,8 @@ fn range_of_gains(curves: &[CurveView<'_>]) -> Option<String> {
 pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: bool, max_curves: usize) -> Table {
     let mut columns =
         vec![Column::text("curve", "curve"), Column::text("law", "law"), Column::text("confidence", "confidence")];
-    let numbers = [("best", "fastest size"), ("gain", "speedup"), ("smallest", "over size")];
+    let numbers =
+        [("serial", "fitted serial share"), ("best", "fastest size"), ("gain", "speedup"), ("smallest", "over size")];
     columns.extend(numbers.map(|(key, title)| Column::number(key, title)));
     columns.extend(predict.iter().map(|n| Column::number(&format!("at_{n}"), &format!("predicted at {n}"))));
 
@@ -274,6 +276,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
             Cell::text(curve.name()),
             Cell::text(curve.class().name),
             Cell::optional(curve.evidence(), |evidence| Cell::text(evidence.level().name())),
+            Cell::shown(curve.law().and(study.follows()).and_then(serial_share), number::percent_of),
             size_cell(curve.agents(fastest.n)),
             Cell::shown(Some(curve.gain()), show_gain),
             size_cell(curve.baseline_size()),
@@ -286,7 +289,11 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
         }
         table.push(row);
     }
-    table.retain(|column, cells| column.key != "smallest" || cells.iter().any(|cell| cell.raw != "1"));
+    table.retain(|column, cells| match column.key.as_str() {
+        "smallest" => cells.iter().any(|cell| cell.raw != "1"),
+        "serial" => cells.iter().any(|cell| !cell.raw.is_empty()),
+        _ => true,
+    });
     table
 }
 

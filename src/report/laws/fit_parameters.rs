@@ -81,6 +81,15 @@ fn format_estimate(fitted: &Fitted, name: &str, show: fn(f64) -> String) -> Stri
     }
 }
 
+/// Returns the serial share of Amdahl's or Gustafson's law; `None` for other laws.
+pub(super) fn serial_share(fitted: &Fitted) -> Option<f64> {
+    match fitted.fit.law.name {
+        "amdahl" => Some(1.0 - fitted.fit.estimate("p")?.value),
+        "gustafson" => Some(fitted.fit.estimate("s")?.value),
+        _ => None,
+    }
+}
+
 /// Formats the serial share of a law with its confidence interval, such as `5.8 % [5.1 %, 6.5 %]`. The share is
 /// Gustafson's `s`, or one minus the `p` of the other laws.
 pub(super) fn serial_share_with_interval(fitted: &Fitted) -> String {

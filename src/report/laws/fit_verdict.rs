@@ -111,7 +111,7 @@ impl VerdictWords<'_> {
             // The speedup at size 1 is always 1, so the smallest size at which it can level off is 2.
             None => format!("from about {}", self.size_in_words(estimate_of(fit, "knee").round().max(2.0) as u64)),
         };
-        format!("{subject} reach a ceiling: the speedup levels off at {ceiling} {start}")
+        format!("{subject} reach a ceiling: the speedup levels off {start}, at no more than {ceiling}")
     }
 
     fn shape_without_law(&self, study: &Study) -> String {
@@ -242,8 +242,10 @@ fn fastest_size(curve: &CurveView<'_>) -> String {
 
 fn shrinking_gains(study: &Study, fit: &Fit) -> String {
     let Some(limit) = speedup_limit(study, fit) else { return "the speedup keeps growing".to_owned() };
-    let caveat = if study.is_far_below_limit(fit) { ", by extrapolation far beyond the data" } else { "" };
-    format!("the gains shrink, and the speedup is at most {}{caveat}", number::precise_speedup(limit))
+    if study.is_far_below_limit(fit) {
+        return "the speedup is still close to linear, and far from any limit".to_owned();
+    }
+    format!("the gains shrink, and the speedup is at most {}", number::precise_speedup(limit))
 }
 
 /// Expresses a loss of throughput as time: half the throughput takes `100 % longer than`.

@@ -120,6 +120,14 @@ impl OptimalWords<'_> {
                 };
             }
             (Some(choice), _) => {
+                let is_fastest = choice.fastest == choice.team && choice.lower_quality.is_none();
+                if is_fastest
+                    && question.objective == Objective::Time
+                    && let Some(limits) = limits(result)
+                {
+                    return format!("It is the fastest team that was shown to meet {limits}.");
+                }
+
                 let mut goal = AdviceGoal::default();
                 let puts_price_on_time = question.objective == Objective::CostWithTime;
                 goal.value_of_hour = puts_price_on_time.then_some(SECONDS_PER_HOUR * question.pays.second());

@@ -163,7 +163,7 @@ fn compare_between_settings_gives_an_overloaded_setting_no_time() {
 
     let text = job.run("compare job.yaml --between requests.interarrival=2s,requests.interarrival=6s -r 2").done();
     let row = text.lines().find(|line| line.starts_with("  ") && line.contains("=2s ")).unwrap();
-    assert!(row.contains("overloaded") && !text.contains("next is"), "{text}");
+    assert!(row.contains("overloaded") && !text.contains("slower by"), "{text}");
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::support::binary::brooks;
 fn diff_splits_time_difference_into_causes() {
     let ran = brooks("diff conflicts --between consistency=lock,consistency=optimistic --reps 50").run();
     assert!(ran.stdout.starts_with("consistency=optimistic takes "), "{}", ran.stdout);
-    assert!(ran.stdout.contains("where the time went: rework"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("extra time goes to rework"), "{}", ran.stdout);
     let json = brooks("diff conflicts --between agents=2,agents=8 --reps 50 --format json").run();
     let json: Value = serde_json::from_str(&json.stdout).expect("JSON");
     let estimate = |of: &Value| of["difference"]["mean"].as_f64().expect("a number");
@@ -31,7 +31,7 @@ architecture: self_claim
 fn diff_says_if_removing_a_cause_reverses_the_order() {
     let line = "diff - -r 2 --between consistency=lock,consistency=optimistic";
     let text = brooks(line).stdin(ONE_FILE.as_bytes()).run().done();
-    assert!(text.contains("Cause: conflicts. The difference would be reversed"), "{text}");
+    assert!(text.contains("cause is conflicts. The difference would be reversed"), "{text}");
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn diff_reports_bad_arguments_and_identical_scenarios() {
 #[test]
 fn between_flag_accepts_settings_in_place_of_architectures() {
     let ran = brooks("compare conflicts --between consistency=lock,consistency=optimistic --reps 50").run();
-    assert!(ran.stdout.contains("consistency=lock is fastest"), "{}", ran.stdout);
+    assert!(ran.stdout.starts_with("Use 4 agents with consistency=lock"), "{}", ran.stdout);
     let ran = brooks("optimal conflicts --max-agents 3 --between consistency=lock,consistency=optimistic").run();
     assert!(ran.stdout.contains("consistency=lock"), "{}", ran.stdout);
     let lease = "consistency={ lease: { length: 5m, renew: true } }";

@@ -179,10 +179,13 @@ fn fit_reads_time_units_and_repeated_measurements() {
     for point in fit["karp_flatt"].as_array().expect("a list") {
         assert!((point["e"].as_f64().expect("e") - 0.1).abs() < 1e-6, "{point}");
     }
-    let (_, text, _) = run("t.csv", &table, "");
-    assert!(text.starts_with("follows Amdahl's law, with a fitted serial share of 10 %"), "{text}");
+    let (_, text, _) = run("t.csv", &table, "-v");
+    assert!(
+        text.starts_with("The measurements follow Amdahl's law") && text.contains("serial share is 10 %"),
+        "{text}"
+    );
     for part in
-        ["\nhigh confidence: Gunther's law fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"]
+        ["\nHigh confidence: Gunther's law fits no better", "Karp-Flatt e", "\n      16", "15 measurements at 5 sizes"]
     {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -219,10 +222,10 @@ fn fit_reports_flat_falling_and_superlinear_curves() {
         assert_eq!(code, 0, "{err}");
         text
     };
-    assert!(verdict("1:10 2:10.2 4:9.9 8:10.1").starts_with("no scaling regime: flat"));
-    assert!(verdict("1:10 2:8.8 3:8 4:7.5 8:5").starts_with("no scaling regime: falling"));
+    assert!(verdict("1:10 2:10.2 4:9.9 8:10.1").contains("no scaling: the curve is flat"));
+    assert!(verdict("1:10 2:8.8 3:8 4:7.5 8:5").contains("no scaling: the curve is falling"));
     let text = verdict("1:10 2:38 4:39 8:70 16:120");
-    assert!(text.contains("superlinear at n = 2: the speedup exceeds"), "{text}");
+    assert!(text.contains("superlinear at n = 2: 2 times the size is 3.80 times"), "{text}");
 }
 
 #[test]
@@ -261,7 +264,7 @@ fn slow_the_fit_command_applies_weights_and_an_error_model() {
     let rates = json("t.csv", "n,throughput\n1,0.1\n2,0.2\n4,0.25\n8,0.5\n16,0.5\n", "--error share");
     let times = json("t.csv", "n,time\n1,10\n2,5\n4,4\n8,2\n16,2\n", "");
     assert_eq!((&rates["laws"], &rates["verdict"]), (&times["laws"], &times["verdict"]));
-    let (_, text, _) = run("t.csv", "n,time\n1,10\n2,5\n4,4\n8,2\n16,2\n", "--error same");
+    let (_, text, _) = run("t.csv", "n,time\n1,10\n2,5\n4,4\n8,2\n16,2\n", "--error same -v");
     assert!(text.contains("equally weighted"), "{text}");
 }
 
@@ -293,7 +296,7 @@ fn fit_predicts_values_with_intervals() {
     assert_eq!(format!("{share:.4}"), "0.0262");
     assert_eq!((&rows[1]["measured_range"], &rows[2]["measured_range"]), (&true.into(), &false.into()));
     let (_, text, _) = run("specsdm91.csv", &csv("load,throughput", SPECSDM91), "--predict 300");
-    assert!(text.contains("  beyond the data") && text.contains("at load = 216: 8 % of the time is work"), "{text}");
+    assert!(text.contains("  beyond the data") && text.contains("At load = 216, the law attributes 50 %"), "{text}");
     assert_eq!(run("t.csv", "n,time\n1,2\n2,1\n3,1\n", "--predict 0").0, 2);
 }
 
@@ -372,7 +375,7 @@ fn infer_p_command_derives_the_serial_fraction_from_two_durations() {
 fn fit_command_applies_a_column_of_units_or_warns_about_it() {
     let fit = |table: &str| crate::support::binary::brooks("fit -").stdin(table.as_bytes()).run().exits(0);
     let times = fit("threads,time,unit\n1,4.0,s\n2,2.2,s\n4,1.3,s\n8,850,ms\n16,625,ms\n32,512.5,ms\n");
-    assert!(times.stdout.contains("fitted serial share of 10 %") && times.stderr.contains("column unit"), "{times:?}");
+    assert!(times.stdout.contains("fitted serial share is 10 %") && times.stderr.contains("column unit"), "{times:?}");
     let rates = fit("threads,throughput,unit\n1,400,ops/s\n2,700,ops/s\n4,1.2,kops/s\n8,1.9,kops/s\n");
     assert!(rates.stderr.contains("the column unit has several values"), "{rates:?}");
 }

@@ -49,7 +49,7 @@ fn compare_reports_the_ties_of_a_sweep() {
 #[test]
 fn compare_calls_no_team_slower_that_its_headline_calls_a_tie() {
     // Two rounds take 20 s, 20.2 s and 22 s. Only the second is within 2 % of the first.
-    let screen = ask(EQUAL_TASKS, "compare - --between latency=10s,latency=10.1s,latency=11s").done();
+    let screen = ask(EQUAL_TASKS, "compare - -v --between latency=10s,latency=10.1s,latency=11s").done();
     assert!(screen.contains("it ties with latency=10.1s.\n"), "{screen}");
     assert!(screen.contains("it is not clearly faster than latency=10.1s\n"), "{screen}");
 }
@@ -74,8 +74,8 @@ fn compare_gives_the_figures_of_one_request_for_any_setting_under_load() {
     assert!(screen.starts_with("Use roles.answer.time_factor=0.5: a mean response time of 5.0 s"), "{screen}");
 
     let row = screen.lines().find(|line| line.starts_with("  ") && line.contains("time_factor=1 ")).unwrap();
-    assert!(["10.0 s", "$0.003", " 50 %"].iter().all(|figure| row.contains(figure)), "{screen}");
-    assert!(!screen.contains("waiting") && !screen.contains("$0.06"), "{screen}");
+    assert!(["10.0 s", " 50 %"].iter().all(|figure| row.contains(figure)), "{screen}");
+    assert!(screen.contains("$0.003") && !screen.contains("waiting") && !screen.contains("$0.06"), "{screen}");
 }
 
 #[test]
@@ -87,7 +87,7 @@ diagnosis: { runs: 0 }
 ";
     let screen = ask(chain, "compare - --between roles.answer.time_factor=1,roles.answer.time_factor=0.5").done();
     assert!(screen.starts_with("Use roles.answer.time_factor=0.5: 12.0 s"), "{screen}");
-    assert!(screen.contains("slower by 10.0 s") && screen.contains(" 22.0 s"), "{screen}");
+    assert!(screen.lines().any(|row| row.contains(" 22.0 s") && row.contains(" 10 s [")), "{screen}");
 }
 
 #[test]

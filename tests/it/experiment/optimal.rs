@@ -13,6 +13,11 @@ fn ends(line: &str, expected: i32) -> String {
 }
 
 #[track_caller]
+fn unwrapped(line: &str) -> String {
+    ends(line, 0).replace('\n', " ")
+}
+
+#[track_caller]
 fn json(line: &str, code: i32) -> Value {
     serde_json::from_str(&ends(&format!("{line} --format json"), code)).expect("JSON")
 }
@@ -46,9 +51,9 @@ fn slow_the_optimal_and_compare_commands_are_independent_of_thread_count() {
 fn optimal_command_reports_the_best_team_and_the_pareto_front() {
     let text = ends("optimal paper --agents 1..4 -a preassigned -v", 0);
     let lines: Vec<&str> = text.lines().collect();
-    assert!(lines[0].starts_with("Use ") && lines[0].contains("(preassigned): "), "{text}");
-    assert!(lines[3].contains("--max-agents 8"), "{text}");
-    assert!(lines[4].starts_with("under preassigned each added agent is worthwhile up to 4"), "{text}");
+    assert!(lines[0].starts_with("Use 4 agents: ") && text.contains("(preassigned)"), "{text}");
+    assert!(lines[2].contains("--max-agents 8"), "{text}");
+    assert!(text.contains("Under preassigned each added agent is worthwhile up to 4"), "{text}");
     for part in ["Kim and Nelson", "2 % of it", "Common random numbers cut the variance", "parallel_fraction = 0.9"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -93,7 +98,7 @@ fn optimal_command_lists_teams_that_are_tied_with_the_best() {
     // second does.
     for rate in ["$0.000001/h", "100000"] {
         let text = ends(&format!("optimal hello --max-agents 8 -a preassigned --value-of-time {rate} -v"), 0);
-        assert!(text.contains("under preassigned"), "{text}");
+        assert!(text.contains("Under preassigned"), "{text}");
     }
 }
 
@@ -110,7 +115,7 @@ fn value_of_time_affects_advised_team() {
     };
     // With n agents a run costs about 5.4 + 1.5 n cents, and takes 12/n minutes at 1.67 cents each.
     let text = best("$1/h");
-    assert!(text.starts_with("Use 4 agents that claim") && text.contains("an hour worth $1.00"), "{text}");
+    assert!(text.starts_with("Use 4 agents: ") && text.contains("an hour worth $1.00"), "{text}");
     // A minute for a dollar: the fastest.
     assert!(best("$60/h").starts_with("Use 12 agents"));
 }
@@ -126,21 +131,20 @@ fn slow_excludes_teams_that_miss_the_deadline_or_exceed_the_budget() {
     }
     assert!(
         ends("optimal hello --deadline 9m --set diagnosis.runs=0", 0)
-            .contains("within 9m 00s in at least 95 % of runs: ")
+            .contains("within 9m 00s in at least 95 % of runs.")
     );
 
     let answer = json("optimal paper --budget $0.11 -a preassigned --set diagnosis.runs=0", 0);
     assert!(number(&answer["best"]["cost"]["ci95"][1]) <= 0.11 && answer["best"]["agents"] == 2, "{}", answer["best"]);
-    let text = ends("optimal paper --budget 0.11usd -a preassigned --set diagnosis.runs=0", 0);
+    let text = ends("optimal paper --budget 0.11usd -v -a preassigned --set diagnosis.runs=0", 0);
     assert!(text.contains("the largest preassigned with 2 agents"), "{text}");
 
     // Nothing fits: a finding, with what comes closest.
-    for (limit, closest) in [
-        ("--deadline 3m", "95 % of whose runs take up to"),
-        ("--budget 0.1", "closest is preassigned (deal: round_robin) with 1 agent"),
-    ] {
+    for (limit, closest) in
+        [("--deadline 3m", "95 % of its runs finish within"), ("--budget 0.1", "The cheapest team is 1 agent")]
+    {
         let text = ends(&format!("optimal hello -a preassigned,lead_dynamic {limit} --set diagnosis.runs=0"), 1);
-        assert!(text.starts_with("no team meets the") && text.contains(closest), "{text}");
+        assert!(text.starts_with("No team meets the") && text.contains(closest), "{text}");
         assert_eq!(json(&format!("optimal hello {limit} --set diagnosis.runs=0"), 1)["best"], Value::Null);
     }
     // Where nothing has a price a run costs tokens, and that is what a budget is of.
@@ -154,7 +158,7 @@ fn slow_excludes_teams_that_miss_the_deadline_or_exceed_the_budget() {
 fn optimal_command_explains_why_it_skips_invalid_teams() {
     // With two or three agents only the lead has some of the skills.
     let lead = "only the lead \"all-rounder\" has the skill";
-    let out = ends("optimal specialists --max-agents 3", 0);
+    let out = unwrapped("optimal specialists --max-agents 3");
     let reason = format!(
         "left out: lead_dynamic with 2 agents, because {lead} \"frontend\", which the task \"page-1\" requires"
     );
@@ -172,7 +176,7 @@ fn optimal_command_explains_why_it_skips_invalid_teams() {
     let csv = brooks("optimal specialists --max-agents 3 --format csv").run().exits(0);
     assert!(csv.stderr.contains("note: left out: lead_assigned with 3 agents") && !csv.stdout.contains("left out"));
 
-    let out = ends("compare specialists -n 2,4 --reps 20", 0);
+    let out = unwrapped("compare specialists -n 2,4 --reps 20");
     assert!(out.contains(&reason) && !out.contains("with 4 agents, as"), "{out}");
     let comparisons = &json("compare specialists -n 2,4 --reps 20", 0)["comparisons"];
     let count = |index: usize, key: &str| comparisons[index][key].as_array().map(Vec::len);
@@ -180,8 +184,8 @@ fn optimal_command_explains_why_it_skips_invalid_teams() {
     assert_eq!((count(1, "architectures"), count(1, "refused")), (Some(ARCHITECTURES.len()), Some(0)));
     // A size without any architecture stays in the list.
     let out = ends("compare specialists -n 2,4 --reps 20 -a lead_dynamic", 0);
-    assert!(out.contains("2 agents: every architecture is refused\n4 agents: lead_dynamic is fastest"), "{out}");
-    let precise = ends("compare specialists -n 2,4 --precision 5% -a lead_dynamic,solo", 0);
+    assert!(out.contains("2 agents, every architecture is refused.\n\n  with 4 agents"), "{out}");
+    let precise = unwrapped("compare specialists -n 2,4 --precision 5% -a lead_dynamic,solo");
     assert!(precise.contains(&reason), "{precise}");
 
     for line in [
@@ -209,7 +213,10 @@ fn optimal_command_reports_errors_and_inconclusive_searches() {
     let Ran { code, stdout: out, stderr: err, .. } =
         brooks(&format!("optimal {path} --max-agents 2 -a solo,self_claim")).run();
     assert_eq!(code, 1, "{err}");
-    assert!(out.starts_with("no team completes 99 % of its runs") && out.contains("0 % of runs"), "{out}");
+    assert!(
+        out.starts_with("No team completes 99 % of its runs") && out.contains(" 0 %  finishes too rarely"),
+        "{out}"
+    );
     for (line, expected) in [
         ("optimal hello --objective speed", "possible values: time, cost, quality"),
         ("optimal hello --max-agents 0", "0 is not in 1.."),
@@ -248,7 +255,7 @@ fn optimal_command_reports_errors_and_inconclusive_searches() {
     let Ran { code, stdout: out, stderr: err, .. } =
         brooks("optimal hello --agents 7,8 --max-reps 152 --indifference 0.01% -v").run();
     assert_eq!(code, 4, "{err}");
-    assert!(out.contains("before the choice was certain") && err.contains("too few runs"), "{out}{err}");
+    assert!(out.contains("before the best team was certain") && err.contains("too few runs"), "{out}{err}");
 }
 
 #[test]
@@ -374,11 +381,11 @@ fn advice_excludes_teams_with_poor_quality() {
         assert!(!first.contains("quality 33 %"), "{line}: {text}");
         let rival = text.lines().find(|line| line.starts_with("Ruled out for lower quality"));
         assert!(rival.is_some_and(|line| line.ends_with("quality 33 %.")), "{line}: {text}");
-        assert!(text.lines().any(|line| line.contains("mean time") && line.contains("  quality")), "{line}: {text}");
+        assert!(text.lines().any(|line| line.contains("  time") && line.contains("  quality")), "{line}: {text}");
     }
     // No team is better.
     let text = ends("optimal hello -a self_claim --max-agents 2 --set team.profile.detection=0", 0);
-    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 %.")), "{text}");
+    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 % on average.")), "{text}");
     assert!(!ends("optimal hello -a self_claim --max-agents 2", 0).contains("quality"));
 }
 
@@ -389,9 +396,12 @@ fn slow_the_optimal_command_is_inconclusive_about_a_deadline_after_too_few_runs(
     let line = "optimal hello -a self_claim --agents 15,16 --deadline 6m50s";
     let Ran { code, stdout, .. } = brooks(line).run();
     assert_eq!(code, 4, "{stdout}");
-    assert!(stdout.starts_with("too few runs to be sure that a team meets the deadline; try --reps "), "{stdout}");
-    assert!(stdout.contains(" of runs, 95 % interval 94.") && stdout.contains("no team for sure"), "{stdout}");
-    let advised = stdout.split("--reps ").nth(1).and_then(|rest| rest.split_whitespace().next()).expect("a number");
+    assert!(
+        stdout.starts_with("There are too few runs to be sure that a team meets the deadline of 6m 50s; try --reps "),
+        "{stdout}"
+    );
+    assert!(stdout.contains("(95 % interval 94.") && stdout.contains("too close to 95 % to tell"), "{stdout}");
+    let advised = stdout.split("--reps ").nth(1).and_then(|rest| rest.split([' ', '.']).next()).expect("a number");
     assert!(ends(&format!("{line} --reps {advised}"), 0).starts_with("Use "), "{advised}");
     // Larger teams than those tried may be in time.
     let text = ends("optimal hello -a self_claim --max-agents 4 --deadline 6m", 1);
@@ -401,9 +411,9 @@ fn slow_the_optimal_command_is_inconclusive_about_a_deadline_after_too_few_runs(
 /// The step from 6 to 12 agents was called that of the last agent.
 #[test]
 fn optimal_command_says_how_many_agents_the_largest_team_adds() {
-    let text = ends("optimal amdahl -a preassigned --agents 1,6,12 -v", 0);
+    let text = unwrapped("optimal amdahl -a preassigned --agents 1,6,12 -v");
     assert!(text.contains("the largest team tried: the last 6 save "), "{text}");
-    let text = ends("optimal amdahl -a preassigned --agents 1,2 -v", 0);
+    let text = unwrapped("optimal amdahl -a preassigned --agents 1,2 -v");
     assert!(text.contains("the largest team tried: the last saves "), "{text}");
 }
 

@@ -42,7 +42,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
         FigureColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
     };
 
-    let requests = stream::request_rows(view);
+    let requests = stream::table_rows(view);
     let mut columns = match &requests {
         Some(rows) => request_table::time_columns(rows),
         None => vec![

@@ -18,6 +18,24 @@ pub(super) fn request_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
     is_stream(view).then(|| (0..view.sweep.rows.len()).map(|row| request_row(view, row)).collect())
 }
 
+/// Returns true if the rows compare settings of a workflow under load.
+fn is_compared_load(view: &SweepView<'_>) -> bool {
+    view.is_comparison && view.findings.focus.time() == TimeMetric::RequestP95
+}
+
+/// Like [`request_rows`], and also for the table of a comparison under load.
+pub(super) fn table_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
+    if !is_compared_load(view) {
+        return request_rows(view);
+    }
+    let rows = view.sweep.rows.iter().enumerate().map(|(row, point)| RequestRow {
+        judged: RequestFigure::P95,
+        success: point.request_figure(RequestFigure::Success).map(|share| share.value),
+        ..request_row(view, row)
+    });
+    has_task_figures(view).then(|| rows.collect())
+}
+
 fn request_row(view: &SweepView<'_>, row: usize) -> RequestRow {
     let point = &view.sweep.rows[row];
     let team = view.advice.outcomes[row];
@@ -46,9 +64,10 @@ fn request_row(view: &SweepView<'_>, row: usize) -> RequestRow {
     requests
 }
 
-/// Returns true if the rows of a stream have the cost of one task. Those of earlier models have only the total.
+/// Returns true if the rows have the cost of one task or request. Those of earlier models have only the total.
 pub(super) fn has_task_figures(view: &SweepView<'_>) -> bool {
-    is_stream(view) && view.sweep.rows.iter().all(|point| point.completed == 0 || point.has_requests())
+    (is_stream(view) || is_compared_load(view))
+        && view.sweep.rows.iter().all(|point| point.completed == 0 || point.has_requests())
 }
 
 /// Returns the time and the cost of a task, or of a workflow's request under load, at one point, for a headline.

@@ -201,7 +201,11 @@ impl StudiedTeams {
 
         let points = Vec::from_iter(advised.map(|(variant, size)| point_of(&variants[variant], size)));
         let mut teams = StudiedTeams::new(file, points, runs);
-        for &(variant, size) in shown.iter().filter(|&&team| advised != Some(team)) {
+        for &(variant, size) in shown {
+            // Only a single agent needs a larger team beside it, because some defaults concern teams alone.
+            if advised.is_some_and(|(own, agents)| own == variant && (agents > 1 || agents == size)) {
+                continue;
+            }
             let list = if variant == main_variant { &mut teams.points } else { &mut teams.rivals };
             list.push(point_of(&variants[variant], size));
         }

@@ -129,9 +129,13 @@ impl OptimalResult {
             return Some(LargerTeams::MayBeBetter { offer, is_largest_advised: true });
         }
 
-        // Sizes often tie, because tasks come in whole rounds, so the best team need not be the largest.
-        let is_among_best = self.teams.iter().any(|team| {
-            team.agents == largest && matches!(self.original(team).standing, TeamStanding::Best | TeamStanding::Alike)
+        // Sizes often tie, because tasks come in whole rounds, so the best team need not be the largest. But the
+        // largest must not be slower than a much smaller one, as it is at a rate limit.
+        let nearly_largest = largest - largest.div_ceil(4);
+        let time_to_match = self.shortest_time_up_to(nearly_largest).unwrap_or(f64::INFINITY) * (1.0 + SLACK);
+        let is_among_best = self.teams.iter().filter(|team| team.agents == largest).any(|team| {
+            matches!(self.original(team).standing, TeamStanding::Best | TeamStanding::Alike)
+                && team.runs.figure(Objective::Time).is_some_and(|time| time.mean <= time_to_match)
         });
         let wants_speed = match self.question.objective {
             Objective::Time => self.question.deadline.is_none(),
