@@ -129,13 +129,15 @@ impl<'a> RunAnswer<'a> {
 
     /// Returns the run in characters. A lesson's protocol and a workflow under load are not drawn this way.
     fn lane_chart(&self) -> Option<LaneChart> {
-        let LoggedRun { facts, log, .. } = self.drawn();
+        // By role, a pool would have a lane for each waiting task instead of each worker.
+        let is_pool = Terms::of(&Focus::new(self.file, None)).is_pool;
+        let LoggedRun { facts, log, .. } = if is_pool { &self.logged } else { self.drawn() };
         let has_many_requests = log.workflow_lanes().is_some_and(|lanes| lanes.subject == LaneSubject::Request);
         if has_many_requests || TeachingProtocol::named(&self.scenario.architecture_name).is_some() {
             return None;
         }
 
-        let mut chart = text_timeline::chart(facts, log)?;
+        let mut chart = text_timeline::chart(facts, log, log.workflow_lanes().is_none())?;
         if self.is_narrated {
             chart.lanes.clear();
         }

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::engine::Time;
+use crate::engine::{ROUNDING_ERROR, Time};
 use crate::record::{ConflictEffect, Entry, Facts, Log, RunSpan, SpanClass, WaitCause};
 use crate::report::diagrams::lanes::DrawnRun;
 use crate::report::render::lane_chart::{ChartLane, LaneChart, LaneShare, LaneSymbol};
@@ -124,26 +124,33 @@ fn shares(totals: BTreeMap<SpanLabel<'_>, Time>) -> Vec<LaneShare> {
 
     let mut rows = Vec::new();
     for parts in totals.chunk_by(|(one, _), (other, _)| one.symbol == other.symbol) {
-        let mut share = 0.0;
+        // The addend makes an exact half round up, so that 0.5 % is not shown as 0 %.
+        let mut share = ROUNDING_ERROR;
         let mut causes = Vec::new();
         for (label, time) in parts {
             let part = time.as_secs() / whole;
             share += part;
-            if part >= MIN_SHARE && !label.cause.is_empty() {
+            if part > MIN_SHARE && !label.cause.is_empty() {
                 causes.push(format!("{} {}", number::percent(part), label.full_cause()));
             }
         }
 
         let (largest, time) = parts[0];
-        let has_one_cause = share - time.as_secs() / whole < MIN_SHARE;
+        // Every recording has tiny gaps between its steps.
+        if largest.cause == UNRECORDED_CAUSE && share < MIN_SHARE {
+            continue;
+        }
+        let is_rest_negligible = share - time.as_secs() / whole < MIN_SHARE;
+        let has_one_cause = parts.len() == 1 || (causes.len() == 1 && is_rest_negligible);
         let causes = if has_one_cause { largest.full_cause() } else { causes.join(", ") };
         rows.push(LaneShare { symbol: largest.symbol, name: largest.name, share, causes });
     }
     rows
 }
 
-/// Returns the chart of a simulated or replayed run, with the same spans as its SVG timeline.
-pub(crate) fn chart(facts: &Facts, log: &Log) -> Option<LaneChart> {
+/// Returns the chart of a simulated or replayed run, with the same spans as its SVG timeline. `are_agents` is false
+/// if the lanes are the roles or requests of a workflow.
+pub(crate) fn chart(facts: &Facts, log: &Log, are_agents: bool) -> Option<LaneChart> {
     let run = DrawnRun::new(facts, log);
     let names: Vec<String> = facts.agents.iter().map(|agent| agent.name.clone()).collect();
     let is_inferred = infers_duplicates(log);
@@ -151,10 +158,14 @@ pub(crate) fn chart(facts: &Facts, log: &Log) -> Option<LaneChart> {
     let mut timeline = TextTimeline::new(&names, facts.agents.iter().position(|agent| agent.is_lead));
     for (agent, lane) in run.lanes.lanes.iter().enumerate() {
         for span in lane {
+            // A role or a request does not wait while it has nothing to do.
+            if !are_agents && span.class == SpanClass::Waiting && span.cause.is_none() {
+                continue;
+            }
             timeline.add(agent, span.start, span.end, label(&run, span, is_inferred));
         }
     }
-    timeline.finish(run.lanes.end, log.workflow_lanes().is_none())
+    timeline.finish(run.lanes.end, are_agents)
 }
 
 /// Returns true for a recording that names no tasks, so that only the written files show who did the same work.

@@ -416,7 +416,7 @@ impl Narrator<'_> {
         let task = self.quoted_task(event.task);
         Some(match event.kind {
             TaskEventKind::Overwritten { noticed: true, .. } => {
-                format!("overwrites the work on {task}, and a test finds it")
+                format!("overwrites the work on {task}, and a check finds it")
             }
             TaskEventKind::Overwritten { noticed: false, .. } => {
                 format!("overwrites the work on {task}, and nobody notices")
@@ -556,13 +556,13 @@ impl Narrator<'_> {
         self.write_action(service.end, service.agent, &phrase);
     }
 
-    /// Names the check that rejected a task: the review, if that was the last step on the task, or else a test.
+    /// Names what rejected a task: the review, if that was the last step on the task. The job may have no tests.
     fn rejecting_check(&self, index: usize, task: TaskId) -> &'static str {
         let mut starts = self.log.entries[..index].iter().rev().filter_map(|entry| match entry {
             Entry::Start(start) if start.task.or(start.about) == Some(task) => Some(start.kind),
             _ => None,
         });
-        if starts.next() == Some(StepKind::Review) { "the review" } else { "a test" }
+        if starts.next() == Some(StepKind::Review) { "the review" } else { "a check" }
     }
 
     /// Returns true if the previous entry is an incident in which the harness takes the event's task from a suspected
@@ -633,7 +633,7 @@ round 2, 12.4 s to 16.0 s: ann ends it
   12.4 s  bo & <co>  starts \"読む \"docs\"\"
   15.0 s  bo & <co>  forgets its claim on \"読む \"docs\"\"
   16.0 s  ann        has waited 600 ms in a queue
-  16.0 s  ann        commits \"lint\": wrong, and a test finds it
+  16.0 s  ann        commits \"lint\": wrong, and a check finds it
 
 round 3, 16.0 s to 20.0 s: ann ends it
   16.0 s  ann        starts \"lint\"
@@ -676,7 +676,7 @@ round 3, 16.0 s to 20.0 s: ann ends it
    66 µs  ann        has waited 3 µs in a queue
    67 µs  ann        has waited 1 µs for a lock
    75 µs  ann        tests: 5 µs, while the agent goes on
-   80 µs  ann        overwrites the work on \"parse\", and a test finds it
+   80 µs  ann        overwrites the work on \"parse\", and a check finds it
    80 µs  ann        brings the work on \"parse\" back: its write contains it
    80 µs  ann        does not notice that \"parse\" clashes with the work of others
    99 µs  ann        has had nothing to do for 19 µs

@@ -3,7 +3,7 @@
 //! ```text
 //! Read 63 rows as 23 calls and 40 failed calls, in 4 requests. A typical call takes 9.7 s.
 //!   --columns 'end=timestamp,duration:ms=latency_ms,model=model,error=error'
-//!   Estimated: nothing. Not used: estimated_tokens, isBatch.
+//!   Not used: estimated_tokens, isBatch.
 //! ```
 
 use crate::engine::{SortedMap, SortedSet};
@@ -56,8 +56,6 @@ impl ReadingBlock<'_> {
         let estimates = self.estimates();
         if !estimates.is_empty() {
             sentences.push(format!("Estimated: {}.", listed(&estimates)));
-        } else if !tables.is_empty() {
-            sentences.push("Estimated: nothing.".to_owned());
         }
         if self.has_note(TIME_ZONE_ASSUMED) {
             sentences.push("Times without a zone are taken as UTC.".to_owned());
@@ -83,7 +81,7 @@ impl ReadingBlock<'_> {
         let is_unsplit = summary.ledger.requests == summary.tables.len() && !summary.ledger.lacks_requests();
         if lacks_ids && is_unsplit && summary.typical_call.is_some() {
             lines
-                .push("No column names the requests, so all calls of a file form one. Map a column to run.".to_owned());
+                .push("All calls of a file are read as one job (a request). If a column tells jobs apart, add run=COLUMN above.".to_owned());
         }
         lines
     }

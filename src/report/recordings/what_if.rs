@@ -333,7 +333,7 @@ impl WhatIfReport<'_> {
         };
         [
             format!(
-                "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
+                "the ranges are wide because the same job takes real agents a different time in each run (lognormal, sigma {BETWEEN_RUNS})"
             ),
             format!("predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"),
         ]

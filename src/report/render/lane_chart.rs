@@ -110,7 +110,7 @@ impl LaneChart {
             lines.extend(self.notes.iter().flat_map(|note| broken(note, room)));
             lines.push(String::new());
         }
-        lines.push(self.caption.to_owned());
+        lines.extend(broken(self.caption, room));
         lines.extend(self.legend_lines(color, room));
 
         let mut text = String::new();

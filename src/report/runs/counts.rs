@@ -1,7 +1,7 @@
 //! The labelled lines that count what happened in a simulated or replayed run.
 
 use crate::problem::{listed, plural};
-use crate::record::Metrics;
+use crate::record::{IncidentKind, Metrics};
 use crate::report::render::number;
 
 pub(in crate::report) type LabelledLine = (&'static str, String);
@@ -34,6 +34,16 @@ pub(in crate::report) fn messages(run: &Metrics) -> Option<LabelledLine> {
         String::new()
     };
     (sent > 0).then(|| ("Messages", format!("{}{copies}.", number::count(sent))))
+}
+
+/// Describes the calls that a limit has refused, unless calls have also failed for other reasons.
+pub(super) fn refusals(run: &Metrics) -> Option<LabelledLine> {
+    let refused = run.incidents.of(IncidentKind::CallRefused);
+    if refused == 0 || run.incidents.of(IncidentKind::CallFailed) > 0 {
+        return None;
+    }
+    let attempts = plural(number::count(u64::from(refused)), "more attempt");
+    Some(("Refused", format!("{attempts} hit the provider's limit, so the agents had to try again.")))
 }
 
 /// Lists the events that occurred, each given by its count and its noun, and then the `others`.

@@ -102,7 +102,15 @@ impl<'a> DiagnosedRun<'a> {
             events.push((run.failed_tests, "failed test"));
         }
         events.extend([(run.lost_claims, "lost claim"), (run.temporal_violations, "blocked claim")]);
-        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents)));
+
+        let mut explained: &[IncidentKind] = &[];
+        if detail.is_screen()
+            && let Some(line) = counts::refusals(run)
+        {
+            lines.push(line);
+            explained = &[IncidentKind::CallRefused, IncidentKind::CallRetried, IncidentKind::RetriesExhausted];
+        }
+        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents, explained)));
         lines
     }
 

@@ -6,7 +6,9 @@ use serde_json::{Map, Value};
 use crate::engine::OrderBy;
 use crate::experiment::PointResult;
 use crate::problem::plural;
-use crate::record::{AddedFigure, AddedIncident, Facts, INCIDENTS, Incident, IncidentCounts, IncidentRow};
+use crate::record::{
+    AddedFigure, AddedIncident, Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow,
+};
 use crate::report::json_number;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column};
@@ -47,7 +49,7 @@ pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
 /// Returns the incidents of a run, such as `3 messages lost, 1 failover`, in lines of limited width; `None` without
 /// any.
 pub fn of_run(counts: &IncidentCounts) -> Option<String> {
-    let phrases = phrases(counts);
+    let phrases = phrases(counts, &[]);
     if phrases.is_empty() {
         return None;
     }
@@ -65,16 +67,16 @@ pub fn of_run(counts: &IncidentCounts) -> Option<String> {
     lines.join("\n  ").strip_suffix(',').map(str::to_owned)
 }
 
-/// Returns a phrase for everything in `counts` that occurred.
-pub(in crate::report) fn phrases(counts: &IncidentCounts) -> Vec<String> {
-    [added_figure_phrases(counts), count_phrases(counts)].concat()
+/// Returns a phrase for everything in `counts` that occurred, except the `omitted` kinds.
+pub(in crate::report) fn phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<String> {
+    [added_figure_phrases(counts), count_phrases(counts, omitted)].concat()
 }
 
 /// Returns a phrase such as `3 messages lost` for each kind of incident that occurred.
-fn count_phrases(counts: &IncidentCounts) -> Vec<String> {
+fn count_phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<String> {
     let mut phrases = Vec::new();
     for (row, &count) in INCIDENTS.iter().zip(counts.all()) {
-        if count > 0 {
+        if count > 0 && !omitted.contains(&row.kind) {
             let name = if count == 1 { singular_name(row) } else { plural_name(row) };
             phrases.push(format!("{} {name}", number::count(u64::from(count))));
         }
@@ -139,7 +141,6 @@ pub(in crate::report) fn to_json(point: &PointResult) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::IncidentKind;
 
     #[test]
     fn incident_names_have_singular_and_plural_forms() {

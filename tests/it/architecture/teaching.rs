@@ -109,7 +109,10 @@ fn partition_of_a_protocol_is_named_and_not_blamed_on_its_messages() {
     let ran = command(line).run().exits(0);
 
     assert!(ran.stderr.contains("from 1.5 s to 5m 00s") && ran.stderr.contains("nothing to do"), "{ran:?}");
-    assert!(ran.stdout.contains("Bottleneck: the network partition") && !ran.stdout.contains("messages ("), "{ran:?}");
+    assert!(
+        ran.stdout.contains("less time without the network partition") && !ran.stdout.contains("if messages"),
+        "{ran:?}"
+    );
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn check_enforces_assertions_on_response_time_and_failed_requests() {
         (STREAM, "response: { at_most: 10s }", 1, "violated: the mean response time is at most 10"),
         (LOAD, "request_p95: { at_most: 3s }", 1, "violated: the p95 time of a request is at most 3"),
         (LOAD, "request_p95: { at_most: 20s }", 0, "its assertion holds"),
-        (LOAD, "failed_requests: { at_most: 0.01 }", 0, "failed_requests at most 1"),
+        (LOAD, "failed_requests: { at_most: 0.01 }", 0, "at most 1 % of requests fail"),
         (STREAM, "request_p95: { at_most: 3s }", 1, "violated: the p95 time of a request is at most 3"),
         (STREAM, "failed_requests: { at_most: 0.01 }", 2, "the workload is no workflow"),
     ] {

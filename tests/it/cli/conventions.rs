@@ -63,6 +63,7 @@ fn slow_every_command_supports_every_format() {
                 "markdown" if line.starts_with("explain ") && !line.starts_with("explain --") => {
                     assert!(out.starts_with("**"), "brooks {line}\n{out}");
                 }
+                "markdown" if line.starts_with("run ") => assert!(out.contains("```text\n"), "brooks {line}\n{out}"),
                 "markdown" => assert!(out.contains("| -") || out.contains("|-"), "brooks {line}\n{out}"),
                 _ => assert!(!out.trim().is_empty(), "brooks {line}"),
             }

@@ -102,7 +102,8 @@ fn exported_traces_of_a_load_replay_with_every_call() {
     }
 
     // A request does not wait before it arrives or after its answer.
-    let replay = flat(&folder.run("replay t.steps.jsonl").stdout);
+    let replay = flat(&folder.run("replay t.steps.jsonl -v").stdout);
+    assert!(!replay.contains("not recorded"), "{replay}");
     assert!(replay.contains("request 3 16.0 s 12.0 s (75 %) 4.0 s (25 %)"), "{replay}");
 }
 

@@ -626,9 +626,9 @@ fn old_saved_forecast_and_tool_loop_profile_still_load() {
 fn old_files_with_quotas_and_escalation_still_load() {
     let folder = fixtures("bcd8bce");
     let run = brooks("run limited.yaml").within(&folder).run().done();
-    assert!(run.contains("2 tasks escalated, 2 done by a person, 1h 27m without quota"), "{run}");
+    assert!(run.contains("2 tasks escalated, 2 done by a person and 1h 27m without quota"), "{run}");
     let replay = brooks("replay limited.steps.jsonl").within(&folder).run().done();
-    assert!(replay.contains("1h 50m") && replay.contains("136 k in, 2.1 k out"), "{replay}");
+    assert!(replay.contains("1h 50m") && replay.contains("136 k tokens in and 2.1 k out"), "{replay}");
     let check = brooks("check coding/limited.json").within(&folder).run();
     assert_eq!(check.code, 0, "{}{}", check.stdout, check.stderr);
     assert!(!check.stdout.contains("the scenario or its defaults differ"), "{}", check.stdout);

@@ -12,7 +12,7 @@ fn stepped(commands: &str) -> String {
 fn step_mode_without_commands_lists_all_steps() {
     let list = stepped("");
     let story = brooks("run forgotten-claim --narrate --seed 5").run().done();
-    let lines: Vec<&str> = story.lines().take_while(|line| !line.starts_with("done in")).collect();
+    let lines: Vec<&str> = story.lines().take_while(|line| !line.starts_with("In this run")).collect();
     assert!(lines.len() > 10, "{story}");
     for line in lines {
         assert!(list.contains(line), "{line}\n{list}");

@@ -69,7 +69,7 @@ fn wide_terminal_and_the_wide_flag_show_the_piped_output() {
 #[test]
 fn lanes_shrink_to_fit_a_narrow_terminal() {
     for (columns, lane_width) in [(60, 60), (80, 62), (120, 62)] {
-        let text = on_terminal("replay traces/decentralized.steps.jsonl", columns);
+        let text = on_terminal("replay traces/decentralized.steps.jsonl -q", columns);
         let lanes = text.lines().filter(|line| line.starts_with("  Dev"));
 
         assert_eq!(lanes.map(|line| line.chars().count()).collect::<Vec<_>>(), [lane_width; 3], "{text}");
@@ -80,7 +80,7 @@ fn lanes_shrink_to_fit_a_narrow_terminal() {
 #[test]
 fn dumb_terminal_gets_no_colour() {
     for (terminal, has_colour) in [("xterm", true), ("dumb", false)] {
-        let text = with_variable("replay traces/decentralized.steps.jsonl", 80, ("TERM", terminal));
+        let text = with_variable("replay traces/decentralized.steps.jsonl -q", 80, ("TERM", terminal));
         assert_eq!(text.contains('\x1b'), has_colour, "{text}");
     }
 }

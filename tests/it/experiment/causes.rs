@@ -146,7 +146,7 @@ fn equal_bottlenecks_are_reported_together() {
 #[test]
 fn diagnosis_explains_unfinished_runs_first() {
     let text = brooks("run lessons/locks").run().done();
-    assert!(text.contains("Bottleneck: locks. 0 of "), "{text}");
+    assert!(text.contains("Bottleneck  Locks. 0 of "), "{text}");
 
     let run = brooks("run lessons/locks --format json").run().json();
     let remedy = finding(&run, "remedy");

@@ -39,9 +39,11 @@ fn sweeping_one_limit_to_none_leaves_the_other_limits_in_force() {
 #[test]
 fn run_predicts_no_more_speedup_than_the_tasks_allow() {
     for (tasks, expected) in
-        [(1, "allow a speedup of 1.00"), (2, "allow a speedup of 2.00"), (5, "predicts a speedup of 5.00")]
+        [(1, "take 10.0 s. One agent takes 10.0 s"), (2, "allows no more than 2.0x"), (5, "of an ideal 5.0x")]
     {
         let text = format!("workload: {{ tasks: {tasks} }}\nteam: {{ agents: 5, profile: {{ latency: 10s }} }}");
-        assert!(brooks("run -").stdin(text.as_bytes()).run().done().contains(expected), "{tasks}");
+        let screen = crate::support::text::flat(&brooks("run -").stdin(text.as_bytes()).run().done());
+        assert!(screen.contains(expected), "{screen}");
+        assert_eq!(screen.contains("Amdahl"), tasks > 1, "{screen}");
     }
 }

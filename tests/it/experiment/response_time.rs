@@ -16,7 +16,7 @@ fn ask_burst(line: &str) -> Ran {
 fn p95_is_the_nineteenth_of_twenty_response_times() {
     assert_eq!(ask_burst("run - --format json").json()["metrics"]["response_p95_s"], 190.0);
     assert_eq!(ask_burst("sweep - -r 2 --format json").json()["rows"][1]["response_p95_s.mean"], 100.0);
-    assert!(ask_burst("run -").done().contains("p95 of 3m 10s"));
+    assert!(ask_burst("run -").done().contains("95 % of tasks take at most 3m 10s"));
     assert!(ask_burst("sweep - -r 2").done().contains("3m 10s"));
 }
 

@@ -88,7 +88,9 @@ fn amdahls_law_takes_its_parallel_fraction_from_the_task_list() {
     let document = sweep(&folder(), &format!("{CENTRALIZED} -n 1,3,5"));
     assert_close(column(&document, "amdahl_bound")[2], 1.0 / 0.28);
     assert_close(document["laws"][0]["serial_share"].as_f64().expect("a share"), 0.1);
-    assert!(run(&folder(), &format!("run {CENTRALIZED}")).done().contains("p = 0.9"));
+    // The three recorded agents get 1 / (0.1 + 0.9 / 3).
+    let screen = run(&folder(), &format!("run {CENTRALIZED}")).done();
+    assert!(screen.lines().any(|line| line.starts_with("Amdahl") && line.contains(" 2.5")), "{screen}");
 }
 
 #[test]

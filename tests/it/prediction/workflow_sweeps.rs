@@ -154,7 +154,10 @@ fn other_commands_agree_with_workflow_sweep() {
     }
     std::fs::write(folder.path().join("named.yaml"), "workload: { workflow: t.jsonl }").expect("writable");
     assert_eq!(answer("sweep named.yaml -n 1,4 -o named"), answer("report named"));
-    assert_eq!(answer("run t.jsonl -n 4"), answer("sweep t.jsonl -n 4"));
+    let one_run = answer("run t.jsonl -n 4");
+    let (opening, from_lanes) = one_run.split_once("One simulated run:").expect("lanes");
+    let after_lanes = &from_lanes[from_lanes.find("Recorded:").expect("the recording")..];
+    assert_eq!([opening, after_lanes].concat(), answer("sweep t.jsonl -n 4"));
     assert_eq!(run(&folder, "run t.jsonl --format json").json()["metrics"]["llm_calls"], 6);
 }
 

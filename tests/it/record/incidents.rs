@@ -30,7 +30,7 @@ fn run_shows_incidents_in_every_format() {
     let folder = folder();
     let said = |line: &str| brooks(line).within(&folder).run().done();
     let text = said("run team.yaml --narrate --timeline run.svg --trace-out run.steps.jsonl");
-    assert!(text.contains("\nIncidents  ") && text.contains("1 suspicion, 1 failover"), "{text}");
+    assert!(text.contains("\nIncidents  ") && text.contains("1 suspicion and 1 failover"), "{text}");
     assert!(text.contains("  harness  suspects lead, of which nothing was heard\n"), "{text}");
     let json: Value = serde_json::from_str(&said("run team.yaml --format json")).expect("JSON");
     let csv = said("run team.yaml --format csv");

@@ -71,7 +71,7 @@ fn advice_is_marked_uncertain_when_few_runs_could_miss_rare_failures() {
 fn all_commands_name_the_same_bottleneck() {
     for command in ["run", "compare -a self_claim,preassigned", "optimal -a self_claim"] {
         let text = squeezed(&format!("{command} lessons/stack"));
-        assert!(text.contains("Bottleneck") && text.contains("conflicts"), "{command}: {text}");
+        assert!(text.contains("less time without conflicts"), "{command}: {text}");
     }
 }
 

@@ -76,7 +76,7 @@ pacing: { rounds: { idle_calls: false } }
     assert!(read("race.svg").contains("(new simulation)"));
 
     let replayed = brooks("replay job.steps.jsonl").within(&folder).run().done();
-    assert!(replayed.contains("duplicated work 67 %"), "{replayed}");
+    assert!(replayed.contains("67 %   on duplicated work"), "{replayed}");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn refused_and_repaired_attempts_are_not_called_overwritten() {
         let svg = written(&format!("run notes.yaml --set consistency={policy} --timeline"), "t.svg");
         let text = brooks(&format!("run - --set consistency={policy}")).stdin(NOTES.as_bytes()).run().done();
 
-        for shown in [svg, text] {
+        for (shown, name) in [(svg, name), (text, "on conflicts")] {
             assert!(shown.contains(name) && !shown.contains("overwritten"), "{shown}");
         }
     }

@@ -98,7 +98,7 @@ fn every_output_format_reports_escalated_task_count() {
     let folder = project(&[("s.yaml", &text(CALL, 3, 1.0, "escalation: {after: 2, person: 30m}"))]);
     let run = |line: &str| brooks(line).within(&folder).run();
     let text = run("run s.yaml --narrate").done();
-    assert!(text.contains("3 tasks escalated, 3 done by a person") && text.contains("escalates"), "{text}");
+    assert!(text.contains("3 tasks escalated and 3 done by a person") && text.contains("escalates"), "{text}");
     assert_eq!(run("run s.yaml --format json").json()["metrics"]["escalated_tasks"].as_f64(), Some(3.0));
     let csv = run("run s.yaml --format csv").done();
     let (header, row) = csv.split_once('\n').unwrap();

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
-use crate::support::json::{assert_shows, finding};
+use crate::support::json::finding;
 use crate::support::random_worlds;
 use crate::support::worlds::{self, ASYNC, Variant};
 
@@ -310,7 +310,7 @@ fn attempt_cut_off_by_run_end_counts_as_duplicate_work() {
     let document = brooks("run - --format json").stdin(scenario("at_commit").as_bytes()).run().json();
     let loss = finding(&document, "loss");
     assert_eq!(loss["causes"][0], "late_claims");
-    assert_shows(&run, loss);
+    assert!(run.contains("30 % less time if claims were granted at once"), "{run}");
 }
 
 #[test]
@@ -428,7 +428,7 @@ fn anomalies_command_prints_verdict_table_and_examples() {
     let mut lines = ran.stdout.lines();
     let verdict = "1 of 11 anomaly types found: 14 lost updates; use consistency: optimistic or lock";
     assert_eq!(lines.next(), Some(verdict));
-    let story = "  54.7 s  agent 4  overwrites the work on \"t01\", and a test finds it";
+    let story = "  54.7 s  agent 4  overwrites the work on \"t01\", and a check finds it";
     assert!(lines.any(|line| line == story), "{}", ran.stdout);
     assert!(ran.stdout.ends_with("repeat: brooks anomalies conflicts --seed 42\n"), "{}", ran.stdout);
     assert_eq!(brooks("anomalies conflicts --all").run().stdout.matches("lost update: ").count(), 14);

@@ -94,7 +94,14 @@ pub(in crate::cli) fn read_for_replay(
 /// that are only recorded.
 pub(in crate::cli) fn print_intake_of_replay(console: &Console, mut intake: Intake) {
     withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
+    // A log with times can be replayed as it is, and the whole draft would bury the answer.
+    let is_screen = console.format == Format::Table && !console.verbose;
+    let withholds_draft = is_screen && intake.summary.typical_call.is_some() && intake.draft.take().is_some();
     print_intake(console, &intake, None);
+    if withholds_draft {
+        console
+            .status("  The calls lack tokens or a model. If the log has them, -v helps you name them with --columns.");
+    }
 }
 
 /// Records and removes the notes on missing ids, for a command whose screen says itself that a log has no requests.

@@ -8,7 +8,7 @@ use crate::problem::{one_line, plural};
 use crate::record::{AgentFacts, Ending, Facts, Log, RunLanes, SpanClass};
 use crate::report::diagrams::text_timeline::{self, SpanLabel, TextTimeline, UNRECORDED_CAUSE};
 use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
-use crate::report::runs::witness;
+use crate::report::runs::witness::{self, Witness};
 use crate::trace::{AgentActivity, Trace, replay};
 
 /// A shortened pause is drawn as the remaining time divided by this number, which gives it about three cells.
@@ -37,7 +37,7 @@ impl RunPicture {
         let is_explained = ending != Ending::Completed
             && trace.header.source.format == "simulation"
             && trace.header.tasks.len() <= MAX_EXPLAINED_TASKS;
-        let witness = is_explained.then(|| witness::cause(&replay::facts(trace), &log, ending));
+        let witness = is_explained.then(|| final_state(&replay::facts(trace), &log, ending));
 
         let agents = trace.header.agents.iter();
         let facts = Facts {
@@ -47,8 +47,17 @@ impl RunPicture {
         };
         let times = RunLanes::new(&log).totals();
         let duplicated_share = times.get(SpanClass::Duplicated).as_us() as f64 / times.total().as_us().max(1) as f64;
-        RunPicture { chart: text_timeline::chart(&facts, &log), duplicated_share, witness }
+        RunPicture { chart: text_timeline::chart(&facts, &log, !trace.has_workflow_lanes()), duplicated_share, witness }
     }
+}
+
+fn final_state(facts: &Facts, log: &Log, ending: Ending) -> String {
+    let Witness { done, tasks, deadlock, .. } = Witness::from_log(facts, log);
+    if deadlock.is_empty() {
+        return witness::cause(facts, log, ending);
+    }
+    // A trace does not name the locked files.
+    format!("{done} of {tasks} tasks done; deadlock: {} agents wait for each other's locks", deadlock.len())
 }
 
 /// A log does not say whether work was useful, so its lanes show activities.
@@ -65,6 +74,9 @@ fn log_chart(trace: &Trace) -> Option<LaneChart> {
     let working = working_time(&agents);
     let are_agents = true;
     let mut chart = timeline.finish(working.end, are_agents)?;
+    if agents.len() > 1 {
+        chart.caption = "Share of the agents' time, each from its first step to its last:";
+    }
     shorten_pauses(&mut chart, &long_pauses(&working));
     Some(chart)
 }
@@ -80,7 +92,12 @@ fn label(activity: AgentActivity) -> SpanLabel<'static> {
         _ => return SpanLabel::waiting(UNRECORDED_CAUSE),
     };
     let style = ACTIVITIES.iter().find(|style| style.activity == activity);
-    SpanLabel::new(symbol, style.map_or("", |style| style.label), "")
+    let explanation = match activity {
+        AgentActivity::Model => "in calls to the model",
+        AgentActivity::Compaction => "in summarising a long context",
+        _ => "",
+    };
+    SpanLabel::new(symbol, style.map_or("", |style| style.label), explanation)
 }
 
 /// Keeps only the start of each pause, so that a night between two prompts does not hide the work.

@@ -98,6 +98,7 @@ impl ReplayReport {
             diagnosis: None,
             picture: if is_first && !self.omits_lanes { RunPicture::new(trace) } else { RunPicture::default() },
             is_simulated: trace.header.source.format == "simulation",
+            is_table: trace.header.source.format == "table",
             has_workflow_lanes: trace.has_workflow_lanes(),
             end_reason: trace.header.outcome.as_ref().and_then(|outcome| outcome.reason.clone()),
         });
@@ -162,8 +163,13 @@ impl ReplayReport {
             None if logs.is_empty() => CostWords::default(),
             None => CostWords::unknown(self.runs.iter().any(|run| run.has_tokens)),
         };
+        let lacks_token_columns = self.runs.iter().all(|run| run.is_table && !run.has_tokens);
+        if lacks_token_columns && let Some(explanation) = &mut words.explanation {
+            explanation.push_str(" If a column has the dollars, add --columns cost=COLUMN.");
+        }
+
         let calls: usize = logs.iter().map(|log| log.calls_without_input).sum();
-        if calls > 0 && words.amount.is_some() {
+        if calls > 0 && !lacks_token_columns {
             words
                 .warnings
                 .push(format!("The input of {} is not recorded, and missing from the cost.", plural(calls, "call")));

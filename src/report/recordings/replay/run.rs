@@ -57,6 +57,8 @@ pub(super) struct ReplayedRun {
     /// It is empty unless this is the first run.
     pub(super) picture: RunPicture,
     pub(super) is_simulated: bool,
+    /// True for a flat table of calls, in which only the times hint at what depends on what.
+    pub(super) is_table: bool,
     /// True for a simulated workflow, whose `agents` are roles or requests.
     pub(super) has_workflow_lanes: bool,
     /// Why the run ended, in the words of the recording.

@@ -66,8 +66,7 @@ impl ReplayScreen<'_> {
         }
         document.paragraphs(&self.cost.warnings).paragraphs(self.order_warning());
         if chart.is_some() && self.logs.is_some() && self.detail.is_screen() {
-            let member = if self.shows_roles() { "role" } else { "agent" };
-            document.line(format!("-v adds a table with the figures of each {member}."));
+            document.line("-v adds a table of who took how much time and money.");
         }
         if self.detail.is_page() {
             self.add_page_sections(&mut document);
@@ -147,9 +146,11 @@ impl ReplayScreen<'_> {
     }
 
     fn add_workflow(&self, document: &mut Document) {
+        // The graph of one request in a table is largely a guess, while its lanes show what happened.
+        let is_left_to_lanes = self.detail.is_screen() && self.only_run().is_some_and(|run| run.is_table);
         if self.ledger.lacks_requests() {
             document.lines(ledger::WITHOUT_REQUESTS);
-        } else if !self.draws_graph() {
+        } else if !self.draws_graph() && !is_left_to_lanes {
             document.paragraphs(self.only_run().and_then(ReplayedRun::ranked_roles)).gap();
             workflow::add_graph(document, &self.workflows);
         }
@@ -279,6 +280,8 @@ impl ReplayScreen<'_> {
 fn describe_run(run: &ReplayedRun, time_and_cost: &str) -> String {
     let subject = if run.has_workflow_lanes {
         "The run".to_owned()
+    } else if run.workflow.is_some() && run.is_table {
+        "The job".to_owned()
     } else if run.workflow.is_some() {
         "The request".to_owned()
     } else {

@@ -115,7 +115,7 @@ fn run_explains_when_no_attempt_can_succeed() {
 #[test]
 fn run_suggests_another_architecture_when_fixed_assignment_is_the_bottleneck() {
     let text = brooks("run amdahl -n 4 -a pipeline").run().done();
-    assert!(text.contains("Bottleneck: the fixed assignment"), "{text}");
+    assert!(text.lines().any(|line| line.starts_with("Bottleneck") && line.contains("the fixed assignment")), "{text}");
 
     let run = brooks("run amdahl -n 4 -a pipeline --format json").run().json();
     let setting = finding(&run, "remedy")["set"][0].as_str().expect("a setting");

@@ -168,11 +168,11 @@ prices: { input: 3, output: 15 }
 baseline: { agents: 2, architecture: self_claim }
 ";
     let folder = project(&[("job.yaml", scenario)]);
-    let text = brooks("run job.yaml -n 8 -a self_claim").within(&folder).run().done();
+    let text = brooks("run job.yaml -n 8 -a self_claim -v --wide --set tokens.output=100").within(&folder).run().done();
     // Two agents take four rounds, and eight take one.
-    assert!(text.contains("speedup 4.00x over the baseline"), "{text}");
-    assert!(text.contains("; the baseline $") && text.contains(" x the baseline"), "{text}");
-    assert!(!text.contains("one agent") && !text.contains("at most"), "{text}");
+    assert!(text.contains("8 agents take 30.0 s") && text.contains("The baseline ("), "{text}");
+    assert!(text.contains(") takes 2m 00s and costs $") && text.contains("as many as the baseline"), "{text}");
+    assert!(!text.to_lowercase().contains("one agent") && !text.contains("Amdahl"), "{text}");
 }
 
 #[test]

@@ -210,7 +210,7 @@ fn separates_parallel_copilot_subagents_of_one_type() {
         events.push(event(end, "tool.execution_complete", call));
     }
     let logs = Logs::of(&events);
-    assert!(brooks("replay .").within(&logs.0).run().done().contains("the input of 3 calls is not recorded"));
+    assert!(brooks("replay .").within(&logs.0).run().done().contains("The input of 3 calls is not recorded"));
     assert_eq!(logs.activities(), [[2, 0, 0, 20], [10, 0, 0, 0], [20, 0, 0, 0]]);
 }
 
@@ -374,7 +374,9 @@ fn replay_page_shows_time_summary_and_subagent_lifetimes() {
     assert_eq!((&waiting["person_s"], &waiting["unknown_s"]), (&json!(1320), &json!(42)));
     brooks("replay . --html page.html").within(&logs.0).run().done();
     let page = std::fs::read_to_string(logs.0.path().join("page.html")).expect("written");
-    for part in ["<b>time 22m 52s: waiting for a person 96 %, model 4 %</b>", "<title>s: model 40.0 s", "guide spawn"] {
+    for part in
+        ["took 22m 52s", "96 % waiting for a person and 4 % in model calls", "<title>s: model 40.0 s", "guide spawn"]
+    {
         assert!(page.contains(part), "{part}");
     }
     assert_eq!(page.matches("<title>s: ").count(), 1);

@@ -44,7 +44,7 @@ fn commands_show_the_final_reading_in_place_of_separate_notes() {
     let block = "Read 9 rows as 9 calls, in 3 requests. A typical call takes 4.0 s.\n  \
         --columns 'run=request_id,agent=agent,end=timestamp,duration:ms=latency_ms,input_tokens=input_tokens,\
         output_tokens=output_tokens,model=model'\n  \
-        Estimated: nothing. Not used: is_batch.\n";
+        Not used: is_batch.\n";
     for command in ["replay", "sweep -n 1", "analyze", "calibrate -o p.yaml", "baseline record", "diff log.jsonl"] {
         let stderr = run_on_rows(command, &rows_stamped_at_end()).exits(0).stderr;
         let without_names = stderr.replace(" (log.jsonl).", ".").replace(" (log).", ".");
@@ -98,12 +98,12 @@ fn block_names_estimated_output_tokens() {
 #[test]
 fn replay_reports_an_error_only_against_stated_totals() {
     for screen in [run("replay", &csv(&calls())).done(), done("replay traces/self-claim.steps.jsonl")] {
-        assert!(!screen.contains("error") && !screen.contains("match"), "{screen}");
+        assert!(!screen.contains("\nReplay"), "{screen}");
     }
     assert_eq!(answer("replay", &csv(&calls()))["summary"]["max_ape_percent"], 0.0);
 
-    let paper = done("replay traces/centralized.steps.jsonl");
-    assert!(paper.contains("the source recorded a total of 20.2 s: error 0.0140 %"), "{paper}");
+    let paper = done("replay traces/centralized.steps.jsonl -v");
+    assert!(paper.contains("the source recorded 20.2 s: an error of 0.0140 %"), "{paper}");
 }
 
 #[test]
@@ -199,7 +199,7 @@ fn block_points_to_failures_and_requests_that_no_column_marks() {
     let stderr = run("replay", log).exits(0).stderr;
     assert!(stderr.contains("A typical call takes 2.5 s."), "{stderr}");
     assert!(stderr.contains("Taken as successful: 1 call without tokens."), "{stderr}");
-    assert!(stderr.contains("No column names the requests"), "{stderr}");
+    assert!(stderr.contains("read as one job"), "{stderr}");
 }
 
 #[test]

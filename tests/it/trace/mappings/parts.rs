@@ -167,7 +167,7 @@ fn unique_key_in_a_mapping_drops_repeated_rows() {
 fn import_counts_rows_with_only_total_tokens_as_untimed_calls() {
     let log = format!("{} Tokens used: 81\n{} Tokens used: 64\n", at(0), at(1200));
     let stdout = run("replay", "app.log", &log, &["--columns", "total_tokens=tokens_used"]).done();
-    assert!(stdout.contains("2 calls in 2 requests; time unknown"), "{stdout}");
+    assert!(stdout.contains("2 calls in 2 requests.\nThe time is unknown"), "{stdout}");
 }
 
 #[test]
