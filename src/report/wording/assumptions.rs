@@ -180,7 +180,8 @@ fn table(rows: &[AssumedRow<'_>], hint: Option<String>, width: usize) -> Option<
         }
     }
 
-    let scope = main_row.team_details().map(|details| format!("Tested {details}."));
+    let exception = if rows.iter().all(|row| row.has_team_of(main_row)) { "" } else { ", unless a row names its team" };
+    let scope = main_row.team_details().map(|details| format!("Tested {details}{exception}."));
     let notes: Vec<String> = scope.into_iter().chain(hint).collect();
     if !notes.is_empty() {
         lines.extend(broken(&notes.join(" "), width - GAP.len()).iter().map(|line| format!("{GAP}{line}")));

@@ -40,7 +40,8 @@ fn narrow_terminal_shows_every_word_of_the_piped_output() {
         assert!(narrow.lines().all(|line| line.chars().count() <= 80), "{narrow}");
         // The table of assumptions becomes sentences, which have no titles and add punctuation.
         let (body, assumed) = piped.split_once("  try instead").unwrap_or((&piped, ""));
-        for word in assumed.lines().skip(1).flat_map(str::split_whitespace).filter(|word| *word != "Tested") {
+        for word in assumed.lines().skip(1).filter(|line| !line.starts_with("  Tested")).flat_map(str::split_whitespace)
+        {
             assert!(narrow.contains(word.trim_end_matches('.')), "{word} is lost:\n{narrow}");
         }
         for word in body.split_whitespace() {

@@ -77,7 +77,7 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
     let team = plural(view.sweep.rows[row].agents, "agent");
     let conditions = view.findings.summary.conditions(row);
     let scope = if conditions.is_empty() { team } else { format!("{team} and {}", conditions::phrase(&conditions)) };
-    let calls = if calls > 1.0 { number::count(calls.round() as u64) } else { number::mean_count(calls) };
+    let calls = if calls.round() >= 1.0 { number::count(calls.round() as u64) } else { number::mean_count(calls) };
     let warning = format!(
         "With {scope}, calls use up their retries about {} a run. The time assumes that those tasks are sent again.",
         plural(calls, "time")
