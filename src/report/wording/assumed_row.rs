@@ -27,8 +27,9 @@ impl<'a> AssumedRow<'a> {
     /// If the other value spoils much of the work, a brief row (`is_brief`) leaves out the time and cost that this saves.
     pub(super) fn new(assumption: &'a Assumption, is_brief: bool) -> AssumedRow<'a> {
         let mut effects = assumption.quoted_effects();
-        let spoils_work =
-            effects.iter().any(|effect| effect.figure.is_share() && effect.after < effect.before && effect.is_large());
+        let spoils_work = effects
+            .iter()
+            .any(|effect| effect.figure.is_share() && effect.after < effect.before && exceeds_a_step(effect));
         if is_brief && spoils_work {
             effects.retain(|effect| effect.figure.is_share() || effect.after > effect.before);
         }
@@ -98,13 +99,17 @@ fn describe_amount(effect: &AssumptionEffect, [less, more, times]: [&str; 3]) ->
 fn describe_share(effect: &AssumptionEffect, failures: &str) -> String {
     let [before, after] = [effect.before, effect.after].map(|successes| {
         // Rounding to whole steps would hide a small change.
-        if rounded_percent(effect.change()) > STEP {
+        if exceeds_a_step(effect) {
             format!("{} %", rounded_percent(1.0 - successes))
         } else {
             number::percent(1.0 - successes)
         }
     });
     if effect.before < 1.0 { format!("{after} {failures} instead of {before}") } else { format!("{after} {failures}") }
+}
+
+fn exceeds_a_step(effect: &AssumptionEffect) -> bool {
+    rounded_percent(effect.change()) > STEP
 }
 
 fn rounded_percent(share: f64) -> u32 {

@@ -28,10 +28,9 @@ fn defaults_that_decide_the_order_are_quoted_with_their_times() {
     let text = flat("-a all");
 
     // With late claims, all four agents do the same task, so they are no faster than one.
-    let claims = "No two agents take the same task (architecture.self_claim.claims). If all worked on the first free \
-                  one, self_claim would take about 1m 20s with 4 agents.";
+    let claims = "self_claim.claims=at_commit: roughly 4.0 times as long (4 agents with self_claim).";
     assert!(text.contains(claims), "{text}");
-    assert!(text.contains("(team.profile.latency.idle). If it took 2s, lead_dynamic would take about"), "{text}");
+    assert!(text.contains("--set latency.idle=2s: roughly 45 % less time (4 agents with lead_dynamic)."), "{text}");
     assert!(!flat("").contains("self_claim.claims"));
 }
 

@@ -37,10 +37,11 @@ fn sweep_with_many_axes_shows_some_values_of_each() {
 }
 
 #[test]
-fn one_curve_has_about_a_hundred_words_outside_its_table() {
+fn one_curve_has_about_a_hundred_words_outside_its_tables() {
     let text = brooks("sweep hello -a self_claim -r 10").run().done();
     let (prose, _closing_line) = text.trim_end().rsplit_once('\n').expect("a closing line");
-    let outside_table = prose.split("\n\n").filter(|paragraph| !paragraph.starts_with("  "));
+    let outside_table =
+        prose.split("\n\n").filter(|paragraph| !paragraph.starts_with("  ") && !paragraph.starts_with("Assumed:  "));
     assert!(outside_table.flat_map(str::split_whitespace).count() <= 120, "{text}");
 }
 

@@ -35,7 +35,7 @@ fn cheaper_team_that_takes_over_twice_as_long_is_not_offered() {
 #[test]
 fn slower_team_of_equal_cost_is_advised_for_its_size() {
     let text = sweep("--tasks 22 --serial 45% -n 1,2,3,4");
-    assert!(text.contains("At about the same cost, it is the smallest team within 10 %"), "{text}");
+    assert!(text.contains("the smallest team within 10 % of the fastest tried, which costs about the same."), "{text}");
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn answer_warns_of_used_up_retries_in_place_of_the_note() {
 fn table_counts_only_the_calls_that_were_served() {
     let text = done("sweep --tasks 40 --latency 1s -n 16 --set requests_per_minute=10 -r 2 --set diagnosis.runs=0");
     let row = text.lines().find(|line| line.starts_with("      16  ")).expect("a row");
-    assert!(row.contains("  40  "), "{text}");
+    assert!(row.ends_with("  40"), "{text}");
 }
 
 #[test]
@@ -125,4 +125,19 @@ fn setting_with_parameters_keeps_the_architecture_of_the_flag() {
     let mut words: Vec<&str> = line.split(' ').collect();
     words.push("architecture={ lead_dynamic: { per_call: one } }");
     assert!(!brooks(&words[..]).run().json()["notes"].to_string().contains("overrides"));
+}
+
+#[test]
+fn advice_across_conditions_has_its_price_and_names_only_the_axes_that_change_it() {
+    let job = "--tasks 12 --latency 20s,60s --conflict-probability 0,0.6 -n 1,8,12 -r 20 --set diagnosis.runs=0";
+    let text = sweep(&format!("{job} --input-tokens 1000 --output-tokens 100 --set prices.input=10"));
+
+    assert!(text.contains("The best team depends on the conflict probability: use 8 to 12 agents."), "{text}");
+    assert!(text.contains("A run costs $0.12 to $") && text.contains("as much as with one agent."), "{text}");
+}
+
+#[test]
+fn assumption_that_saves_time_by_skipping_work_shows_even_a_few_wrong_tasks() {
+    let text = sweep("--tasks 50 --latency 10s --error-rate 0.03 -n 1,50 -r 4");
+    assert!(text.contains("of the tasks end up wrong, ") && text.contains("--set detection=0"), "{text}");
 }

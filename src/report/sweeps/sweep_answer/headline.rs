@@ -3,7 +3,7 @@
 //! An axis is either a choice that the user makes, such as the team size, or a condition that the user must live with.
 //! The rows that share their conditions form a group, and each group gets its own advice.
 
-use crate::experiment::advice::{AdviceGoal, FastestAmong, Subject, TeamChoice};
+use crate::experiment::advice::{AdviceGoal, FastestAmong, Subject, TeamChoice, group_rows};
 use crate::experiment::causes::NOTABLE;
 use crate::experiment::summary::findings::{Claim, Gap};
 use crate::experiment::summary::ranking::loses_to_one_agent;
@@ -264,7 +264,7 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
     } else if is_fastest {
         format!("It is the fastest{among}.")
     } else if choice.wins_by_size || !view.advice.is_decided_by_cost(choice) {
-        format!("At about the same cost, it is the smallest team within {tolerance} of the fastest{among}.")
+        format!("It is the smallest team within {tolerance} of the fastest{among}, which costs about the same.")
     } else {
         format!("It is the cheapest team within {tolerance} of the fastest{among}.")
     };
@@ -416,7 +416,7 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
         let rule = if are_fastest || choices.iter().any(|&choice| view.advice.is_decided_by_cost(choice)) {
             format!("Each is the cheapest team within {tolerance} of the fastest{tried}.")
         } else {
-            format!("At about the same cost, each is the smallest team within {tolerance} of the fastest{tried}.")
+            format!("Each is the smallest team within {tolerance} of the fastest{tried}, which costs about the same.")
         };
         match grounds::size_sentence(&size_grounds) {
             Some(sentence) if are_fastest => sentence,
@@ -424,6 +424,11 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
             None => rule,
         }
     };
+    if let Some(price) = spending::price_across_conditions(view)
+        && !has_guessed_cost(view)
+    {
+        rule = format!("{rule} {price}");
+    }
     if unadvised > 0 {
         let requirement = streams::requirement(part.has_overloads);
         rule = format!("{rule} No team {requirement} in {unadvised} of {} conditions.", part.best.conditions);
@@ -434,10 +439,14 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
 /// Names the team that is good under all conditions ("Use 4 agents for every model tried."), or else the range of the
 /// advised teams. `has_gaps` means that no team is advised under some condition.
 fn advice_across_conditions(view: &SweepView<'_>, advised: &[usize], has_gaps: bool) -> String {
-    let axis_names = varied_condition_names(view);
+    let good_teams = teams_good_everywhere(view, advised);
+    let mut axes = varied_conditions(view);
+    if good_teams.is_empty() && !has_gaps && axes.iter().any(|&axis| changes_advice(view, advised, axis)) {
+        axes.retain(|&axis| changes_advice(view, advised, axis));
+    }
+    let axis_names: Vec<&str> = axes.iter().map(|&axis| view.axis_name(axis)).collect();
     let conditions = listed(&axis_names.iter().copied().map(conditions::name).collect::<Vec<_>>());
 
-    let good_teams = teams_good_everywhere(view, advised);
     let Some((&first, tied)) = good_teams.split_first() else {
         return format!("The best team depends on the {conditions}: use {}.", range_of_teams(view, advised));
     };
@@ -456,16 +465,22 @@ fn advice_across_conditions(view: &SweepView<'_>, advised: &[usize], has_gaps: b
     format!("Use {team} for all tested values of {}{ties}.", listed(&keys))
 }
 
-/// Returns the names of the condition axes that the sweep varies, except for `scaling`.
-fn varied_condition_names<'v>(view: &'v SweepView<'_>) -> Vec<&'v str> {
+/// Returns the condition axes that the sweep varies, except for `scaling`.
+fn varied_conditions(view: &SweepView<'_>) -> Vec<usize> {
     let varied_axes = view.axes_without_size();
-    let mut names = Vec::new();
-    for &axis in &view.advice.conditions {
-        if varied_axes.contains(&axis) && view.sweep.axes[axis] != "scaling" {
-            names.push(view.axis_name(axis));
-        }
-    }
-    names
+    let conditions = view.advice.conditions.iter().copied();
+    conditions.filter(|axis| varied_axes.contains(axis) && view.sweep.axes[*axis] != "scaling").collect()
+}
+
+/// Returns true if two conditions that differ only on this `axis` have different `advised` teams.
+fn changes_advice(view: &SweepView<'_>, advised: &[usize], axis: usize) -> bool {
+    let mut other_axes = varied_conditions(view);
+    other_axes.retain(|&other| other != axis);
+
+    group_rows(view.sweep, &other_axes).iter().any(|rows| {
+        let teams: Vec<String> = rows.iter().filter(|row| advised.contains(row)).map(|&row| view.team(row)).collect();
+        teams.windows(2).any(|pair| pair[0] != pair[1])
+    })
 }
 
 /// Returns the teams that are advised or tied under every condition, as rows of the first condition.

@@ -4,6 +4,7 @@ use crate::experiment::advice::{INDIFFERENCE, TeamChoice, TimeMetric};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::outcome::between;
 
 /// The unit in which a screen gives what a team spends.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -79,6 +80,24 @@ pub(super) fn cheaper_choice(view: &SweepView<'_>, advised: usize) -> Option<Str
     let ending = if view.sweep.rows[cheaper].agents == 1 { "s" } else { "" };
     let team = view.team_in_words(cheaper);
     Some(format!("{team} take{ending} {} longer and {}.", number::seconds(delay), spending.compared(ratio, ending)))
+}
+
+/// Gives the cost of the teams that are advised for a fixed job, if some condition has a much cheaper team.
+pub(super) fn price_across_conditions(view: &SweepView<'_>) -> Option<String> {
+    let part = view.findings.summary.parts.first()?;
+    let cost = part.best.cost.as_ref()?;
+    if part.is_scaled || !part.best.has_prices || cost.cheaper.is_none() || !is_plain_advice(view) {
+        return None;
+    }
+
+    let (lowest, highest) = cost.range;
+    let range = between(lowest, highest, number::money);
+    Some(match cost.times_one_agent {
+        Some((_, factor)) => {
+            format!("A run costs {range}, up to {} times as much as with one agent.", number::factor(factor))
+        }
+        None => format!("A run costs {range}."),
+    })
 }
 
 /// Gives the figures that rule out the fastest team, for a table that has only the teams of the advised size.

@@ -111,9 +111,7 @@ impl AssumptionEffect {
         (self.after - self.before).abs() / scale
     }
 
-    /// Returns true if the figure changes by at least 15 %, or a share by 15 points.
-    #[doc(hidden)]
-    pub fn is_large(&self) -> bool {
+    fn is_large(&self) -> bool {
         self.change() >= LARGE_CHANGE
     }
 
