@@ -218,7 +218,7 @@ fn unused_cache_is_an_assumption_only_if_it_would_save() {
         let entry = format!("{{ role: a, time: 1s, input: 9000, output: 10, repeats: {repeats} }}");
         flat(&ask(&scenario(&entry, "history: all", PRICES), "sweep - -t 1").done())
     };
-    assert!(screen(5).contains("prompts are not cached (workload.cache_lifetime)"), "{}", screen(5));
+    assert!(screen(5).contains("prompts are not cached --set workload.cache_lifetime=5m"), "{}", screen(5));
     assert!(!screen(1).contains("not cached"), "{}", screen(1));
 }
 
