@@ -194,7 +194,8 @@ fn baseline_checksum_allows_reformatting_but_not_edits() {
         let mut document = reformatted(&serde_json::from_str(&text).unwrap());
         let opened = |document: &Value| read("b.json", format!("{document:#}").as_bytes(), "");
         assert_eq!(opened(&document).unwrap(), read("b.json", text.as_bytes(), "").unwrap());
-        document["points"][0]["mean"] = 1.5.into();
+        let time = if document["timings"].is_null() { "/points/0/mean" } else { "/timings/curves/0/sizes/0/runs/0" };
+        *document.pointer_mut(time).unwrap() = 1.5.into();
         assert!(opened(&document).unwrap_err().to_string().contains("checksum does not match"));
     }
 }
