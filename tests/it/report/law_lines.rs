@@ -127,7 +127,7 @@ replications: 2
 
     assert_says(
         &screen(scenario, ""),
-        &["12.0 times as fast as the lead alone", "It does not apply, because speedups are over the lead alone"],
+        &["12.0 times as fast as the lead alone", "It does not apply, because speedups are relative to the lead alone"],
     );
 }
 

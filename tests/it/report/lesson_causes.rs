@@ -146,8 +146,8 @@ fn late_review_loses_quality_even_if_no_error_is_inherited() {
 
 #[test]
 fn deadlocked_team_is_not_credited_with_saving_tokens() {
-    let text = command("brooks run lessons/locks").run().stdout;
-    assert!(text.contains("deadlock") && !text.contains("x one agent"), "{text}");
+    let text = command("brooks run lessons/locks -v --set tokens.output=100").run().stdout;
+    assert!(text.contains("deadlock") && !text.to_lowercase().contains("one agent"), "{text}");
 }
 
 #[test]

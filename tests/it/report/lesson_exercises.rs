@@ -94,7 +94,9 @@ fn check_scaling(lesson: Exercise) -> Option<bool> {
                 && eight > eighteen
                 && is_close(more, eighteen, 0.001)
         }
-        "work-and-span" => commands::<1>(lesson).iter().all(|it| output(it).contains("Bottleneck: locks")),
+        "work-and-span" => {
+            commands::<1>(lesson).iter().all(|it| output(it).contains("less time without waiting for locks"))
+        }
         // 19 = 45 (1 - p + p / 3)
         "amdahl" => commands::<1>(lesson).iter().all(|it| output(it).starts_with("p = 0.867")),
         "one-gpu" => {
