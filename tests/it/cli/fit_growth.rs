@@ -33,7 +33,7 @@ fn growth_fit_is_not_used_for_times_or_rates() {
     let table = "n,time,tokens,tokens_per_second\n1,8,10,1\n2,4,20,2\n4,2,40,4\n8,1,80,8\n";
     assert!(!fit(table, "").done().contains("grows as"));
     assert!(fit(table, "--y tokens").done().starts_with("tokens: grows as n^1.00 "));
-    assert!(fit(table, "--y tokens_per_second").done().starts_with("scales linearly"));
+    assert!(fit(table, "--y tokens_per_second").done().contains("scales linearly"));
 }
 
 #[test]

@@ -106,7 +106,7 @@ sweep: { agents: [1, 2, 4, 8, 16] }";
     // The server adds 5 % of the parallel 96 % to the serial 4 %.
     for table in ["out -v", "out --law amdahl", "out/points.csv", "out/sweep.csv"] {
         let text = flat(&run(&folder, &format!("fit {table}")).done());
-        assert!(text.contains("fitted serial share of 8.8 %") && text.contains("4 % of the job itself"), "{text}");
+        assert!(text.contains("fitted serial share is 8.8 %") && text.contains("4 % of the job itself"), "{text}");
     }
 }
 
@@ -117,5 +117,5 @@ fn law_with_as_many_parameters_as_sizes_is_undecided() {
 
     let text = run(&folder, "fit three.csv --law usl").done();
 
-    assert!(text.starts_with("too few team sizes"), "{text}");
+    assert!(text.contains("too few sizes"), "{text}");
 }

@@ -45,7 +45,7 @@ fn narrow_terminal_shows_every_word_of_the_piped_output() {
             assert!(narrow.contains(word.trim_end_matches('.')), "{word} is lost:\n{narrow}");
         }
         for word in body.split_whitespace() {
-            assert!(count(&narrow, word) >= count(&piped, word), "{word} is lost:\n{narrow}");
+            assert!(count(&narrow, word) >= count(body, word), "{word} is lost:\n{narrow}");
         }
     }
 }

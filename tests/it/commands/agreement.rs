@@ -218,7 +218,7 @@ fn slow_only_the_optimal_command_withholds_advice_for_a_workflow_that_often_fail
     case.assert_library_advises(8);
     // Only `optimal` demands that 99 % of the runs complete.
     case.assert_advises("optimal", &["/advised/agents", "/best/agents"], None);
-    case.ask("optimal", &[]).fails(1, "no concurrency completes 99 % of its runs");
+    case.ask("optimal", &[]).fails(1, "No concurrency completes 99 % of its runs");
 }
 
 #[test]

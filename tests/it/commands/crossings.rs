@@ -441,7 +441,7 @@ fn the_tables_of_a_sweep_under_load_are_not_fitted_as_one_job() {
     assert!(run("fit out/runs.csv --resamples 20").stderr.contains("under load"));
     // Of the 23 s of a request, 20 s are parallel.
     let fit = run("fit out --resamples 20 --y request_mean_s.mean").done();
-    assert!(fit.contains("fitted serial share of 13 %"), "{fit}");
+    assert!(fit.contains("fitted serial share is 13 %"), "{fit}");
 }
 
 #[test]
@@ -508,7 +508,10 @@ fn fit_finds_gustafsons_law_in_a_sweep_whose_work_grows() {
 
     for table in ["out -v", "out/points.csv"] {
         let screen = run(&format!("fit {table} --resamples 20")).done();
-        assert!(screen.contains("follows Gustafson's law, with a fitted serial share of 20 %"), "{screen}");
+        assert!(
+            screen.contains("follow Gustafson's law") && screen.contains("fitted serial share is 20 %"),
+            "{screen}"
+        );
     }
 }
 
@@ -529,7 +532,7 @@ fn slow_the_outputs_of_a_sweep_are_read_as_what_they_are() {
     run("fit stacks.csv").fails(2, "the sweep's folder");
 
     fs::write(folder.path().join("out.md"), run("sweep job.yaml --format markdown").done()).unwrap();
-    assert!(run("fit out.md --resamples 20").done().contains("fitted serial share of 20 %"));
+    assert!(run("fit out.md --resamples 20").done().contains("fitted serial share is 20 %"));
 }
 
 #[test]

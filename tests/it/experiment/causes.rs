@@ -181,7 +181,7 @@ fn diff_names_the_cause_of_the_difference() {
     assert_eq!(document["causes"], json!([{ "cause": "crashes", "share_of_difference": 1.0 }]));
 
     let text = command(&["diff", "--between", between], &settings).run().done();
-    assert!(text.contains("Cause: crashes."), "{text}");
+    assert!(text.contains("main cause is crashes."), "{text}");
 }
 
 #[test]

@@ -103,7 +103,7 @@ fn measured_scenario_key_accepts_folder_of_recordings() {
 #[test]
 fn fit_of_recordings_says_concurrency_instead_of_agents() {
     let text = brooks("fit runs").within(recordings(&[&[(8, 1)], &[(8, 4)]]).path()).run().done();
-    assert!(text.contains("concurrency = 4 is 3.00 times") && !text.contains("agents"), "{text}");
+    assert!(text.contains("concurrency = 4 is 3.00x") && !text.contains("agents"), "{text}");
 }
 
 #[test]

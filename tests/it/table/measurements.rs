@@ -122,14 +122,14 @@ fn fit_detects_workload_that_grows_with_team_size() {
     let uneven = "workers,rows,time / 1,10,5 / 2,10,3 / 4,50,8 / 8,50,5";
     for (table, flags) in [(weak, "--y speedup"), (uneven, "")] {
         let text = fit(table, flags).done();
-        assert!(text.starts_with("no verdict") && text.contains("grows with workers"), "{text}");
+        assert!(text.starts_with("No verdict") && text.contains("grows with workers"), "{text}");
     }
 }
 
 #[test]
 fn fit_reports_failed_requests_even_with_few_team_sizes() {
     let text = fit("users,rps,successful,failed / 1,1,30,0 / 2,2,30,0 / 4,4,2,28", "").done();
-    assert!(text.starts_with("no verdict") && text.contains("requests failed at users = 4 (93 %)"), "{text}");
+    assert!(text.starts_with("No verdict") && text.contains("requests failed at users = 4 (93 %)"), "{text}");
     let times = fit("workers,time,successful,failed / 1,9,30,0 / 4,3,24,6", "").exits(0);
     assert!(times.stderr.contains("requests failed at workers = 4 (20 %)"), "{times:?}");
     let rates = fit("users,rps,successful,failed / 5,10,30,0 / 9,12,24,6", "").fails(2, "speedup of 1.20");
@@ -158,9 +158,9 @@ fn shows_a_parallel_fraction_near_one_with_enough_digits() {
     for n in [1.0_f64, 8.0, 64.0, 512.0, 2048.0] {
         write!(table, " / {n},{}", n / (1.0 + 2.5e-5 * (n - 1.0))).expect("text");
     }
-    let text = fit(&table, "--law amdahl").done();
+    let text = fit(&table, "--law amdahl -v").done();
     assert!(
-        text.contains("0.999975") && text.contains("share of 0.0025 %") && text.contains("far beyond the data"),
+        text.contains("0.999975") && text.contains("share is 0.0025 %") && text.contains("far from any limit"),
         "{text}"
     );
 }
@@ -175,7 +175,7 @@ fn fit_summarises_many_curves() {
         }
     }
     let text = fit(&table, "").done();
-    assert!(text.starts_with("30 curves: "), "{text}");
+    assert!(text.lines().next().is_some_and(|answer| answer.contains(" 30 curves")), "{text}");
     assert!(text.contains("  s1 ") && text.contains("  s30 ") && !text.contains("  s15 "), "{text}");
 }
 
@@ -295,8 +295,8 @@ fn per_member_rate_is_never_read_as_time() {
 fn fit_gives_no_verdict_when_all_load_tests_ran_equally_long() {
     let table = "users,duration_s / 1,30.01 / 2,30.02 / 4,30.02 / 8,30.2";
     let text = fit(table, "").done();
-    assert!(text.starts_with("no verdict") && text.contains("the set length of the test"), "{text}");
-    assert!(!fit(table, "--kind response").done().contains("no verdict"));
+    assert!(text.starts_with("No verdict") && text.contains("the set length of the test"), "{text}");
+    assert!(!fit(table, "--kind response").done().contains("No verdict"));
 }
 
 #[test]
@@ -325,7 +325,7 @@ fn rejects_number_with_full_width_digits() {
 #[test]
 fn fit_describes_a_noisy_curve_with_half_the_ideal_speedup_as_sublinear() {
     let text = fit("threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200 / 16,900", "").done();
-    assert!(text.starts_with("rises less than linearly"), "{text}");
+    assert!(text.starts_with("The speedup rises less than linearly"), "{text}");
 }
 
 #[test]

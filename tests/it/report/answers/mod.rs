@@ -244,7 +244,7 @@ fn tables_fit_the_terminal_unless_the_wide_flag_asks_for_all_columns() {
         let widest = text.lines().filter(|line| line.starts_with("  ")).map(|line| line.chars().count()).max();
         assert!(widest.unwrap_or(0) <= 110, "{command}: {widest:?}\n{text}");
     }
-    let narrow = brooks("compare paper").run().done();
+    let narrow = brooks("compare paper -v").run().done();
     let wide = brooks("compare paper --wide").run().done();
     assert!(narrow.contains("shown with --wide") && !narrow.contains("  calls  "), "{narrow}");
     assert!(wide.contains("  calls  ") && !wide.contains("shown with --wide"), "{wide}");

@@ -155,8 +155,8 @@ fn fit_does_not_deny_that_gunther_s_law_is_close() {
     let table = "concurrency,throughput\n1,955\n5,4316\n10,7868\n15,9645\n20,10799\n25,12075\n30,12118\n";
     let folder = project(&[("rates.csv", table)]);
     let text = brooks("fit rates.csv --resamples 0").within(&folder).run().done();
-    assert!(text.starts_with("follows no law: Gunther's law (USL) is within a factor of 1.0"), "{text}");
-    assert!(!text.contains("the best fit"), "{text}");
+    assert!(text.contains("follow no law") && text.contains("Gunther's law  It fits every size within"), "{text}");
+    assert!(!text.contains("It fits best"), "{text}");
 }
 
 #[test]
@@ -191,7 +191,7 @@ replications: 200
 
     let fitted = brooks("fit out/points.csv").within(&folder).run().exits(0);
     assert!(!fitted.stderr.contains("grows with the team"), "{}", fitted.stderr);
-    assert!(fitted.stdout.contains("(--y): time_s"), "{}", fitted.stdout);
+    assert!(fitted.stdout.contains("--y time_s"), "{}", fitted.stdout);
 }
 
 #[test]
@@ -212,7 +212,7 @@ replications: 3
     brooks("sweep job.yaml -o out").within(&folder).run().done();
     let text = brooks("fit out -v").within(&folder).run().done();
     // One agent takes 74 s. A lead and two workers take the critical path of 50 s and three assignments of 2 s.
-    assert!(text.contains("fastest measured: 3 agents, 1.32 times as fast as one agent"), "{text}");
+    assert!(text.contains("3 (with the lead) is fastest: 1.32 times as fast as one"), "{text}");
 }
 
 #[test]

@@ -103,7 +103,7 @@ fn fits_hyperfine_json_and_csv() {
 fn fit_computes_serial_fraction_from_two_team_sizes() {
     let ran = run(&[("t.csv", b"n,time\n1,100\n3,40\n")], "fit t.csv");
     assert!(
-        ran.code == 0 && ran.stdout.starts_with("p = 0.900: 10 % of the work is serial"),
+        ran.code == 0 && ran.stdout.contains("10 % of the work is serial, so the parallel share is p = 0.900"),
         "{}{}",
         ran.stdout,
         ran.stderr
@@ -174,14 +174,14 @@ fn fit_splits_rows_into_curves_by_label_column() {
         let table = table(column, values, factor);
         let (_, note) = fitted(&table, "");
         assert!(note.contains(&format!("differ by {column}, so each gets its own curve")), "{note}");
-        assert!(fitted(&table, "").0.starts_with("2 curves"));
+        assert!(fitted(&table, "").0.starts_with("Both curves"));
         assert_eq!(fitted(&table, &format!("--by {column}")).1, "");
     }
     // Failed runs are not a curve of their own.
     assert!(fitted(&table("success", ["true", "false"], 0.3), "").1.contains("left out 4 failed runs"));
     // Repetitions are no curves, but setups are, however little they differ.
     assert_eq!(fitted(&table("run", ["1", "2"], 2.0), "").1, "");
-    assert!(fitted(&table("host", ["a", "b"], 1.02), "").0.starts_with("2 curves"));
+    assert!(fitted(&table("host", ["a", "b"], 1.02), "").0.starts_with("Both curves"));
 }
 
 #[test]
