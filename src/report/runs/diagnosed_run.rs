@@ -172,7 +172,7 @@ impl Report for DiagnosedRun<'_> {
         let losses = self.diagnosis.as_ref().map(|diagnosis| TeamLosses {
             diagnosis,
             agents: report.run.agents,
-            shows_spending: self.shows_tokens(),
+            shows_spending: !self.setting.assumes_tokens,
             quotes_serial_share,
         });
         lines.extend(losses.iter().flat_map(|losses| losses.lines(detail)));

@@ -27,7 +27,7 @@ impl Opening<'_> {
             return self.unfinished();
         }
 
-        let mut lines = if self.time == TimeMetric::Response { self.stream() } else { self.whole_job() };
+        let mut lines = if self.time == TimeMetric::Response { self.response_times() } else { self.whole_job() };
         if run.quality < 1.0 {
             lines.push(format!("{} of the tasks in this run end up wrong.", number::percent(1.0 - run.quality)));
         }
@@ -96,7 +96,7 @@ impl Opening<'_> {
         })
     }
 
-    fn stream(&self) -> Vec<String> {
+    fn response_times(&self) -> Vec<String> {
         let run = &self.report.run;
         let team = self.team();
         // The response times of an overloaded team depend on the length of the run.

@@ -342,7 +342,7 @@ fn exported_spans_restore_the_whole_run_unless_they_were_edited() {
     let edited = read("t.otlp.jsonl").replace(r#""intValue":"1000""#, r#""intValue":"2000""#);
     fs::write(folder.path().join("edited.otlp.jsonl"), edited).unwrap();
     let replay = brooks("replay edited.otlp.jsonl").within(&folder).run();
-    assert!(replay.stdout.contains("30 k in"), "{}", replay.stdout);
+    assert!(replay.stdout.contains("30 k tokens in"), "{}", replay.stdout);
     assert!(replay.stderr.contains("changed since brooks exported"), "{}", replay.stderr);
 }
 

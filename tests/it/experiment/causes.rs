@@ -129,7 +129,7 @@ fn diagnosis_blames_extra_cost_on_expiring_cache() {
     assert_eq!(document["causes"][0]["cost_remedy"]["time_saved"], 0.0);
 
     let text = command(&["run"], &settings).run().done();
-    assert_shows(&text, loss);
+    assert!(text.contains("The expiring prompt cache. The job would cost 60 % less"), "{text}");
     assert_shows(&text, remedy);
 }
 
@@ -140,7 +140,8 @@ fn equal_bottlenecks_are_reported_together() {
     let loss = finding(&document, "loss");
     assert_eq!([&loss["goal"], &loss["causes"]], [&json!("time"), &json!(["tests", "review"])]);
     assert_eq!(loss["is_joint"], true);
-    assert_shows(&command(&["run"], &settings).run().done(), loss);
+    let text = command(&["run"], &settings).run().done();
+    assert!(text.contains("89 % less time if tests took no time and if review"), "{text}");
 }
 
 #[test]
