@@ -18,6 +18,7 @@
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
 //! - `final_columns` writes down the reading that was used, and `task_ids` what a worker pool is recognised from.
+//!   `item_column` finds the tasks of a pool under other names.
 
 mod call_ids;
 mod cells;
@@ -30,6 +31,7 @@ mod events;
 mod evidence;
 mod final_columns;
 mod guesses;
+mod item_column;
 mod kv_cache;
 mod layout;
 mod log_lines;
@@ -329,11 +331,8 @@ fn read_table(
     }
 
     let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name());
-    let items = if maps_task {
-        None
-    } else {
-        task_ids::item_column(&mapped_table(flat, &layout, columns.clone()), &layout.wanted)
-    };
+    let items =
+        if maps_task { None } else { item_column::find(&mapped_table(flat, &layout, columns.clone()), &layout.wanted) };
     if let Some(column) = items {
         columns.extend(layout.wanted.binary_search(&column.name).ok().map(|index| (StepField::Task, index)));
         layout.map.insert(StepField::Task, column);
@@ -348,7 +347,7 @@ fn read_table(
     }
 
     if !mapping.is_team {
-        task_ids::store(&source, &times, &mut traces);
+        task_ids::store(&source, times.has_only_ends, &mut traces);
     }
 
     let removed = source.removed.into_inner();

@@ -1,15 +1,10 @@
 //! Notes which column of a table may identify the tasks of a worker pool. `trace::pool` decides whether it is one.
 
-use std::cell::RefCell;
-
 use super::cells::MappedTable;
 use super::lone_stamps;
-use super::map::{self, MappedColumn, StepField, TimeNotation};
-use super::rows::{self, SettledTimes};
-use crate::engine::SortedSet;
-use crate::table::{CellValue, ImportContext};
+use super::map::{self, MappedColumn, StepField};
 use crate::trace::model::{Operation, Trace};
-use crate::trace::pool::{FEWEST_TASKS, IdPlace, PoolLog, StampSide, TableIds};
+use crate::trace::pool::{FEWEST_TASKS, IdPlace, StampSide, TableIds};
 
 /// Columns that order the tasks, which are then not independent. The names are folded.
 const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
@@ -27,32 +22,6 @@ pub(super) fn names_item(column: &str) -> bool {
 
 fn folded_key(column: &str) -> String {
     map::plain(column.rsplit('.').next().unwrap_or_default())
-}
-
-/// Returns an unused column of items, if the table is a pool with those items as its tasks. `names` are the columns
-/// of `source.table`.
-pub(super) fn item_column(source: &MappedTable<'_>, names: &[String]) -> Option<MappedColumn> {
-    if !source.is_application || source.has(StepField::Task) || source.has(StepField::Run) {
-        return None;
-    }
-    let is_unused = |name: &str| source.map.values().all(|column| column.name != name);
-    let count_ids =
-        |index| source.table.column(index).iter().filter_map(CellValue::text).collect::<SortedSet<_>>().len();
-    let candidates = (0..names.len()).filter(|&index| names_item(&names[index]) && is_unused(&names[index]));
-    // Of a document and its row in the log, the coarser id keeps the calls of a task together.
-    let (_, index) = candidates.map(|index| (count_ids(index), index)).filter(|(ids, _)| *ids >= FEWEST_TASKS).min()?;
-
-    let column = MappedColumn { name: names[index].clone(), unit: TimeNotation::Unknown, is_explicit: false };
-    let mut map = source.map.clone();
-    let mut columns = source.columns.clone();
-    map.insert(StepField::Task, column.clone());
-    columns.insert(StepField::Task, index);
-    let trial = MappedTable { map: &map, columns, removed: RefCell::default(), ..*source };
-    find(&trial)?;
-
-    let (mut traces, times) = rows::read(&trial, &mut ImportContext::default());
-    store(&trial, &times, &mut traces);
-    PoolLog::find(&traces).map(|_| column)
 }
 
 /// Returns the column of ids, and where the importer puts them. Returns `None` for a table that cannot be a pool's log.
@@ -85,7 +54,7 @@ fn is_named_as(field: StepField, column: &MappedColumn) -> bool {
 }
 
 /// Describes the ids of a table in the first of its runs.
-pub(super) fn store(source: &MappedTable<'_>, times: &SettledTimes, traces: &mut [Trace]) {
+pub(super) fn store(source: &MappedTable<'_>, has_only_ends: bool, traces: &mut [Trace]) {
     let Some((column, place)) = find(source) else { return };
     let runs = traces.len();
     let has_few_ids = matches!(place, IdPlace::Runs | IdPlace::Requests) && runs < FEWEST_TASKS;
@@ -94,7 +63,7 @@ pub(super) fn store(source: &MappedTable<'_>, times: &SettledTimes, traces: &mut
         return;
     }
 
-    let side = if times.has_only_ends { StampSide::End } else { StampSide::Start };
+    let side = if has_only_ends { StampSide::End } else { StampSide::Start };
     let guessed_side = lone_stamps::is_side_open(source).then_some(side);
     let has_roles = source
         .map
