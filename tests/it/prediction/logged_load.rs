@@ -101,7 +101,7 @@ fn teams_beyond_the_logged_load_are_marked_in_every_format() {
     assert_eq!(marks(&sweep(&folder, "-n 1,4,16")), json!([false, false, true]));
 
     let screen = words(run(&folder, &format!("{SWEEP} -n 1,4,16")));
-    for part in ["over 4 calls at once", "that 16 do not slow", "With 4 agents", "beyond the log", "under 4"] {
+    for part in ["over 4 calls at once", "that 16 do not slow", "With 4 agents", "beyond the log", "fewer than 4"] {
         assert!(screen.contains(part), "{part}: {screen}");
     }
     let grouped = words(run(&folder, &format!("{SWEEP} -n 1,4,16 --error-rate 0,0.1")));
