@@ -5,6 +5,7 @@ use tempfile::TempDir;
 
 use crate::support::binary::{brooks, sweep_json};
 use crate::support::json::{conclusion, finding, number, text_of};
+use crate::support::text::flat;
 
 /// With a task for each agent, claiming and assigning are the same thing.
 const TIE: &str = "workload: {amdahl: {tasks: 4, parallel_fraction: 1}}
@@ -40,7 +41,7 @@ fn sweep_detects_tie_between_architectures_despite_noise() {
             assert_eq!(list(&advised["tied_rows"]).len(), 1, "{advised}");
         }
     }
-    assert!(text(TIE, "").contains("it ties with preassigned"));
+    assert!(flat(&text(TIE, "")).contains("it ties with preassigned"));
     let small = text(TIE, "--axis team.profile.tokens.system=100");
     assert!(small.lines().next().is_some_and(|line| line.contains("; it ties with preassigned")), "{small}");
 }
