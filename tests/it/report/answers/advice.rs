@@ -70,7 +70,9 @@ fn common_headline(folder: &TempDir, arguments: &str) -> String {
     {
         let text = run(format!("{command} page.html"));
         let headline = text.lines().next().expect("a headline");
-        assert_eq!(team_and_figures(headline), team_and_figures(start), "{command}");
+        // `optimal` goes on with the range of the runs.
+        let advice = headline.split_once(" on average").map_or(headline.to_owned(), |(advice, _)| format!("{advice}."));
+        assert_eq!(team_and_figures(&advice), team_and_figures(start), "{command}");
         let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
         assert!(page.contains(headline), "{command}");
     }

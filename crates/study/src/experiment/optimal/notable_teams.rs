@@ -95,11 +95,20 @@ impl OptimalResult {
         }
 
         for variant in self.question.variants.iter().filter(|variant| variant.label != *architecture) {
-            notable.extend(self.best_among(self.indices_of(&variant.label)));
+            // One agent is the same under most architectures, so it would say nothing about this one.
+            let all = self.indices_of(&variant.label);
+            let distinct = all.clone().filter(|&index| !self.is_single_agent_of(&self.teams[index], architecture));
+            notable.extend(self.best_among(distinct).or_else(|| self.best_among(all)));
         }
         notable.sort_unstable();
         notable.dedup();
         notable
+    }
+
+    /// Returns true if a team is one agent, with the same runs as one agent under `architecture`.
+    fn is_single_agent_of(&self, team: &CandidateTeam, architecture: &str) -> bool {
+        let mut agents = self.teams.iter().filter(|other| other.agents == 1 && other.architecture == architecture);
+        team.agents == 1 && agents.any(|agent| std::ptr::eq(self.original(agent), self.original(team)))
     }
 
     fn indices_of(&self, architecture: &str) -> impl Iterator<Item = usize> + Clone {
