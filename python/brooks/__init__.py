@@ -308,7 +308,7 @@ def prepare(
     - the team's `rate_limit` per minute: `50` for requests, or `{"requests": 50, "tokens": "450k"}`.
 
     A list makes an axis, except for `model`. Beside a scenario, the tokens and `rate_limit` mean the same, and other
-    keywords are paths like any of the `overrides`.
+    keywords are paths like any of the `overrides`. So are tokens with a share from 0 to 1, for `check.tolerance`.
 
     `agents` (`range(1, 9)`, `[1, 2, 4]`, `"1..8"`), `architecture` (one or several) and `axes` (values by path) replace
     the axes of the scenario or add to them; `set` and `overrides` set single values, as in `load`. `precision` (`0.02`,

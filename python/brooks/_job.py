@@ -32,8 +32,6 @@ KEYWORDS = (
     "output_tokens",
     "rate_limit",
 )
-# Beside a scenario, every other keyword is the short path of a key.
-_NEVER_KEYS = ("input_tokens", "output_tokens", "rate_limit")
 
 
 def job_keywords(arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -49,13 +47,26 @@ def split_keywords(keywords: Mapping[str, Any], has_scenario: bool) -> tuple[dic
     flags, settings = {}, {}
     for name, value in keywords.items():
         is_inline_profile = name == "profile" and isinstance(value, Mapping)
-        if is_inline_profile or (has_scenario and name not in _NEVER_KEYS):
+        if is_inline_profile or (has_scenario and _is_short_path(name, value)):
             settings[name] = _without_paths(value)
         elif name == "rate_limit" and isinstance(value, Mapping):
             flags["rate-limit"] = ",".join(_limit(kind, amount) for kind, amount in value.items())
         else:
             flags[name.replace("_", "-")] = _without_paths(value)
     return flags, settings
+
+
+def _is_short_path(name: str, value: Any) -> bool:
+    """Returns true if a keyword beside a scenario names one of its keys."""
+    if name not in ("input_tokens", "output_tokens"):
+        return name != "rate_limit"
+
+    # These are also keys of `check.tolerance`, which take a share instead of a count.
+    text = str(value).strip()
+    try:
+        return text.endswith("%") or text == "none" or 0 <= float(text) <= 1
+    except ValueError:
+        return False
 
 
 def _limit(kind: str, amount: int | str) -> str:

@@ -83,6 +83,13 @@ def test_keywords_beside_a_scenario_set_its_keys(keyword, path, value):
     assert metrics(**{keyword: value}) == metrics(set={path: value}) != metrics()
 
 
+@pytest.mark.parametrize("share", ["10%", 0.1, "0.1", 0, 1])
+def test_a_share_of_tokens_beside_a_scenario_is_a_tolerance(share):
+    run = brooks.simulate("hello", output_tokens=share)
+    assert f"--set output_tokens={share}" in run["command"]
+    assert run["metrics"] == brooks.simulate("hello")["metrics"]
+
+
 def test_invalid_jobs_are_refused():
     with pytest.raises(TypeError, match="tasks=N"):
         brooks.advise(latency="30s")
