@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::architecture;
-use crate::engine::Time;
+use crate::engine::{Time, math};
 use crate::experiment::doubts::of_task_order;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
@@ -28,6 +28,7 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Table};
 use crate::report::sweeps::{rows, sweep_table};
 use crate::report::wording::advice::baseline_in_words;
+use crate::report::wording::conditions::capitalised;
 use crate::trace::Trace;
 
 /// The assumptions if the work is simulated as segments of recorded length.
@@ -82,7 +83,7 @@ impl WhatIfReport<'_> {
         let runs = number::count(result.rows.iter().map(|row| row.runs).sum::<usize>() as u64);
         let run_count =
             if completed == runs { format!("{runs} runs") } else { format!("{completed} of {runs} runs completed") };
-        let ranges = if has_ranges { " Brackets are 95 % prediction ranges." } else { "" };
+        let ranges = if has_ranges { " A range should hold 95 % of real runs." } else { "" };
         format!("{run_count}.{ranges} Speedups are relative to {}.", baseline_in_words(&result.baseline))
     }
 
@@ -225,44 +226,39 @@ impl WhatIfReport<'_> {
         fastest
     }
 
-    /// Describes the fastest team of a curve, as in "Fastest with 4 agents: 50 s [30 s, 80 s] for $1.20". A team of
-    /// several agents also gets its speedup. If that speedup is below 1, "slower than one agent" replaces "Fastest".
+    /// Describes the fastest team of a curve, and how far a real run of it may be from the prediction.
     pub(super) fn verdict(&self, curve: &Curve<'_>) -> String {
         let label = if curve.label.is_empty() { String::new() } else { format!("{}: ", curve.label) };
-        let Some(TimedTeam { row, mean, range }) = self.fastest_team(curve) else {
+        let Some(TimedTeam { row, mean, range: (low, high) }) = self.fastest_team(curve) else {
             return format!("{label}no run completed");
         };
 
         let is_slower = row.agents > 1 && row.speedup.is_some_and(|speedup| speedup.estimate < 1.0);
-        let fastest = if label.is_empty() { "Fastest" } else { "fastest" };
-        let rank = if is_slower { "slower than one agent" } else { fastest };
-        let mut text =
-            format!("{label}{rank} with {}: {}", plural(row.agents, "agent"), time_with_interval(mean, range));
+        let rank = if is_slower {
+            "slower than one agent"
+        } else if curve.rows.len() == 1 {
+            "predicted"
+        } else {
+            "fastest"
+        };
+        let opening = if label.is_empty() { capitalised(rank) } else { label + rank };
+        let [mean, low, high] = [mean, low, high].map(number::seconds);
+        let mut text = format!("{opening} with {}: {mean}", plural(row.agents, "agent"));
         if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));
         }
 
-        if row.agents > 1 {
-            self.append_speedup(&mut text, row);
-        }
-        text
-    }
-
-    /// Appends the speedup of a team, if it is known. For example:
-    /// ", speedup 1.80x [1.20, 2.40] (upper bound 3.00x); 97 % chance of beating one agent".
-    fn append_speedup(&self, text: &mut String, row: &PointResult) {
-        let index = self.index_of(row);
-        let (Some(speedup), Some(range)) = (row.speedup, self.answer.speedups[index]) else { return };
-        let bound = number::precise_speedup(row.laws.work_span);
-        let _ = write!(text, ", speedup {} (upper bound {bound})", speedup_with_interval(speedup.estimate, range));
-
-        if let Some(share) = self.answer.faster[index] {
+        let _ = write!(text, ". A real run may take {low} to {high}");
+        if row.agents > 1
+            && let Some(share) = self.answer.faster[self.index_of(row)]
+        {
             // If the dependencies between tasks are only inferred, a team larger than the recorded team may run tasks
             // at once that really depend on each other. The chance then comes with a caveat.
             let task_order_doubt = of_task_order(self.what_if.subject(None), row.agents);
             let condition = if task_order_doubt.is_some() { " if the work splits" } else { "" };
-            let _ = write!(text, "; {} chance of beating one agent{condition}", number::percent(share));
+            let _ = write!(text, " ({} chance of beating one agent{condition})", number::percent(share));
         }
+        text + "."
     }
 
     /// Builds the table of the curve with prediction intervals.
@@ -333,7 +329,9 @@ impl WhatIfReport<'_> {
         };
         [
             format!(
-                "the ranges are wide because the same job takes real agents a different time in each run (lognormal, sigma {BETWEEN_RUNS})"
+                "real agents may take {} times as long when they repeat a job, or be that much faster; the ranges include this",
+                // Two standard deviations cover about 95 % of runs.
+                number::factor(math::exp(2.0 * BETWEEN_RUNS))
             ),
             format!("predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"),
         ]

@@ -46,9 +46,9 @@ fn recording(requests: &[&str]) -> TempDir {
 fn graph(requests: &[&str]) -> Vec<String> {
     let folder = recording(requests);
     let text = brooks("replay spans.jsonl").within(&folder).run().done();
-    let (_, rest) = text.split_once(" runs:").unwrap();
+    let (_, rest) = text.split_once(" requests:").unwrap();
     let lines = rest.lines().map(str::trim).filter(|line| !line.is_empty());
-    lines.take_while(|line| !line.starts_with("slowest") && !line.starts_with("parts")).map(str::to_owned).collect()
+    lines.take_while(|line| !line.starts_with("The slowest") && !line.starts_with("Parts")).map(str::to_owned).collect()
 }
 
 const DESK: [&str; 5] = [

@@ -130,7 +130,8 @@ fn naming_an_architecture_keeps_the_parameters_that_the_scenario_gives_it() {
         let text = brooks(&format!("{command} paper -a self_claim -n 3 -v --set diagnosis.runs=0")).run().done();
         assert!(text.contains(variant), "{command}: {text}");
     }
-    let stated = brooks(&["run", "paper", "-n", "3", "-a", "{ self_claim: { claims: at_decision } }"]).run().done();
+    let stated =
+        brooks(&["run", "paper", "-v", "-n", "3", "-a", "{ self_claim: { claims: at_decision } }"]).run().done();
     assert!(stated.contains("self_claim (claims: at_decision)"), "{stated}");
 }
 
@@ -151,8 +152,9 @@ fn sweep_avoids_advising_slower_or_unreliable_teams() {
 }
 
 /// Commands whose tables and verdicts are read for words.
-const READ: [&str; 16] = [
+const READ: [&str; 17] = [
     "run hello",
+    "run hello -a lead_dynamic",
     "run paper",
     "sweep hello",
     "sweep conflicts -v",

@@ -10,7 +10,7 @@ const TEAM: &str = "team: { agents: 3, profile: { latency: 10s } }";
 #[track_caller]
 fn assert_says(command: &str, settings: &[&str], expected: &str) {
     let ran = brooks(command).stdin(format!("{TWO_TASKS}\n{}", settings.join("\n")).as_bytes()).run();
-    let output = ran.stdout + &ran.stderr;
+    let output = crate::support::text::flat(&(ran.stdout + &ran.stderr));
     assert_eq!(output.matches(expected).count(), 1, "{expected:?} in\n{output}");
 }
 

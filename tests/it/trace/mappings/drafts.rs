@@ -75,8 +75,9 @@ fn draft_mapping_is_shown_only_when_the_import_is_incomplete() {
     let log = "start,end,model,ein,aus\n0,3,gpt-4.1,1000,500\n";
     let stderr = |options: &[&str]| run("replay", "calls.csv", log, options).exits(0).stderr;
 
-    assert_eq!(drafted_columns(&stderr(&[])), "start=start,end=end,model=model");
-    assert!(!stderr(&["--columns", "input_tokens=ein,output_tokens=aus"]).contains("draft"));
+    assert!(stderr(&[]).contains("lack tokens or a model"));
+    assert_eq!(drafted_columns(&stderr(&["-v"])), "start=start,end=end,model=model");
+    assert!(!stderr(&["--columns", "input_tokens=ein,output_tokens=aus"]).contains("lack tokens"));
 }
 
 #[test]

@@ -235,7 +235,7 @@ fn replay_shows_logged_cost_per_role() {
     let log = lines(&[paid]);
 
     assert_eq!(replayed(&log)["runs"][0]["workflow"]["roles"][0]["cost"], 0.25);
-    let (stdout, _) = printed(&log);
+    let stdout = run("replay", "log.jsonl", &log, &["-v"]).done();
     assert!(stdout.lines().any(|line| line.trim_start().starts_with("llm") && line.ends_with("$0.25")), "{stdout}");
 }
 
