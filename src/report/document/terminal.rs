@@ -183,6 +183,7 @@ fn table_text(table: &Table, fit: &TableFit, color: bool, width: usize, columns:
     let piped = if matches!(fit, TableFit::Wrap) { table.wrapped(width) } else { table.clone() };
     let parts = if piped.width() <= columns { vec![piped] } else { split::parts(&table, columns) };
     let mut text = parts.iter().map(|part| part.to_text(color)).collect::<Vec<_>>().join("\n");
-    push_lines(&mut text, note.map(|note| format!("  {note}")));
+    let note_lines = note.iter().flat_map(|note| broken(note, width.saturating_sub(2)));
+    push_lines(&mut text, note_lines.map(|line| format!("  {line}")));
     text
 }

@@ -36,6 +36,8 @@ use crate::table::measurements::CurveContext;
 
 /// The maximum number of sizes on a screen.
 const SCREEN_SIZES: usize = 12;
+/// A screen gives the reasons for doubt if it has at most this many curves.
+const MOST_EXPLAINED_CURVES: usize = 4;
 /// The maximum number of curves on a screen.
 const SCREEN_CURVES: usize = 8;
 /// The maximum number of curves on a screen that also shows predictions.
@@ -289,6 +291,9 @@ impl PrintedFit<'_> {
         let table = fit_overview::table(curves, &self.fit.predict, self.layout.has_named_laws, max_curves);
         document.wrapped_headline(fit_overview::headline(curves)).gap().paragraphs([self.reading(curves)]).gap();
         document.table(with_bars(table, "gain", detail), TableFit::Wrap).gap();
+        if detail.is_screen() && curves.len() <= MOST_EXPLAINED_CURVES {
+            document.paragraphs(curves.iter().filter_map(fit_law_lines::doubt_in_overview));
+        }
         document.paragraphs(self.warnings().iter().map(Note::line)).end_section();
 
         if detail.is_screen() {

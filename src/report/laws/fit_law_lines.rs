@@ -1,6 +1,7 @@
 //! The labelled lines below the table of `brooks fit`: the curve's law, its rival, and the reasons for doubt.
 
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
+use crate::problem::one_line;
 use crate::report::laws::fit_caption::law_name;
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_parameters::{estimate_with_interval, rough_estimate, serial_share_with_interval};
@@ -55,6 +56,17 @@ pub(super) fn lines(curve: &CurveView<'_>, words: &VerdictWords<'_>) -> Vec<LawL
     lines.push(("Not fitted", study.left_out.iter().map(|error| format!("{error}.")).collect()));
     lines.retain(|(_, sentences)| !sentences.is_empty());
     lines
+}
+
+/// Says why the law of one curve among several is not certain, unless a warning does.
+pub(super) fn doubt_in_overview(curve: &CurveView<'_>) -> Option<String> {
+    let evidence = curve.evidence()?;
+    let reason = if curve.study.unconfirmed_usl().is_some() {
+        format!("{GUNTHER} fits more closely, but no decline is confirmed")
+    } else {
+        reason_for_doubt(curve, &evidence)?
+    };
+    Some(format!("Confidence in the law of {} is {}: {reason}.", one_line(curve.name()), evidence.level().name()))
 }
 
 fn label(law: &'static str) -> &'static str {
@@ -181,7 +193,7 @@ fn unconfirmed_peak(study: &Study, words: &VerdictWords<'_>) -> Option<LawLine> 
     let size = words.size_in_words(study.unconfirmed_usl()?.peak()?.agents);
     let mut sentences = vec![format!("It fits more closely, and would peak at {size}.")];
     if study.unconfirmed_fall().is_none() {
-        sentences.push("But the measurements show no decline. Measure larger sizes to tell.".to_owned());
+        sentences.push("But any decline so far could be noise. Measure larger sizes to tell.".to_owned());
     }
     Some((GUNTHER, sentences))
 }

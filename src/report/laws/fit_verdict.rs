@@ -111,7 +111,7 @@ impl VerdictWords<'_> {
             // The speedup at size 1 is always 1, so the smallest size at which it can level off is 2.
             None => format!("from about {}", self.size_in_words(estimate_of(fit, "knee").round().max(2.0) as u64)),
         };
-        format!("{subject} reach a ceiling: the speedup levels off {start}, at no more than {ceiling}")
+        format!("{subject} reach a ceiling: the speedup levels off {start}")
     }
 
     fn shape_without_law(&self, study: &Study) -> String {

@@ -72,3 +72,9 @@ fn long_table_is_thinned_but_keeps_the_fastest_size() {
     assert!(text.contains("12 of 60 sizes"), "{text}");
     assert!(text.lines().any(|line| line.trim_start().starts_with("10 ") && line.contains('█')), "{text}");
 }
+
+#[test]
+fn overview_gives_the_reason_for_each_doubt() {
+    let text = screen("db,threads,seconds\na,1,600\na,4,240\na,16,150\nb,1,300\nb,4,120\nb,16,75\n", "");
+    assert!(text.contains("the law of a is low: 3 sizes") && text.contains("the law of b is low"), "{text}");
+}

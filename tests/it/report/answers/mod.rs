@@ -162,7 +162,7 @@ const READ: [&str; 17] = [
     "sweep retry-storm -r 3",
     "sweep discovery -r 20",
     "sweep gustafson",
-    "compare paper",
+    "compare paper -v",
     "compare lead-bottleneck -n 4,8",
     "optimal hello -v",
     "optimal paper --deadline 5m --max-agents 4",
@@ -172,7 +172,7 @@ const READ: [&str; 17] = [
     "infer-p --t1 45m --tn 19m --n 3",
 ];
 /// What the commands of `READ` print.
-static SCREENS: LazyLock<[String; 16]> = LazyLock::new(|| READ.map(|command| brooks(command).run().stdout));
+static SCREENS: LazyLock<[String; READ.len()]> = LazyLock::new(|| READ.map(|command| brooks(command).run().stdout));
 
 #[test]
 #[ignore = "left to CI: runs many commands"]
