@@ -119,14 +119,18 @@ fn select(assumptions: &[Assumption], most: usize) -> (Vec<AssumedRow<'_>>, Vec<
         by_kind.then(other.weight.total_cmp(&one.weight))
     });
 
-    let others = rows.split_off(most.min(rows.len()));
+    // Effects on tokens come last. If nobody stated tokens, a screen that has other rows gives only their keys.
+    let telling = rows.iter().filter(|row| !is_brief || !row.assumption.moves_only_unstated_tokens()).count();
+    let others = rows.split_off(telling.max(1).min(most).min(rows.len()));
     rows.sort_by(|one, other| other.weight.total_cmp(&one.weight));
     (rows, others.iter().map(|row| row.assumption).collect())
 }
 
-/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect.
+/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect
+/// or concern unstated tokens.
 fn hint(others: &[&Assumption]) -> Option<String> {
-    let large = others.iter().filter(|assumption| assumption.has_large_effect());
+    let large =
+        others.iter().filter(|assumption| assumption.has_large_effect() || assumption.moves_only_unstated_tokens());
     let keys: Vec<String> =
         large.take(MOST_BARE_KEYS).map(|assumption| one_line(assumption.key()).to_string()).collect();
 

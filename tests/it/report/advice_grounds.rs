@@ -36,7 +36,7 @@ fn hedges_leave_work_for_more_agents_than_tasks() {
 fn advice_at_the_end_of_the_sizes_offers_larger_teams() {
     let largest = sweep("--tasks 20 -n 1,2,4");
     assert!(largest.contains("It is the largest team tried; 20 tasks can run at once."), "{largest}");
-    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20 instead of any -n"), "{largest}");
+    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20 (replacing any other -n)"), "{largest}");
 
     // Four agents take 13 of the 14 steps that three take, and two take 16.
     let smaller = sweep("--tasks 22 --serial 45% -n 1,2,3,4");

@@ -148,7 +148,7 @@ fn page_has_one_section_on_assumptions_with_the_defaults() {
 
     assert_eq!(page.to_lowercase().matches("assumed</h2>").count(), 1);
     let section = page.split_once("What was assumed</h2>").and_then(|(_, rest)| rest.split_once("</section>"));
-    assert!(section.expect("a section").0.contains("team.profile.detection"));
+    assert!(section.expect("a section").0.contains("--set detection=0"));
 }
 
 #[test]

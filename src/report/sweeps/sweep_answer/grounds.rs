@@ -83,7 +83,7 @@ pub(super) fn larger_teams_line(view: &SweepView<'_>) -> Option<String> {
     let mut sizes = summary.larger_sizes(row, width)?;
     // Without the advised sizes, the next sweep could advise a worse team.
     sizes.extend(choices.iter().map(|&(row, _)| summary.agents(row)));
-    Some(offer(sizes) + " instead of any -n that you typed.")
+    Some(offer(sizes) + " (replacing any other -n).")
 }
 
 fn offer(mut sizes: Vec<u32>) -> String {

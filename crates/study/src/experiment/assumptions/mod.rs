@@ -31,6 +31,8 @@ pub struct Assumption {
     arguments: Vec<String>,
     /// True if the default decides how architectures rank.
     decides_order: bool,
+    /// True if the scenario says anything about tokens or prices.
+    are_tokens_stated: bool,
 }
 
 /// What another value of a default does to one figure of one team.
@@ -178,6 +180,12 @@ impl Assumption {
     #[doc(hidden)]
     pub fn decides_order(&self) -> bool {
         self.decides_order
+    }
+
+    /// Returns true if the other value moves only tokens, and nobody stated any.
+    #[doc(hidden)]
+    pub fn moves_only_unstated_tokens(&self) -> bool {
+        !self.are_tokens_stated && self.effects.iter().all(|effect| effect.figure == MovedFigure::Tokens)
     }
 
     /// Returns the effects that a report quotes: those on the first team that the value moves, which is usually the

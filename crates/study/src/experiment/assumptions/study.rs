@@ -9,6 +9,7 @@ use crate::experiment::assumptions::comparison::Change;
 use crate::experiment::assumptions::teams::{Contest, StudiedTeams};
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure, ranked};
 use crate::experiment::causes::{Trial, TrialRun};
+use crate::experiment::summary::job::states_tokens;
 use crate::scenario::{Node, ScenarioFile, UnsetDefault};
 use crate::spec::Spec;
 
@@ -226,6 +227,7 @@ impl<'a> TeamStudy<'a> {
             effects,
             arguments: Vec::new(),
             decides_order: default.decides_order,
+            are_tokens_stated: states_tokens(self.file, self.file.root()),
         })
     }
 

@@ -274,7 +274,7 @@ impl RobustnessStudy<'_> {
             return Confirmation::Loses(Box::new(change.weak_point(None, infinite_loss)));
         }
 
-        let Some((choice, loss)) = self.judge(&change.entries) else { return Confirmation::Holds };
+        let Some((choice, loss)) = Self::judge(&change.entries) else { return Confirmation::Holds };
         if loss.estimate < CLEAR_LOSS {
             return if loss.high() < LARGE_LOSS { Confirmation::Holds } else { Confirmation::Unsettled };
         }
@@ -323,7 +323,7 @@ impl RobustnessStudy<'_> {
         let mut entries = vec![self.run_team(0, setting, runs)?];
         entries.extend((1..self.teams.len()).filter_map(|team| self.run_team(team, setting, runs)));
 
-        let (choice, estimated_loss) = match self.judge(&entries) {
+        let (choice, estimated_loss) = match Self::judge(&entries) {
             Some((choice, loss)) => (Some(choice), loss.estimate),
             None => (None, 0.0),
         };
@@ -355,7 +355,7 @@ impl RobustnessStudy<'_> {
 
     /// Applies the rule of the advice. Returns its choice, and the share by which the first entry, the advised team, is
     /// slower than the fastest one.
-    fn judge(&self, entries: &[TeamRuns]) -> Option<(TeamChoice, Interval)> {
+    fn judge(entries: &[TeamRuns]) -> Option<(TeamChoice, Interval)> {
         let teams: Vec<Candidate> = entries.iter().map(candidate).collect();
         let choice = choose(&teams, &AdviceGoal::default())?;
         if !teams[0].is_eligible {

@@ -102,7 +102,7 @@ pub fn variant_states_tokens(file: &ScenarioFile, settings: &[(String, Node)]) -
 
 /// Returns true if a part of a scenario states tokens, sizes or prices, or names a source that has its own tokens: a
 /// file, a recording, or a profile that has them.
-pub(super) fn states_tokens(file: &ScenarioFile, node: &Node) -> bool {
+pub(crate) fn states_tokens(file: &ScenarioFile, node: &Node) -> bool {
     node.items().iter().any(|item| states_tokens(file, item))
         || node
             .entries()

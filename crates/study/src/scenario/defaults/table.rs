@@ -203,7 +203,10 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // The clients of OpenAI and Anthropic wait for ten minutes.
     row("api_errors.timeout", "600s", "an unanswered call is abandoned after 60 s",
         |team| team.is_set("api_errors.timeout_rate")),
-    row("retry.attempts", "10", "a call gets three attempts", |team| team.calls_can_fail()),
+    row("retry.attempts", "10", "a call gets three attempts, with growing pauses",
+        |team| team.calls_can_fail() && !team.is_set("retry.backoff")),
+    row("retry.attempts", "10", "a call gets three attempts",
+        |team| team.calls_can_fail() && team.is_set("retry.backoff")),
     row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.calls_can_fail()),
     row("workload.requests.interarrival", "2s", "all requests arrive at once", |team| team.is_set("workload.requests")),
     row("workload.history", "all", "a call in a loop reads only the last output, not the earlier rounds",
