@@ -121,7 +121,7 @@ pub(super) fn read_like(
     let grouped = Columns { by: columns.by.clone(), ..with_kind.clone() };
 
     if recorded.is_from_0_11()
-        && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given)
+        && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given).map(|runs| recorded.count_rows_alike(runs))
         && recorded.was_recorded_from(&runs)
     {
         return Ok(TimingsInput { table: MatchedTable::unchanged(recorded), notes: notes_on(&runs) });
@@ -131,21 +131,22 @@ pub(super) fn read_like(
     let mut with_other_columns = None;
     let mut failure = refusal(&file, format!("the table does not give {} by {}", columns.y, columns.x), &expected);
     for wanted in [inferred, named, with_kind, grouped] {
-        let mut runs = match RunTable::read(&file, &wanted, Titles::Recorded) {
-            Ok(runs) if recorded.has_columns_of(&runs) && !runs.is_amount => runs,
-            Ok(runs) => {
-                with_other_columns = Some(runs);
-                continue;
-            }
-            Err(unread) => {
-                let advice = format!(
-                    "the baseline has {} by {}; to check other columns, record it again: {record}",
-                    columns.y, columns.x
-                );
-                failure = unread.problems.with_details(advice).into();
-                continue;
-            }
-        };
+        let mut runs =
+            match RunTable::read(&file, &wanted, Titles::Recorded).map(|runs| recorded.count_rows_alike(runs)) {
+                Ok(runs) if recorded.has_columns_of(&runs) && !runs.is_amount => runs,
+                Ok(runs) => {
+                    with_other_columns = Some(runs);
+                    continue;
+                }
+                Err(unread) => {
+                    let advice = format!(
+                        "the baseline has {} by {}; to check other columns, record it again: {record}",
+                        columns.y, columns.x
+                    );
+                    failure = unread.problems.with_details(advice).into();
+                    continue;
+                }
+            };
         // The reader never chooses the rate of one thread by itself, so the baseline has the rate of all.
         if runs.is_rate_per_thread && !options.contains_key("--y") {
             for row in runs.curves.iter_mut().flat_map(|curve| &mut curve.finished) {

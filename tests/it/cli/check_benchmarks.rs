@@ -184,3 +184,13 @@ fn new_column_of_a_wide_table_is_listed_as_not_checked() {
 
     assert!(run(&rewritten("t.csv", before, now), "check").done().contains("not checked: column draft_ms"));
 }
+
+#[test]
+fn baseline_without_failed_requests_only_warns_of_them() {
+    let measured_again = "clients,requests,failed,rps\n1,1000,0,10.1\n2,1000,0,20\n4,1000,0,39.8\n8,1000,890,81\n";
+    let folder = project(&[("load.csv", measured_again), ("b.json", &fixture("baseline-0.11.0-load.json"))]);
+
+    let screen = run(&folder, "check b.json --github").done();
+
+    assert!(screen.contains("failed requests are not checked"), "{screen}");
+}

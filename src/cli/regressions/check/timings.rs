@@ -142,11 +142,6 @@ impl TimingsJob {
                 plural(failures.in_new_curves, "run")
             ));
         }
-        if failures.has_failed_requests && self.recorded.is_from_0_11() {
-            result.annotate(format!(
-                "{name}: a baseline of brooks 0.11.0 does not show whether these requests failed before too"
-            ));
-        }
     }
 
     /// Adds what a reviewer should know about a check that has passed.

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::table::{TimedCurve, TimingTable, by_size};
+use crate::problem::Note;
 use crate::table::column_identity::is_used_memory;
 use crate::table::measurements::MeasuredRow;
 use crate::table::measurements::runs::RunTable;
@@ -27,17 +28,31 @@ impl TimingTable {
         MEANS_OF_RUNS.contains(&self.columns.y.as_str())
     }
 
-    /// Returns true if brooks 0.11.0 would have stored this table for `now`. It ignored failed requests.
-    pub fn was_recorded_from(&self, now: &RunTable) -> bool {
-        let mut failed_runs = 0;
-        let mut curves = BTreeMap::new();
-        for curve in &now.curves {
-            let (mut rows, without_value): (Vec<MeasuredRow>, Vec<MeasuredRow>) =
-                curve.mostly_failed.iter().partition(|row| row.value > 0.0);
-            failed_runs += curve.failed.len() + without_value.len();
-            rows.extend(&curve.finished);
-            curves.insert(&curve.name, by_size(&rows));
+    /// Counts the rows of `now` as this table has counted its own. brooks 0.11.0 took a row of mostly failed requests
+    /// for a finished run, so its baselines cannot show whether such a row is new.
+    pub fn count_rows_alike(&self, mut now: RunTable) -> RunTable {
+        if !self.is_from_0_11() || now.curves.iter().all(|curve| curve.mostly_failed.is_empty()) {
+            return now;
         }
+
+        for curve in &mut now.curves {
+            for row in std::mem::take(&mut curve.mostly_failed) {
+                if row.value > 0.0 {
+                    curve.finished.push(row);
+                } else {
+                    curve.failed.push(row.n);
+                }
+            }
+        }
+        let text = "failed requests are not checked, because a baseline of brooks 0.11.0 lacks them; record it again";
+        now.notes.push(Note::warning("timings", text));
+        now
+    }
+
+    /// Returns true if brooks 0.11.0 would have stored this table for `now`.
+    pub fn was_recorded_from(&self, now: &RunTable) -> bool {
+        let failed_runs: usize = now.curves.iter().map(|curve| curve.failed.len()).sum();
+        let curves: BTreeMap<_, _> = now.curves.iter().map(|curve| (&curve.name, by_size(&curve.finished))).collect();
         let has_same_curves = curves.len() == self.curves.len()
             && self.curves.iter().all(|curve| curves.get(&curve.name) == Some(&curve.sizes));
         has_same_curves && failed_runs == self.failed_runs && now.y == self.columns.y
