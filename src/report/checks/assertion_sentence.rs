@@ -1,4 +1,4 @@
-//! Words an assertion for people. JSON and JUnit identify it by `claim_name` instead.
+//! Words an assertion for people. JSON and `JUnit` identify it by `claim_name` instead.
 
 use crate::experiment::baseline::AssertOutcome;
 use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind};
