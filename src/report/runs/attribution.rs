@@ -106,7 +106,7 @@ pub fn method(answer: &TimeAttribution) -> Vec<String> {
         let [first_label, second_label] = &answer.labels;
         method.push(format!("A: {first_label}\nB: {second_label}"));
     }
-    method.push(format!("The rows split an agent's mean time by activity, and add up to the job's time."));
+    method.push("The rows split an agent's mean time by activity, and add up to the job's time.".to_owned());
     method.push(format!("They are based on {runs}."));
     for side in 0..2 {
         let missing = answer.runs[side] - answer.completed[side];
