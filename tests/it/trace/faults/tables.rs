@@ -120,9 +120,7 @@ fn fitted(table: &str, flags: &str) -> (String, String) {
 #[test]
 fn fit_picks_the_mean_time_and_the_team_size_among_similar_columns() {
     let plain = fitted("agents,time\n1,100\n2,55\n4,32.5\n8,21.2\n", "").0;
-    assert!(plain.contains("fitted serial share of 9.9 %"), "{plain}");
-    // The rest of a verdict calls the team's members by the name of their column.
-    let law = |verdict: &str| verdict.split(", and half").next().unwrap_or_default().to_owned();
+    assert!(plain.contains("at most 10.1x"), "{plain}");
     for table in [
         "agents,time_min,time_mean,time_max\n1,50,100,120\n2,49,55,66\n4,29,32.5,39\n8,19,21.2,25\n",
         "agents,max time,median time,mean time\n1,120,90,100\n2,66,54,55\n4,39,30,32.5\n8,25,21,21.2\n",
@@ -130,11 +128,11 @@ fn fit_picks_the_mean_time_and_the_team_size_among_similar_columns() {
         "n,cores,time\n1,16,100\n2,16,55\n4,16,32.5\n8,16,21.2\n",
     ] {
         let (verdict, note) = fitted(table, "");
-        assert_eq!((law(&verdict), note), (law(&plain), String::new()), "{table}");
+        assert_eq!((&verdict, note), (&plain, String::new()), "{table}");
     }
     // `n` is the number of runs.
     let (same, note) = fitted("cores,n,mean_time\n1,3,100\n2,5,55\n4,5,32.5\n8,4,21.2\n", "");
-    assert_eq!(law(&same), law(&plain));
+    assert_eq!(same, plain);
     assert!(note.contains("cores is taken as the team size, not n; --x NAME"), "{note}");
     let (_, note) = fitted("n,time,elapsed\n1,100,9\n2,55,8\n4,32.5,7\n", "");
     assert!(note.contains("time is fitted (time), not elapsed; --y NAME"), "{note}");
