@@ -44,7 +44,7 @@ fn run_suggests_lower_error_rate_when_failure_is_certain() {
 fn crash_is_narrated_once_whether_the_agent_is_busy_or_idle() {
     for agent in [0, 2] {
         let crash = format!("failure: {{ crashes: [{{ agent: {agent}, at: 4s, recovery: 1s }}] }}");
-        assert_says("run - --narrate", &[TEAM, &crash], &format!("4.0 s  agent {}  crashes", agent + 1));
+        assert_says("run - --narrate", &[TEAM, &crash], &format!("4.0 s agent {} crashes", agent + 1));
     }
 }
 
