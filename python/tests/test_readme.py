@@ -1,6 +1,7 @@
 """The README is true: what it shows is what happens."""
 
 import doctest
+import os
 import re
 import subprocess
 import sys
@@ -23,3 +24,10 @@ def test_the_example_prints_what_the_readme_shows():
     example = FOLDER / "examples" / "how_many_agents.py"
     printed = subprocess.run([sys.executable, str(example)], capture_output=True, text=True, check=True).stdout
     assert printed == shown
+
+
+def test_the_lines_in_the_main_readme_advise_a_team():
+    readme = (Path(os.environ.get("BROOKS_ROOT", FOLDER.parent)) / "README.md").read_text(encoding="utf-8")
+    program = re.search(r"```python\n(.*?)```", readme, re.DOTALL).group(1)
+    printed = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True).stdout
+    assert printed.startswith("Use 32 agents: 6m 16s")

@@ -14,17 +14,24 @@ fn transcripts(page: &str) -> Vec<(String, String)> {
     let blocks = page.split("```console\n").skip(1).map(|rest| rest.split("```").next().unwrap_or_default());
     blocks
         .map(|block| {
-            let (command, output) = block.split_once('\n').expect("a command and its output");
+            let (command, output) = split_command(block);
             (command.strip_prefix("$ brooks ").expect("a brooks command").to_owned(), output.to_owned())
         })
         .collect()
+}
+
+/// Separates a command from its output. A backslash continues the command on the next line.
+fn split_command(text: &str) -> (&str, &str) {
+    let mut line_ends = text.match_indices('\n').map(|(index, _)| index);
+    let end = line_ends.find(|&index| !text[..index].ends_with('\\')).expect("a command and its output");
+    (&text[..end], &text[end + 1..])
 }
 
 /// Divides a command line as a shell does: words in quotes may contain spaces.
 fn words(command: &str) -> Vec<String> {
     let mut words = vec![String::new()];
     let mut quote = None;
-    for character in command.chars() {
+    for character in command.replace("\\\n", "").chars() {
         match (quote, character) {
             (None, ' ') => words.push(String::new()),
             (None, '"' | '\'') => quote = Some(character),
@@ -76,7 +83,7 @@ fn follow_block(block: &str, folder: &Path) -> String {
     let (language, text) = block.split_once('\n').expect("a code block");
     match language {
         "console" => {
-            let (line, quoted) = text.split_once('\n').expect("a command and its output");
+            let (line, quoted) = split_command(text);
             let ran = run_in(folder, line.strip_prefix("$ brooks ").expect("a brooks command"));
             let code = i32::from(ran.stdout.starts_with("fail:"));
             let Ran { stdout, stderr, .. } = ran.exits(code);
@@ -85,7 +92,7 @@ fn follow_block(block: &str, folder: &Path) -> String {
             return format!("console\n{line}\n{}", excerpt(&screen, quoted));
         }
         "sh" => {
-            for command in text.lines().filter_map(|line| line.strip_prefix("brooks ")) {
+            for command in text.replace("\\\n", "").lines().filter_map(|line| line.strip_prefix("brooks ")) {
                 run_in(folder, command).exits(0);
             }
         }
@@ -145,12 +152,11 @@ fn guide_explains_the_lines_of_its_first_screen() {
 fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
-    // The README quotes the screen up to its findings.
-    let (screen, _) = answer.split_once("\n- ").expect("a finding");
+    let table = answer.split("\n\n").find(|part| part.starts_with("Agents to use")).expect("the first table");
     let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");
     let (_, after) = rest.split_once("```").expect("its end");
-    crate::support::golden::check("../../README.md", &format!("{before}```text\n{screen}...\n```{after}"));
+    crate::support::golden::check("../../README.md", &format!("{before}```text\n{table}\n```{after}"));
     let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
     crate::support::golden::check("../../docs/pictures/teams.svg", &drawn);
 }
@@ -168,13 +174,24 @@ fn forecast_picture_shows_the_plan_of_its_page() {
 #[test]
 fn tutorials_show_the_files_that_they_run() {
     let shown = [
-        ("docs/book/scenarios.md", "scenarios/starters/job.yaml"),
         ("docs/forecast.md", "docs/book/examples/password-reset.md"),
         ("docs/book/teaching.md", "docs/book/examples/wiki.yaml"),
     ];
     for (page, file) in shown {
         assert!(read(page).contains(&read(file)), "{page}: {file}");
     }
+}
+
+#[test]
+fn guide_shows_the_scenario_of_the_job_in_the_readme() {
+    let sweep = transcripts(&read("README.md")).swap_remove(0).0;
+    assert_eq!(transcripts(&read("docs/book/first-sweep.md"))[0].0, sweep);
+    let folder = tempfile::TempDir::new().expect("a folder");
+
+    run_in(folder.path(), &sweep.replacen("sweep", "new job.yaml", 1)).exits(0);
+
+    let written = std::fs::read_to_string(folder.path().join("job.yaml")).expect("the scenario");
+    assert!(read("docs/book/scenarios.md").contains(&written), "{written}");
 }
 
 #[test]
