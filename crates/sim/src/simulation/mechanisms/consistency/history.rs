@@ -10,14 +10,17 @@
 //! Nobody conflicts with their own work; see `World::can_conflict`. A detected semantic conflict repeats the whole task,
 //! unless the agent's profile has a `conflict_cost`.
 
-use crate::engine::rng::unit;
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::{Incident, IncidentKind};
 use crate::simulation::api::{
     AttemptId, AttemptState, AuthoredTask, Conflict, Context, Model, Outcome, PlannedTask, WorkedBy, World, draw,
 };
+use crate::simulation::mechanisms::consistency::trials::{TrialTable, any_fails};
 use crate::team::{AgentId, Consistency, MergeConflict};
 use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
+
+/// The tables of conflicts cover an attempt during which every agent finishes this many tasks.
+const TABULATED_TASKS_PER_AGENT: usize = 16;
 
 /// The tasks that have been accepted, and the point in that history from which each attempt works.
 #[derive(Clone, Debug)]
@@ -27,6 +30,14 @@ pub(crate) struct History {
     accepted: Vec<AuthoredTask>,
     /// For each artifact, the length of `accepted` after its last write.
     last_write: IdVec<ArtifactId, usize>,
+    /// For each agent, the length of `accepted` after the agent's latest task, or 0.
+    last_by_author: IdVec<AgentId, usize>,
+    /// For each accepted task, the length of `accepted` after its author's previous task, or 0.
+    previous_by_author: Vec<usize>,
+    /// The probabilities of semantic conflicts, for each distinct profile.
+    tables: Vec<TrialTable>,
+    /// True if tasks can be escalated to people, whose work does not count as an agent's own.
+    has_people: bool,
     footprints: IdVec<TaskId, Footprint>,
     branches: IdVec<AttemptId, Branch>,
 }
@@ -85,11 +96,18 @@ impl History {
             return None;
         }
 
+        let max_rivals = graph.len().min(TABULATED_TASKS_PER_AGENT * model.agents());
+        let tables =
+            model.sources().map(|profile| TrialTable::new(1.0 - profile.fallibility.conflict_probability, max_rivals));
         Some(History {
             policy,
             // A task that is reopened is accepted again, so leave room for repeats.
             accepted: Vec::with_capacity(2 * graph.len()),
             last_write: IdVec::new(graph.artifacts().len()),
+            last_by_author: IdVec::new(model.agents()),
+            previous_by_author: Vec::with_capacity(2 * graph.len()),
+            tables: tables.collect(),
+            has_people: model.rules().hard_tasks.person.is_some(),
             footprints: graph.tasks().iter().map(|task| footprint(graph, task)).collect(),
             branches: IdVec::default(),
         })
@@ -98,6 +116,8 @@ impl History {
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         self.accepted.clear();
         self.last_write.fill(0);
+        self.last_by_author.fill(0);
+        self.previous_by_author.clear();
     }
 
     #[inline]
@@ -126,6 +146,8 @@ impl History {
     #[inline(always)]
     pub(crate) fn on_accept(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId) {
         self.accepted.push((task, author));
+        self.previous_by_author.push(self.last_by_author[author]);
+        self.last_by_author[author] = self.accepted.len();
         for &artifact in &cx.graph()[task].writes {
             self.last_write[artifact] = self.accepted.len();
         }
@@ -176,9 +198,35 @@ impl History {
             && cx.world.tasks[task].person.is_none()
         {
             self.draw_semantic_conflict(cx, id, task, *replica_base, has_read, p_no_conflict)
+        } else if let Some(rivals) = self.count_rivals(cx.graph(), branch, (task, attempt.agent)) {
+            let table = &self.tables[cx.model.profile_index(attempt.agent)];
+            rivals > 0 && table.any_fails(rivals, cx.commit_draws(task).nth(draw::SEMANTIC_CONFLICT))
         } else {
             self.draw_semantic_conflict(cx, id, task, branch.base, |_| false, p_no_conflict)
         }
+    }
+
+    /// Counts the related tasks that `rivals` would list, without visiting the work of other agents. Returns `None` if
+    /// each task must be examined: `task` declares artifacts or was itself accepted meanwhile, or people take part.
+    #[inline(always)]
+    fn count_rivals(&self, graph: &TaskGraph, branch: &Branch, (task, agent): AuthoredTask) -> Option<usize> {
+        if self.footprints[task] != UNDECLARED || self.has_people {
+            return None;
+        }
+        let own_artifact = graph[task].writes[0];
+        if self.last_write[own_artifact] > branch.base {
+            return None;
+        }
+
+        // The agent's own work is exempt only from the start of the attempt, because a checkpoint lacks earlier work.
+        let exempt_from = branch.base.max(branch.started);
+        let mut rivals = self.accepted.len() - branch.base;
+        let mut after_own_task = self.last_by_author[agent];
+        while after_own_task > exempt_from {
+            rivals -= 1;
+            after_own_task = self.previous_by_author[after_own_task - 1];
+        }
+        Some(rivals)
     }
 
     /// Draws whether `task` contradicts a related task that its attempt has not seen. The attempt has seen the first
@@ -308,21 +356,4 @@ impl History {
         }
         Some(now + time)
     }
-}
-
-/// Decides with a single random number whether any of the `trials` fails, if each succeeds with probability
-/// `p_success`. Stops counting trials as soon as the answer is known.
-fn any_fails(trials: impl Iterator, p_success: f64, random_bits: u64) -> bool {
-    if p_success >= 1.0 {
-        return false;
-    }
-
-    let mut p_all_succeed = 1.0;
-    for _ in trials {
-        p_all_succeed *= p_success;
-        if unit(random_bits) >= p_all_succeed {
-            return true;
-        }
-    }
-    false
 }

@@ -15,6 +15,7 @@
 mod contents;
 mod history;
 mod locks;
+mod trials;
 
 pub(super) use contents::Contents;
 pub(super) use history::History;
