@@ -174,6 +174,7 @@ impl<'a> Context<'a> {
         let recovery = if at < Time::MAX { Some(self.schedule(at, Event::Recover(agent))) } else { None };
         self.world.agents[agent].recovery = recovery;
         self.world.agents[agent].back_at = at;
+        self.world.wait_sets.mark_unexplained(agent);
         self.world.causes_changed = true;
     }
 

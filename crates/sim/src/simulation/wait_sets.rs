@@ -3,10 +3,13 @@
 //! An agent is due to be asked when it has just become free, or when the event that it waits for has happened. An agent
 //! waits for a message, for a ready task, or for any change. A signal is a flag that records such an event.
 //!
+//! The same groups also record whose cause of waiting is up to date, so that `waits` need not visit the whole team.
+//!
 //! The sets are bit masks. Agents are split into groups of 64: agent 70 is bit 6 of group 1. An id's method `word`
 //! returns the group, and its method `bit` returns the bit.
 
 use crate::engine::Id;
+use crate::record::WaitCause;
 use crate::team::{AgentId, WaitFor};
 
 /// The number of agents in a group: one agent for each bit of a `u64`.
@@ -33,9 +36,12 @@ pub(crate) struct WaitSets {
     pub(crate) change_signalled: bool,
     /// Set if a task that becomes ready concerns only its owner, so that other idle agents need not be asked.
     pub(crate) wakes_only_owners: bool,
+    /// The cause for which the agents in `Group::shares_cause` wait.
+    shared_cause: Option<WaitCause>,
 }
 
-/// The sets of up to 64 agents, one bit per agent. An agent is in one set at most, and a busy agent is in none.
+/// The sets of up to 64 agents, one bit per agent. An agent is in at most one of the first four sets, and a busy agent
+/// is in none of them.
 #[derive(Clone, Copy, Debug, Default)]
 struct Group {
     /// The agents that are free and have not been asked yet.
@@ -46,6 +52,10 @@ struct Group {
     ready: u64,
     /// The agents that wait for any change.
     change: u64,
+    /// The agents whose cause of waiting is up to date: they are busy, down, or wait for the shared cause.
+    explained: u64,
+    /// The agents that are explained only until the shared cause changes.
+    shares_cause: u64,
 }
 
 impl Group {
@@ -83,9 +93,7 @@ impl WaitSets {
         let mut unplaced = self.awake;
         for group in std::iter::once(&mut self.first).chain(&mut self.others) {
             let members = unplaced.min(GROUP_SIZE);
-            // A mask with the lowest `members` bits set.
-            let fresh = u64::MAX.unbounded_shr((GROUP_SIZE - members) as u32);
-            *group = Group { fresh, ..Group::default() };
+            *group = Group { fresh: first_agents(members), ..Group::default() };
             unplaced -= members;
         }
         self.last = None;
@@ -126,7 +134,7 @@ impl WaitSets {
     /// Returns the sets of the first 64 agents, and the agent that is asked last. The explorer compares these numbers
     /// to recognise a state that it has visited before.
     pub(crate) fn key(&self) -> [u64; 5] {
-        let Group { fresh, message, ready, change } = self.first;
+        let Group { fresh, message, ready, change, .. } = self.first;
         [fresh, message, ready, change, self.last.map_or(u64::MAX, u64::from)]
     }
 
@@ -211,7 +219,43 @@ impl WaitSets {
     /// Marks an agent as free again.
     #[inline]
     pub(crate) fn free(&mut self, agent: AgentId) {
-        self.group(agent.word()).fresh |= bit(agent);
+        let group = self.group(agent.word());
+        group.fresh |= bit(agent);
+        group.explained &= !bit(agent);
+    }
+
+    /// Notes that the cause of an agent's wait must be determined again.
+    #[inline(always)]
+    pub(crate) fn mark_unexplained(&mut self, agent: AgentId) {
+        self.group(agent.word()).explained &= !bit(agent);
+    }
+
+    /// Marks two masks of agents in a group as explained.
+    #[inline]
+    pub(crate) fn mark_explained(&mut self, group: usize, busy_or_down: u64, shares_cause: u64) {
+        let sets = self.group(group);
+        sets.explained |= busy_or_down | shares_cause;
+        sets.shares_cause = (sets.shares_cause & !busy_or_down) | shares_cause;
+    }
+
+    /// Sets the cause for which interchangeable idle agents wait. If it is new, they are no longer explained.
+    #[inline]
+    pub(crate) fn set_shared_cause(&mut self, cause: Option<WaitCause>) {
+        if cause == self.shared_cause {
+            return;
+        }
+        self.shared_cause = cause;
+        for number in 0..self.groups() {
+            let group = self.group(number);
+            group.explained &= !group.shares_cause;
+        }
+    }
+
+    /// Returns the mask of the agents in a group that are awake and not explained.
+    #[inline]
+    pub(crate) fn unexplained(&self, group: usize) -> u64 {
+        let sets = if group == 0 { &self.first } else { &self.others[group - 1] };
+        first_agents(self.awake - group * GROUP_SIZE) & !sets.explained
     }
 
     /// Takes an agent out of all sets.
@@ -260,6 +304,12 @@ impl WaitSets {
 #[inline]
 fn take_mask(signal: &mut bool) -> u64 {
     if std::mem::take(signal) { u64::MAX } else { 0 }
+}
+
+/// Returns the mask of the first `count` agents of a group, or of the whole group if `count` is larger.
+#[inline]
+fn first_agents(count: usize) -> u64 {
+    u64::MAX.unbounded_shr(GROUP_SIZE.saturating_sub(count) as u32)
 }
 
 /// Returns the mask of an agent within its group.

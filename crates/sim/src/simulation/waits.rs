@@ -17,6 +17,9 @@ use crate::workload::TaskId;
 /// all waits are determined again when the phase changes.
 pub(super) type Phase = u8;
 
+/// Debug builds check the skipped agents of teams up to this size.
+const MAX_CHECKED_AGENTS: usize = 12;
+
 /// Ends and records the wait of an agent, if the agent is waiting.
 #[inline(always)]
 pub(super) fn close(observer: &mut Sink<'_>, agent: AgentId, state: &mut AgentState, now: Time) {
@@ -42,6 +45,8 @@ pub(super) fn close(observer: &mut Sink<'_>, agent: AgentId, state: &mut AgentSt
 /// Determines why one idle agent waits from now on.
 pub(super) fn note(cx: &mut Context<'_>, mechanisms: &Mechanisms, agent: AgentId) {
     set_cause(cx, agent, find_cause(cx, mechanisms, agent));
+    // The board may still change at this instant.
+    cx.world.wait_sets.mark_unexplained(agent);
 }
 
 /// Determines why each idle agent waits, unless nothing has changed since the update that saw `last_phase`.
@@ -83,30 +88,65 @@ fn current_phase(cx: &Context<'_>) -> Phase {
         | (u8::from(is_all_done) << 4)
 }
 
-/// Determines the cause of the wait of every idle agent that is awake.
+/// Determines the cause of the wait of every idle agent that is awake. Skips the agents whose cause cannot have changed.
 #[inline(never)]
 fn attribute_all_waits(cx: &mut Context<'_>, mechanisms: &Mechanisms) {
     // If all workers see the same board and can do the same tasks, then all workers that own no task wait for the same
     // cause. That cause is computed only once.
     let are_workers_alike = !mechanisms.coordination.is_active() && cx.graph().skills().is_empty();
-    let mut common_cause = None;
+    let common_cause = if are_workers_alike {
+        let any_agent = AgentId::new(0);
+        Some(blame_queue_instead(cx, mechanisms, cause_in_pool(cx, mechanisms, any_agent)))
+    } else {
+        None
+    };
+
+    // An agent that may be given a task or the lead can stop being like the others at any time, so it is never skipped.
     let has_owners = cx.model.assigns_tasks();
+    let shared_cause = if has_owners || cx.world.team.lead.is_some() { None } else { common_cause };
+    cx.world.wait_sets.set_shared_cause(shared_cause);
+    if cfg!(debug_assertions) && cx.model.agents() <= MAX_CHECKED_AGENTS {
+        check_explained_agents(cx, mechanisms, shared_cause);
+    }
 
-    for agent in AgentId::all(cx.world.wait_sets.awake()) {
-        let state = &cx.world.agents[agent];
-        let team = &cx.world.team;
-        if state.running.is_some() {
-            continue;
+    for group in 0..cx.world.wait_sets.groups() {
+        // These are bit masks with one bit for each agent of the group.
+        let mut unexplained = cx.world.wait_sets.unexplained(group);
+        let mut busy_or_down = 0_u64;
+        let mut shares_cause = 0_u64;
+        while unexplained != 0 {
+            let bit = unexplained.trailing_zeros();
+            unexplained &= unexplained - 1;
+            let agent = AgentId::new(group as u32 * u64::BITS + bit);
+
+            if cx.world.agents[agent].running.is_some() {
+                busy_or_down |= 1 << bit;
+            } else if cx.world.agents[agent].is_down() {
+                note(cx, mechanisms, agent);
+                busy_or_down |= 1 << bit;
+            } else if let Some(cause) = common_cause
+                && cx.world.team.lead != Some(agent)
+                && (!has_owners || cx.world.team.board.owners().is_empty(agent))
+            {
+                set_cause(cx, agent, cause);
+                shares_cause |= u64::from(shared_cause.is_some()) << bit;
+            } else {
+                note(cx, mechanisms, agent);
+            }
         }
+        cx.world.wait_sets.mark_explained(group, busy_or_down, shares_cause);
+    }
+}
 
-        let is_like_others = are_workers_alike && !state.is_down() && team.lead != Some(agent);
-        let has_common_cause = is_like_others && (!has_owners || team.board.owners().is_empty(agent));
-        if has_common_cause {
-            let cause = *common_cause
-                .get_or_insert_with(|| blame_queue_instead(cx, mechanisms, cause_in_pool(cx, mechanisms, agent)));
-            set_cause(cx, agent, cause);
-        } else {
-            note(cx, mechanisms, agent);
+/// Panics if an idle agent would be skipped although its cause has changed. The team must fit into one group.
+fn check_explained_agents(cx: &Context<'_>, mechanisms: &Mechanisms, shared_cause: Option<WaitCause>) {
+    let unexplained = cx.world.wait_sets.unexplained(0);
+    for index in 0..cx.world.wait_sets.awake() {
+        let agent = AgentId::at(index);
+        let state = &cx.world.agents[agent];
+        if state.running.is_none() && (unexplained >> index) & 1 == 0 {
+            let expected = if state.is_down() { Some(find_cause(cx, mechanisms, agent)) } else { shared_cause };
+            assert_eq!(state.wait.map(|(cause, _)| cause), expected, "the wait of agent {agent} is out of date");
         }
     }
 }
