@@ -9,6 +9,7 @@
 //! An event is packed into one integer, so comparing two events is a single comparison of numbers.
 
 use std::collections::VecDeque;
+use std::hint::{cold_path, select_unpredictable};
 
 use crate::engine::Time;
 
@@ -139,6 +140,7 @@ impl EventQueue {
             }
             self.sorted[at] = event;
         } else {
+            cold_path();
             self.push_large(event);
         }
     }
@@ -164,6 +166,7 @@ impl EventQueue {
     #[inline]
     pub fn pop(&mut self) -> Option<Event> {
         if self.len == 0 {
+            cold_path();
             return self.pop_large();
         }
         self.len -= 1;
@@ -189,7 +192,7 @@ impl EventQueue {
     }
 
     /// Adds an event to `fifo` or to the heap. Any events of the sorted array move to `fifo` first.
-    #[cold]
+    #[inline(never)]
     fn push_large(&mut self, event: Event) {
         if self.len() >= self.heap.capacity() {
             // Later runs reuse the queue and must not allocate. Their events may all end up in the heap or all in
@@ -228,7 +231,7 @@ impl EventQueue {
     }
 
     /// Removes and returns the front of `fifo` or the root of the heap, whichever is earlier.
-    #[cold]
+    #[inline(never)]
     fn pop_large(&mut self) -> Option<Event> {
         let fifo_front = *self.fifo.front()?;
         let root = match self.heap.first() {
@@ -246,20 +249,38 @@ impl EventQueue {
     /// Overwrites the root of the heap with `event`, and sifts the event down to its place.
     #[inline]
     fn replace_root(&mut self, event: Event) {
-        let len = self.heap.len();
+        let heap = self.heap.as_mut_slice();
         let mut at = 0;
-        loop {
-            let first_child = ARITY * at + 1;
-            let children = first_child.min(len)..(first_child + ARITY).min(len);
-            let Some(earliest) = children.min_by_key(|&child| self.heap[child]) else { break };
-            if event <= self.heap[earliest] {
+        let mut first_child = 1;
+        while first_child < heap.len() {
+            let earliest = first_child + earliest_child(&heap[first_child..]);
+            if event.0 <= heap[earliest].0 {
                 break;
             }
-            self.heap[at] = self.heap[earliest];
+            heap[at] = heap[earliest];
             at = earliest;
+            first_child = ARITY * at + 1;
         }
-        self.heap[at] = event;
+        heap[at] = event;
     }
+}
+
+/// Returns the position of the earliest among the first `ARITY` events. There must be at least one event.
+///
+/// Any child is as likely to win as another, so the comparisons avoid branches.
+#[inline(always)]
+fn earliest_child(events: &[Event]) -> usize {
+    if let Some(children @ [a, b, c, d]) = events.first_chunk::<ARITY>() {
+        let left = usize::from(b.0 < a.0);
+        let right = 2 + usize::from(d.0 < c.0);
+        return select_unpredictable(children[right].0 < children[left].0, right, left);
+    }
+
+    let mut earliest = 0;
+    for (at, event) in events.iter().enumerate().skip(1) {
+        earliest = select_unpredictable(event.0 < events[earliest].0, at, earliest);
+    }
+    earliest
 }
 
 #[cfg(test)]
