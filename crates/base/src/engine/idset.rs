@@ -84,7 +84,7 @@ impl<'a> Sparse<'a> {
     }
 
     /// Returns the least id that is in both sets, ignoring the first word (ids 0 to 63).
-    #[inline]
+    #[inline(always)]
     pub fn first_common_beyond(self, other: Sparse<'_>) -> Option<u32> {
         next_common(self.more, other.more, 0).map(|(word, bits)| word as u32 * 64 + bits.trailing_zeros())
     }
@@ -151,6 +151,15 @@ fn next_common(more: &[u64], other: &[u64], after: usize) -> Option<(usize, u64)
         }
     }
     None
+}
+
+/// Returns true if all further words of a set are zero.
+#[inline(always)]
+fn has_no_further_ids(more: &[u64]) -> bool {
+    let Some(&last_index_word) = more.last() else { return true };
+    let has_one_index_word = more.len() <= 65;
+    // Intersecting the set with itself finds its first further word that is not zero.
+    last_index_word == 0 && (has_one_index_word || next_common(more, more, 0).is_none())
 }
 
 /// Returns the length of `more` for a set of this capacity: the further words plus their index words.
@@ -272,10 +281,9 @@ impl<K: Id> IdSet<K> {
     }
 
     /// Returns true if the set is empty.
-    #[inline]
+    #[inline(always)]
     pub fn is_empty(&self) -> bool {
-        // Intersecting the set with itself finds its first further word that is not zero.
-        self.first == 0 && (self.more.is_empty() || next_common(&self.more, &self.more, 0).is_none())
+        self.first == 0 && has_no_further_ids(&self.more)
     }
 
     /// Returns the number of elements.
@@ -441,11 +449,10 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     }
 
     /// Returns true if a row has no element.
-    #[inline]
+    #[inline(always)]
     #[doc(hidden)]
     pub fn is_empty(&self, row: R) -> bool {
-        // Intersecting the row with itself finds its first id in the further words.
-        self.first[row] == 0 && (self.width == 0 || self.sparse(row).first_common_beyond(self.sparse(row)).is_none())
+        self.first[row] == 0 && has_no_further_ids(self.sparse(row).more)
     }
 
     /// Removes all elements of a row.

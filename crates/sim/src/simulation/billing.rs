@@ -27,8 +27,7 @@ pub(super) fn record(
     held_up: Option<(Time, Time)>,
     is_cut: bool,
 ) {
-    let has_budget = cx.model.has_budget();
-    if has_budget {
+    if cx.model.limits_spending() {
         cx.count_spending(id, ALL_CALLS);
     }
 
@@ -37,10 +36,9 @@ pub(super) fn record(
     let now = world.team.now;
     let agent = attempt.agent;
     let bill = &attempt.bill;
-    // With a budget, `count_spending` has already counted the calls.
-    if !has_budget {
-        world.totals.calls += u64::from(bill.calls.max(1));
-    }
+    // `count_spending` may have counted some or all of the calls.
+    let (counted_calls, ..) = bill.counted;
+    world.totals.calls = world.totals.calls + u64::from(bill.calls.max(1)) - counted_calls;
 
     if held_up.is_some() {
         cold_path();

@@ -243,7 +243,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns the draws that decide the next commit on a task.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn commit_draws(&self, task: TaskId) -> Stream {
         self.task_draws(Purpose::Fault, task, NO_SALT, self.world.tasks[task].attempts + 1)
     }

@@ -23,6 +23,7 @@ pub(crate) struct Model<'s> {
     /// True if reading messages costs agents tokens.
     charges_for_mail: bool,
     has_budget: bool,
+    limits_spending: bool,
     /// The distinct profiles of the team, compiled.
     profiles: Vec<CompiledProfile>,
     /// The distinct profiles of the team before compilation, in the order of `profiles`.
@@ -89,6 +90,7 @@ impl<'s> Model<'s> {
             graph: Arc::clone(scenario.graph),
             charges_for_mail: agents_read_messages(&protocol),
             has_budget: is_tighter_than_default(scenario.limits, scenario.graph.len()),
+            limits_spending: scenario.limits.tokens < u64::MAX || scenario.limits.cost < f64::INFINITY,
             scenario,
             protocol,
             profiles,
@@ -254,6 +256,11 @@ impl<'s> Model<'s> {
     /// Returns true if the scenario limits calls, tokens or cost more tightly than the default does.
     pub(crate) fn has_budget(&self) -> bool {
         self.has_budget
+    }
+
+    /// Returns true if the scenario limits tokens or cost, so that each call must be priced during the run.
+    pub(crate) fn limits_spending(&self) -> bool {
+        self.limits_spending
     }
 
     /// Returns true if a lead or the harness assigns tasks.

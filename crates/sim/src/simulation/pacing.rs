@@ -155,9 +155,9 @@ fn ask_due_agents(cx: &mut Context<'_>, mechanisms: &mut Mechanisms) {
 
     // Most teams fit into the first group, so the loop over the other groups is kept off the hot path.
     ask_group(cx, mechanisms, 0, signals);
-    for group in 1..cx.world.wait_sets.groups() {
+    if cx.world.wait_sets.groups() > 1 {
         cold_path();
-        ask_group(cx, mechanisms, group, signals);
+        ask_further_groups(cx, mechanisms, signals);
     }
     if cx.world.wait_sets.has_sleepers() {
         cold_path();
@@ -167,6 +167,22 @@ fn ask_due_agents(cx: &mut Context<'_>, mechanisms: &mut Mechanisms) {
     if is_rejected_agent_due && let Some(agent) = rejected_agent {
         ask(cx, mechanisms, agent);
     }
+}
+
+/// Asks the agents that `signals` wake in the groups after the first. Most events concern only one of these groups.
+#[inline(never)]
+fn ask_further_groups(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, signals: Signals) {
+    let mut previous = 0;
+    while let Some(group) = cx.world.wait_sets.next_due_group(previous, signals, may_find_task(cx, mechanisms)) {
+        ask_group(cx, mechanisms, group, signals);
+        previous = group;
+    }
+}
+
+/// Returns false if an agent that waits for a ready task is certain to find none.
+#[inline(always)]
+fn may_find_task(cx: &Context<'_>, mechanisms: &Mechanisms) -> bool {
+    !cx.world.team.board.ready().is_empty() || !mechanisms.works_from_pool(cx.model)
 }
 
 /// Wakes the sleeping agents of a pool one by one, while a task is ready or all awake agents are busy. This leaves one
@@ -203,7 +219,7 @@ fn ask_group(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, group: usize, si
     while due != 0 {
         // With no task ready, the agents that only want a task go back to waiting without being asked.
         let due_for_task = due & want_task;
-        if due_for_task != 0 && cx.world.team.board.ready().is_empty() && mechanisms.works_from_pool(cx.model) {
+        if due_for_task != 0 && !may_find_task(cx, mechanisms) {
             cx.world.wait_sets.wait_for_task_again(group, due_for_task);
             due &= !want_task;
             continue;
@@ -295,11 +311,11 @@ fn close_round(cx: &mut Context<'_>, start: Time) {
 }
 
 /// Returns the ending of a run that has reached a limit or is in a livelock.
-#[inline]
+#[inline(always)]
 fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
     let limits = &cx.model.scenario().limits;
     let totals = &cx.world.totals;
-    let is_over_budget = || cx.model.has_budget() && (totals.tokens > limits.tokens || totals.cost > limits.cost);
+    let is_over_budget = || cx.model.limits_spending() && (totals.tokens > limits.tokens || totals.cost > limits.cost);
     // Without rounds, `round` stays 0 and the limit on rounds does not apply.
     let is_out_of_rounds = || cx.world.round > 0 && cx.world.round >= limits.rounds;
     let is_over_limit = totals.calls >= limits.calls || is_over_budget() || is_out_of_rounds();
@@ -320,7 +336,7 @@ fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
 }
 
 /// Returns true if an attempt that started before `time` is still under way and not blocked.
-#[inline]
+#[cold]
 fn has_older_active_attempt(world: &World, time: Time) -> bool {
     world.attempts.iter().any(|(_, attempt)| attempt.is_live() && !attempt.is_blocked() && attempt.start < time)
 }

@@ -190,6 +190,18 @@ impl WaitSets {
         (due_otherwise | due_for_task, due_for_task)
     }
 
+    /// Returns the first group after `previous` in which an agent is due to be asked. Agents that wait for a ready task
+    /// count only if `may_find_task` is true.
+    #[inline(always)]
+    pub(crate) fn next_due_group(&self, previous: usize, signals: Signals, may_find_task: bool) -> Option<usize> {
+        let ready = if may_find_task { signals.ready } else { 0 };
+        // `others` starts with group 1.
+        let mut later_groups = self.others[previous..self.groups() - 1].iter();
+        let skipped =
+            later_groups.position(|sets| (sets.fresh | (sets.ready & ready) | (sets.change & signals.change)) != 0)?;
+        Some(previous + 1 + skipped)
+    }
+
     /// Takes an agent out of its set if it is due to be asked. Returns false if it is not due.
     pub(crate) fn take_due(&mut self, agent: AgentId, signals: Signals) -> bool {
         let group = self.group(agent.word());

@@ -136,9 +136,9 @@ pub(crate) struct Totals {
     pub(crate) events: u64,
     /// The number of calls so far.
     pub(crate) calls: u64,
-    /// The tokens used so far. They are only counted if the run has a budget.
+    /// The tokens used so far. The count is complete only if the run limits tokens or cost.
     pub(crate) tokens: u64,
-    /// The cost so far. It is only counted if the run has a budget.
+    /// The cost so far. The sum is complete only if the run limits tokens or cost.
     pub(crate) cost: f64,
 }
 

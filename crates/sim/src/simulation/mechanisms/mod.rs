@@ -479,11 +479,15 @@ impl Mechanisms {
     }
 
     /// Holds a reply while its agent resolves detected conflicts, if the agent's profile has a `conflict_cost`.
-    #[inline]
+    #[inline(always)]
     fn resolve_conflicts(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        let Some(cost) = cx.model.rules().extras_of(cx.world.attempts[id].agent).conflict_cost else {
-            return Continue(());
-        };
+        match cx.model.rules().extras_of(cx.world.attempts[id].agent).conflict_cost {
+            Some(cost) => self.resolve_conflicts_at_cost(cx, id, cost),
+            None => Continue(()),
+        }
+    }
+
+    fn resolve_conflicts_at_cost(&mut self, cx: &mut Context<'_>, id: AttemptId, cost: Time) -> Gate {
         let Some(history) = &mut self.history else { return Continue(()) };
         let Some(until) = history.resolve(cx, id, cost, self.coordination.seen_by(id).as_ref()) else {
             return Continue(());
