@@ -102,7 +102,7 @@ pub(super) struct ReusableParts<'a> {
     pub(super) graph: Option<&'a Parts>,
     /// The parts of an earlier point with the same team.
     pub(super) team: Option<&'a Parts>,
-    /// The parts of the unchanged file, with which a workflow shares its tasks if they turn out to be equal.
+    /// The parts of the unchanged file, whose generated tasks or workflow steps are shared if they are equal.
     pub(super) file: &'a Parts,
     /// True if the workload differs from that of `file` at most in the number of a workflow's workers.
     pub(super) changes_only_pool: bool,
@@ -143,7 +143,7 @@ impl Resolver<'_> {
             Some(parts) => parts.unpriced_team.clone(),
             None => self.team(),
         };
-        let workload = self.reuse_or_read_workload(keep.and_then(|keep| keep.graph), seed);
+        let workload = self.reuse_or_read_workload(keep, seed);
 
         let mut resources = self.resources();
         let consistency = self.consistency();
@@ -192,15 +192,15 @@ impl Resolver<'_> {
         })
     }
 
-    /// Copies the workload of an `earlier` point if it is scaled in the same way, and otherwise reads the workload.
-    fn reuse_or_read_workload(&mut self, earlier: Option<&Parts>, seed: u64) -> Option<Workload> {
+    /// Copies the workload of an earlier point if it is scaled in the same way, and otherwise reads the workload.
+    fn reuse_or_read_workload(&mut self, keep: Option<ReusableParts<'_>>, seed: u64) -> Option<Workload> {
         let grows_with_team = self.root.key("scaling").and_then(Node::text) == Some("scaled");
-        if let Some(earlier) = earlier
+        if let Some(earlier) = keep.and_then(|keep| keep.graph)
             && earlier.workload.grows.is_some() == grows_with_team
         {
             return Some(earlier.workload.clone());
         }
-        self.workload(seed)
+        self.workload(seed, keep.map(|keep| &keep.file.workload))
     }
 
     fn scenario_prices(&mut self, team: &TeamTemplate, workflow: Option<&ResolvedWorkflow>) -> ScenarioPrices {

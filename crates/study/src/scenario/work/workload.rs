@@ -51,6 +51,8 @@ pub(in crate::scenario) struct Workload {
     pub(in crate::scenario) efforts: Arc<Efforts>,
     /// The seconds per call that the stated times of the tasks assume.
     pub(in crate::scenario) pace: Option<f64>,
+    /// The generator and the seed that the graphs were built from, if the tasks are generated.
+    generated_from: Option<(Generator, u64)>,
     /// The larger workloads that were built, by team size.
     graphs_by_team_size: Memo<u32, Graphs>,
     /// The workflow that the tasks come from, if the scenario has one.
@@ -58,7 +60,7 @@ pub(in crate::scenario) struct Workload {
 }
 
 /// Rules by which the work of the replications is drawn.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(in crate::scenario) struct DrawRules {
     draw: WorkDraw,
     /// Order of the tasks.
@@ -225,6 +227,7 @@ impl Workload {
             rules,
             efforts,
             pace: None,
+            generated_from: None,
             graphs_by_team_size: Memo::default(),
             workflow,
         }
@@ -286,8 +289,9 @@ impl Resolver<'_> {
         order
     }
 
-    /// Resolves the workload of the document; `None` if it is invalid.
-    pub(in crate::scenario) fn workload(&mut self, seed: u64) -> Option<Workload> {
+    /// Resolves the workload of the document; `None` if it is invalid. `original` is the workload of the scenario that
+    /// this document is derived from. Its graphs are shared if they were generated in the same way.
+    pub(in crate::scenario) fn workload(&mut self, seed: u64, original: Option<&Workload>) -> Option<Workload> {
         let node = self.root.key("workload")?;
         let (key, value) = node.entries().iter().find(|(key, _)| WORKLOAD.exactly_one.contains(&key.name.as_str()))?;
         let origin = TaskOrigin { kind: &key.name, value };
@@ -309,7 +313,7 @@ impl Resolver<'_> {
         if self.has_more_problems_than(earlier_problems) {
             return None;
         }
-        self.build_workload(work, efforts, pace, seed)
+        self.build_workload(work, efforts, pace, seed, original)
     }
 
     fn has_more_problems_than(&self, count: usize) -> bool {
@@ -358,10 +362,19 @@ impl Resolver<'_> {
         efforts: Arc<Efforts>,
         pace: Option<f64>,
         seed: u64,
+        original: Option<&Workload>,
     ) -> Option<Workload> {
         let StatedWork { tasks, generator, rules } = work;
         let all_listed_tasks = tasks.graph_of_all_listed();
-        let (graph, graph_source) = match tasks.build_graphs(seed, &rules) {
+        let generated_from = generator.clone().map(|generator| (generator, seed));
+        let same_work = original.filter(|original| {
+            generated_from.is_some() && original.generated_from == generated_from && original.rules == rules
+        });
+        let graphs = match same_work {
+            Some(original) => Ok((Arc::clone(&original.graph), original.graphs.clone())),
+            None => tasks.build_graphs(seed, &rules),
+        };
+        let (graph, graph_source) = match graphs {
             Ok(graphs) => graphs,
             Err(errors) => {
                 for error in &errors {
@@ -381,7 +394,8 @@ impl Resolver<'_> {
             rules,
             efforts,
             pace,
-            graphs_by_team_size: Memo::default(),
+            generated_from,
+            graphs_by_team_size: same_work.map(|original| original.graphs_by_team_size.clone()).unwrap_or_default(),
             workflow: None,
         })
     }
