@@ -527,8 +527,7 @@ impl FullExplorationReport<'_> {
 
     /// Returns the closing lines: what the search left out, and the options that had no effect.
     fn notes_on_limits(&self) -> Vec<String> {
-        let times =
-            "times only count the events: all lines at 3 µs are event 3; latencies, limits and prices are ignored";
+        let times = "only the order of events matters here; latencies, limits and prices are ignored";
         let mut notes = vec![times.to_owned()];
 
         notes.extend(self.notes_on_messages());

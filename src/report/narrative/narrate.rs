@@ -16,13 +16,13 @@ use crate::record::{
     Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause, Write,
 };
 use crate::report::narrative::message_lines::{MessageLine, message_lines};
-use crate::report::narrative::phrases::{activity, cause_of_wait};
+use crate::report::narrative::phrases::{activity, cause_of_wait, format_moment};
 use crate::report::narrative::request_lines::{RequestLine, request_line};
 use crate::report::narrative::split_view::SplitView;
 use crate::report::render::number;
 use crate::report::wording::incidents;
 use crate::team::AgentId;
-use crate::workload::TaskId;
+use crate::workload::{ArtifactId, TaskId};
 
 /// Narrates a run. The same log gives the same text.
 pub fn narrate(facts: &Facts, log: &Log) -> String {
@@ -84,6 +84,7 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
         owner: vec![None; facts.tasks.len()],
         is_done: vec![false; facts.tasks.len()],
         writers: vec![None; facts.artifacts.len()],
+        overwritten_files: overwritten_files(facts, log),
         is_outcome_told: vec![false; facts.agents.len()],
         has_discarded: vec![false; facts.agents.len()],
         last_time: Time::ZERO,
@@ -139,6 +140,7 @@ struct Narrator<'a> {
     is_done: Vec<bool>,
     /// For each artifact, the last writer and the time of the write.
     writers: Vec<Option<(AgentId, Time)>>,
+    overwritten_files: Vec<ArtifactId>,
     /// For each agent, true if the outcome of its current step has already been narrated.
     is_outcome_told: Vec<bool>,
     /// For each agent, true if it has discarded its change in an atomic commit. Its tasks are then rollbacks.
@@ -202,7 +204,7 @@ impl Narrator<'_> {
         let log = self.log;
         match log.workflow_lanes().and_then(|lanes| request_line(self.facts, lanes, entry)) {
             Some(RequestLine::Action(at, agent, phrase)) => return self.write_action(at, agent, &phrase),
-            Some(RequestLine::Ending(at, phrase)) => return self.text.push_str(&timed_line(at, phrase)),
+            Some(RequestLine::Ending(at, phrase)) => return self.text.push_str(&timed_line(self.log, at, phrase)),
             Some(RequestLine::Silent) => return,
             None => {}
         }
@@ -228,7 +230,7 @@ impl Narrator<'_> {
                     Ending::Stalled => "nobody can act any more: stalled",
                     Ending::OutOfTime => "a limit is reached",
                 };
-                self.text.push_str(&timed_line(*at, self.log.protocol_violation().unwrap_or(end)));
+                self.text.push_str(&timed_line(self.log, *at, self.log.protocol_violation().unwrap_or(end)));
             }
         }
     }
@@ -243,6 +245,8 @@ impl Narrator<'_> {
         let last_step = steps.take_while(|step| step.round == number).last();
 
         let gap = if self.lines.is_empty() { "" } else { "\n" };
+        let start = format_moment(self.log, start);
+        let end = format_moment(self.log, end);
         let _ = write!(self.text, "{gap}round {number}, {start} to {end}");
         if self.facts.agents.len() > 1
             && let Some(step) = last_step
@@ -269,7 +273,7 @@ impl Narrator<'_> {
         self.action = Some((agent, phrase.to_owned()));
         let name = self.facts.agent(agent);
         let padding = " ".repeat(self.name_width.saturating_sub(name.width()));
-        self.text.push_str(&timed_line(at, &format!("{name}{padding}  {phrase}")));
+        self.text.push_str(&timed_line(self.log, at, &format!("{name}{padding}  {phrase}")));
     }
 
     fn narrate_start(&mut self, index: usize, start: &Start) {
@@ -280,11 +284,19 @@ impl Narrator<'_> {
             }
             (StepKind::Work, Some(task)) => {
                 let verb = if self.is_just_claimed(index, start, task) { "claims and starts" } else { "starts" };
-                format!("{verb} {}", self.quoted_task(task))
+                format!("{verb} {}{}", self.quoted_task(task), self.read_clause(task))
             }
             _ => activity(self.facts, start),
         };
         self.write_action(start.at, start.agent, &phrase);
+    }
+
+    /// Returns ` and reads api.rs` if the task edits a file in which work is overwritten.
+    fn read_clause(&self, task: TaskId) -> String {
+        let edited = self.facts.tasks.get(task.index()).map_or(&[][..], |task| &task.writes);
+        let contested = edited.iter().filter(|&file| self.overwritten_files.contains(file));
+        let names: Vec<&str> = contested.map(|&file| self.facts.artifact(file)).collect();
+        if names.is_empty() { String::new() } else { format!(" and reads {}", names.join(", ")) }
     }
 
     fn is_rolling_back(&self, agent: AgentId) -> bool {
@@ -360,7 +372,7 @@ impl Narrator<'_> {
             }
             TaskEventKind::Reopened { .. } => {
                 self.is_done[id] = false;
-                let line = timed_line(event.at, &format!("{task} turns out not to be done after all"));
+                let line = timed_line(self.log, event.at, &format!("{task} turns out not to be done after all"));
                 self.text.push_str(&line);
                 return;
             }
@@ -386,7 +398,7 @@ impl Narrator<'_> {
 
         let task = self.quoted_task(event.task);
         if self.is_forgotten(index, event.task) {
-            self.text.push_str(&timed_line(event.at, &format!("the forgotten claim on {task} runs out")));
+            self.text.push_str(&timed_line(self.log, event.at, &format!("the forgotten claim on {task} runs out")));
         } else {
             self.write_action(event.at, event.agent, &format!("has to give up {task}"));
         }
@@ -450,7 +462,7 @@ impl Narrator<'_> {
         if let Some((other, at)) = unseen_write {
             let artifact = self.facts.artifact(write.artifact);
             let other = self.facts.agent(other);
-            let phrase = format!("also writes {artifact}, which {other} wrote at {at}");
+            let phrase = format!("also writes {artifact}, which {other} wrote at {}", format_moment(self.log, at));
             self.write_action(write.at, write.agent, &phrase);
         } else if self.is_excerpt {
             self.write_action(write.at, write.agent, &format!("writes {}", self.facts.artifact(write.artifact)));
@@ -480,6 +492,11 @@ impl Narrator<'_> {
         let ends_with_run =
             self.log.entries[index..].iter().all(|entry| matches!(entry, Entry::Step(_) | Entry::End(..)));
         if ends_with_run && self.log.protocol_violation().is_some() {
+            return;
+        }
+        // A counterexample stops at its last event, which is no fault of the calls that are still running.
+        let is_at_last_event = matches!(self.log.entries.last(), Some(&Entry::End(_, end)) if end == step.end);
+        if self.log.is_untimed() && is_at_last_event && (step.is_cut || ends_with_run) {
             return;
         }
 
@@ -520,6 +537,13 @@ impl Narrator<'_> {
         let phrase = match wait.cause {
             WaitCause::Barrier => return,
             WaitCause::Queue(resource) if self.ends_with_service(index, wait, resource) => return,
+            WaitCause::Down if self.log.is_untimed() => {
+                format!("has been offline since {}", format_moment(self.log, wait.start))
+            }
+            WaitCause::Lock if self.log.is_untimed() => {
+                let start = format_moment(self.log, wait.start);
+                format!("has waited for a lock from {start} to {}", format_moment(self.log, wait.end))
+            }
             WaitCause::Down => format!("has been offline for {time} after a crash"),
             WaitCause::Nothing => format!("has had nothing to do for {time}"),
             // A wait within a step is logged when the step ends, so its line can come after the wait.
@@ -609,8 +633,27 @@ fn is_claim(event: &TaskEvent) -> bool {
     event.kind == TaskEventKind::Claimed
 }
 
-fn timed_line(at: Time, phrase: &str) -> String {
-    format!("{:>8}  {phrase}\n", at.to_string())
+/// Returns the files in which a counterexample overwrites work. Its narrative says when they are read.
+fn overwritten_files(facts: &Facts, log: &Log) -> Vec<ArtifactId> {
+    let mut files = Vec::new();
+    if !log.is_untimed() {
+        return files;
+    }
+
+    for entry in &log.entries {
+        if let Entry::Task(event) = entry
+            && matches!(event.kind, TaskEventKind::Overwritten { .. })
+            && let Some(task) = facts.tasks.get(event.task.index())
+        {
+            files.extend_from_slice(&task.writes);
+        }
+    }
+    files
+}
+
+fn timed_line(log: &Log, at: Time, phrase: &str) -> String {
+    let moment = format_moment(log, at);
+    if log.is_untimed() { format!("  {moment:<8} {phrase}\n") } else { format!("{moment:>8}  {phrase}\n") }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Phrases for what an agent does or waits for, as parts of a sentence about that agent.
 
-use crate::record::{Facts, QuotaStalls, Start, StepKind, Wait, WaitCause};
+use crate::engine::Time;
+use crate::record::{Facts, Log, QuotaStalls, Start, StepKind, Wait, WaitCause};
 use crate::report::wording::time_uses::{awaited_slot, queue_name};
 
 /// Returns the activity that begins with a step, after the name of its agent.
@@ -44,4 +45,9 @@ pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &Quot
         WaitCause::Down => "after a crash".to_owned(),
         WaitCause::Nothing => "with nothing to do".to_owned(),
     }
+}
+
+/// Formats a time. In an untimed log, the microseconds are the number of the event.
+pub(in crate::report) fn format_moment(log: &Log, at: Time) -> String {
+    if log.is_untimed() { format!("event {}", at.as_us()) } else { at.to_string() }
 }

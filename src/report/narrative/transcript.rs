@@ -127,14 +127,9 @@ fn search_result(output: &str) -> String {
         text += &wrap_line(&remark.replace('\n', " "), "");
     }
 
-    let mut paragraphs = paragraphs.take_while(|paragraph| is_indented(paragraph)).peekable();
-    if paragraphs.peek().is_some() {
-        text.push_str("(The times count the events: all lines at 1 µs belong to the first.)\n");
-    }
-
     // A long state continues below its first word, which follows the agent's name.
     let indent = " ".repeat("  agent 1  ".len());
-    for paragraph in paragraphs {
+    for paragraph in paragraphs.take_while(|paragraph| is_indented(paragraph)) {
         text.push('\n');
         let rows = paragraph.replace(&format!("\n{indent}"), " ");
         text.extend(rows.lines().map(|row| wrap_line(row, &indent)));

@@ -35,13 +35,13 @@ fn explore_command_narrates_how_an_update_is_lost() {
     let expected =
         "lost update of \"login\" after 3 events: all tasks are done, but one task's update is missing from a file
 
-     0 s  agent 1  starts \"login\"
-     0 s  agent 2  starts \"search\"
-    1 µs  agent 1  commits \"login\": done
-    1 µs  agent 1  starts \"logout\"
-    2 µs  agent 1  commits \"logout\": done
-    3 µs  agent 2  also writes api.rs, which agent 1 wrote at 2 µs
-    3 µs  agent 2  commits \"search\": done
+  event 0  agent 1  starts \"login\" and reads api.rs
+  event 0  agent 2  starts \"search\" and reads api.rs
+  event 1  agent 1  commits \"login\": done
+  event 1  agent 1  starts \"logout\" and reads api.rs
+  event 2  agent 1  commits \"logout\": done
+  event 3  agent 2  also writes api.rs, which agent 1 wrote at event 2
+  event 3  agent 2  commits \"search\": done
 ";
     assert!(text.starts_with(expected), "{text}");
     assert!(text.contains("repeat: brooks explore lost-update"), "{text}");

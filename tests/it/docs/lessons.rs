@@ -98,7 +98,7 @@ fn every_figure_in_the_answer_of_a_lesson_appears_in_its_transcripts() {
         for figure in &quoted {
             assert!(shown.contains(figure), "{}: {figure} is not in\n{output}", lesson.name());
         }
-        let shows_counterexample = page.contains("```console search") && output.contains(" µs  agent ");
+        let shows_counterexample = page.contains("```console search") && output.contains("  event 0  agent ");
         assert!(!quoted.is_empty() || shows_counterexample, "{}: the answer has no evidence", lesson.name());
     }
 }

@@ -1,7 +1,9 @@
 //! The events of a space-time diagram in causal order, with their vector clocks.
 
 use crate::engine::{SortedMap, Time};
-use crate::record::{Entry, Facts, Flight, IncidentKind, Log, MessageStage, StepKind, WaitCause, message_label};
+use crate::record::{
+    Entry, Facts, Flight, IncidentKind, Log, MessageStage, StepKind, TaskEventKind, WaitCause, message_label,
+};
 use crate::report::narrative::narrate::{self, Line};
 use crate::team::AgentId;
 
@@ -173,6 +175,7 @@ fn local_row(log: &Log, line: Line) -> Option<(usize, Row)> {
         Some(Entry::Incident(incident)) if incident.kind == IncidentKind::Deadlocked => {
             incident.other.map_or(Kind::Incident, Kind::WaitsFor)
         }
+        Some(Entry::Task(event)) if matches!(event.kind, TaskEventKind::Overwritten { .. }) => Kind::Incident,
         Some(Entry::Incident(_) | Entry::Step(_)) | None => Kind::Incident,
         _ => Kind::Local,
     };

@@ -4,6 +4,7 @@ use crate::engine::Time;
 use crate::record::{Log, NetworkOutage};
 use crate::report::diagrams::space_time::events::{Arrow, Events, Kind};
 use crate::report::diagrams::space_time::routes::{Area, Point, Route};
+use crate::report::narrative::phrases::format_moment;
 use crate::report::render::chart::svg::{self, Svg};
 use crate::report::render::xml::escaped;
 use crate::team::AgentId;
@@ -42,11 +43,6 @@ enum Side {
 /// Returns the vertical position of a row.
 pub(super) fn y(row: usize) -> f64 {
     TOP + ROW_HEIGHT * row as f64
-}
-
-/// Formats a time. In an untimed log, the microseconds are the number of the event.
-pub(super) fn format_moment(log: &Log, at: Time) -> String {
-    if log.is_untimed() { format!("event {}", at.as_us()) } else { at.to_string() }
 }
 
 pub(super) struct Layout<'a> {
