@@ -9,5 +9,6 @@ mod step_tasks;
 pub mod task_graph;
 pub(crate) mod text_timeline;
 pub mod timeline;
+mod timeline_faults;
 mod timeline_legend;
 pub(super) mod timeline_marks;

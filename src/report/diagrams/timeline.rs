@@ -7,6 +7,7 @@ use crate::record::{Ending, Entry, Facts, LaneSubject, Log, Step};
 use crate::report::diagrams::critical_path;
 use crate::report::diagrams::lane_paint::{Palette, bar};
 use crate::report::diagrams::lanes::{DrawnRun, LaneArea, MAX_TITLES};
+use crate::report::diagrams::timeline_faults;
 use crate::report::diagrams::timeline_legend::{Legend, Meaning};
 use crate::report::diagrams::timeline_marks::{self, Rows};
 use crate::report::render::chart::axis::{AxisRange, AxisScale};
@@ -123,6 +124,9 @@ fn draw(title: &str, run: &DrawnRun<'_>, terms: Terms, format: &Format) -> Strin
         draw_critical_path(&mut svg, &area, steps);
     }
     draw_marks(&mut svg, run, &area, &legend);
+    if legend.has(Meaning::Crash) || legend.has(Meaning::ProviderOutage) {
+        timeline_faults::draw(&mut svg, run, &area, bottom);
+    }
     svg.finish()
 }
 
@@ -146,8 +150,14 @@ fn meanings(run: &DrawnRun<'_>, has_critical_path: bool) -> Vec<Meaning> {
     if has_critical_path {
         meanings.push(Meaning::CriticalPath);
     }
+    if !timeline_faults::crashes(run).is_empty() {
+        meanings.push(Meaning::Crash);
+    }
+    if !timeline_faults::provider_outages(log).is_empty() {
+        meanings.push(Meaning::ProviderOutage);
+    }
     if timeline_marks::has_incidents(log) {
-        meanings.push(Meaning::Incident);
+        meanings.push(Meaning::Incident(timeline_marks::incident_name(log)));
     }
     if log.outages().iter().any(|outage| outage.from < run.lanes.end) {
         meanings.push(Meaning::Outage);
@@ -183,7 +193,7 @@ fn draw_marks(svg: &mut Svg, run: &DrawnRun<'_>, area: &LaneArea, legend: &Legen
     let DrawnRun { facts, log, .. } = *run;
     let rows = Rows { x: &|at| area.x(at), top: area.top, pitch: area.pitch, agents: facts.agents.len() };
 
-    if legend.has(Meaning::Incident) || legend.has(Meaning::Message) {
+    if timeline_marks::has_incidents(log) || legend.has(Meaning::Message) {
         svg.push(timeline_marks::STYLE);
         timeline_marks::messages(svg, facts, log, &rows);
         timeline_marks::incidents(svg, facts, log, &rows);

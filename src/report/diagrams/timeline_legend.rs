@@ -3,7 +3,7 @@
 use crate::record::{SpanClass, WaitCause};
 use crate::report::diagrams::lane_paint::{Paint, Palette, bar};
 use crate::report::diagrams::lanes::{DrawnRun, QUOTA};
-use crate::report::diagrams::timeline_marks;
+use crate::report::diagrams::{timeline_faults, timeline_marks};
 use crate::report::render::chart::svg::{self, Svg};
 use crate::report::render::number;
 use crate::report::wording::time_uses::{SERVICE, UNKNOWN, of_cause};
@@ -27,7 +27,10 @@ pub(super) enum Meaning {
     AnyWait,
     Barrier,
     CriticalPath,
-    Incident,
+    Crash,
+    ProviderOutage,
+    /// The incidents, with their name.
+    Incident(&'static str),
     Message,
     Outage,
     WaitsFor,
@@ -69,7 +72,9 @@ impl Meaning {
             Meaning::AnyWait => SpanClass::Waiting.name().to_owned(),
             Meaning::Barrier => "barrier".to_owned(),
             Meaning::CriticalPath => "critical path".to_owned(),
-            Meaning::Incident => "incident".to_owned(),
+            Meaning::Crash => "crash".to_owned(),
+            Meaning::ProviderOutage => "provider outage begins".to_owned(),
+            Meaning::Incident(name) => name.to_owned(),
             Meaning::Message => "message".to_owned(),
             Meaning::Outage => "partition".to_owned(),
             Meaning::WaitsFor => "waits for the lock of".to_owned(),
@@ -85,7 +90,9 @@ impl Meaning {
             Meaning::AnyWait => palette.sample(svg, Paint::Use(UNKNOWN), x, y),
             Meaning::Barrier => svg.path("barrier", &format!("M{:.0} {:.0}v14", x + 4.0, y - 1.0)),
             Meaning::CriticalPath => svg.path("critical", &bar(x, x + 12.0, y, 12.0)),
-            Meaning::Incident => svg.path("event", &timeline_marks::mark(x + 6.0, y + 2.0, 4.5, 8)),
+            Meaning::Crash => timeline_faults::draw_crash(svg, x + 6.0, y + 6.0),
+            Meaning::ProviderOutage => timeline_faults::draw_outage(svg, x + 6.0, y - 1.0, y + 13.0),
+            Meaning::Incident(_) => svg.path("event", &timeline_marks::mark(x + 6.0, y + 2.0, 4.5, 8)),
             Meaning::Message => {
                 svg.path("message", &format!("M{:.1} {y:.0}v11", x + 6.0));
                 svg.path("message heard", &format!("M{:.1} {:.0}h0", x + 6.0, y + 11.0));

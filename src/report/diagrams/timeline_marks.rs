@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::engine::{SortedMap, Time};
-use crate::record::{Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
+use crate::record::{AddedIncident, Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
 use crate::report::render::chart::svg::Svg;
 use crate::report::render::xml::escaped;
 use crate::report::wording::incidents;
@@ -20,6 +20,7 @@ pub(in crate::report) const STYLE: &str = "\n<style>.message{fill:none;stroke:#1
 pub(in crate::report) const BLOCKAGE_STYLE: &str = "\n<style>.outage,.waits{fill:none;stroke:#b3261e;stroke-width:2}\
 .outage{stroke-width:3;stroke-dasharray:5 3}\
 @media screen and (prefers-color-scheme:dark){.outage,.waits{stroke:#ff6b5e}}</style>\n";
+const ANY_INCIDENT: &str = "incident";
 /// The maximum number of arrows for cycles of waits.
 const MOST_WAITS: usize = 100;
 /// A run with more messages than this is drawn without them.
@@ -70,6 +71,33 @@ pub(in crate::report) fn messages_of(log: &Log) -> (usize, bool) {
 /// Returns true if a run has incidents.
 pub(in crate::report) fn has_incidents(log: &Log) -> bool {
     log.entries.iter().any(|entry| matches!(entry, Entry::Incident(_)))
+}
+
+/// Returns the legend's name for the incidents of a run. It is specific if they are all of one family.
+pub(super) fn incident_name(log: &Log) -> &'static str {
+    let mut names = log.entries.iter().filter_map(|entry| match entry {
+        Entry::Incident(incident) => Some(family_name(incident)),
+        _ => None,
+    });
+    let first = names.next().unwrap_or(ANY_INCIDENT);
+    if names.all(|name| name == first) { first } else { ANY_INCIDENT }
+}
+
+fn family_name(incident: &Incident) -> &'static str {
+    if AddedIncident::of(incident).is_some() {
+        return ANY_INCIDENT;
+    }
+    match incident.kind {
+        IncidentKind::Suspicion | IncidentKind::FalseSuspicion | IncidentKind::Reassignment => {
+            "agent suspected or task reassigned"
+        }
+        IncidentKind::CallRefused
+        | IncidentKind::CallFailed
+        | IncidentKind::CallRetried
+        | IncidentKind::Outage
+        | IncidentKind::RetriesExhausted => "failed call or retry",
+        _ => ANY_INCIDENT,
+    }
 }
 
 /// Draws a line from the sender of each message to its recipients. The line is slanted if the log has the time of

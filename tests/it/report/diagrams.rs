@@ -96,3 +96,29 @@ retry: {backoff: 'exponential(2s, 2s)', jitter: none}";
     assert!(svg.contains("<title>parse: 25.0 s to 30.0 s (wasted: interrupted)</title>"), "{svg}");
     assert!(svg.contains("<title>parse: 32.0 s to 52.0 s</title>"), "{svg}");
 }
+
+#[test]
+fn timeline_marks_a_crash_where_the_call_breaks_off() {
+    let svg = picture("run lessons/crash --seed 1 --timeline", "");
+
+    // The first mark is the sample in the legend.
+    let crosses = numbers_after(&svg, "<path class=\"crash\" ");
+    let offline = svg.lines().find(|line| line.contains("<title>waiting: offline")).expect("a bar");
+    assert_eq!(crosses.len(), 2, "{svg}");
+    assert!(offline.contains(&format!("M{:.1} ", crosses[1][0])), "{svg}");
+    assert!(svg.contains(">crash</text>") && !svg.contains(">incident</text>"), "{svg}");
+}
+
+#[test]
+fn timeline_marks_each_outage_of_the_provider_once() {
+    let scenario = "
+workload: {tasks: [{id: warm, time: 25s}, {id: parse, time: 20s}]}
+team: {agents: 1, profile: {latency: 20s}}
+api_errors: {outage: {every: 30s, lasts: 5s}}
+retry: {attempts: 9, backoff: 'exponential(2s, 2s)', jitter: none}";
+
+    let svg = picture("run - --timeline", scenario);
+
+    assert_eq!(svg.matches("class=\"provider-down\"").count(), 2, "the legend and one outage: {svg}");
+    assert!(!picture("run lessons/server --timeline", "").contains("provider-down"));
+}
