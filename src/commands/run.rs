@@ -16,7 +16,7 @@ use crate::record::{Ending, LaneSubject, Log, RunLanes, Stats, step_outcomes};
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Audience, RunAdvice};
 use crate::report::diagrams::text_timeline;
-use crate::report::diagrams::timeline::Timeline;
+use crate::report::diagrams::timeline::{Heading, Timeline};
 use crate::report::faults::stall;
 use crate::report::render::lane_chart::LaneChart;
 use crate::report::runs::run::RunReport;
@@ -36,6 +36,8 @@ pub struct RunAnswer<'a> {
     pub(crate) report: RunReport,
     /// True if a narrative takes the place of the lanes.
     pub(crate) is_narrated: bool,
+    /// The user's title for the timeline.
+    pub(crate) title: Option<String>,
 }
 
 impl<'a> RunAnswer<'a> {
@@ -71,7 +73,16 @@ impl<'a> RunAnswer<'a> {
             explain_protocol_stall(&mut report, file, &scenario, replication)?;
         }
 
-        Ok(RunAnswer { file, scenario, logged, replication, drawn: OnceLock::new(), report, is_narrated: false })
+        Ok(RunAnswer {
+            file,
+            scenario,
+            logged,
+            replication,
+            drawn: OnceLock::new(),
+            report,
+            is_narrated: false,
+            title: None,
+        })
     }
 
     /// Takes Amdahl's p from the task list, as a sweep does, if `job` is that of a real run in rounds.
@@ -237,7 +248,9 @@ impl Job {
         let diagnosis = if needs_diagnosis { Subject::of(file, &[]).diagnose() } else { None };
 
         let title = self.timeline_title(&run.scenario, terms);
-        let timeline = has_timeline.then(|| Timeline::new(&title, &run.drawn().facts, &run.drawn().log, terms));
+        let custom_title = run.title.as_deref().map(|title| self.picture_title(title));
+        let heading = custom_title.as_deref().map_or(Heading::Subject(&title), Heading::Custom);
+        let timeline = has_timeline.then(|| Timeline::new(heading, &run.drawn().facts, &run.drawn().log, terms));
 
         let mut diagnosed = DiagnosedRun::of(report, diagnosis, terms.time);
         diagnosed.classes = Some(RunLanes::new(&run.logged.log).totals());

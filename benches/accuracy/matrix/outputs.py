@@ -46,7 +46,7 @@ def story_of_run(t: Trial) -> None:
         *t.rng.choice(
             [
                 ["--step", *quick],
-                ["--diagram", "d.svg", "--clocks", *quick],
+                ["--diagram", "d.svg", "--clocks", "--title", "A run", *quick],
                 ["--html", "run.html"],
                 ["-v", "--wide"],
                 ["--format", "csv"],
@@ -207,7 +207,7 @@ def outputs_of_studies(t: Trial) -> None:
 def commands_that_may_refuse(t: Trial) -> None:
     path, flags = t.input.path, t.input.flags
     commands: list[list[Json]] = [
-        ["explore", *job(t, 2), "--states", 300, "--diagram", "e.svg", "--clocks"],
+        ["explore", *job(t, 2), "--states", 300, "--diagram", "e.svg", "--clocks", "--title", "A search"],
         ["forecast", path, "-r", 10, "--max-agents", 2, "--threads", 1],
         ["fit", path, "--resamples", 20],
         ["replay", path, "--html", "replay.html"],

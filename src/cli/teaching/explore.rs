@@ -47,6 +47,9 @@ pub(in crate::cli) struct ExploreCommand {
 }
 
 pub(in crate::cli) fn explore(console: &Console, options: &ExploreCommand) -> CommandResult {
+    let has_timeline = false;
+    options.diagram.check_title(has_timeline)?;
+
     let args = &options.args;
     let input = Input::open(&args.scenario.scenario, ReadOptions::default())?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;

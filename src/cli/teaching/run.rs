@@ -49,6 +49,7 @@ pub(in crate::cli) fn run(
     console: &Console,
     RunCommand { args, job_flags, input_flags, prices, diagram }: &RunCommand,
 ) -> CommandResult {
+    diagram.check_title(args.timeline.is_some() || args.page.html.is_some())?;
     // An unknown format of `--trace-out` is reported before the run, not after it.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
     let input = job_flags.open(JobCommand::RUN, &args.scenario.scenario, &input_flags.options(), prices)?;
@@ -61,6 +62,7 @@ pub(in crate::cli) fn run(
     let job = input.job(file.clone());
     run.use_task_list_of(&job);
     run.is_narrated = args.narrate;
+    run.title.clone_from(&diagram.title);
     if console.is_prose() {
         run.report.anomalies = anomaly_summary(&run.scenario, args, job_flags, &run.logged.log);
     }
@@ -197,7 +199,8 @@ fn anomaly_summary(scenario: &Scenario, args: &RunArgs, job_flags: &JobFlags, lo
 
 /// Rewrites the current `brooks run` command line into a hint such as `; see brooks anomalies team.yaml --seed 1`.
 fn anomalies_command(scenario: &Scenario) -> String {
-    let dropped_options = ["--replication", "--timeline", "--diagram", "--html", "--trace-out", "--format", "--seed"];
+    let dropped_options =
+        ["--replication", "--timeline", "--diagram", "--title", "--html", "--trace-out", "--format", "--seed"];
     let dropped_flags = ["--narrate", "--clocks", "--require-complete"];
     let mut words = words_without(&dropped_options, &dropped_flags);
     if let Some(subcommand) = words.iter_mut().find(|word| **word == "run") {

@@ -16,6 +16,8 @@ use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::html;
 use crate::report::wording::terms::Terms;
 
+/// How much wider the heading is than ordinary text.
+const TITLE_SCALE: f64 = 1.4;
 /// Room for the last label of the time axis.
 const OVERHANG: f64 = 14.0;
 /// With more agents than this, the lanes are drawn at half the height.
@@ -48,7 +50,16 @@ const NARROW: Format =
 
 /// Returns an SVG of the run, under a title such as `paper-p09, self_claim`.
 pub fn to_svg(title: &str, facts: &Facts, log: &Log) -> String {
-    draw(title, &DrawnRun::new(facts, log), Terms::default(), &WIDE)
+    draw(Heading::Subject(title), &DrawnRun::new(facts, log), Terms::default(), &WIDE)
+}
+
+/// The text above a timeline.
+#[derive(Clone, Copy)]
+pub(crate) enum Heading<'a> {
+    /// The name of the job. The size of the team and the ending of the run follow it.
+    Subject(&'a str),
+    /// The whole heading.
+    Custom(&'a str),
 }
 
 /// The timeline of a run in both widths.
@@ -59,9 +70,9 @@ pub(crate) struct Timeline {
 
 impl Timeline {
     /// Draws a run. For a workflow, the heading counts roles, requests or slots instead of agents.
-    pub(crate) fn new(title: &str, facts: &Facts, log: &Log, terms: Terms) -> Timeline {
+    pub(crate) fn new(heading: Heading<'_>, facts: &Facts, log: &Log, terms: Terms) -> Timeline {
         let run = DrawnRun::new(facts, log);
-        Timeline { wide: draw(title, &run, terms, &WIDE), narrow: draw(title, &run, terms, &NARROW) }
+        Timeline { wide: draw(heading, &run, terms, &WIDE), narrow: draw(heading, &run, terms, &NARROW) }
     }
 
     pub(crate) fn to_svg(&self) -> String {
@@ -86,7 +97,7 @@ pub(super) fn ending(run: &DrawnRun<'_>) -> String {
     format!("{how} {}", run.lanes.end)
 }
 
-fn draw(title: &str, run: &DrawnRun<'_>, terms: Terms, format: &Format) -> String {
+fn draw(heading: Heading<'_>, run: &DrawnRun<'_>, terms: Terms, format: &Format) -> String {
     let names: Vec<String> = run.facts.agents.iter().map(|agent| cut(&agent.name, format.name_columns)).collect();
     let widest_name = names.iter().map(|name| svg::width(name)).fold(0.0, f64::max);
     let left = format.margin + NAME_GAP + widest_name;
@@ -109,7 +120,12 @@ fn draw(title: &str, run: &DrawnRun<'_>, terms: Terms, format: &Format) -> Strin
         Some(lanes) => (lanes.subjects, "role"),
         None => (names.len(), if terms.is_workflow { "slot" } else { "agent" }),
     };
-    let heading = format!("{title}, {}: {}", plural(count, member), ending(run));
+    let heading = match heading {
+        Heading::Subject(title) => format!("{title}, {}: {}", plural(count, member), ending(run)),
+        Heading::Custom(text) => text.to_owned(),
+    };
+    let heading_width = if format.has_heading { svg::width(&heading) * TITLE_SCALE } else { 0.0 };
+    let width = width.max(heading_width + 2.0 * format.margin);
     let description = format!("One row for each {member} and one bar for each step, coloured by the use of the time");
     let mut svg = Svg::new(width, bottom + AXIS_HEIGHT, &heading, &description, Some(STYLE));
     if format.has_heading {

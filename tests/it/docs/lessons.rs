@@ -28,10 +28,14 @@ fn with_blocks_of(handout: &str, page: &str) -> String {
 }
 
 pub(crate) fn command(line: &str) -> Brooks {
+    brooks(&arguments(line)[..])
+}
+
+fn arguments(line: &str) -> Vec<&str> {
     let pieces = line.strip_prefix("brooks ").expect("a brooks command").split('\'').enumerate();
     let words =
         pieces.flat_map(|(index, piece)| if index % 2 == 1 { vec![piece] } else { piece.split_whitespace().collect() });
-    brooks(&words.collect::<Vec<_>>()[..])
+    words.collect()
 }
 
 fn compare(path: &Path, real: &str) {
@@ -135,12 +139,20 @@ fn explorer_lesson_notes_that_seed_has_no_effect() {
 #[ignore = "left to CI: runs every lesson"]
 fn slow_the_lesson_pictures_are_up_to_date() {
     let mut count = 0;
-    for picture in Lesson::all().iter().flat_map(|lesson| lesson.markdown().split("](pictures/").skip(1)) {
-        let (name, rest) = picture.split_once(" \"").expect("a command as the title");
+    for picture in Lesson::all().iter().flat_map(|lesson| lesson.markdown().split("![").skip(1)) {
+        let (caption, target) = picture.split_once("](pictures/").expect("a picture");
+        let (name, rest) = target.split_once(" \"").expect("a command as the title");
         let (line, _) = rest.split_once('"').expect("the end of the title");
         let scratch = tempfile::tempdir().expect("a folder");
-        let ran = command(line).within(&scratch).run();
-        let file = if line.ends_with("-o out") { "out/curve.svg" } else { name };
+        // The chart of a sweep states its own result as its title.
+        let is_sweep = line.ends_with("-o out");
+        let mut words = arguments(line);
+        if !is_sweep {
+            words.extend(["--title", caption]);
+        }
+
+        let ran = brooks(&words[..]).within(&scratch).run();
+        let file = if is_sweep { "out/curve.svg" } else { name };
         let real = fs::read_to_string(scratch.path().join(file)).unwrap_or_else(|_| panic!("{ran:?}"));
         compare(&folder().join("pictures").join(name), &real);
         count += 1;

@@ -122,3 +122,15 @@ retry: {attempts: 9, backoff: 'exponential(2s, 2s)', jitter: none}";
     assert_eq!(svg.matches("class=\"provider-down\"").count(), 2, "the legend and one outage: {svg}");
     assert!(!picture("run lessons/server --timeline", "").contains("provider-down"));
 }
+
+#[test]
+fn title_replaces_the_heading_and_needs_a_picture() {
+    for (command, option) in [("run", "--timeline"), ("run", "--diagram"), ("explore", "--diagram")] {
+        let line = format!("{command} lost-update --title A<B");
+
+        let svg = picture(&format!("{line} {option}"), "");
+
+        assert!(svg.contains(">A&lt;B</text>") && !svg.contains("preassigned"), "{svg}");
+        brooks(&line).run().fails(2, "--title needs a picture");
+    }
+}

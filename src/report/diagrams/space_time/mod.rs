@@ -51,12 +51,13 @@ pub struct SpaceTime<'a> {
     log: &'a Log,
     has_clocks: bool,
     verdict: Option<&'a str>,
+    title: Option<&'a str>,
 }
 
 impl<'a> SpaceTime<'a> {
     /// Prepares the diagram of a run of `scenario`.
     pub fn new(scenario: &'a Scenario, facts: &'a Facts, log: &'a Log) -> SpaceTime<'a> {
-        SpaceTime { scenario, facts, log, has_clocks: false, verdict: log.protocol_violation() }
+        SpaceTime { scenario, facts, log, has_clocks: false, verdict: log.protocol_violation(), title: None }
     }
 
     /// Shows or hides the vector clock of every event.
@@ -69,6 +70,11 @@ impl<'a> SpaceTime<'a> {
         SpaceTime { verdict: Some(verdict), ..self }
     }
 
+    /// Replaces the title, which otherwise names the scenario.
+    pub fn with_title(self, title: &'a str) -> SpaceTime<'a> {
+        SpaceTime { title: Some(title), ..self }
+    }
+
     /// Draws the first 400 events.
     pub fn to_svg(&self) -> String {
         let events = Events::new(self.facts, self.log, MAX_ROWS);
@@ -76,17 +82,15 @@ impl<'a> SpaceTime<'a> {
         let labels = self.row_labels(&events, lane_count);
 
         let layout = Layout::new(&events, &labels, lane_count);
-        let Scenario { name, architecture_name, .. } = self.scenario;
-        let title =
-            if self.log.workflow_lanes().is_some() { name.clone() } else { format!("{name}: {architecture_name}") };
-        let key = "Time runs down, one row per event. A cross is a lost message; a dashed stub is still in flight.";
+        let title = self.title.map_or_else(|| self.default_title(), str::to_owned);
+        let key = &reading_key(&events);
         let notes = self.notes(&events);
         let history = HistoryPanel::new(self.log);
         let grid = LogGrid::new(self.log);
 
         let history_width = history.as_ref().map_or(0.0, HistoryPanel::width);
         let grid_width = grid.as_ref().map_or(0.0, LogGrid::width);
-        let drawn_width = layout.width().max(history_width).max(grid_width);
+        let drawn_width = layout.width().max(history_width).max(grid_width).max(svg::width(key));
         let width = content_width(&title, drawn_width, &notes) + 2.0 * MARGIN;
 
         let bottom = layout.bottom();
@@ -109,6 +113,14 @@ impl<'a> SpaceTime<'a> {
             svg.text(note.class, MARGIN, notes_top + ROW_HEIGHT * (index + 1) as f64, &note.text);
         }
         svg.finish()
+    }
+
+    fn default_title(&self) -> String {
+        let Scenario { name, architecture_name, .. } = self.scenario;
+        if self.log.workflow_lanes().is_some() {
+            return name.clone();
+        }
+        format!("A run of \"{name}\" with {} ({architecture_name})", plural(self.log.agents(), "agent"))
     }
 
     /// Draws the diagram itself from back to front: the outages, the lanes, the messages and the rows.
@@ -165,7 +177,11 @@ impl<'a> SpaceTime<'a> {
         }
 
         if self.log.is_untimed() {
-            notes.extend(self.final_states().into_iter().map(|text| Note { class: "", text }));
+            let states = self.final_states();
+            if !states.is_empty() {
+                notes.push(Note::faint("State at the end:".to_owned()));
+            }
+            notes.extend(states.into_iter().map(|text| Note { class: "", text }));
         }
         if let Some(verdict) = self.verdict {
             notes.push(Note { class: "alert", text: cut(verdict, MAX_NOTE) });
@@ -181,11 +197,26 @@ impl<'a> SpaceTime<'a> {
         for (agent, status) in AgentId::all(statuses.len()).zip(&statuses) {
             let fields: Vec<String> = status.protocol.iter().map(|(name, value)| format!("{name}: {value}")).collect();
             if !fields.is_empty() {
-                lines.push(cut(&format!("{} ends with {}", self.facts.agent(agent), fields.join("; ")), MAX_NOTE));
+                lines.push(cut(&format!("{} – {}", self.facts.agent(agent), fields.join("; ")), MAX_NOTE));
             }
         }
         lines
     }
+}
+
+/// Says how to read the diagram. Only the marks that occur are explained.
+fn reading_key(events: &Events) -> String {
+    let mut sentences = vec!["Time runs down."];
+    if events.rows.iter().any(|row| row.kind == Kind::Receive) {
+        sentences.push("Blue arrows are messages.");
+    }
+    if events.arrows.iter().any(|arrow| arrow.end.is_none()) {
+        sentences.push("A dashed line is a message still in flight.");
+    }
+    if events.rows.iter().any(|row| row.kind == Kind::Loss) {
+        sentences.push("A cross is a lost message.");
+    }
+    sentences.join(" ")
 }
 
 /// A line of text below the diagram.
