@@ -12,7 +12,7 @@ use crate::cli::args::{Format, LessonArgs};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::Note;
 use crate::report::narrative::lesson::{Lesson, shell_words, wrap_command, wrap_line};
-use crate::report::narrative::transcript::{Transcript, with_seed};
+use crate::report::narrative::transcript::{Transcript, lanes, with_seed};
 use crate::report::render::table::{Cell, Column, Table};
 
 /// Lines of a 24-line terminal, less the prompt.
@@ -54,7 +54,7 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
         console.note(&seed_caveat(seed));
     }
     if console.format == Format::Markdown {
-        let page = with_live_transcripts(lesson.markdown(), console.seed, run)?;
+        let page = with_live_runs(lesson.markdown(), console.seed, run)? + &closing(lesson);
         console.print(&handout(&page, console.seed.filter(|_| takes_seed)));
         return Ok(());
     }
@@ -64,7 +64,7 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
     console.print(&render_blocks(question, console.seed).concat());
     let guess = if guess.is_none() && is_interactive { ask_for_guess() } else { guess.clone() };
 
-    let explanation = with_live_transcripts(explanation, console.seed, run)?;
+    let explanation = with_live_runs(explanation, console.seed, run)? + &closing(lesson);
     let reply = reply_to_guess(answers, guess.as_deref());
     print_paged(console, &render_blocks(&format!("{reply}\n\n{explanation}"), console.seed), is_interactive);
     Ok(())
@@ -85,20 +85,52 @@ fn print_paged(console: &Console, blocks: &[String], is_interactive: bool) {
     }
 }
 
+/// Returns the paragraphs that follow the exercise: where its answer is, and how to go on.
+fn closing(lesson: Lesson) -> String {
+    let answer = "The answer to this exercise is in the manual: `docs/book/exercise-answers.md`.";
+    let next = Lesson::all().iter().skip_while(|other| other.name() != lesson.name()).nth(1);
+    let onward = match next {
+        Some(next) => format!("{}\n`brooks lesson {}`", next.title(), next.name()),
+        None => "this was the last lesson. To list them all, run\n`brooks lesson`".to_owned(),
+    };
+    format!("\n\n{answer}\n\n**Next:** {onward}\n")
+}
+
+/// Runs the commands of a page. It updates the transcripts, and draws each timeline in characters below its picture,
+/// unless a transcript already shows it.
+fn with_live_runs(markdown: &str, seed: Option<u64>, run: Runner) -> Result<String, Failure> {
+    let mut lines = Vec::new();
+    for line in markdown.lines() {
+        lines.push(line.to_owned());
+        if let Some((_, picture_command)) = parse_picture(line)
+            && let Some((command, _)) = picture_command.split_once(" --timeline ")
+            && !Transcript::all(markdown).any(|transcript| transcript.shows_screen_of(command))
+        {
+            let output = run_line(&with_seed(command, seed), run)?;
+            lines.push(format!("\n```text\n{}\n```", lanes(&output)));
+        }
+    }
+    with_live_transcripts(&lines.join("\n"), seed, run)
+}
+
+fn run_line(command: &str, run: Runner) -> Result<String, Failure> {
+    // The command is run without a shell, so its quotes must be removed here.
+    let words: Vec<&str> = shell_words(command).map(|word| word.trim_matches('\'')).collect();
+    run(&words)
+}
+
 /// Replaces each stored transcript with the output of its command.
 fn with_live_transcripts(markdown: &str, seed: Option<u64>, run: Runner) -> Result<String, Failure> {
     let mut pieces = Vec::new();
 
-    for piece in markdown.replace('\r', "").split("```") {
+    for piece in markdown.split("```") {
         let Some(transcript) = Transcript::parse(piece) else {
             pieces.push(piece.to_owned());
             continue;
         };
 
         let command = with_seed(transcript.command, seed);
-        // The command is run without a shell, so its quotes must be removed here.
-        let words: Vec<&str> = shell_words(&command).map(|word| word.trim_matches('\'')).collect();
-        pieces.push(transcript.render(&command, &run(&words)?));
+        pieces.push(transcript.render(&command, &run_line(&command, run)?));
     }
     Ok(pieces.join("```"))
 }
@@ -249,7 +281,7 @@ fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     if let Some((caption, command)) = parse_picture(&plain) {
         let draw = with_seed(command, seed);
         wrap_line(&format!("Picture: {caption}."), "") + &wrap_command(&format!("$ {draw}"))
-    } else if plain.starts_with("Try: ") {
+    } else if plain.starts_with("Try: ") || plain.starts_with("Next: ") {
         render_exercise(&text.replace("**", "").replace('\n', " "))
     } else if plain.starts_with("- ") {
         // Each bullet becomes an indent, and the continuation lines of an item are indented further.

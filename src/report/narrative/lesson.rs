@@ -216,7 +216,9 @@ pub(crate) fn shell_words(command: &str) -> impl Iterator<Item = &str> {
 
 /// Wraps a line to the width of a lesson. Each line but the first starts with `indent`.
 pub(crate) fn wrap_line(line: &str, indent: &str) -> String {
-    fill_lines(line.split(' '), COLUMNS, "\n", indent)
+    // A percent sign stays on the line of its number.
+    let joined = line.replace(" %", "\u{a0}%");
+    fill_lines(joined.split(' '), COLUMNS, "\n", indent).replace("\u{a0}%", " %")
 }
 
 /// Breaks a command outside its quotes, so that it can still be pasted into a shell.

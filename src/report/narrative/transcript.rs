@@ -60,6 +60,11 @@ impl<'a> Transcript<'a> {
         takes_seed(self.command)
     }
 
+    /// Returns true if this transcript shows the top of the screen of `command`.
+    pub(crate) fn shows_screen_of(self, command: &str) -> bool {
+        self.command == command && matches!(self.excerpt, Excerpt::Head(_))
+    }
+
     /// Returns the text between the fences, given the command as it ran and its output.
     pub(crate) fn render(self, command: &str, output: &str) -> String {
         match self.excerpt {
@@ -104,6 +109,13 @@ fn is_indented(line: &str) -> bool {
 fn first_table(output: &str) -> String {
     let from_table = output.split_inclusive('\n').skip_while(|line| !is_indented(line));
     from_table.take_while(|line| is_indented(line)).collect()
+}
+
+/// Returns the lanes on the screen of `brooks run`, and their legend.
+pub(crate) fn lanes(output: &str) -> String {
+    let from_lanes = output.split("\n\n").skip_while(|paragraph| !is_indented(paragraph));
+    let paragraphs: Vec<&str> = from_lanes.take_while(|paragraph| is_indented(paragraph)).collect();
+    paragraphs.join("\n\n")
 }
 
 /// Returns the paragraph that starts with the label of a law. Its texts are wrapped anew, and stay in their column.

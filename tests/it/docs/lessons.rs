@@ -12,8 +12,17 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/lessons")
 }
 
+/// Removes the lanes that a handout has in place of a timeline's picture.
+fn without_drawn_timelines(handout: &str) -> String {
+    let mut pieces = handout.split(".svg`.\n\n```text\n");
+    let mut text = pieces.next().expect("a title").to_owned();
+    text.extend(pieces.map(|piece| piece.split_once("```").expect("the end of the lanes").1));
+    text
+}
+
 /// Returns a page with the content of its code blocks replaced by that of the handout's.
 fn with_blocks_of(handout: &str, page: &str) -> String {
+    let handout = without_drawn_timelines(handout);
     assert_eq!(handout.matches("```").count(), page.matches("```").count(), "{handout}");
     let mut pieces = Vec::new();
     for (index, (own, real)) in page.split("```").zip(handout.split("```")).enumerate() {
@@ -195,6 +204,8 @@ fn slow_every_lesson_is_well_formed_for_the_terminal() {
         for line in exercise.lines().filter(|line| line.contains("brooks") || line.contains(" --")) {
             assert!(line.starts_with(['$', ' ']) && !line.ends_with(['.', ',', '?']), "cannot be copied: {line}");
         }
+        let timelines = lesson.markdown().lines().filter(|line| line.starts_with("![") && line.contains("--timeline"));
+        assert_eq!(text.matches("█ useful").count(), timelines.count(), "{text}");
         assert_eq!(lesson.markdown().matches(") Right. ").count(), 1, "{}", lesson.name());
         assert!(text.contains("\nPicture: ") && !text.contains("grep") && !text.contains("npm"), "{text}");
         assert!(lesson.markdown().contains(&format!("#lesson={})", lesson.name())));
@@ -218,4 +229,33 @@ fn lesson_names_from_earlier_releases_still_resolve() {
         deadlock topology knowledge message-order crashes retries votes consensus election liars errors verification \
         discovery one-or-many scheduling specialists money";
     assert_eq!(names.split(' ').find(|name| Lesson::find(name).is_none()), None);
+}
+
+#[test]
+fn terminal_and_handout_draw_the_lanes_of_a_timeline() {
+    let run = brooks("run lessons/server").run().done();
+    let lanes = run.split("\n\n").find(|paragraph| paragraph.starts_with("  agent 1")).expect("lanes");
+
+    for format in ["table", "markdown"] {
+        let folder = tempfile::tempdir().expect("a folder");
+        let text = brooks(&["lesson", "one-gpu", "--format", format]).within(&folder).run().done();
+
+        assert_eq!(text.matches(lanes).count(), 1, "{text}");
+        assert_eq!(fs::read_dir(folder.path()).expect("the folder").count(), 0, "a lesson writes no file");
+    }
+}
+
+#[test]
+fn lesson_ends_with_its_answer_and_the_next_lesson() {
+    let text = brooks("lesson fencing").run().done();
+
+    assert!(text.trim_end().ends_with("\n$ brooks lesson election"), "{text}");
+    assert!(text.contains("docs/book/exercise-answers.md") && folder().join("../exercise-answers.md").exists());
+}
+
+#[test]
+fn no_lesson_uses_the_symbols_of_gunthers_law_before_they_are_explained() {
+    for lesson in Lesson::all().iter().take_while(|lesson| lesson.name() != "peak") {
+        assert!(!lesson.markdown().contains(['σ', 'κ']), "{}", lesson.name());
+    }
 }
