@@ -259,3 +259,11 @@ fn no_lesson_uses_the_symbols_of_gunthers_law_before_they_are_explained() {
         assert!(!lesson.markdown().contains(['σ', 'κ']), "{}", lesson.name());
     }
 }
+
+#[test]
+fn claims_are_not_called_exclusive_if_the_board_splits() {
+    for (board, is_exclusive) in [("quorum", true), ("available", false)] {
+        let text = brooks(&format!("run lessons/cap --set network.board={board}")).run().done();
+        assert_eq!(text.contains("no two take the same"), is_exclusive, "{text}");
+    }
+}

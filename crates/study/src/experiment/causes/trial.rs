@@ -14,7 +14,7 @@ use crate::scaling::Interval;
 use crate::scaling::stats::{mean, paired_difference, paired_ratio};
 use crate::scenario::{Node, ScenarioFile, is_within};
 use crate::simulation::Scenario;
-use crate::spec::{AgentModel, GraphSource, Rules, Spec};
+use crate::spec::{AgentModel, BoardPlacement, GraphSource, Rules, Spec};
 use crate::team::tool_loop::{LoopSettings, ToolLoop};
 use crate::team::{Agent, Claims, Habits, Profile};
 use crate::workload::TaskGraph;
@@ -178,7 +178,11 @@ impl Trial {
         let mut profiles = self.scenario.team.iter().map(|agent| &agent.profile);
         let has_unruly_agents =
             profiles.any(|profile| profile.learned_policy.is_some() || profile.fallibility.duplicate_spawn > 0.0);
-        has_one_owner && !has_second_attempts && !has_unruly_agents
+
+        // Each side of a split network grants its own claims.
+        let network = &self.rules.network;
+        let has_split_board = network.board == BoardPlacement::Available && !network.disruptions.is_empty();
+        has_one_owner && !has_second_attempts && !has_unruly_agents && !has_split_board
     }
 
     /// Returns the indices of the agents that take tasks.
