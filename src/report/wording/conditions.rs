@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::experiment::{SweepResult, value_names};
-use crate::problem::{one_line, quantity};
+use crate::problem::{one_line, plural, quantity};
 use crate::report::listed;
 use crate::report::render::number;
 
@@ -77,10 +77,41 @@ pub(in crate::report) fn value_name(sweep: &SweepResult, row: usize, axis: usize
     value_names(&labels).swap_remove(position)
 }
 
+/// Returns true if a value is a keyword that would not read as English after the name of its axis, as in "pick random".
+/// The name of a model or a profile does.
+fn is_keyword(axis: &str, text: &str) -> bool {
+    let reads_as_words = axis == "architecture" || is_singular_noun(axis) || rate_limit_unit(axis).is_some();
+    text.starts_with(char::is_alphabetic) && !reads_as_words
+}
+
+/// Returns a condition with its value: `error rate 5 %`, `8 slots` or `board=quorum`.
+pub(in crate::report) fn labelled(axis: &str, text: &str) -> String {
+    if is_keyword(axis, text) {
+        format!("{}={}", title(axis), value(axis, text))
+    } else if axis == "slots" {
+        plural(value(axis, text), "slot")
+    } else {
+        format!("{} {}", name(axis), value(axis, text))
+    }
+}
+
+/// Formats a setting that the user chooses, given as `axis value`. It keeps its key: `pick=random` or `timeout 20s`.
+pub(in crate::report) fn choice(setting: &str) -> String {
+    match setting.split_once(' ') {
+        Some((axis, text)) if is_keyword(axis, text) => format!("{axis}={text}"),
+        _ => setting.to_owned(),
+    }
+}
+
+/// Formats each setting with [`choice`].
+pub(in crate::report) fn choices(settings: &[String]) -> Vec<String> {
+    settings.iter().map(|setting| choice(setting)).collect()
+}
+
 /// Lists settings, each given as `axis value`, by the name and the value of each: `task time 30s and error rate 5 %`.
 pub(in crate::report) fn settings(settings: &[String]) -> String {
     let in_words = settings.iter().map(|setting| match setting.split_once(' ') {
-        Some((axis, text)) => format!("{} {}", name(axis), value(axis, text)),
+        Some((axis, text)) => labelled(axis, text),
         None => setting.clone(),
     });
     listed(&in_words.collect::<Vec<_>>())
@@ -128,7 +159,7 @@ fn setting_in_words(setting: &str, space: char) -> String {
         "architecture" => value(axis, text),
         PARALLEL_FRACTION => format!("{} serial work", value(axis, text)),
         "latency.task" | "latency" if quantity::duration(text).is_ok() => format!("{text} tasks"),
-        _ => format!("{} {}", name(axis), value(axis, text)),
+        _ => labelled(axis, text),
     }
 }
 

@@ -233,7 +233,13 @@ fn rival_name(rival: &RivalTeam, advised: &RivalTeam) -> String {
     if rival.agents > 1 && rival.architecture != advised.architecture {
         differences.push(rival.architecture.clone());
     }
-    differences.extend(rival.settings.iter().filter(|setting| !advised.settings.contains(setting)).cloned());
+    differences.extend(
+        rival
+            .settings
+            .iter()
+            .filter(|setting| !advised.settings.contains(setting))
+            .map(|setting| conditions::choice(setting)),
+    );
 
     let size = plural(rival.agents, "agent");
     if differences.is_empty() { size } else { format!("{size} with {}", listed(&differences)) }

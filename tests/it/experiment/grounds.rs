@@ -76,7 +76,7 @@ fn robustness_check_scales_whole_latency_distribution() {
 #[test]
 fn sweep_names_the_axis_value_at_which_it_tested_its_advice() {
     let screen = text(&["-v", "--axis", "servers[0].slots=1,2,4"], &[TWO_SLOTS]);
-    assert!(screen.contains("slots 2, the advised team stays within 15 %"), "{screen}");
+    assert!(screen.contains("2 slots, the advised team stays within 15 %"), "{screen}");
 }
 
 #[test]

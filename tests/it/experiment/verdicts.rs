@@ -166,5 +166,5 @@ sweep: {agents: [1, 2, 4, 16], pacing: [async, rounds]}";
 
     let text = screen(job, "");
 
-    assert!(text.contains("At 2 to 4 agents, pacing rounds takes"), "{text}");
+    assert!(text.contains("At 2 to 4 agents, pacing=rounds takes"), "{text}");
 }

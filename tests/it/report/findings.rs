@@ -217,7 +217,7 @@ fn headline_accounts_for_all_points_tied_at_an_end_of_its_range() {
 team: {agents: 4, profile: {latency: 10s}}
 servers: [{slots: 4, contention: 0.3}]";
     let text = screen(server, "-r 2 --axis servers.0.slots=1,4 --axis servers.0.contention=0,1");
-    assert!(text.contains("to 2m 40s (slots 1, contention 0, and 2 other points)."), "{text}");
+    assert!(text.contains("to 2m 40s (1 slot, contention 0, and 2 other points)."), "{text}");
 
     let text = screen(FAN_OUT, "-r 2 -n 4 --axis workload.items=3,4,8");
     assert!(text.contains("from 10.0 s with items = 3 or items = 4 to 15.0 s with items = 8."), "{text}");

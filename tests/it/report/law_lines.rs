@@ -138,7 +138,7 @@ fn few_curves_get_a_column_each_and_a_line_for_what_they_share() {
     assert_says(
         &text,
         &[
-            "at 16 agents slots 2 slots 4 share of Amdahl's speedup 12 % 25 %",
+            "at 16 agents 2 slots 4 slots share of Amdahl's speedup 12 % 25 %",
             "Gunther's law It does not fit a curve that ends at a hard limit.",
             "time saved without the shared model server 88 % 75 %",
         ],

@@ -215,9 +215,9 @@ impl<'a> SweepView<'a> {
                 let value = &conditions::value_name(self.sweep, row, axis);
                 // A choice keeps the name of its key, which the user has to set.
                 if self.advice.conditions.contains(&axis) {
-                    format!("{} {}", conditions::name(name), conditions::value(name, value))
+                    conditions::labelled(name, value)
                 } else {
-                    format!("{name} {value}")
+                    conditions::choice(&format!("{name} {value}"))
                 }
             }
         }

@@ -239,7 +239,7 @@ fn describe_team(team: &TeamRecord, names_architecture: bool) -> String {
 
     let architecture = if names_architecture { kind.architecture.as_str() } else { "" };
     let mut parts = vec![start + &team_names::in_words(most_agents, architecture)];
-    parts.extend(kind.settings.iter().cloned());
+    parts.extend(conditions::choices(&kind.settings));
     parts.join(", ")
 }
 

@@ -5,12 +5,13 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_table::unfinished;
+use crate::report::wording::conditions;
 use crate::scaling::shapes::judgement::CurveShape;
 
-/// Names a kind of team: `self_claim, consistency lock`.
+/// Names a kind of team: `self_claim, consistency=lock`.
 pub(super) fn kind_name(kind: &TeamKind) -> String {
     let architecture = if kind.architecture.is_empty() { "one agent" } else { &kind.architecture };
-    kind.settings.iter().fold(architecture.to_owned(), |text, setting| text + ", " + setting)
+    conditions::choices(&kind.settings).iter().fold(architecture.to_owned(), |text, setting| text + ", " + setting)
 }
 
 /// Returns the format of a cost: money, or a number of tokens.

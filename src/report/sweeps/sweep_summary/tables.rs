@@ -129,7 +129,7 @@ fn team_name(part: &WorkSummary, cell: &GridCell, usual: &[TeamKind]) -> String 
     } else if *agents > 1 && !has_one_kind {
         format!("{agents} {}", kind_name(kind))
     } else {
-        kind.settings.iter().fold(plural(*agents, "agent"), |text, setting| text + ", " + setting)
+        conditions::choices(&kind.settings).iter().fold(plural(*agents, "agent"), |text, setting| text + ", " + setting)
     };
     if cell.is_settled { name } else { name + "?" }
 }

@@ -98,7 +98,7 @@ impl FindingWords<'_> {
             Claim::NoEffect { path, .. } if is_agents(path) => {
                 "All team sizes are within 5 % of each other in time and cost.".to_owned()
             }
-            Claim::NoEffect { name, .. } => format!("Time and cost differ by less than 5 % with {name}."),
+            Claim::NoEffect { name, .. } => format!("Changing {name} moves time and cost by less than 5 %."),
             Claim::Failure { .. } => failures::failure(self, finding),
             Claim::NoBaseline { law } => failures::no_baseline(self, finding, *law),
             Claim::LawHolds { settings, .. } => laws::holds(self, finding, settings.as_deref()),

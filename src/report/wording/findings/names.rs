@@ -33,15 +33,15 @@ impl FindingWords<'_> {
         listed(&parts)
     }
 
-    /// Names a kind of team: `self_claim`, or `self_claim with pacing rounds`.
+    /// Names a kind of team: `self_claim`, or `self_claim with pacing=rounds`.
     pub(super) fn kind(&self, row: usize) -> String {
         let kind = self.summary.kind(row);
         if kind.settings.is_empty() {
             kind.architecture
         } else if kind.architecture.is_empty() {
-            listed(&kind.settings)
+            listed(&conditions::choices(&kind.settings))
         } else {
-            format!("{} with {}", kind.architecture, listed(&kind.settings))
+            format!("{} with {}", kind.architecture, listed(&conditions::choices(&kind.settings)))
         }
     }
 

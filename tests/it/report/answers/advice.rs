@@ -110,8 +110,8 @@ fn recorded_team_speedups_in_a_profile_change_the_advice_of_every_command() {
 #[test]
 fn sweep_opens_with_a_headline_that_suits_the_kind_of_scenario() {
     for (line, expected) in [
-        ("conflicts -r 10", "Use 4 agents with consistency lock: "),
-        ("lost-update", "Use 2 agents with consistency lock: "),
+        ("conflicts -r 10", "Use 4 agents with consistency=lock: "),
+        ("lost-update", "Use 2 agents with consistency=lock: "),
         ("amdahl", "The best team depends on the serial share: use 6 to 12 agents.\n"),
         ("published/error-propagation -r 30", "The quality ranges from "),
         ("hello -n 2 -a lead_dynamic,contract_net -r 10", "One agent is faster than the best team tried"),
