@@ -216,10 +216,15 @@ impl FindingWords<'_> {
         let verb = allows(&ceiling.kind);
         let subject = conditions::capitalised(&bound_name(&ceiling.kind));
 
+        // Work that is redone uses up a capacity too, so the bound is higher without conflicts.
+        let conflicts = self.summary.agent_outline().and_then(|agents| agents.conflict_probability);
+        let counts_rework = matches!(ceiling.kind, BoundKind::Capacity(_)) && conflicts.is_some_and(|rate| rate > 0.0);
+        let scope = if counts_rework { " with these conflicts" } else { "" };
+
         let limit = curve.approached_limit().filter(|limit| limit.kind == ceiling.kind);
         Some(match limit.map(|limit| self.speedup(limit.speedup.estimate)) {
             Some(limit) if self.terms.is_workflow => format!("{subject} {verb} no more than {limit}."),
-            Some(limit) => format!("{subject} {verb} no team more than {limit}."),
+            Some(limit) => format!("{subject} {verb} no team more than {limit}{scope}."),
             None => format!("{subject} {verb} no more than {} at that size.", self.speedup(ceiling.speedup)),
         })
     }
