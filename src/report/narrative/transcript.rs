@@ -78,7 +78,10 @@ impl<'a> Transcript<'a> {
             }
             Excerpt::Search => format!("console search\n$ {command}\n{}", search_result(output)),
             Excerpt::Measured => {
-                format!("console measured\n$ {command}\n  ... its key \"measured\", as a table:\n{}", measured(output))
+                format!(
+                    "console measured\n$ {command}\n  ... the recorded and simulated figures from that JSON:\n{}",
+                    measured(output)
+                )
             }
             Excerpt::LinesWith(word) => {
                 format!("console {word}\n$ {command}\n  ...\n{}", lines_containing(output, word))

@@ -322,7 +322,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
     IncidentRow {
         kind: IncidentKind::MessageFalsified,
         name: "messages_falsified",
-        story: "gives {other} another value than the others",
+        story: "lies to {other} about its value",
         about: "messages whose value differed between recipients (equivocation)",
     },
 ];

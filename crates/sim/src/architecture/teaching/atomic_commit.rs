@@ -13,7 +13,7 @@ use serde::Deserialize;
 
 use crate::architecture::Architecture;
 use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
-use crate::architecture::teaching::shown::{agent_name, field, waits_for};
+use crate::architecture::teaching::shown::{agents_field, field, waits_for};
 use crate::architecture::teaching::workers::worker_of;
 use crate::engine::Time;
 use crate::team::AgentId;
@@ -224,7 +224,7 @@ impl Protocol for AtomicCommit {
         let role = if party.is_coordinator { "coordinator" } else { "worker" };
         let mut state = vec![field("role", [role.to_owned()]), field("phase", [phase.to_owned()])];
         if party.is_coordinator {
-            state.push(field("yes from", party.votes.iter().copied().map(agent_name)));
+            state.push(agents_field("yes from", party.votes.iter().copied()));
         } else if party.is_in_doubt() {
             state.push(waits_for("the coordinator".to_owned()));
         }

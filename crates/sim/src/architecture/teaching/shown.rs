@@ -20,3 +20,9 @@ pub(super) fn field(name: &str, values: impl IntoIterator<Item = String>) -> (St
     let values: Vec<String> = values.into_iter().collect();
     (name.to_owned(), if values.is_empty() { "nothing".to_owned() } else { values.join(", ") })
 }
+
+/// Builds a field that lists agents. Without any, the text is "nobody".
+pub(super) fn agents_field(name: &str, agents: impl Iterator<Item = AgentId>) -> (String, String) {
+    let names: Vec<String> = agents.map(agent_name).collect();
+    if names.is_empty() { field(name, ["nobody".to_owned()]) } else { field(name, names) }
+}

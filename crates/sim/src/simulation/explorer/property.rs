@@ -41,9 +41,9 @@ named_enum! {
         StaleAcceptance: "stale acceptance" => "an attempt is accepted on files that have changed since it began",
         Overwrite: "overwrite" => "an accepted attempt removes the update of another task",
         DiscardedReply: "discarded reply" => "a correct reply is discarded although its task is still open",
-        Disagreement: "disagreement" => "two members decide on different values",
+        Disagreement: "disagreement" => "two agents decide on different values",
         InvalidDecision: "invalid decision" => "a member decides on a plan that nobody proposed",
-        TwoLeads: "two leads" => "two members lead in one term",
+        TwoLeads: "two leads" => "two agents lead in the same term",
     }
 }
 
