@@ -49,7 +49,7 @@ impl Report for PaperAdvice {
             .gap();
 
         if detail.is_page() {
-            document.markup(paper_figures::speedups_for_page(paper)).heading("Findings");
+            document.figure("Speedups", &paper_figures::speedups_for_page(paper)).heading("Findings");
         }
         document.captioned_table(CAPTION, paper_words::table(paper), TableFit::Whole).gap();
         // With few runs, chance makes the list of misses long.

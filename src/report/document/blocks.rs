@@ -12,11 +12,20 @@ use crate::report::render::table::Table;
 pub(crate) struct Document {
     /// Title of the page; terminals and Markdown start with the answer instead.
     pub(super) title: String,
+    /// The question that the report answers. Only a page shows it, beside the title.
+    pub(super) question: Option<String>,
     pub(super) blocks: Vec<Block>,
     pub(super) footer: Option<String>,
     /// The most columns that the text uses on a terminal, however wide that is.
     pub(super) max_width: Option<usize>,
-    pub(super) script: Option<PageScript>,
+    pub(super) interactive_top: Option<InteractiveTop>,
+}
+
+/// The answer and the chart of a page whose chart is drawn by a script.
+#[derive(Clone, Debug)]
+pub(super) struct InteractiveTop {
+    pub(super) html: String,
+    pub(super) script: PageScript,
 }
 
 #[derive(Clone, Debug)]
@@ -49,13 +58,40 @@ pub(super) enum Block {
     Gap,
 }
 
+impl Block {
+    pub(super) fn as_picture(&self) -> Option<&Markup> {
+        let Block::Figure(markup) = self else { return None };
+        matches!(markup.placement, Placement::Picture | Placement::MainPicture).then_some(markup)
+    }
+
+    pub(super) fn is_card(&self) -> bool {
+        matches!(self, Block::Figure(Markup { placement: Placement::Card, .. }))
+    }
+
+    pub(super) fn starts_section(&self) -> bool {
+        self.is_card() || matches!(self, Block::Heading(_))
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct Markup {
     /// The heading of a picture, as plain text. It is empty for markup that has its own frame.
     pub(super) heading: String,
     pub(super) html: String,
-    /// True if a page shows it under a heading, even if that is part of `html`.
-    pub(super) is_section: bool,
+    pub(super) placement: Placement,
+}
+
+/// Where a page puts a piece of markup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// Between the neighbouring blocks.
+    Inline,
+    /// Between the neighbouring sections. The markup is a whole section with its heading.
+    Card,
+    /// Folded, below the tables. On a page without a main picture, the first picture takes that place.
+    Picture,
+    /// Directly below the answer. If there are several, only the first goes there.
+    MainPicture,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,6 +129,12 @@ impl Document {
     /// Creates a document whose page has this title.
     pub(crate) fn titled(title: impl Into<String>) -> Document {
         Document { title: title.into(), ..Document::default() }
+    }
+
+    /// Sets the question that a page shows beside its title.
+    pub(crate) fn question(&mut self, question: Option<&str>) -> &mut Document {
+        self.question = question.map(str::to_owned);
+        self
     }
 
     pub(crate) fn limit_width(&mut self, columns: usize) {
@@ -169,11 +211,12 @@ impl Document {
         self.blocks.iter().take_while(|block| matches!(block, Block::Text { .. })).count()
     }
 
-    /// Puts pictures with their headings between the opening text and the rest, which gets the heading "Figures".
+    /// Adds pictures with their headings, of which the first is the main one. The blocks after the opening text get
+    /// the heading "Figures".
     pub(crate) fn illustrated(mut self, pictures: &[(String, String)]) -> Document {
         let rest = self.blocks.split_off(self.opening_length());
         for (heading, picture) in pictures {
-            self.figure(heading, picture);
+            self.main_figure(heading, picture);
         }
         self.heading("Figures").blocks.extend(rest);
         self
@@ -187,9 +230,7 @@ impl Document {
 
     /// Puts all blocks of another document before the first heading of a page.
     pub(crate) fn open_sections_with(&mut self, section: Document) -> &mut Document {
-        let is_section =
-            |block: &Block| matches!(block, Block::Heading(_) | Block::Figure(Markup { is_section: true, .. }));
-        let start = self.blocks.iter().position(is_section).unwrap_or(self.blocks.len());
+        let start = self.blocks.iter().position(Block::starts_section).unwrap_or(self.blocks.len());
         self.blocks.splice(start..start, section.blocks);
         self
     }
@@ -282,12 +323,21 @@ impl Document {
         self.push(Block::Table { table, caption: caption.to_owned(), fit })
     }
 
-    /// Adds a picture under a heading, unless it is empty. Only a page shows it.
+    /// Adds a picture under a heading, unless it is empty. Only a page shows it; see [`Placement::Picture`].
     pub(crate) fn figure(&mut self, heading: &str, picture: &str) -> &mut Document {
+        self.place_picture(heading, picture, Placement::Picture)
+    }
+
+    /// Adds the [picture](Self::figure) that a page shows directly below the answer.
+    pub(crate) fn main_figure(&mut self, heading: &str, picture: &str) -> &mut Document {
+        self.place_picture(heading, picture, Placement::MainPicture)
+    }
+
+    fn place_picture(&mut self, heading: &str, picture: &str, placement: Placement) -> &mut Document {
         if picture.is_empty() {
             return self;
         }
-        self.push(Block::Figure(Markup { heading: heading.to_owned(), html: picture.to_owned(), is_section: true }))
+        self.push(Block::Figure(Markup { heading: heading.to_owned(), html: picture.to_owned(), placement }))
     }
 
     /// Creates a document of one piece of [markup](Self::markup).
@@ -302,13 +352,13 @@ impl Document {
         if html.is_empty() {
             self
         } else {
-            self.push(Block::Figure(Markup { heading: String::new(), html, is_section: false }))
+            self.push(Block::Figure(Markup { heading: String::new(), html, placement: Placement::Inline }))
         }
     }
 
-    /// Sets the script that brings some [markup](Self::markup) to life. Only a whole page has it.
-    pub(crate) fn script(&mut self, script: PageScript) -> &mut Document {
-        self.script = Some(script);
+    /// Sets the markup of the answer and of a chart that `script` draws. A page shows all blocks below that markup.
+    pub(crate) fn interactive_top(&mut self, html: String, script: PageScript) -> &mut Document {
+        self.interactive_top = Some(InteractiveTop { html, script });
         self
     }
 

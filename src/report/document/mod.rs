@@ -7,6 +7,7 @@ mod html;
 mod markdown;
 pub(crate) mod notes;
 mod outline;
+mod page;
 mod report;
 mod sections;
 mod terminal;

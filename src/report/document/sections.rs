@@ -1,6 +1,6 @@
 //! The sections that follow the answer on a page. They have headings, and can be folded.
 
-use crate::report::document::blocks::{Block, Document, Markup};
+use crate::report::document::blocks::{Block, Document, Markup, Placement};
 use crate::report::render::xml::escaped;
 
 pub(crate) struct Section {
@@ -33,9 +33,14 @@ impl Document {
             // Screen readers name a table without a caption after the title.
             section.heading.clone_into(&mut section.body.title);
             let body = section.body.to_fragment();
-            let body = if section.is_folded { folded("Show", &body) } else { body };
-            let html = format!("<section id=\"{}\">\n<h2>{}</h2>\n{body}</section>", section.anchor(), section.heading);
-            self.push(Block::Figure(Markup { heading: String::new(), html, is_section: true }));
+            let anchor = section.anchor();
+            let heading = format!("<h2>{}</h2>", section.heading);
+            let html = if section.is_folded {
+                format!("<details id=\"{anchor}\" class=\"card\"><summary>{heading}</summary>\n{body}</details>")
+            } else {
+                format!("<section id=\"{anchor}\" class=\"card\">\n{heading}\n{body}</section>")
+            };
+            self.push(Block::Figure(Markup { heading: String::new(), html, placement: Placement::Card }));
         }
         self
     }

@@ -4,16 +4,18 @@ use serde_json::{Value, json};
 
 use crate::plan::Plan;
 use crate::prediction::forecast::{Forecast, TeamForecast};
+use crate::report::diagrams::task_graph;
+use crate::report::diagrams::timeline::{Heading, Timeline};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::forecast::figures::{charts, full_table, point_figures};
+use crate::report::forecast::figures::{chart_figures, full_table, point_figures};
 use crate::report::forecast::reason::headline;
 use crate::report::forecast::words::findings;
 use crate::report::render::number;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::screen::Screen;
 use crate::report::wording::findings::ToldFinding;
+use crate::report::wording::terms::Terms;
 use crate::report::wording::{assumptions, causes};
-use crate::report::{diagrams::task_graph, diagrams::timeline};
 
 fn warnings(forecast: &Forecast) -> Vec<String> {
     forecast.scenario().plan().into_iter().flat_map(Plan::warnings).map(ToString::to_string).collect()
@@ -81,15 +83,16 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
 
 fn add_pictures(page: &mut Document, forecast: &Forecast) {
     if !forecast.is_plain_chain() {
-        page.markup(format!("<div class=\"grid\">{}</div>", charts(forecast).concat()));
-    }
-    if let Some(bars) = forecast.diagnosis().and_then(causes::picture) {
-        page.heading(causes::HEADING).markup(bars);
+        for figure in chart_figures(forecast) {
+            page.figure(&figure.title, &figure.to_html());
+        }
     }
 
-    let schedule = timeline::to_svg("A typical job", &forecast.handover.run.facts, &forecast.handover.run.log);
-    page.heading("Schedule").markup(format!("<div class=\"wide\" tabindex=\"0\">{schedule}</div>"));
-    page.heading("Task graph").markup(task_graph::to_html(forecast.schedule()));
+    let run = &forecast.handover.run;
+    let schedule = Timeline::new(Heading::Subject("A typical job"), &run.facts, &run.log, Terms::default());
+    page.figure("Schedule", &schedule.to_html());
+    page.figure("Task graph", &task_graph::to_html(forecast.schedule()));
+    page.figure(causes::HEADING, &forecast.diagnosis().and_then(causes::picture).unwrap_or_default());
 }
 
 /// Returns the content of [`to_text`] as Markdown.

@@ -5,7 +5,7 @@
 use crate::prediction::forecast::{Forecast, Outlook, TeamForecast};
 use crate::report::forecast::words::{label, rough_money, rough_time};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -96,19 +96,19 @@ fn outlook_cells(outlook: Option<Outlook>) -> [Cell; 5] {
 
 /// Returns self-contained SVG charts of the time and, if it is known, the cost over the team size.
 pub fn charts(forecast: &Forecast) -> Vec<String> {
+    chart_figures(forecast).iter().filter_map(|figure| figure.to_svg(true)).collect()
+}
+
+/// Builds the charts of the time and of the cost. A chart without values is empty.
+pub(super) fn chart_figures(forecast: &Forecast) -> [Figure; 2] {
     let time = chart(forecast, "Time", ChartAxis::time(time_name(forecast.time)), |team| Some(team.judged()));
     let dollars = ChartAxis::new("cost", |dollars| format!("${}", number::plain(dollars)));
     let cost = chart(forecast, "Cost", dollars, |team| team.cost);
-    [time, cost].into_iter().flatten().collect()
+    [time, cost]
 }
 
-/// Draws the median of `figure` over the team size as SVG, with one line per architecture.
-fn chart(
-    forecast: &Forecast,
-    title: &str,
-    y: ChartAxis,
-    figure: fn(&TeamForecast) -> Option<Outlook>,
-) -> Option<String> {
+/// Draws the median of `figure` over the team size, with one line per architecture.
+fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecast) -> Option<Outlook>) -> Figure {
     let mut lines = Vec::new();
     for (index, setup) in TeamForecast::architectures(forecast.teams()).into_iter().enumerate() {
         let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
@@ -137,5 +137,5 @@ fn chart(
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_svg(true)
+    panel.alone()
 }

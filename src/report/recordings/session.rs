@@ -238,7 +238,7 @@ impl SessionReport<'_> {
         let result = &self.teams.answer.result;
         if detail.is_page() {
             let answer = self.answer();
-            let figure = self.figure().map(|figure| figure.to_html()).or_else(|| answer.figure());
+            let figure = self.figure().map(|figure| figure.to_html()).or_else(|| answer.page_chart());
             document.figure("Other teams", &figure.unwrap_or_default());
             if answer.overview().is_none() {
                 document.figure("Use of time", &(shares::patterns() + &answer.time_use_pictures().to_fragment()));

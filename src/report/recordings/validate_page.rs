@@ -29,13 +29,13 @@ pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
         .list("", &report.notes());
 
     if let Some(picture) = scatter(report.validation) {
-        page.heading("Time of every cell").markup(picture);
+        page.figure("Time of every cell", &picture);
     }
 
     let panels = speedup_panels(report.validation);
     if !panels.is_empty() {
         let figure = Figure { panels, caption: "Geometric means over cells.".to_owned(), ..Figure::default() };
-        page.heading("Speedup over one agent").markup(figure.to_html());
+        page.figure("Speedup over one agent", &figure.to_html());
     }
 
     page.heading("Cells").captioned_table("One row for each scored cell", cells(report.validation), TableFit::Whole);
@@ -121,7 +121,7 @@ fn scatter(validation: &Validation) -> Option<String> {
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_svg(false)
+    Some(panel.alone().to_html())
 }
 
 /// The sums of the logarithms of several cells' speedups, from which their geometric means follow.

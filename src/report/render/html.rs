@@ -23,8 +23,11 @@ ul.key{list-style:none;padding:0;display:flex;flex-wrap:wrap;gap:.2em 1.2em}svg.
 .narrow{display:none}@media screen and (max-width:44em){.broad{display:none}.narrow{display:block}table{font-size:.75em}\
 th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inherit}summary{cursor:pointer;margin:.5em 0}.wide{overflow-x:auto}code{font-family:monospace;overflow-wrap:anywhere}.faint{color:var(--faint)}\
 @media print{body{margin:0;max-width:none;font-size:10pt}h2,h3,caption{break-after:avoid}figure,tr{break-inside:avoid}\
-.grid{grid-template-columns:1fr 1fr}.note{border:1px solid var(--edge)}.wide{overflow:visible}table{font-size:6.5pt}th,td{padding:.1em .3em;white-space:normal}td:not(.n){overflow-wrap:anywhere}section#points{page:sheet}}\
+.grid{grid-template-columns:1fr 1fr}.note{border:1px solid var(--edge)}.wide{overflow:visible}table{font-size:6.5pt}th,td{padding:.1em .3em;white-space:normal}td:not(.n){overflow-wrap:anywhere}.card#points{page:sheet}}\
 @page sheet{size:landscape;margin:12mm}";
+
+/// The header, the cards and the type of a whole page.
+const FRAME: &str = include_str!("page.css");
 
 /// Returns the style sheet of pages, tables and charts.
 pub(crate) fn style() -> String {
@@ -40,7 +43,7 @@ pub(crate) fn page(title: &str, body: &str, script: Option<&PageScript>) -> Stri
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\
          <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'{policy}\"/>\
-         <title>{title}</title><style>{}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
+         <title>{title}</title><style>{}{FRAME}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
         style()
     )
 }

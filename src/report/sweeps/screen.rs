@@ -6,6 +6,8 @@ use crate::report::sweeps::point_grid::PointGrid;
 use crate::report::sweeps::verdict_table::{self, VerdictTable};
 use crate::report::wording::findings::ToldFinding;
 
+const PICTURE_HEADING: &str = "Figure of the whole sweep";
+
 /// The parts of a screen, in their order. The `Answer` adds the defaults that were assumed.
 #[derive(Default)]
 pub(crate) struct Screen {
@@ -37,7 +39,7 @@ impl Screen {
     /// Returns the document without a footer, so that details can follow.
     pub(crate) fn document(self, detail: Detail) -> Document {
         let mut document = Document::titled(self.title);
-        document.wrapped_headline(&self.answer).markup(self.picture).gap().paragraphs(&self.job);
+        document.wrapped_headline(&self.answer).main_figure(PICTURE_HEADING, &self.picture).gap().paragraphs(&self.job);
         if !self.simulated.is_empty() {
             document.paragraphs(&self.simulated).gap();
         }

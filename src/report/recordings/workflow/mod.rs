@@ -322,7 +322,7 @@ impl WorkflowReport {
         }
         if !steps::replaces_points_table(&self.answer) {
             let title = if self.answer.pool().is_some() { "Time of the job" } else { CHART_TITLE };
-            document.figure(title, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
+            document.main_figure(title, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
         }
 
         document.figure("What takes the time", &self.causes_picture().unwrap_or_default());

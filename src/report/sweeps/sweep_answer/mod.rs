@@ -42,8 +42,8 @@ use crate::problem::Note;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
 use crate::report::render::chart::figure::Figure;
-use crate::report::render::number;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
+use crate::report::render::{html, number};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::verdict_table::VerdictTable;
@@ -350,6 +350,11 @@ impl<'a> SweepAnswer<'a> {
     /// Draws the same chart as `chart`, but the SVG is not self-contained: it needs the style sheet of a sweep's page.
     pub(crate) fn figure(&self) -> Option<String> {
         self.main_chart(false, false)
+    }
+
+    /// Draws the main chart for wide and for narrow screens. A page shows the version that fits.
+    pub(crate) fn page_chart(&self) -> Option<String> {
+        Some(format!("<figure>{}</figure>", html::by_width(&self.figure()?, &self.narrow_chart()?)))
     }
 
     /// Draws the speedups beside Amdahl's or Gustafson's law, as a self-contained SVG. If the single agent never

@@ -115,20 +115,20 @@ impl SweepReport<'_> {
             if missing_points.is_empty() { Explorer::new(answer, self.origin.command.as_deref()) } else { None };
         let (screen, remarks) = self.screen_and_remarks(answer);
 
-        let mut sections = vec![Section::open(causes::HEADING, answer.lost_time_chart())];
+        let mut sections = Vec::new();
         let mut page = if let Some(explorer) = explorer {
             explorer.page(self.sweep.question.as_deref(), screen, remarks)
         } else {
             let is_large = answer.overview().is_some();
-            if !is_large {
-                sections.push(Section::open("Use of time", answer.time_use_pictures()));
-            }
             let body = points::points(self.sweep, &answer.findings().focus);
             sections.push(Section { heading: "Points", body, is_folded: is_large });
 
             let mut page = Document::titled(&self.sweep.scenario);
-            page.markup(shares::patterns()).paragraphs(&self.sweep.question).warning(&missing_points);
+            page.question(self.sweep.question.as_deref()).warning(&missing_points);
             page.append(screen.document(Detail::PAGE)).append(remarks);
+            if !is_large {
+                page.figure("Use of time", &(shares::patterns() + &answer.time_use_pictures().to_fragment()));
+            }
             page
         };
 
@@ -143,7 +143,7 @@ impl SweepReport<'_> {
         page
     }
 
-    /// Returns the screen of the sweep with its main pictures, and the remarks for which a screen has no room.
+    /// Returns the screen of the sweep with its main picture, and the remarks and pictures for which a screen has no room.
     fn screen_and_remarks(&self, answer: &SweepAnswer<'_>) -> (Screen, Document) {
         let is_summarised = answer.is_summarised();
         let mut screen = answer.parts(if is_summarised { Detail::terminal(TERMINAL_WIDTH) } else { Detail::PAGE });
@@ -157,10 +157,16 @@ impl SweepReport<'_> {
         // The figure of the laws shows how fast the teams are, so the chart only adds to it for another question.
         let laws = answer.law_figure().map(|figure| figure.to_html());
         let needs_chart = laws.is_none() || !(answer.is_about_speed() || answer.overview().is_some());
-        let chart = if needs_chart { answer.figure() } else { None };
-        screen.picture = chart.map(|chart| format!("<figure>{chart}</figure>")).into_iter().chain(laws).collect();
+        let chart = if needs_chart { answer.page_chart() } else { None };
+        let mut pictures = chart.into_iter().chain(laws);
+        screen.picture = pictures.next().unwrap_or_default();
 
         let mut remarks = Document::default();
+        remarks.figure("Speedups and the laws", &pictures.next().unwrap_or_default());
+        // The lines on the laws already list the causes.
+        if screen.laws.is_none() {
+            remarks.figure(causes::HEADING, &answer.lost_time_chart().to_fragment());
+        }
         remarks.paragraphs(self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row))));
         remarks.folded(Document::titled("More findings").details(further_details(answer, &screen)));
         remarks.line(endings(self.sweep));

@@ -252,7 +252,7 @@ const labelledCurves = () => (isCrowded ? [chosenCurve()] : chosenCondition().cu
 function measurePlot() {
   const width = byId('chart').clientWidth;
   const isWide = width > 520;
-  const height = isWide ? 400 : 300;
+  const height = isWide ? 400 : 280;
   const ticks = item(chosenCondition().scales, state.metric).ticks;
   const left = Math.max(34, 10 + CHARACTER * Math.max(...ticks.map(([, label]) => label.length)));
   const longestName = Math.max(...data.teams.map((team) => team.label.length));
@@ -513,6 +513,8 @@ function copyCommand() {
 
 function start() {
   byId('explorer').hidden = false;
+  // The chart takes the place of the static figure.
+  document.getElementById('figure')?.removeAttribute('open');
   byId('explorer').classList.toggle('single', !data.overview);
   // A few tiles leave room for the laws below them.
   byId('explorer').classList.toggle('few', data.conditions.length > 1 && data.conditions.length <= FEW_TILES);

@@ -30,11 +30,10 @@ impl Explorer {
     /// Lays out the parts of a screen around the explorer. `remarks` follow its findings.
     pub(crate) fn page(self, question: Option<&str>, screen: Screen, remarks: Document) -> Document {
         let Screen { title, answer, picture, job, simulated, points, advice, legend, laws, warnings, .. } = screen;
-        let mut page = Document::titled(&title);
-        page.paragraphs(question);
-
         let mut opening = Document::default();
-        opening.headline(answer).paragraphs(job).paragraphs(simulated);
+        opening.headline(answer);
+        let mut setting = Document::default();
+        setting.paragraphs(job).paragraphs(simulated);
         let mut verdicts = Document::titled("The laws");
         if let Some(laws) = laws {
             laws.add_to_header(&mut verdicts);
@@ -45,15 +44,21 @@ impl Explorer {
         if table.points.is_some() {
             table.legend = legend;
         } else {
-            opening.paragraphs(legend);
-        }
-        let [opening, verdicts] = [opening, verdicts].map(|part| part.to_fragment());
-        page.markup(format!("<header><div>\n{opening}</div><div class=\"laws\">{verdicts}</div></header>"));
-        for warning in warnings.iter().chain([&self.omission]) {
-            page.warning(warning);
+            setting.paragraphs(legend);
         }
 
-        page.markup(MARKUP.to_owned()).script(PageScript::new(SCRIPT, STYLE, &self.data));
+        let mut notes = Document::default();
+        for warning in warnings.iter().chain([&self.omission]) {
+            notes.warning(warning);
+        }
+
+        let [opening, setting, verdicts, notes] = [opening, setting, verdicts, notes].map(|part| part.to_fragment());
+        let top = format!(
+            "<header><div><div class=\"answer\">\n{opening}</div><div class=\"setting\">{setting}</div></div>\
+             <div class=\"laws\">{verdicts}</div></header>\n{notes}{MARKUP}"
+        );
+        let mut page = Document::titled(&title);
+        page.question(question).interactive_top(top, PageScript::new(SCRIPT, STYLE, &self.data));
 
         let table = table.document(Detail::PAGE).to_fragment();
         let hint = "<p>With JavaScript, this page also shows each curve beside its laws.</p>";
@@ -64,9 +69,8 @@ impl Explorer {
         };
 
         let Screen { tables, findings, closing, .. } = screen;
-        let mut summary = Screen { title, tables, findings, closing, ..Screen::default() }.document(Detail::PAGE);
-        summary.append(remarks);
-        page.markup(format!("<section aria-label=\"Summary\">\n{picture}{table}\n{}</section>", summary.to_fragment()));
+        let summary = Screen { title, picture, tables, findings, closing, ..Screen::default() };
+        page.markup(table).append(summary.document(Detail::PAGE)).append(remarks);
         page
     }
 }
