@@ -6,7 +6,7 @@ use crate::experiment::load_test::ServerCurve;
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::with_bars;
@@ -145,6 +145,10 @@ impl LoadTestReport<'_> {
     }
 
     pub(crate) fn to_svg(&self) -> String {
+        self.figure().to_svg(true).unwrap_or_default()
+    }
+
+    fn figure(&self) -> Figure {
         let mut chart = FigurePanel {
             title: "Throughput by concurrency".to_owned(),
             subtitle: "Marks are runs of the load test. Lines are the fitted servers.".to_owned(),
@@ -169,7 +173,7 @@ impl LoadTestReport<'_> {
             let points = steps.map(|x| (x, x / curve.seconds_per_token(x))).collect();
             chart.lines.push(FigureLine::new("", Stroke::Fitted, points).styled(style));
         }
-        chart.alone().to_svg(true).unwrap_or_default()
+        chart.alone()
     }
 }
 
@@ -182,7 +186,7 @@ impl Report for LoadTestReport<'_> {
             document.paragraphs([format!("Read {} of {}.", plural(curve.runs.len(), "run"), name(curve))]).gap();
         }
         if detail.is_page() {
-            document.figure("Throughput", &self.to_svg());
+            document.figure("Throughput", &self.figure().to_html());
         }
 
         let mut points = self.points(self.curves);

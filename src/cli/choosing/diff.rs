@@ -224,7 +224,7 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     let output = TableReport {
         title: format!("{} against {}", first.results.label, second.results.label),
         subject: side_names(args),
-        picture: Some(("Where the difference comes from", report::attribution::picture(&answer))),
+        picture: Some(("Where the difference comes from", report::attribution::chart(&answer).into_html())),
         verdict,
         method: report::attribution::method(&answer),
         table: Some(report::attribution::table(&shown, true)),

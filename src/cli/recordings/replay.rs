@@ -21,7 +21,8 @@ use crate::record::Log;
 use crate::report::document::Document;
 use crate::report::render::table::joined_csv;
 use crate::report::replay::{ReplayReport, log_timeline};
-use crate::report::timeline;
+use crate::report::timeline::{Heading, Timeline};
+use crate::report::wording::terms::Terms;
 use crate::scenario::ScenarioFile;
 use crate::trace::Trace;
 use crate::trace::pool::PoolLog;
@@ -75,11 +76,11 @@ fn replay_as_recorded(console: &Console, args: &ReplayArgs) -> CommandResult {
         report.rank_roles();
     }
 
-    let picture = only_run.as_ref().map(draw_timeline);
-    if let (Some(path), Some(picture)) = (&args.timeline, &picture) {
-        console.write(path, picture.as_bytes())?;
+    if let (Some(path), Some(run)) = (&args.timeline, &only_run) {
+        console.write(path, draw_timeline(run, Timeline::to_svg).as_bytes())?;
     }
     if let Some(path) = &args.page.html {
+        let picture = only_run.as_ref().map(|run| draw_timeline(run, Timeline::to_html));
         console.write_html(path, report.to_page(picture, &command()))?;
     }
     if let (Some(run), Some(path), Some(format)) = (&only_run, &args.trace_out, &export_format) {
@@ -143,11 +144,13 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
     Ok(Replayed { report, billing, only_run, intake })
 }
 
-/// Draws the timeline of a run as SVG.
-fn draw_timeline(LoggedReplay { trace, log }: &LoggedReplay) -> String {
+/// Draws the timeline of a run. `render` chooses between a file and a part of a page.
+fn draw_timeline(LoggedReplay { trace, log }: &LoggedReplay, render: fn(&Timeline) -> String) -> String {
     let title = timeline_title(&trace.header.trace, trace.header.architecture.as_deref());
     // `log_timeline` declines simulated runs and runs in rounds. Those are drawn from the events of the replay.
-    log_timeline(&title, trace).unwrap_or_else(|| timeline::to_svg(&title, &replay::facts(trace), log))
+    log_timeline(&title, trace).unwrap_or_else(|| {
+        render(&Timeline::new(Heading::Subject(&title), &replay::facts(trace), log, Terms::default()))
+    })
 }
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.

@@ -284,10 +284,11 @@ fn write_picture_and_page(
         _ => "stdin".to_owned(),
     };
     let title = format!("{name}: {} over {}", answer.fit.y, answer.fit.x);
-    let picture = report::fit_picture::of_answer(answer, seed);
+    let figure = report::fit_picture::of_answer(answer, seed);
+    let picture = figure.as_ref().and_then(|figure| figure.to_svg(true));
 
     if let Some(path) = &args.page.html {
-        let mut page = report::fit::page(printed, &title, picture.clone());
+        let mut page = report::fit::page(printed, &title, figure.map(|figure| figure.to_html()));
         page.footer(&report::footer(seed, &repeat(seed)));
         console.write_html(path, page)?;
     }

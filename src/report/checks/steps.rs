@@ -227,7 +227,7 @@ fn picture(comparison: &RequestComparison) -> String {
         bars.push(WaterfallPart { colour: colour(&findings), change: now - before, name });
     }
     let [before, now] = StepRow::sum(&comparison.rows).seconds;
-    waterfall(("before", before), ("now", now), &bars)
+    waterfall(("before", before), ("now", now), &bars).into_html()
 }
 
 /// Adds the keys `steps`, `findings` and `requests` to an object.

@@ -448,7 +448,7 @@ fn add_statistics(document: &mut Document, curve: &CurveView<'_>, detail: Detail
     document.paragraphs([sentence(&methods(curve.study))]).gap();
 }
 
-/// Returns the page of a fit with the picture of its curves, an SVG.
+/// Returns the page of a fit with the picture of its curves.
 pub(crate) fn page(report: &dyn Report, title: &str, picture: Option<String>) -> Document {
     let pictures = Vec::from_iter(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
     let mut page = Document::titled(title);

@@ -26,10 +26,10 @@ pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
     Figure { title: title.to_owned(), ..figure(report, curves.collect())? }.to_svg(true)
 }
 
-/// Returns an SVG of the curves, under the names that their table gives them. Its title states the verdict.
-pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64) -> Option<String> {
+/// Builds a figure of the curves, under the names that their table gives them. Its title states the verdict.
+pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64) -> Option<Figure> {
     let figure = figure(answer.fit, answer.curves())?;
-    Figure { caption: format!("{} {}", figure.caption, caption::source(seed)), ..figure }.to_svg(true)
+    Some(Figure { caption: format!("{} {}", figure.caption, caption::source(seed)), ..figure })
 }
 
 /// Draws the measurements and laws of the curves. Of more than `MAX_DRAWN` curves, it draws a sample.

@@ -8,7 +8,7 @@ use crate::experiment::growth::{Growth, GrowthCurve};
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{footer_without_seed, listed, with_header};
@@ -112,6 +112,10 @@ impl GrowthReport<'_> {
 
     /// Draws the curves on logarithmic axes, where a power is a straight line.
     pub(crate) fn to_svg(&self) -> String {
+        self.figure().to_svg(true).unwrap_or_default()
+    }
+
+    fn figure(&self) -> Figure {
         let curves = &self.growth.curves[..self.growth.curves.len().min(MAX_DRAWN_CURVES)];
         let means: Vec<(f64, f64)> = curves.iter().flat_map(|curve| &curve.law.means).copied().collect();
         let x_range = log_range(means.iter().map(|&(x, _)| x), X_MARGIN);
@@ -132,7 +136,7 @@ impl GrowthReport<'_> {
             let label = if measures.len() > 1 || curve.label.is_empty() { name(curve) } else { curve.label.clone() };
             draw_curve(&mut chart, curve, &label, style);
         }
-        chart.alone().to_svg(true).unwrap_or_default()
+        chart.alone()
     }
 }
 
@@ -176,7 +180,7 @@ impl Report for GrowthReport<'_> {
         let mut document = Document::titled(format!("Growth with {}", self.growth.x));
         document.wrapped_headline(self.headline());
         if detail.is_page() {
-            document.figure("Growth", &self.to_svg());
+            document.figure("Growth", &self.figure().to_html());
         }
 
         let mut table = self.table();

@@ -87,7 +87,7 @@ impl PilotReport<'_> {
 
         if detail.is_page() {
             document.paragraphs(words::warnings(sweep));
-            document.figure("Accuracy against cost", &chart::accuracy_by_cost(sweep).to_svg(false).unwrap_or_default());
+            document.figure("Accuracy against cost", &chart::accuracy_by_cost(sweep).to_html());
         }
         for advice in &sweep.advice {
             if limits.votes > 0 {

@@ -102,7 +102,7 @@ impl AnalyzeReport {
             title.to_owned()
         };
 
-        let picture = BarChart::new(title, ChartAxis::time(""), bars).to_svg(false).unwrap_or_default();
+        let picture = BarChart::new(title, ChartAxis::time(""), bars).into_html();
         let mut page = Document::titled("Recorded runs");
         page.append(self.document(Detail::PAGE, terms));
         page.illustrated(&[(heading, picture)])

@@ -22,7 +22,7 @@ pub(crate) fn waterfall(
     (first_name, first_seconds): (&str, f64),
     (last_name, last_seconds): (&str, f64),
     parts: &[WaterfallPart],
-) -> String {
+) -> BarChart {
     let mut bars = vec![ValueBar::exact(first_name.to_owned(), TOTAL_CLASS.to_owned(), first_seconds)];
     let mut level = first_seconds;
     for WaterfallPart { name, colour, change } in parts {
@@ -33,7 +33,7 @@ pub(crate) fn waterfall(
     }
     bars.push(ValueBar::exact(last_name.to_owned(), TOTAL_CLASS.to_owned(), last_seconds));
 
-    BarChart::new("Where the difference comes from", ChartAxis::time(""), bars).to_svg(false).unwrap_or_default()
+    BarChart::new("Where the difference comes from", ChartAxis::time(""), bars)
 }
 
 #[cfg(test)]
@@ -45,7 +45,7 @@ mod tests {
     fn each_waterfall_bar_starts_where_the_previous_one_ends() {
         let part = |name: &str, change| WaterfallPart { name: name.to_owned(), colour: 0, change };
         let parts = [part("work <&>", -60.0), part("waiting", 30.0)];
-        let svg = waterfall(("a", 120.0), ("b", 90.0), &parts);
+        let svg = waterfall(("a", 120.0), ("b", 90.0), &parts).to_svg(false).expect("a chart");
         assert_well_formed(&svg);
         // The 440 pixels from x = 72.8 are 120 s, so the first part leads from 120 s to 60 s, and the second to 90 s.
         assert!(svg.contains("M512.8 81.0H292.8v16") && svg.contains("M292.8 107.0H402.8v16"), "{svg}");

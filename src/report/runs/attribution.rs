@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use crate::engine::OrderBy;
 use crate::experiment::attribution::{Contribution, TIME_USES, TimeAttribution};
 use crate::problem::plural;
+use crate::report::render::chart::bars::BarChart;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::render::waterfall::{WaterfallPart, waterfall};
@@ -186,6 +187,11 @@ fn time_row(name: String, contribution: &Contribution) -> Vec<Cell> {
 
 /// Draws a waterfall from the first makespan to the second as an SVG, with a bar for each use of time that differs.
 pub fn picture(answer: &TimeAttribution) -> String {
+    chart(answer).to_svg(false).unwrap_or_default()
+}
+
+/// Builds the chart of [`picture`].
+pub(crate) fn chart(answer: &TimeAttribution) -> BarChart {
     let mut parts = Vec::new();
     for (index, contribution) in answer.uses.iter().enumerate() {
         let change = contribution.difference.estimate;

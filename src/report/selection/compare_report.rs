@@ -231,7 +231,7 @@ impl Report for CompareReport {
                 .iter()
                 .filter_map(|comparison| compare::differences_in_terms(comparison, answer.advised(), terms))
                 .collect();
-            document.figure("Teams", &answer.figure().unwrap_or_default()).figure("Differences", &differences);
+            document.figure("Teams", &answer.page_chart().unwrap_or_default()).figure("Differences", &differences);
             if !terms.is_workflow {
                 document.figure("Details", &sweep_page::pictures(&self.rows));
             }

@@ -4,7 +4,7 @@
 use crate::engine::OrderBy;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
 use crate::report::render::chart::axis::ChartAxis;
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::for_architectures;
 use crate::report::render::number;
 use crate::report::wording::terms::{Terms, time_name};
@@ -17,15 +17,11 @@ pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
         answer.advised().map(|(_, team)| team),
         Terms { is_workflow: false, is_pool: false, time: answer.time() },
     )
+    .to_svg(true)
 }
 
 /// Draws the chart in the vocabulary of `terms`, and highlights the `advised` team.
-pub(super) fn draw(
-    scenario: &str,
-    answer: &OptimalResult,
-    advised: Option<&CandidateTeam>,
-    terms: Terms,
-) -> Option<String> {
+pub(super) fn draw(scenario: &str, answer: &OptimalResult, advised: Option<&CandidateTeam>, terms: Terms) -> Figure {
     let (cost_title, format_cost): (_, fn(f64) -> String) =
         if answer.has_prices { ("cost of a run", number::money) } else { ("tokens of a run", number::tokens) };
     let mut lines = series_by_architecture(answer, advised, terms, format_cost);
@@ -40,7 +36,7 @@ pub(super) fn draw(
         lines,
         ..FigurePanel::default()
     };
-    panel.alone().to_svg(true)
+    panel.alone()
 }
 
 /// Returns a series of marks for each architecture. Teams that complete too rarely or repeat another team's runs are

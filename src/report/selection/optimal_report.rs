@@ -164,7 +164,8 @@ impl Report for OptimalReport {
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {
-            document.figure("Time and cost of every team", &self.chart().unwrap_or_default()).heading("Figures");
+            let front = front_picture::draw(&self.scenario, &self.result, self.team(), self.terms);
+            document.figure("Time and cost of every team", &front.to_html()).heading("Figures");
         }
         document.paragraphs(&self.setting.description);
         document.paragraphs(self.fixed.iter().map(|fixed| format!("The {fixed}."))).end_section();
@@ -224,7 +225,7 @@ impl Advice for OptimalReport {
     }
 
     fn chart(&self) -> Option<String> {
-        front_picture::draw(&self.scenario, &self.result, self.team(), self.terms)
+        front_picture::draw(&self.scenario, &self.result, self.team(), self.terms).to_svg(true)
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {

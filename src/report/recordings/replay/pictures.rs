@@ -65,7 +65,7 @@ fn bars(title: &str, axis: ChartAxis, mut parts: Vec<(&str, &str, f64)>) -> Stri
         let text = Some(format!("{} ({})", axis.label(value), number::percent(value / total)));
         bars.push(ValueBar { text, ..ValueBar::exact(label.to_owned(), class.to_owned(), value) });
     }
-    BarChart::new(title, axis, bars).to_svg(false).unwrap_or_default()
+    BarChart::new(title, axis, bars).into_html()
 }
 
 fn rectangle(from: f64, to: f64, y: f64, height: f64) -> String {

@@ -3,6 +3,7 @@
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis, MOST_STEPS};
 use crate::report::render::chart::style::{STYLE, colour_class};
 use crate::report::render::chart::svg::{Svg, cut, shortened_apart, width};
+use crate::report::render::html;
 use crate::scaling::Interval;
 
 const PLOT_WIDTH: f64 = 440.0;
@@ -79,6 +80,14 @@ impl BarChart {
     /// Creates a wide chart without a subtitle.
     pub(crate) fn new(title: impl Into<String>, axis: ChartAxis, bars: Vec<ValueBar>) -> BarChart {
         BarChart { title: title.into(), subtitle: String::new(), axis, bars, is_narrow: false }
+    }
+
+    /// Draws the chart for wide and for narrow screens. A page shows the version that fits.
+    pub(crate) fn into_html(mut self) -> String {
+        let is_file = false;
+        let Some(wide) = self.to_svg(is_file) else { return String::new() };
+        self.is_narrow = true;
+        html::by_width(&wide, &self.to_svg(is_file).unwrap_or_default())
     }
 
     /// Draws the chart. If `is_file`, the picture carries its own style sheet. Returns `None` if there are no bars.
