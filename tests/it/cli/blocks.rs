@@ -19,8 +19,8 @@ team: { profile: { latency: 'exponential(mean=10s)' } }
 sweep: { architecture: [self_claim, merge_queue], agents: 1..2 }
 diagnosis: { runs: 0 }
 ";
-/// The smallest block has 512 runs, which is one point here.
-const BLOCKS_OF_ONE_POINT: &str = "--reps 512 --save-every 0.000001s";
+/// The smallest block has 512 runs for each thread, which is one point here.
+const BLOCKS_OF_ONE_POINT: &str = "--reps 512 --save-every 0.000001s --threads 1";
 const ONE_BLOCK: &str = "--reps 512 --save-every 1h";
 
 fn sweep(options: &str) -> (TempDir, String) {

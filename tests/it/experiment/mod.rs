@@ -19,6 +19,7 @@ mod pilots;
 mod recorded_sizes;
 mod remedies;
 mod requests;
+mod reruns;
 mod response_time;
 mod retries;
 mod sensitivity_and_crossover;

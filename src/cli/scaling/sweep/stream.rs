@@ -21,8 +21,8 @@ const BLOCK_SHARE_OF_INTERVAL: f64 = 0.5;
 const WARM_UP_SECONDS: f64 = 0.01;
 /// The runs per second that are assumed until then.
 const ASSUMED_RATE: f64 = 1e4;
-/// The smallest budget of runs for a block.
-const MIN_BLOCK_RUNS: f64 = 512.0;
+/// The smallest budget of runs for a block, for each thread.
+const MIN_BLOCK_RUNS_PER_THREAD: f64 = 512.0;
 /// The seconds between two saves that are assumed if `--save-every` is not a valid duration.
 const FALLBACK_INTERVAL_SECONDS: f64 = 1.0;
 /// A lower bound on the elapsed seconds, which prevents a division by zero.
@@ -117,5 +117,6 @@ impl PlannedSweep<'_> {
 /// saves.
 fn block_budget(runs_done: u64, seconds: f64, interval: f64) -> u64 {
     let rate = if seconds > WARM_UP_SECONDS { runs_done as f64 / seconds } else { ASSUMED_RATE };
-    (rate * interval * BLOCK_SHARE_OF_INTERVAL).max(MIN_BLOCK_RUNS) as u64
+    let min_runs = MIN_BLOCK_RUNS_PER_THREAD * rayon::current_num_threads() as f64;
+    (rate * interval * BLOCK_SHARE_OF_INTERVAL).max(min_runs) as u64
 }

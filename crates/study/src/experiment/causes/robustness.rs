@@ -10,6 +10,7 @@ use crate::engine::{OrderBy, Samplers};
 use crate::experiment::advice::{AdviceGoal, Candidate, TeamChoice, choose};
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
+use crate::experiment::replication::runner;
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
 use crate::scenario::{Assumption, Node, assumptions};
@@ -320,8 +321,10 @@ impl RobustnessStudy<'_> {
         }
 
         let setting = (assumption.path.as_str(), &value);
-        let mut entries = vec![self.run_team(0, setting, runs)?];
-        entries.extend((1..self.teams.len()).filter_map(|team| self.run_team(team, setting, runs)));
+        let teams: Vec<usize> = (0..self.teams.len()).collect();
+        let mut screened = runner::map_in_pool(&teams, |&team| self.run_team(team, setting, runs)).into_iter();
+        let mut entries = vec![screened.next()??];
+        entries.extend(screened.flatten());
 
         let (choice, estimated_loss) = match Self::judge(&entries) {
             Some((choice, loss)) => (Some(choice), loss.estimate),

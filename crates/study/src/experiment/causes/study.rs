@@ -12,6 +12,7 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{MOST_RUNS, PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
 use crate::experiment::causes::{remedies, work};
+use crate::experiment::replication::runner;
 use crate::experiment::requests::RequestPoint;
 use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE};
 use crate::workload::Measure;
@@ -368,8 +369,9 @@ impl<'a> CauseStudy<'a> {
     fn ranked_suspects(&self, goal: RemedyGoal) -> Vec<Suspect<'_>> {
         let time_all_on = mean_time(&self.unchanged_runs[..self.runs as usize]);
         let time_all_off = mean_time(&self.screen(&without(&self.team, &self.causes)));
-        let mut suspects: Vec<Suspect<'_>> =
-            (0..self.causes.len()).map(|index| self.screen_cause(index, goal, time_all_on, time_all_off)).collect();
+        let indices: Vec<usize> = (0..self.causes.len()).collect();
+        let mut suspects =
+            runner::map_in_pool(&indices, |&index| self.screen_cause(index, goal, time_all_on, time_all_off));
         rank(&mut suspects, goal);
 
         let also_confirmed = further_suspects_to_confirm(&suspects, goal);

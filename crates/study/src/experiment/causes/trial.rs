@@ -27,8 +27,6 @@ const MAX_CALLS_PER_TASK: u64 = 100;
 const EVENTS_PER_ATTEMPT: u32 = 3;
 /// A row is repeated with at most this many runs. More would not change a figure that a report shows.
 pub(super) const MOST_RUNS: u64 = 10_000;
-/// Many runs of a variant are divided among the threads in blocks of this size.
-const RUNS_PER_BLOCK: u64 = 16;
 
 /// A scenario with its rules in editable form.
 #[derive(Clone)]
@@ -266,22 +264,20 @@ impl Trial {
         self.measure(replications, samplers, |run| self.summarize_run(run, has_prices))
     }
 
-    /// Returns the first `count` runs. It takes them from the `known` first runs, and simulates the rest in parallel.
+    /// Returns the first `count` runs. It takes them from the `known` first runs, and simulates the rest.
     pub(super) fn first_runs(&self, count: u64, known: &[TrialRun]) -> Vec<TrialRun> {
         let mut runs: Vec<TrialRun> = known.iter().copied().take(count as usize).collect();
-        let starts: Vec<u64> = (runs.len() as u64..count).step_by(RUNS_PER_BLOCK as usize).collect();
-        let blocks =
-            runner::map(&starts, |&start| self.run(start..count.min(start + RUNS_PER_BLOCK), &Samplers::default()));
-        runs.extend(blocks.concat());
+        let known_count = runs.len() as u64;
+        runs.extend(self.run(known_count..count, &Samplers::default()));
         runs
     }
 
-    /// Simulates some replications, and applies `read` to the metrics of each.
-    pub(crate) fn measure<T>(
+    /// Simulates some replications on all threads, and applies `read` to the metrics of each.
+    pub(crate) fn measure<T: Send>(
         &self,
-        mut replications: Range<u64>,
+        replications: Range<u64>,
         samplers: &Samplers,
-        read: impl Fn(&Metrics) -> T,
+        read: impl Fn(&Metrics) -> T + Sync,
     ) -> Vec<T> {
         let edited_pool;
         let mut spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
@@ -292,12 +288,16 @@ impl Trial {
             spec.team = &edited_pool;
         }
 
-        let never_stop = || false;
-        let mut runs = Vec::new();
-        measure_each_run(&spec, &mut replications, samplers, &never_stop, &mut |_| {}, &mut |_, run, _| {
-            runs.push(read(run));
+        let shares = runner::share_among_threads(&spec, replications);
+        let runs_of_shares = runner::map_in_pool(&shares, |share| {
+            let never_stop = || false;
+            let mut runs = Vec::new();
+            measure_each_run(&spec, &mut share.clone(), samplers, &never_stop, &mut |_| {}, &mut |_, run, _| {
+                runs.push(read(run));
+            });
+            runs
         });
-        runs
+        runs_of_shares.into_iter().flatten().collect()
     }
 
     /// Returns the time by which runs are compared: the 95th percentile of the times of requests, the response time of

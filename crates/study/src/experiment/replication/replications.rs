@@ -102,6 +102,16 @@ impl Replications {
         sample
     }
 
+    /// Returns what [`Replications::run_piece`] would, from finished `runs` of a scenario without requests.
+    pub(crate) fn from_runs(spec: &Spec<'_>, runs: &[Metrics], works: Vec<WorkBounds>, digest: Digest) -> Replications {
+        let mut sample = Replications { works, ..Replications::empty(spec, runs.len(), digest) };
+        for run in runs {
+            sample.add(run);
+        }
+        sample.agents = spec.rules.pool().map_or(sample.agents, |pool| pool.slots);
+        sample
+    }
+
     /// Returns a sample without runs, with room for `expected_runs` endings.
     fn empty(spec: &Spec<'_>, expected_runs: usize, digest: Digest) -> Replications {
         let mut incidents = IncidentSums::default();

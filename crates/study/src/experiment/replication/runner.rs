@@ -8,12 +8,16 @@ use std::ops::Range;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
+use crate::experiment::replication::identical_runs::has_identical_runs;
 pub(crate) use crate::experiment::replication::replications::PIECE;
 use crate::record::Metrics;
 use crate::simulation::{Scenario, simulate};
+use crate::spec::Spec;
 
 /// The number of replications in each piece of [`more`].
 const SMALL_PIECE: u64 = 64;
+/// Fewer events are not worth waking a thread and compiling a simulator for it.
+const MIN_EVENTS_PER_THREAD: u64 = 1_000;
 
 /// Runs `replications` of every scenario; `done` receives the number of runs of each finished piece.
 pub fn run(scenarios: &[&Scenario], replications: u64, done: &(dyn Fn(u64) + Sync)) -> Vec<Replications> {
@@ -87,6 +91,36 @@ pub(crate) fn map<T: Sync, R: Send>(items: &[T], make: impl Fn(&T) -> R + Sync) 
     }
     #[cfg(not(feature = "parallel"))]
     items.iter().map(make).collect()
+}
+
+/// Like [`map`] for a few long tasks, but uses other threads only if the caller is in a pool. Small jobs come this way
+/// too, and must not start rayon's global pool, which does not survive a fork.
+pub(crate) fn map_in_pool<T: Sync, R: Send>(items: &[T], make: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    #[cfg(feature = "parallel")]
+    if items.len() > 1 && threads_of_pool() > 1 {
+        use rayon::iter::{IndexedParallelIterator, IntoParallelRefIterator, ParallelIterator};
+        return items.par_iter().with_max_len(1).map(&make).collect();
+    }
+    items.iter().map(make).collect()
+}
+
+/// Divides replications into at most one range for each thread of the caller's pool. The ranges depend on the number of
+/// threads, so the caller must join single runs, never sums.
+pub(crate) fn share_among_threads(spec: &Spec<'_>, replications: Range<u64>) -> Vec<Range<u64>> {
+    let runs = replications.end.saturating_sub(replications.start);
+    let fewest_events = runs * (spec.graph.len() + spec.team.len()) as u64;
+    let shares = (fewest_events / MIN_EVENTS_PER_THREAD).min(threads_of_pool() as u64);
+    let runs_per_share = if shares < 2 || has_identical_runs(spec) { runs } else { runs.div_ceil(shares) };
+    split_into_pieces(replications, runs_per_share.max(1)).collect()
+}
+
+/// Returns the number of threads in the caller's pool, or 1 outside a pool.
+fn threads_of_pool() -> usize {
+    #[cfg(feature = "parallel")]
+    if rayon::current_thread_index().is_some() {
+        return rayon::current_num_threads();
+    }
+    1
 }
 
 /// Maps mutable items in order, on all threads.

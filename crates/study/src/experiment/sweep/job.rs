@@ -9,21 +9,29 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::experiment::advice::RuleMetrics;
 use crate::experiment::batches::BatchSums;
+use crate::experiment::replication::measure_each_run;
 use crate::experiment::replication::runner::{self, PIECE};
+use crate::experiment::requests::RequestSample;
 use crate::experiment::result::PointResult;
 use crate::experiment::sweep::accumulator::PointAccumulator;
+use crate::experiment::work_bounds::WorkBounds;
 use crate::record::Metrics;
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 
 /// The number of runs whose full figures are held in memory at once, per four threads.
 const ROUND: u64 = 1 << 18;
 /// The number of pieces of one job that a round has for each thread. Short rounds let a long job reuse the memory of
 /// its earlier pieces, but the threads wait for each other at the end of every round.
 const PIECES_PER_THREAD: u64 = 16;
+/// With fewer pieces for each thread, the slowest piece would leave the other threads idle, so they share each piece.
+const ENOUGH_PIECES_PER_THREAD: usize = 8;
+/// A piece reports its finished runs whenever they have made this many calls, which take about 10 ms.
+const CALLS_PER_REPORT: u64 = 20_000;
 
 /// Control of a running sweep.
 pub struct Control<'a> {
-    /// Receives the number of runs of every finished piece.
+    /// Whenever some runs have finished, receives their number.
     pub done: &'a (dyn Fn(u64) + Sync),
     /// Returns true to stop; points in flight are then dropped.
     pub stop: &'a (dyn Fn() -> bool + Sync),
@@ -82,7 +90,9 @@ pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &Cont
             return true;
         }
 
-        let samples = runner::map(&pieces, |piece| run_piece(&jobs.get(piece.job)?.scenario, piece, samplers, control));
+        let are_few = pieces.len() < ENOUGH_PIECES_PER_THREAD * runner::threads();
+        let run_one = if are_few { run_piece_on_all_threads } else { run_piece };
+        let samples = runner::map(&pieces, |piece| run_one(&jobs.get(piece.job)?.scenario, piece, samplers, control));
         let Some(samples) = samples.into_iter().collect::<Option<Vec<_>>>() else { return false };
         add_to_jobs(jobs, &pieces, samples);
     }
@@ -100,7 +110,9 @@ fn run_piece(
     }
 
     let mut runs = Vec::new();
+    let mut unreported = UnreportedRuns::default();
     let keep = &mut |metrics: &Metrics| {
+        unreported.add(metrics, control);
         if control.keep_runs {
             runs.push(*metrics);
         }
@@ -111,8 +123,87 @@ fn run_piece(
         return None;
     }
 
-    (control.done)(piece.replications.end - piece.replications.start);
+    unreported.report(control);
     Some(FinishedPiece { sample, runs })
+}
+
+/// Gives the same result as `run_piece`, because the runs are summed in order once all have finished.
+fn run_piece_on_all_threads(
+    scenario: &Scenario,
+    piece: &JobPiece,
+    samplers: &Samplers,
+    control: &Control<'_>,
+) -> Option<FinishedPiece> {
+    let spec = Spec::of(scenario);
+    let shares = runner::share_among_threads(&spec, piece.replications.clone());
+    // The times of single requests are not among the metrics of a run.
+    if shares.len() < 2 || RequestSample::new(&spec).has_requests() {
+        return run_piece(scenario, piece, samplers, control);
+    }
+
+    let mut runs = Vec::new();
+    let mut works = Vec::new();
+    for (more_runs, more_works) in
+        runner::map_in_pool(&shares, |share| run_share(&spec, share.clone(), samplers, control))
+    {
+        runs.extend(more_runs);
+        works.extend(more_works);
+    }
+    if (control.stop)() {
+        return None;
+    }
+
+    let sample = Replications::from_runs(&spec, &runs, works, piece.digest);
+    Some(FinishedPiece { sample, runs: if control.keep_runs { runs } else { Vec::new() } })
+}
+
+/// Simulates one thread's share of a piece. Returns each run, and the bounds on its work if that is random.
+fn run_share(
+    spec: &Spec<'_>,
+    replications: Range<u64>,
+    samplers: &Samplers,
+    control: &Control<'_>,
+) -> (Vec<Metrics>, Vec<WorkBounds>) {
+    let mut runs = Vec::new();
+    let mut works = Vec::new();
+    let mut unreported = UnreportedRuns::default();
+    measure_each_run(
+        spec,
+        &mut replications.take_while(|_| !(control.stop)()),
+        samplers,
+        control.stop,
+        &mut |graph| works.push(WorkBounds::measure(spec, graph)),
+        &mut |_, metrics, _| {
+            unreported.add(metrics, control);
+            runs.push(*metrics);
+        },
+    );
+    unreported.report(control);
+    (runs, works)
+}
+
+/// Finished runs that `Control::done` has not received yet. Reporting each short run would slow the threads down.
+#[derive(Default)]
+struct UnreportedRuns {
+    runs: u64,
+    calls: u64,
+}
+
+impl UnreportedRuns {
+    fn add(&mut self, run: &Metrics, control: &Control<'_>) {
+        self.runs += 1;
+        self.calls += u64::from(run.llm_calls);
+        if self.calls >= CALLS_PER_REPORT {
+            self.report(control);
+        }
+    }
+
+    fn report(&mut self, control: &Control<'_>) {
+        let runs = std::mem::take(self).runs;
+        if runs > 0 {
+            (control.done)(runs);
+        }
+    }
 }
 
 /// Adds the result of each piece to its job. The jobs are updated in parallel, each in order of replication.
