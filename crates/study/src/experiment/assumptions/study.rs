@@ -55,7 +55,7 @@ impl StudiedTeams {
             }
 
             let budget = self.budget(defaults.len(), is_rival);
-            let mut study = match TeamStudy::new(&self.file, &point, trial, &samplers, budget) {
+            let mut study = match TeamStudy::new(&self.file, &point, trial, &samplers, budget, self.finished_runs) {
                 Some(study) => study,
                 None if index == 0 => return None,
                 None => continue,
@@ -143,15 +143,18 @@ impl Sampled {
     }
 }
 
+fn vary(outcomes: &[TrialRun]) -> bool {
+    outcomes.iter().any(|run| *run != outcomes[0])
+}
+
 /// Returns the checkpoints for a team with these `outcomes`, limited to `max_runs`. A noisier team needs more runs, so
 /// its comparison skips the first checkpoints.
 fn choose_checkpoints(outcomes: &[TrialRun], max_runs: u64) -> Vec<u64> {
     let first_run = &outcomes[0];
     let only_some_complete = outcomes.iter().any(|run| run.is_complete != first_run.is_complete);
-    let runs_vary = outcomes.iter().any(|run| run != first_run);
     let checkpoints = if only_some_complete {
         &CHECKPOINTS[2..]
-    } else if runs_vary {
+    } else if vary(outcomes) {
         &CHECKPOINTS[1..]
     } else {
         &CHECKPOINTS[..]
@@ -175,13 +178,14 @@ struct TeamStudy<'a> {
 
 impl<'a> TeamStudy<'a> {
     /// Makes the first runs of the unchanged team, and plans the checkpoints. Returns `None` if the budget does not
-    /// allow `MIN_RUNS` runs of each changed scenario.
+    /// allow `MIN_RUNS` runs of each changed scenario. The first `finished_runs` are known to finish.
     fn new(
         file: &'a ScenarioFile,
         point: &'a [(&'a str, &'a Node)],
         trial: Trial,
         samplers: &'a Samplers,
         budget: Budget,
+        finished_runs: u64,
     ) -> Option<TeamStudy<'a>> {
         // A rough estimate of the events rules out a very large job without simulating it even once.
         let estimated_events = (trial.scenario.graph.len() + trial.scenario.team.len()) as u64;
@@ -198,7 +202,12 @@ impl<'a> TeamStudy<'a> {
             return None;
         }
 
-        unchanged.extend_to(NOISE_PROBE_RUNS.min(max_runs), samplers);
+        // The probe asks whether runs vary and whether some fail. It ends early if both answers are known.
+        let probe_runs = NOISE_PROBE_RUNS.min(max_runs);
+        unchanged.extend_to(CHECKPOINTS[1].min(probe_runs), samplers);
+        if finished_runs < probe_runs || !vary(&unchanged.outcomes) {
+            unchanged.extend_to(probe_runs, samplers);
+        }
         let checkpoints = choose_checkpoints(&unchanged.outcomes, max_runs);
         Some(TeamStudy { file, point, unchanged, checkpoints, samplers })
     }

@@ -29,6 +29,8 @@ pub struct StudiedTeams {
     curve_settings: Vec<Vec<String>>,
     /// The number of runs behind the answer. The study of a large job may add only a fraction of this number.
     pub(super) runs: u64,
+    /// The first replications of every team are known to finish, up to this number.
+    pub(super) finished_runs: u64,
 }
 
 /// What a sweep compares.
@@ -66,6 +68,7 @@ impl StudiedTeams {
             contest: Contest::Other,
             curve_settings: Vec::new(),
             runs,
+            finished_runs: 0,
         }
     }
 
@@ -137,6 +140,9 @@ impl StudiedTeams {
         let (chosen, rivals) = select_rows(result, &advised);
         let mut teams = StudiedTeams::new(file, Vec::new(), summary.runs);
         teams.contest = Contest::of_sweep(result);
+        if summary.completed == summary.runs {
+            teams.finished_runs = result.rows.iter().map(|row| row.runs as u64).min().unwrap_or(0);
+        }
         for &row in chosen.iter().chain(&rivals) {
             let Some(point) = settings_of(file, &result.axes, &result.rows[row].axes) else { continue };
             let list = if chosen.contains(&row) { &mut teams.points } else { &mut teams.rivals };

@@ -10,6 +10,7 @@ use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::{RemedyGoal, Trial};
 use crate::scenario::{Node, TEAM_SIZE, is_within};
 use crate::team::{Allowed, Consistency, CountedUse, Latency, MERGE_QUEUE, Renewal};
+use crate::workload::Task;
 
 /// When two causes are remedied together, at most this many candidates against each are combined.
 const MAX_JOINED: usize = 4;
@@ -51,11 +52,36 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
         return Vec::new();
     }
 
+    // A consistency policy acts only on shared files, not on the conflicts that `conflict_probability` draws.
+    if cause.kind.key == "conflicts" && never_shares_a_file(team) {
+        return Vec::new();
+    }
+
     let mut candidates = usual_candidates(cause, team, goal);
     if TEACHING_PROTOCOLS.iter().any(|protocol| protocol.name == team.scenario.architecture_name) {
         candidates.retain(|candidate| !matches!(candidate.split_once('='), Some(("architecture", _))));
     }
     candidates
+}
+
+/// Returns true if no two agents ever use the same file, and the present policy costs nothing. When in doubt, it
+/// returns false.
+fn never_shares_a_file(team: &Trial) -> bool {
+    let scenario = &team.scenario;
+    let tasks = scenario.graph.tasks();
+    let are_files_known = scenario.graphs.is_none()
+        && team.rules.agent_model.tool_loops().is_none()
+        && scenario.team.iter().all(|agent| agent.profile.learned.is_none())
+        && !tasks.iter().any(Task::unfolds);
+    if !are_files_known || !team.has_exclusive_tasks() || scenario.consistency != Consistency::LastWriterWins {
+        return false;
+    }
+
+    let mut users = vec![0_usize; scenario.graph.artifacts().len()];
+    for file in tasks.iter().flat_map(|task| task.reads.iter().chain(&task.writes)) {
+        users[file.index()] += 1;
+    }
+    users.iter().all(|&count| count <= 1)
 }
 
 /// Returns true if optimistic control checks a file that a task only reads and another writes. Locks would not.

@@ -265,9 +265,14 @@ impl RobustnessStudy<'_> {
     fn confirm(&self, mut change: Change<'_>, screening_runs: u64) -> Confirmation {
         let new_replications = screening_runs..(CONFIRMING_FACTOR + 1) * screening_runs;
         if !change.is_overloaded {
-            for entry in &mut change.entries {
-                entry.runs = self.measure(&entry.trial, new_replications.clone());
+            // Far slower rivals matter only as replacements, so they run only if the advised team may need one.
+            let (far_slower, close): (Vec<usize>, Vec<usize>) =
+                (0..change.entries.len()).partition(|&index| change.is_far_slower(index));
+            self.run_again(&mut change, &close, &new_replications);
+            if change.holds_against(&close) {
+                return Confirmation::Holds;
             }
+            self.run_again(&mut change, &far_slower, &new_replications);
         }
 
         if change.defeats_all() {
@@ -290,6 +295,15 @@ impl RobustnessStudy<'_> {
             Confirmation::Loses(Box::new(if overloads_advised { weak_point.with_overload() } else { weak_point }))
         } else {
             Confirmation::Unsettled
+        }
+    }
+
+    /// Replaces the runs of the entries at some `indices`.
+    fn run_again(&self, change: &mut Change<'_>, indices: &[usize], replications: &Range<u64>) {
+        let entries = &change.entries;
+        let new_runs = runner::map_in_pool(indices, |&index| self.measure(&entries[index].trial, replications.clone()));
+        for (&index, runs) in indices.iter().zip(new_runs) {
+            change.entries[index].runs = runs;
         }
     }
 
@@ -379,6 +393,18 @@ impl Change<'_> {
     /// Returns true if no team could be advised.
     fn defeats_all(&self) -> bool {
         self.is_overloaded || !self.entries.iter().any(|entry| candidate(entry).is_eligible)
+    }
+
+    /// Returns true if the entry at `index` takes at least `CLEAR_LOSS` longer than the advised team, beyond chance.
+    fn is_far_slower(&self, index: usize) -> bool {
+        loss(&self.entries[index].runs, &self.entries[0].runs).is_some_and(|loss| loss.low() >= CLEAR_LOSS)
+    }
+
+    /// Returns true if the advised team is reliable, and the runs rule out that it loses to the entries at `indices`.
+    fn holds_against(&self, indices: &[usize]) -> bool {
+        let advised = &self.entries[0];
+        let mut losses = indices.iter().filter_map(|&index| loss(&advised.runs, &self.entries[index].runs));
+        candidate(advised).is_eligible && losses.all(|loss| loss.estimate < CLEAR_LOSS && loss.high() < LARGE_LOSS)
     }
 
     /// Returns true if the runs allow the advised team to be this much slower than a rival.

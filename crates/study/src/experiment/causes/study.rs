@@ -14,7 +14,7 @@ use crate::experiment::causes::trial::{MOST_RUNS, PairedEffect, RemedyGoal, Tria
 use crate::experiment::causes::{remedies, work};
 use crate::experiment::replication::runner;
 use crate::experiment::requests::RequestPoint;
-use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE};
+use crate::scenario::{NamedStep, Node, NodeKind, ResolvedWorkflow, TEAM_SIZE, is_within};
 use crate::workload::Measure;
 
 /// Reported effects are measured on this many times the screening runs.
@@ -458,6 +458,14 @@ impl<'a> CauseStudy<'a> {
         }
 
         let trial = self.subject.with(&variant.point())?;
+        // A candidate may restate a setting, or sort tasks that are already in order. Architectures and the graphs of
+        // later runs cannot be compared.
+        let is_comparable = trial.scenario.graphs.is_none()
+            && variant.settings.iter().all(|(path, _)| !is_within(path, "architecture"));
+        if is_comparable && trial.has_settings_of(&self.team) {
+            return None;
+        }
+
         let effect = PairedEffect::between(&self.unchanged_runs, &self.screen(&trial));
         let set = variant.settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
         let is_promising = effect.on(goal).estimate > TOLERANCE && is_harmless(&effect, goal);
