@@ -1,6 +1,7 @@
 //! The further runs that explain a sweep: how they are divided among threads, and what they are spent on.
 
 use crate::support::binary::sweep_json;
+use crate::support::json::{assert_near, column};
 
 const JOB: &str = "
 workload: { amdahl: { tasks: 100, parallel_fraction: 0.9 } }
@@ -16,5 +17,20 @@ fn slow_threads_that_share_a_point_change_no_result() {
             assert!(!one[key].is_null(), "{key}");
             assert_eq!(one[key], three[key], "{key}");
         }
+    }
+}
+
+#[test]
+fn slow_quoted_causes_get_the_runs_of_the_row_before_omitted_ones() {
+    // Dependencies and too few tasks rank above both of the causes that the screen quotes.
+    let sweep = sweep_json(JOB, "-n 1,8,512 -r 60");
+    let causes = sweep["laws"][0]["causes"].as_array().unwrap();
+    assert!(causes.iter().any(|cause| cause["cause"] == "too_few_tasks"), "{causes:?}");
+
+    for (key, flag) in [("errors", "--error-rate"), ("conflicts", "--conflict-probability")] {
+        let without = sweep_json(JOB, &format!("-n 512 -r 60 {flag} 0 --set diagnosis.runs=0"));
+        let saving = 1.0 - column(&without, "makespan_s.mean")[0] / column(&sweep, "makespan_s.mean")[2];
+        let cause = causes.iter().find(|cause| cause["cause"] == key).expect(key);
+        assert_near(&cause["time_saved"], saving, 1e-3);
     }
 }

@@ -3,7 +3,8 @@
 //! Each possible cause is switched off in turn and the same runs are repeated. A few screening runs rank the causes,
 //! and further runs confirm the largest. Remedies against those causes are then simulated in the same two stages.
 //!
-//! If the team is a row of a curve, the savings of its main causes are measured on the runs of that row.
+//! If the team is a row of a curve, the savings of its main causes are measured on the runs of that row, as far as a
+//! budget allows.
 
 use crate::engine::{OrderBy, Samplers};
 use crate::experiment::Variant;
@@ -253,19 +254,28 @@ impl<'a> CauseStudy<'a> {
     }
 
     /// Measures the causes that a report names on the first `row_runs` runs, which are those behind the team's time and
-    /// behind its speedup without a cause.
+    /// behind its speedup without a cause. If the budget is short, only the causes that a screen quotes get more runs,
+    /// and perhaps not all of the row's.
     fn measure_on_row(&self, suspects: &mut [Suspect<'_>], row_runs: u64) {
-        let is_named = |suspect: &Suspect<'_>| suspect.effect.improves(RemedyGoal::Time, NOTABLE);
         let has_curve = self.subject.runs >= ROWS_OF_A_CURVE * row_runs;
-        if row_runs < 2 || !has_curve || !suspects.iter().any(is_named) {
+        if row_runs < 2 || !has_curve {
             return;
         }
 
         let row_runs = row_runs.min(MOST_RUNS);
-        let unchanged_runs = self.team.first_runs(row_runs, &self.unchanged_runs);
+        let (quoted, omitted) = self.causes_for_row(suspects);
+        let all = [quoted.as_slice(), omitted.as_slice()].concat();
+        let chosen = if self.affordable_row_runs(suspects, &all) >= row_runs { all } else { quoted };
+        if chosen.is_empty() {
+            return;
+        }
+
+        let count = self.affordable_row_runs(suspects, &chosen).min(row_runs);
+        let unchanged_runs = self.team.first_runs(count, &self.unchanged_runs);
         let has_more_runs = unchanged_runs.len() >= self.unchanged_runs.len();
-        for suspect in suspects.iter_mut().filter(|suspect| is_named(suspect)).take(TOP_CAUSES) {
-            let runs = suspect.trial.first_runs(row_runs, &suspect.runs);
+        for index in chosen {
+            let suspect = &mut suspects[index];
+            let runs = suspect.trial.first_runs(count, &suspect.runs);
             let effect = PairedEffect::between(&unchanged_runs, &runs);
             // A row with few runs may be too noisy to show a cause that the diagnosis has found.
             if has_more_runs || effect.improves(RemedyGoal::Time, NOTABLE) {
@@ -274,6 +284,28 @@ impl<'a> CauseStudy<'a> {
             }
         }
         rank(suspects, RemedyGoal::Time);
+    }
+
+    /// Returns the indices of the suspects that a screen quotes, and of those that it omits because they repeat the
+    /// stated serial share.
+    fn causes_for_row(&self, suspects: &[Suspect<'_>]) -> (Vec<usize>, Vec<usize>) {
+        let named = (0..suspects.len()).filter(|&index| suspects[index].effect.improves(RemedyGoal::Time, NOTABLE));
+        let repeats_serial_share = self.subject.file.root().get("workload.amdahl").is_some()
+            && named.clone().any(|index| suspects[index].cause.kind.key == "dependencies");
+
+        let (omitted, mut quoted): (Vec<usize>, Vec<usize>) = named.partition(|&index| {
+            repeats_serial_share && matches!(suspects[index].cause.kind.key, "dependencies" | "too_few_tasks")
+        });
+        quoted.truncate(TOP_CAUSES);
+        (quoted, omitted)
+    }
+
+    /// Returns the number of runs up to which the unchanged team and the `chosen` suspects can be continued.
+    fn affordable_row_runs(&self, suspects: &[Suspect<'_>], chosen: &[usize]) -> u64 {
+        let events_of_suspects: u64 = chosen.iter().map(|&index| mean_effort(&suspects[index].runs)).sum();
+        let events = mean_effort(&self.unchanged_runs) + events_of_suspects;
+        let further_runs = self.subject.row_budget(&self.team) / events.max(1);
+        further_runs.saturating_add(self.unchanged_runs.len() as u64)
     }
 
     /// Records whether removing one cause lets all failed runs finish, or whether no cause makes any difference to
@@ -538,6 +570,11 @@ fn further_suspects_to_confirm(suspects: &[Suspect<'_>], goal: RemedyGoal) -> Ve
         }
     }
     indices
+}
+
+/// Returns the events and refused calls of a mean run.
+fn mean_effort(runs: &[TrialRun]) -> u64 {
+    runs.iter().map(|run| run.events + run.refusals).sum::<u64>() / runs.len().max(1) as u64
 }
 
 /// Orders suspects by their effect on completion if that is the goal, and then by their weight.

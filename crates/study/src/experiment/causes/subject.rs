@@ -25,6 +25,8 @@ const BASE_BUDGET_EVENTS: u64 = 600_000;
 const COMMAND_RUNS_PER_DIAGNOSIS_RUN: u64 = 32;
 /// A study of several teams may add one run for this many runs of the command.
 const COMMAND_RUNS_PER_SPARE_RUN: u64 = 16;
+/// The events that may be spent on repeating the runs of a row, even after a small sweep.
+const BASE_ROW_EVENTS: u64 = BASE_BUDGET_EVENTS / 2;
 
 /// To find the mean size of a random job, task graphs are drawn until they have about this many tasks in all.
 const DRAWN_TASKS: u64 = 20_000;
@@ -126,6 +128,15 @@ impl<'a> Subject<'a> {
     /// Returns the number of runs that a study of several teams may add to a sweep.
     pub(super) fn spare_runs(&self, events_per_run: u64) -> u64 {
         self.budget_in_runs(events_per_run, COMMAND_RUNS_PER_SPARE_RUN)
+    }
+
+    /// Returns the events that may be spent on repeating the runs of the team's row. After a large sweep, this is the
+    /// least that the sweep can have cost. A stated number of runs lifts the limit.
+    pub(super) fn row_budget(&self, team: &Trial) -> u64 {
+        if self.stated_runs().is_some() {
+            return u64::MAX;
+        }
+        BASE_ROW_EVENTS.max(self.runs * team.scenario.graph.len() as u64)
     }
 
     /// Returns the runs that fit into the base budget or into a share of the command's runs, whichever are more.
