@@ -1,7 +1,7 @@
 //! The further runs that explain a sweep: how they are divided among threads, and what they are spent on.
 
-use crate::support::binary::sweep_json;
-use crate::support::json::{assert_near, column};
+use crate::support::binary::{brooks, sweep_json};
+use crate::support::json::{assert_near, column, number};
 
 const JOB: &str = "
 workload: { amdahl: { tasks: 100, parallel_fraction: 0.9 } }
@@ -33,4 +33,17 @@ fn slow_quoted_causes_get_the_runs_of_the_row_before_omitted_ones() {
         let cause = causes.iter().find(|cause| cause["cause"] == key).expect(key);
         assert_near(&cause["time_saved"], saving, 1e-3);
     }
+}
+
+#[test]
+fn slow_stack_measures_both_sides_of_the_size_at_which_a_limit_binds() {
+    // 16 agents make 38 calls a minute, and 32 agents would make 77.
+    let job = "--tasks 300 --latency 25s --error-rate 0.05 --conflict-probability 0.02 --rate-limit 50";
+    let sweep = brooks(&format!("sweep {job} -r 5 --format json")).run().json();
+    let sizes = sweep["speedup_stacks"][0]["sizes"].as_array().unwrap();
+    assert!(sizes.len() < 7, "the budget should leave some sizes out");
+
+    let [free, bound] = [16, 32].map(|agents| sizes.iter().find(|size| size["agents"] == agents).expect("a stack"));
+    assert!(free["lost"]["rate_limit"].is_null(), "{free}");
+    assert!(number(&bound["lost"]["rate_limit"]) > 2.0, "{bound}");
 }

@@ -64,6 +64,8 @@ const NOTABLE_SHARE_OF_LARGEST_GAIN: f64 = 0.5;
 const MOST_JOB_DRAWS: u64 = SCREENING_RUNS;
 /// A fixed assignment gets a part only if it costs more than this share of the speedup.
 const NOTABLE_ASSIGNMENT_LOSS: f64 = NOTABLE_SHARE_OF_LOSSES;
+/// A shared limit binds once its part exceeds this share of the team's speedup.
+const BINDING_SHARE: f64 = 0.02;
 /// A smaller part of the gap is a rounding error.
 const NEGLIGIBLE_PART: f64 = 1e-6;
 /// Causes that can by themselves lift a team above a law. These are preferred as the explanation of a high speedup.
@@ -140,6 +142,11 @@ impl StackSize {
         notable.take(MAX_NAMED_LOSSES).collect()
     }
 
+    /// Returns true if a shared limit costs this team a noticeable share of its speedup.
+    fn is_bound_by(&self, limit: &Cause) -> bool {
+        self.lost.iter().any(|(cause, part)| cause == limit && *part > BINDING_SHARE * self.speedup)
+    }
+
     /// Returns the sum of the positive parts.
     fn all_losses(&self) -> f64 {
         self.lost.iter().map(|(_, part)| part.max(0.0)).sum()
@@ -171,37 +178,39 @@ pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
     let (size_count, runs) = budget.sizes_and_runs(chosen.len(), curve.len());
 
     let largest_size = study.measure(&mut largest_team, largest_point, &chosen, runs)?;
-    let mut sizes = measure_smaller_teams(&mut study, smaller_points, size_count, &chosen, runs);
-    sizes.push(largest_size);
-
-    Some(SpeedupStack { sizes, runs })
-}
-
-/// Measures evenly spaced teams among `points`, which are all points of a curve except the largest. `size_count` is the
-/// number of sizes to pick from the whole curve. The baseline has no gap, so it is included without being simulated.
-fn measure_smaller_teams(
-    study: &mut StackStudy,
-    points: &[StackPoint<'_>],
-    size_count: usize,
-    chosen: &[usize],
-    runs: u64,
-) -> Vec<StackSize> {
-    let curve_length = points.len() + 1;
     let mut sizes = Vec::new();
-    for (index, point) in points.iter().enumerate() {
-        let is_baseline = index == 0 && point.has_speedups_of_one();
-        if !is_baseline && !is_picked(index, size_count, curve_length) {
-            continue;
-        }
-        let Some(trial) = point.team.with(&[]) else { continue };
-        let mut team = study.variants_of(trial);
-        if is_baseline {
-            sizes.push(StackSize::new(team.agents(), point, Vec::new()));
-        } else if let Some(size) = study.measure(&mut team, point, chosen, runs) {
-            sizes.push(size);
+    for (index, point) in smaller_points.iter().enumerate() {
+        let size = if index == 0 && point.has_speedups_of_one() {
+            // The baseline has no gap, so it is not simulated.
+            point.team.with(&[]).map(|trial| StackSize::new(trial.scenario.team.len() as u32, point, Vec::new()))
+        } else if is_picked(index, size_count, curve.len()) {
+            study.measure_point(point, &chosen, runs)
+        } else {
+            None
+        };
+        sizes.push(size);
+    }
+    sizes.push(Some(largest_size));
+
+    // A limit costs nothing until it binds, so its part cannot be interpolated across that size.
+    let limits: Vec<Cause> =
+        chosen.iter().map(|&index| study.causes[index].clone()).filter(Cause::is_shared_limit).collect();
+    for limit in &limits {
+        while let Some(index) = next_size_near_onset(&sizes, limit) {
+            let Some(size) = study.measure_point(&curve[index], &chosen, runs) else { break };
+            sizes[index] = Some(size);
         }
     }
-    sizes
+
+    Some(SpeedupStack { sizes: sizes.into_iter().flatten().collect(), runs })
+}
+
+/// Returns the index of the next size to measure in a bisection for the first size at which `limit` binds. Returns
+/// `None` once that size and the one before it are measured, or if the limit never binds.
+fn next_size_near_onset(sizes: &[Option<StackSize>], limit: &Cause) -> Option<usize> {
+    let first_bound = sizes.iter().position(|size| size.as_ref().is_some_and(|size| size.is_bound_by(limit)))?;
+    let first_unknown = sizes[..first_bound].iter().rposition(Option::is_some).map_or(0, |last_free| last_free + 1);
+    (first_unknown < first_bound).then_some(first_unknown.midpoint(first_bound))
 }
 
 /// Returns true if `index` is among `count` evenly spaced indices out of `total`. For 3 of 6, these are 1, 3 and 5.
@@ -444,6 +453,12 @@ impl StackStudy {
         effects.retain(|(_, effect)| *effect > NO_EFFECT * all_off);
         effects.order_by(|(_, a), (_, b)| b.total_cmp(a));
         Some(effects.into_iter().map(|(index, _)| index).collect())
+    }
+
+    /// Like `measure`, for a team that has no runs yet.
+    fn measure_point(&mut self, point: &StackPoint<'_>, chosen: &[usize], runs: u64) -> Option<StackSize> {
+        let mut team = self.variants_of(point.team.with(&[])?);
+        self.measure(&mut team, point, chosen, runs)
     }
 
     /// Simulates every subset of the `chosen` causes for one team, and divides the team's gap to the law among them.
