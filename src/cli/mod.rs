@@ -21,6 +21,7 @@ mod teaching;
 mod terminal;
 mod threads;
 
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use clap::{ArgMatches, FromArgMatches};
@@ -83,8 +84,10 @@ fn execute() -> u8 {
             print_choices(&console, &matches);
             Ok(())
         }
-        Some(command) => threads::on_threads(threads::requested(&matches), || dispatch(&console, command, &matches))
-            .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches)),
+        Some(command) => {
+            threads::on_threads(threads::requested(&matches), || dispatch_with_status(&console, command, &matches))
+                .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches))
+        }
     };
 
     // Notes on a scenario would only distract from an error in it.
@@ -100,6 +103,16 @@ fn execute() -> u8 {
             exit_code::from_failure(&failure)
         }
     }
+}
+
+/// Runs a command, and shows on a terminal that it is working.
+fn dispatch_with_status(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
+    let may_prompt = matches!(command, AnyCommand::Lesson(_)) || arguments::all().any(|word| word == "--step");
+    if may_prompt || !console.progress || !std::io::stderr().is_terminal() {
+        return dispatch(console, command, matches);
+    }
+    let reads_stdin = arguments::all().any(|word| word == "-" || word.to_string_lossy().ends_with("=-"));
+    console.status_line.show_during(reads_stdin, || dispatch(console, command, matches))
 }
 
 /// Parses the arguments. `brooks list` and `brooks new` without an argument yield no command; the caller then prints

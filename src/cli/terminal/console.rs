@@ -24,6 +24,7 @@ use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
 use crate::cli::terminal::arguments;
 use crate::cli::terminal::note_log::NoteLog;
 use crate::cli::terminal::safe_output;
+use crate::cli::terminal::status_line::StatusLine;
 use crate::commands::{Answer, Studies};
 use crate::experiment::assumptions::Assumption;
 use crate::problem::{Note, Problem, Problems, is_obeyed, one_line};
@@ -139,6 +140,7 @@ pub(in crate::cli) struct Console {
     pub(in crate::cli) verbose: bool,
     /// True if progress bars may be shown.
     pub(in crate::cli) progress: bool,
+    pub(in crate::cli) status_line: StatusLine,
     /// First error of stdout; nothing is printed after it.
     stdout_error: Mutex<Option<Error>>,
     notes: NoteLog,
@@ -169,6 +171,7 @@ impl Console {
             quiet: global.quiet,
             verbose: global.verbose,
             progress: !global.no_progress && !global.quiet,
+            status_line: StatusLine::new(),
             stdout_error: Mutex::new(None),
             notes: NoteLog::default(),
             has_shown_reading: AtomicBool::new(false),
@@ -228,9 +231,13 @@ impl Console {
             return;
         }
 
-        let mut out = std::io::stdout().lock();
-        let written = out.write_all(text.as_bytes()).and_then(|()| out.write_all(end.as_bytes()));
-        *first_error = written.and_then(|()| out.flush()).err();
+        let written = self.status_line.suspend(|| {
+            let mut out = std::io::stdout().lock();
+            out.write_all(text.as_bytes())?;
+            out.write_all(end.as_bytes())?;
+            out.flush()
+        });
+        *first_error = written.err();
     }
 
     /// Returns the first error of stdout. A command that writes no files can stop there.
@@ -416,7 +423,7 @@ impl Console {
     pub(in crate::cli) fn status(&self, text: &str) {
         if !self.quiet {
             let text = folded(&safe_output::for_terminal(text), columns_of(terminal_size_of(std::io::stderr())));
-            let _ = writeln!(std::io::stderr(), "{text}");
+            let _ = self.status_line.suspend(|| writeln!(std::io::stderr(), "{text}"));
         }
     }
 
@@ -493,7 +500,7 @@ impl Console {
         };
         let text =
             if self.format == Format::Json { safe_output::json(&text) } else { safe_output::for_terminal(&text) };
-        let _ = writeln!(std::io::stderr(), "{}", text.trim_end());
+        let _ = self.status_line.suspend(|| writeln!(std::io::stderr(), "{}", text.trim_end()));
     }
 
     fn format_problems(&self, problems: &Problems) -> String {

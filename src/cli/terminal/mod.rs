@@ -6,3 +6,4 @@ pub(super) mod interrupt;
 pub(super) mod note_log;
 pub(super) mod progress;
 pub(super) mod safe_output;
+pub(super) mod status_line;

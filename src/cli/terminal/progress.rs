@@ -53,13 +53,14 @@ impl Progress {
         let bar = if console.progress && on_terminal { ProgressBar::no_length() } else { ProgressBar::hidden() };
         let template = if let Some(total) = total {
             bar.set_length(total);
-            format!("{{bar:30}} {{human_pos}} of {{human_len}} {unit}, {{per_sec:0}}, {{eta}} left{{msg}}")
+            format!("{{spinner}} {{bar:20}} {{human_pos}} of {{human_len}} {unit}, {{per_sec:0}}, {{eta}} left{{msg}}")
         } else {
             format!("{{spinner}} {{human_pos}} {unit}, {{per_sec:0}}{{msg}}")
         };
         if let Ok(style) = ProgressStyle::with_template(&template) {
             bar.set_style(style);
         }
+        console.status_line.hand_over(&bar);
 
         let now = Instant::now();
         Progress {

@@ -167,7 +167,7 @@ fn annotate(console: &Console, annotations: &str) {
     if console.format == Format::Table {
         console.print(annotations);
     } else {
-        let _ = write!(std::io::stderr(), "{annotations}");
+        let _ = console.status_line.suspend(|| write!(std::io::stderr(), "{annotations}"));
     }
 }
 

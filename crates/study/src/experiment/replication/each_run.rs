@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::engine::Samplers;
 use crate::experiment::replication::identical_runs::has_identical_runs;
+use crate::experiment::replication::run_counter::count_runs;
 use crate::record::{Ending, Metrics, Stats};
 use crate::simulation::Simulator;
 use crate::spec::Spec;
@@ -28,8 +29,10 @@ pub(crate) fn measure_each_run(
     let mut stats = Stats::new(spec.team_prices());
     let are_runs_identical = has_identical_runs(spec);
     let mut repeated: Option<Metrics> = None;
+    let mut runs = 0;
 
     for_each_run(spec, replications, samplers, on_draw, &mut |simulator, replication| {
+        runs += 1;
         if let Some(metrics) = &repeated {
             return on_run(replication, metrics, &stats);
         }
@@ -40,6 +43,7 @@ pub(crate) fn measure_each_run(
             repeated = Some(metrics);
         }
     });
+    count_runs(runs);
 }
 
 /// Calls `run` with a simulator for each replication. If the work is random, `on_draw` sees each graph before its run.

@@ -5,7 +5,10 @@ mod each_run;
 mod identical_runs;
 pub mod precise;
 mod replications;
+mod run_counter;
 pub mod runner;
 
 pub(crate) use each_run::measure_each_run;
 pub use replications::Replications;
+#[doc(hidden)]
+pub use run_counter::RunCounter;
