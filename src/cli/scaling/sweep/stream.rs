@@ -23,6 +23,8 @@ const WARM_UP_SECONDS: f64 = 0.01;
 const ASSUMED_RATE: f64 = 1e4;
 /// The smallest budget of runs for a block, for each thread.
 const MIN_BLOCK_RUNS_PER_THREAD: f64 = 512.0;
+/// The runs of each point with which the hint on `--adaptive` starts a sweep.
+const FIRST_ADAPTIVE_RUNS: u64 = 10;
 /// The seconds between two saves that are assumed if `--save-every` is not a valid duration.
 const FALLBACK_INTERVAL_SECONDS: f64 = 1.0;
 /// A lower bound on the elapsed seconds, which prevents a division by zero.
@@ -109,7 +111,16 @@ impl PlannedSweep<'_> {
         // Scale the runs of the whole sweep to the points that this process runs. This is an estimate, because points
         // share their baseline runs with finished points and with other shards.
         let runs = (self.sweep.runs()? as f64 * points as f64 / self.sweep.points().max(1) as f64) as u64;
-        Ok(Progress::new(self.console, runs))
+        Ok(Progress::new(self.console, runs).with_hint(self.adaptive_hint()))
+    }
+
+    /// Suggests `--adaptive`, unless the sweep already has as few runs as that would make.
+    fn adaptive_hint(&self) -> Option<&'static str> {
+        let replications = self.sweep.replications();
+        // An adaptive sweep starts with any stated number of runs, so it saves time only if that is lowered too.
+        let is_stated = self.args.reps.is_some() || self.job.scenario().first_replications() >= replications;
+        let hint = if is_stated { "--adaptive -r 10 may be faster" } else { "--adaptive may be faster" };
+        (replications > FIRST_ADAPTIVE_RUNS).then_some(hint)
     }
 }
 
