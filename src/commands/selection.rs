@@ -22,8 +22,8 @@ use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
 use crate::experiment::assumptions::{StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
-    CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
-    optimal_with_rows,
+    CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamStanding,
+    is_stream, optimal_with_rows,
 };
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::sweep::{describe, label};
@@ -274,12 +274,12 @@ impl Job {
         &self,
         question: OptimalQuestion,
         deadline_of: DeadlineOf,
-        sweep_runs: u64,
+        sweep_runs: SweepRuns,
         fixed_axes: Option<String>,
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
         let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
-        let replications = rows.first().map_or(sweep_runs, |row| row.runs as u64);
+        let replications = rows.first().map_or(sweep_runs.count(), |row| row.runs as u64);
         let runs = result.runs();
         let selected_index = selected_team_index(&result);
         let SelectionAdvice { subject, policy, advised_index, workflow, shows_workflow } =

@@ -12,7 +12,7 @@ use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
     DeadlineOf, FIRST as MIN_SELECTION_RUNS, LEAST_PILOT as MIN_INITIAL_RUNS, MOST_TEAMS as MAX_TEAMS, Objective,
-    OptimalProgress, OptimalQuestion, Pays, default_pilot, is_stream,
+    OptimalProgress, OptimalQuestion, Pays, SweepRuns, is_stream,
 };
 use crate::experiment::requests::{ResponseGoal, ResponseSearch, SearchedSizes};
 use crate::experiment::scenario_notes::AskedPoints;
@@ -84,7 +84,7 @@ fn search_team(
     let mut question = build_question(file, args)?;
     question.deadline = question.deadline.or(response_limit);
     let deadline_of = if response_limit.is_some() { DeadlineOf::Task } else { DeadlineOf::Run };
-    let replications = args.reps.unwrap_or_else(|| file.replications());
+    let replications = args.reps.map_or(SweepRuns::Default(file.replications()), SweepRuns::Stated);
     let fixed_axes = input::fixed_axes(file, &question.variants, "team.agents");
 
     let progress = Progress::new(console, 0);
@@ -248,7 +248,7 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
     let deadline = parse_deadline(args)?;
     let budget = args.budget.as_deref().map(|text| parse_budget(text, has_prices)).transpose()?;
     let pays = payoff_rule(args, has_prices)?;
-    let initial_runs = initial_run_count(file, args, deadline.is_some())?;
+    let initial_runs = initial_run_count(file, args)?;
     let has_price_of_time = matches!(pays, Pays::Worth(_));
     let objective = match args.objective {
         Goal::Time if has_price_of_time => Objective::CostWithTime,
@@ -309,12 +309,12 @@ fn payoff_rule(args: &OptimalArgs, has_prices: bool) -> Result<Pays, Failure> {
 }
 
 /// Returns the number of initial runs that every team gets before the selection starts.
-fn initial_run_count(file: &ScenarioFile, args: &OptimalArgs, has_deadline: bool) -> Result<u64, Failure> {
+fn initial_run_count(file: &ScenarioFile, args: &OptimalArgs) -> Result<u64, Failure> {
     if args.reps.is_some_and(|reps| reps < MIN_INITIAL_RUNS) {
         let message = format!("--reps: expected at least {MIN_INITIAL_RUNS}, to estimate which teams complete");
         return Err(Failure::Usage(message));
     }
-    let initial_runs = args.reps.unwrap_or_else(|| default_pilot(file, has_deadline));
+    let initial_runs = args.reps.unwrap_or_else(|| file.replications().max(MIN_INITIAL_RUNS));
     let min_total_runs = initial_runs + MIN_SELECTION_RUNS;
     if args.max_reps < min_total_runs {
         let message = format!(

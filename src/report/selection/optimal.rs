@@ -88,7 +88,7 @@ fn run_count_line(answer: &OptimalResult) -> String {
     let pilot_runs = answer.question.pilot;
     // `share.of` is the sample size behind the share.
     let has_more = answer.teams.iter().filter_map(|team| team.on_time).any(|share| share.of > pilot_runs);
-    let more = if has_more { ", and more for those close to a limit" } else { "" };
+    let more = if has_more { ", and more for those still in question" } else { "" };
     let runs = number::count(answer.runs() as u64);
     format!("{runs} runs, {} per team{more}", number::count(pilot_runs))
 }

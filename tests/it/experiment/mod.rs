@@ -13,6 +13,7 @@ mod measured_advice;
 mod named_teams;
 mod optimal;
 mod optimal_coverage;
+mod optimal_deadline;
 mod optimal_figures;
 mod paper;
 mod pilots;

@@ -32,7 +32,7 @@ pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choo
 pub use rule::{FastestAmong, QUALITY_TOLERANCE};
 #[doc(hidden)]
 pub use ties::ties_in_time;
-pub(crate) use ties::{Contender, TeamDecision};
+pub(crate) use ties::{ADVANTAGE_SLACK, Contender, TeamDecision};
 
 /// A team that was tried.
 #[derive(Clone, Copy, Debug)]

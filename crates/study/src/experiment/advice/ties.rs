@@ -16,7 +16,7 @@ use crate::experiment::batches::{BatchMeans, BatchSums, WeighedFigure};
 /// is 7 % to 13 % slower than the fastest one may count as either fast enough or too slow.
 const TIME_SLACK: f64 = 0.03;
 /// Advice counts as settled even if another team may be this much faster, cheaper or better in quality.
-const ADVANTAGE_SLACK: f64 = 0.05;
+pub(crate) const ADVANTAGE_SLACK: f64 = 0.05;
 /// Advice counts as settled even if a team that it reports as a tie may be this much slower or more expensive.
 const TIE_SLACK: f64 = 0.10;
 

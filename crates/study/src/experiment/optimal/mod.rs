@@ -4,16 +4,17 @@
 //!
 //! 1. All teams run the same pilot replications. A team is eligible if it completes often enough and meets the deadline
 //!    and the budget. The pilot also gives the Pareto front, and the indifference zone for stage 2, which is the
-//!    largest difference between two teams that does not matter.
-//! 2. [Kim and Nelson's procedure](crate::scaling::kim_nelson) selects the best of the eligible teams. It uses fresh
+//!    largest difference between two teams that does not matter. Under a deadline, undecided teams may get more runs.
+//! 2. [Kim and Nelson's procedure](crate::scaling::kim_nelson) selects the best of the eligible teams. It uses later
 //!    replications, so that the decisions of the pilot do not weaken its guarantee.
 //! 3. If the advice is a close call, the teams that may still be advised race: they get more and more runs, and a team
-//!    drops out once it is clearly beaten.
+//!    drops out once it is clearly beaten. Under a deadline, more runs confirm the advised team instead.
 //!
 //! The advised team may differ from the best team, because the advice also weighs cost and size. The advice and all
 //! reported figures of a team come from the runs of stages 1 and 3, which are summarised as the row of a sweep. If work
 //! keeps arriving, that row gets the long runs of a sweep, and they take the place of stage 3.
 
+mod deadline_runs;
 mod front;
 mod further_runs;
 mod larger_teams;
@@ -57,16 +58,22 @@ pub use crate::experiment::advice::COMPLETING;
 pub const FIRST: u64 = 50;
 /// Least number of pilot replications.
 pub const LEAST_PILOT: u64 = 100;
-/// Pilot replications under a deadline. Estimating the share of runs on time takes more runs than estimating a mean.
-const PILOT_WITH_DEADLINE: u64 = 1000;
 
-/// Returns the number of pilot replications if the user states none. A workflow starts with few even under a deadline,
-/// because [`optimal`] later adds runs for the teams that are close to the deadline.
+/// The number of runs that a sweep would give each team, and where that number comes from.
+#[derive(Clone, Copy)]
 #[doc(hidden)]
-pub fn default_pilot(file: &ScenarioFile, has_deadline: bool) -> u64 {
-    let needs_share_on_time = has_deadline && file.workflow().is_none();
-    let minimum = if needs_share_on_time { PILOT_WITH_DEADLINE } else { LEAST_PILOT };
-    file.replications().max(minimum)
+pub enum SweepRuns {
+    /// The user asked for this many. A job is then judged against its deadline on the pilot alone.
+    Stated(u64),
+    /// The scenario has this many.
+    Default(u64),
+}
+
+impl SweepRuns {
+    pub fn count(self) -> u64 {
+        let (SweepRuns::Stated(runs) | SweepRuns::Default(runs)) = self;
+        runs
+    }
 }
 
 /// The greatest number of teams that a caller should ask one selection to compare. This module does not enforce it.
@@ -216,21 +223,20 @@ pub fn optimal(
     question: OptimalQuestion,
     progress: OptimalProgress<'_>,
 ) -> Result<OptimalResult, Problems> {
-    let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, 1)?;
+    let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, SweepRuns::Stated(1))?;
     Ok(result)
 }
 
 /// Like [`optimal`], but for a workflow also returns the pilot as the rows of a sweep, with speedups and laws.
 ///
-/// `sweep_runs` is the number of runs that a sweep would give each team. The figures of a workflow come from a multiple
-/// of it, so that they weigh all recorded requests equally.
+/// The figures of a workflow come from a multiple of `sweep_runs`, so that they weigh all recorded requests equally.
 #[doc(hidden)]
 pub fn optimal_with_rows(
     file: &ScenarioFile,
     question: OptimalQuestion,
     deadline_of: DeadlineOf,
     progress: OptimalProgress<'_>,
-    sweep_runs: u64,
+    sweep_runs: SweepRuns,
 ) -> Result<(OptimalResult, Vec<PointResult>), Problems> {
     let is_workflow = file.workflow().is_some();
     let time = time_metric(file, &question, deadline_of);
@@ -247,7 +253,7 @@ pub fn optimal_with_rows(
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
-    let cycle = if is_workflow { sweep_runs.min(question.pilot).max(1) } else { 1 };
+    let cycle = if is_workflow { sweep_runs.count().min(question.pilot).max(1) } else { 1 };
     let advice_runs = question.pilot - question.pilot % cycle;
     team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
     team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
@@ -258,32 +264,36 @@ pub fn optimal_with_rows(
         team_runner.count_tasks_on_time(&question, &mut teams);
     }
     set_standings(&question, &mut teams);
-    if is_workflow && question.deadline.is_some() {
-        team_runner.extend_pilot_near_limits(&question, &mut teams);
+    let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
+    let runs_in_stages = has_deadline && !is_workflow && matches!(sweep_runs, SweepRuns::Default(_));
+    if runs_in_stages {
+        team_runner.run_undecided_teams(&question, &mut teams, &deadline_runs::STAGES);
+    } else if has_deadline && is_workflow {
+        team_runner.run_undecided_teams(&question, &mut teams, &[deadline_runs::FULL_RUNS]);
     }
 
     // Stage 2: select the best of the eligible teams.
-    let FinalSelection { selection, best, eligible_count, indifference_zone } =
-        team_runner.select_completing_team(&question, &mut teams);
     let mut result = OptimalResult {
         question,
         has_prices,
         teams,
-        best,
-        indifference_zone,
-        selection,
-        choice: eligible_count,
+        best: None,
+        indifference_zone: 0.0,
+        selection: None,
+        choice: 0,
         noise: Variances::default(),
         steps: Vec::new(),
         later: None,
         refused,
         width,
     };
-    result.compare_with_best();
+    team_runner.select_best(&mut result);
 
     // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
     let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
-    if !varies_only_concurrency && !has_long_runs {
+    if runs_in_stages {
+        team_runner.confirm_advice(&mut result, has_long_runs);
+    } else if !varies_only_concurrency && !has_long_runs {
         team_runner.race_close_teams(&mut result);
     }
     result.set_front();
@@ -346,16 +356,6 @@ fn admit_teams(file: &ScenarioFile, question: &OptimalQuestion, time: TimeMetric
         size_index == 0 || !has_fixed_size
     });
     Ok(searched)
-}
-
-/// The outcome of stage 2. The winner, if there is one, completes often enough.
-struct FinalSelection {
-    selection: Option<Selection>,
-    /// The index of the winner among all teams.
-    best: Option<usize>,
-    eligible_count: usize,
-    /// The indifference zone in the objective's unit.
-    indifference_zone: f64,
 }
 
 /// Attaches the corrections of a learned profile, which depend on each team's speedup over its baseline.
@@ -423,44 +423,39 @@ fn set_standings(question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
     for index in 0..teams.len() {
         let (before, from_here) = teams.split_at_mut(index);
         let team = &mut from_here[0];
-        let runs = &team.runs;
+        let standing = judge_limits(question, team);
+        let twin = before.iter().position(|other| other.runs.is_twin(&team.runs));
+        team.standing = twin.map_or(standing, TeamStanding::Twin);
+    }
+}
 
-        // A limit on the response time is about tasks, which have already been counted.
-        if runs.time != TimeMetric::Response {
-            team.on_time = question
-                .deadline
-                .map(|deadline| Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64));
-        }
-        let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
-        team.in_budget = question.budget.map(|budget| cost.is_some_and(|cost| cost.high() <= budget));
+/// Records whether a team's runs so far meet the limits, and returns the standing that follows.
+fn judge_limits(question: &OptimalQuestion, team: &mut CandidateTeam) -> TeamStanding {
+    let runs = &team.runs;
 
-        let twin = before.iter().position(|other| other.runs.is_twin(runs));
-        team.standing = if let Some(twin) = twin {
-            TeamStanding::Twin(twin)
-        } else if runs.completing() < COMPLETING {
-            TeamStanding::Incomplete
-        } else if may_be_late(question, team) {
-            TeamStanding::Late
-        } else if team.in_budget == Some(false) {
-            TeamStanding::Dear
-        } else {
-            ELIGIBLE
-        };
+    // A limit on the response time is about tasks, which have already been counted.
+    if runs.time != TimeMetric::Response {
+        team.on_time = question
+            .deadline
+            .map(|deadline| Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64));
+    }
+    let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
+    team.in_budget = question.budget.map(|budget| cost.is_some_and(|cost| cost.high() <= budget));
+
+    if runs.completing() < COMPLETING {
+        TeamStanding::Incomplete
+    } else if may_be_late(question, team) {
+        TeamStanding::Late
+    } else if team.in_budget == Some(false) {
+        TeamStanding::Dear
+    } else {
+        ELIGIBLE
     }
 }
 
 /// Returns true if there is a deadline, and the team's runs do not prove that it is met often enough.
 fn may_be_late(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
     team.on_time.is_some_and(|share| share.low < question.on_time)
-}
-
-/// Returns true if a team's runs leave open whether it meets the deadline and the budget.
-fn is_close_to_limit(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
-    let cost = team.runs.summary(Objective::Cost).map(|cost| cost.interval());
-    let may_meet_deadline = team.on_time.is_none_or(|share| share.high >= question.on_time);
-    let may_meet_budget = question.budget.is_none_or(|budget| cost.is_some_and(|cost| cost.low() <= budget));
-    let may_miss_limit = may_be_late(question, team) || team.in_budget == Some(false);
-    may_meet_deadline && may_meet_budget && may_miss_limit
 }
 
 /// Returns the indices of the teams that meet a condition.
@@ -515,15 +510,6 @@ impl TeamRunner<'_> {
             let row = PointResult::from_sample(Vec::new(), &team.architecture, sample, None, &work);
             team.runs.row = Some(Box::new(row));
         }
-    }
-
-    /// Gives more runs to the teams that may or may not meet the limits, and judges all teams again. A workflow needs
-    /// this step because its default pilot is short even under a deadline.
-    fn extend_pilot_near_limits(&self, question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
-        let undecided_teams = indices_where(teams, |team| is_close_to_limit(question, team));
-        let allowed_runs = PILOT_WITH_DEADLINE.min(question.most);
-        self.run(&undecided_teams, question.pilot..allowed_runs.max(question.pilot), teams);
-        set_standings(question, teams);
     }
 
     /// Runs `replications` for the teams at `indices`. A team that already has some of them runs only the rest.
@@ -612,7 +598,12 @@ impl TeamRunner<'_> {
 
     /// Selects the best eligible team. Rare failures show only with more runs, so the winner may turn out to fail too
     /// often. The selection is then repeated without that team, on the same replications.
-    fn select_completing_team(&mut self, question: &OptimalQuestion, teams: &mut [CandidateTeam]) -> FinalSelection {
+    fn select_best(&mut self, result: &mut OptimalResult) {
+        result.clear_comparison();
+        let question = &result.question;
+        let teams = &mut result.teams[..];
+        let earlier_runs: Vec<usize> = teams.iter().map(|team| team.runs.len()).collect();
+
         loop {
             let eligible = indices_where(teams, |team| team.standing == ELIGIBLE);
             let indifference_zone = indifference_zone_of(question, teams, &eligible);
@@ -622,14 +613,19 @@ impl TeamRunner<'_> {
 
             let failing_winner = best.filter(|&best| teams[best].runs.completing() < COMPLETING);
             let Some(failing_winner) = failing_winner else {
-                return FinalSelection { selection, best, eligible_count: eligible.len(), indifference_zone };
+                result.selection = selection;
+                result.best = best;
+                result.choice = eligible.len();
+                result.indifference_zone = indifference_zone;
+                break;
             };
 
             teams[failing_winner].standing = TeamStanding::Incomplete;
-            for team in teams.iter_mut() {
-                team.runs.truncate(question.pilot as usize);
+            for (team, &runs) in teams.iter_mut().zip(&earlier_runs) {
+                team.runs.truncate(runs);
             }
         }
+        result.compare_with_best();
     }
 
     /// Runs Kim and Nelson's selection on the replications after the pilot. A replication is skipped if any remaining

@@ -7,7 +7,7 @@ use crate::experiment::advice::{
 use crate::experiment::optimal::runs::{Objective, Runs};
 use crate::experiment::optimal::steps::{self, SizedRuns, stops};
 use crate::experiment::optimal::{CandidateTeam, ELIGIBLE, OptimalResult, TeamStanding, front, indices_where};
-use crate::scaling::Interval;
+use crate::scaling::{Interval, Variances};
 
 /// A team, given by its index, with the figures that decide among equally cheap teams.
 struct TimedTeam {
@@ -39,6 +39,17 @@ fn advise_chosen_team(teams: &mut [TriedTeam<'_>], chosen: usize) -> Option<Team
 }
 
 impl OptimalResult {
+    /// Undoes `compare_with_best`, so that the best team can be selected again.
+    pub(super) fn clear_comparison(&mut self) {
+        self.noise = Variances::default();
+        for team in &mut self.teams {
+            team.worse_by = None;
+            if matches!(team.standing, TeamStanding::Best | TeamStanding::Alike) {
+                team.standing = ELIGIBLE;
+            }
+        }
+    }
+
     /// Sets how much worse each team is than the best, and marks the eligible teams that are about as good as `Alike`.
     pub(super) fn compare_with_best(&mut self) {
         let Some(best) = self.best else { return };

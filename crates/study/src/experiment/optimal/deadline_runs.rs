@@ -1,0 +1,114 @@
+//! Adds runs to the teams that are still in question under a deadline.
+//!
+//! A share of runs on time takes more runs to estimate than a mean, but most teams are clearly late or clearly on time
+//! after the pilot. Each look at a team is another chance to pass it by luck, so the advised team must also pass on the
+//! full number of runs.
+
+use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, is_reliable};
+use crate::experiment::optimal::{
+    CandidateTeam, ELIGIBLE, Objective, OptimalQuestion, OptimalResult, TeamRunner, TeamStanding, indices_where,
+    judge_limits, may_be_late, set_standings,
+};
+use crate::scaling::Proportion;
+
+/// The most runs that a team gets to show that it is on time.
+pub(super) const FULL_RUNS: u64 = 1000;
+/// The numbers of runs after which an undecided team is judged again.
+pub(super) const STAGES: [u64; 2] = [300, FULL_RUNS];
+
+impl TeamRunner<'_> {
+    /// Brings the undecided teams up to each of the `stages` in turn.
+    pub(super) fn run_undecided_teams(&self, question: &OptimalQuestion, teams: &mut [CandidateTeam], stages: &[u64]) {
+        for &runs in stages {
+            let undecided = indices_where(teams, |team| is_undecided(question, team));
+            self.run_up_to(&undecided, runs.min(question.most), teams);
+            set_standings(question, teams);
+        }
+    }
+
+    /// Adds runs until the advised team meets the limits on the full number of runs, or no team is left.
+    pub(super) fn confirm_advice(&mut self, result: &mut OptimalResult, has_long_runs: bool) {
+        let full_runs = FULL_RUNS.min(result.question.most);
+        // The figures of long runs do not come from the pilot.
+        let mut can_refine_figures = !has_long_runs;
+        loop {
+            if can_refine_figures && needs_better_figures(result) {
+                can_refine_figures = false;
+                // All rivals get the same runs, so that their figures still compare in pairs.
+                let eligible = indices_where(&result.teams, |team| result.shortfall(team).is_none());
+                self.run_for_advice(&eligible, result.question.pilot..full_runs, &mut result.teams);
+            }
+
+            let Some((advice, _)) = result.advised() else { return };
+            let index = match result.teams[advice.team].standing {
+                TeamStanding::Twin(original) => original,
+                _ => advice.team,
+            };
+            if result.teams[index].on_time.is_none_or(|share| share.of >= full_runs) {
+                return;
+            }
+
+            self.run_up_to(&[index], full_runs, &mut result.teams);
+            let standing = judge_limits(&result.question, &mut result.teams[index]);
+            copy_limits_to_twins(&mut result.teams, index);
+            if standing != ELIGIBLE {
+                result.teams[index].standing = standing;
+                self.select_best(result);
+            }
+        }
+    }
+
+    fn run_up_to(&self, indices: &[usize], runs: u64, teams: &mut [CandidateTeam]) {
+        if let Some(fewest) = indices.iter().map(|&index| teams[index].runs.len() as u64).min() {
+            self.run(indices, fewest..runs, teams);
+        }
+    }
+}
+
+/// Returns true if a team may be on time, and more runs could show that it meets a limit that now rules it out.
+fn is_undecided(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
+    let completing = Proportion::new(team.runs.completed() as u64, team.runs.len() as u64);
+    if completing.high < COMPLETING || team.on_time.is_some_and(|share| share.high < question.on_time) {
+        return false;
+    }
+
+    let cost = team.runs.summary(Objective::Cost).map(|cost| cost.interval());
+    let is_near_budget =
+        question.budget.zip(cost).is_some_and(|(budget, cost)| cost.low() <= budget && budget < cost.high());
+    may_be_late(question, team) || is_near_budget || completing.estimate() < COMPLETING
+}
+
+/// Returns true if the pilot's figures are too noisy to choose among the teams that meet the limits.
+fn needs_better_figures(result: &OptimalResult) -> bool {
+    let Some((_, advised)) = result.advised() else { return false };
+    let mut eligible = result.teams.iter().filter(|team| result.shortfall(team).is_none());
+    eligible.any(|team| pilot_misses_limit(&result.question, team) || is_close_rival(&result.question, team, advised))
+}
+
+/// Returns true if the pilot alone would rule a team out.
+fn pilot_misses_limit(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
+    let cost = team.runs.figure(Objective::Cost);
+    let is_over_budget = question.budget.zip(cost).is_some_and(|(budget, cost)| cost.mean > budget);
+    is_over_budget || !team.runs.row().is_some_and(is_reliable)
+}
+
+/// Returns true if the pilot leaves open whether `team` is much cheaper than the advised team, or of much higher quality.
+fn is_close_rival(question: &OptimalQuestion, team: &CandidateTeam, advised: &CandidateTeam) -> bool {
+    let cost = if question.objective == Objective::CostWithTime { Objective::CostWithTime } else { Objective::Cost };
+    let cost_slack = advised.runs.figure(cost).map_or(0.0, |figure| ADVANTAGE_SLACK * figure.mean);
+
+    let pilot = team.runs.first(question.pilot as usize);
+    let saving = advised.runs.beyond(&pilot, cost);
+    let quality_gain = pilot.beyond(&advised.runs, Objective::Quality);
+    saving.is_some_and(|saving| saving.low() <= cost_slack && cost_slack < saving.high())
+        || quality_gain.is_some_and(|gain| gain.high() > ADVANTAGE_SLACK)
+}
+
+fn copy_limits_to_twins(teams: &mut [CandidateTeam], original: usize) {
+    let on_time = teams[original].on_time;
+    let in_budget = teams[original].in_budget;
+    for twin in teams.iter_mut().filter(|team| team.standing == TeamStanding::Twin(original)) {
+        twin.on_time = on_time;
+        twin.in_budget = in_budget;
+    }
+}
