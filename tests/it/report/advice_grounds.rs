@@ -36,14 +36,14 @@ fn hedges_leave_work_for_more_agents_than_tasks() {
 fn advice_at_the_end_of_the_sizes_offers_larger_teams() {
     let largest = sweep("--tasks 20 -n 1,2,4");
     assert!(largest.contains("It is the largest team tried; 20 tasks can run at once."), "{largest}");
-    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20 (replacing any other -n)"), "{largest}");
+    assert!(largest.contains("Larger teams may be faster: try -n 1,2,4,8,16,20."), "{largest}");
 
     // Four agents take 13 of the 14 steps that three take, and two take 16.
     let smaller = sweep("--tasks 22 --serial 45% -n 1,2,3,4");
-    assert!(smaller.contains("within 10 % of the fastest tried,") && smaller.contains("-n 1,2,3,4,8,12 "), "{smaller}");
+    assert!(smaller.contains("within 10 % of the fastest tried,") && smaller.contains("-n 1,2,3,4,8,12."), "{smaller}");
 
     let wide = sweep("--tasks 4000 -n 1,2 --set diagnosis.runs=0");
-    assert!(wide.contains("4,000 tasks can run at once") && wide.contains(",512,1024 "), "{wide}");
+    assert!(wide.contains("4,000 tasks can run at once") && wide.contains(",512,1024."), "{wide}");
 }
 
 #[test]

@@ -75,7 +75,7 @@ pub(super) fn larger_teams_line(view: &SweepView<'_>) -> Option<String> {
 
     let summary = &view.findings.summary;
     if summary.largest_team.is_none() {
-        return Some(offer(summary.sizes_for_lone_agent()?) + ".");
+        return Some(offer(summary.sizes_for_lone_agent()?));
     }
 
     let choices = of_all_choices(view);
@@ -83,12 +83,12 @@ pub(super) fn larger_teams_line(view: &SweepView<'_>) -> Option<String> {
     let mut sizes = summary.larger_sizes(row, width)?;
     // Without the advised sizes, the next sweep could advise a worse team.
     sizes.extend(choices.iter().map(|&(row, _)| summary.agents(row)));
-    Some(offer(sizes) + " (replacing any other -n).")
+    Some(offer(sizes))
 }
 
 fn offer(mut sizes: Vec<u32>) -> String {
     sizes.sort_unstable();
     sizes.dedup();
     let sizes: Vec<String> = sizes.iter().map(u32::to_string).collect();
-    format!("Larger teams may be faster: try -n {}", sizes.join(","))
+    format!("Larger teams may be faster: try -n {}.", sizes.join(","))
 }
