@@ -5,9 +5,8 @@ use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
 use crate::report::listed;
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table};
 use crate::report::selection::optimal::closest_to_being_on_time;
-use crate::report::selection::optimal_answer::why_no_advice;
+use crate::report::selection::optimal_answer::{deadline_reason, describe_skipped_sizes, why_no_advice};
 use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::Terms;
@@ -63,7 +62,11 @@ fn closest_to_deadline(answer: &OptimalResult, terms: Terms) -> Option<String> {
     let name = terms.in_words(team.agents, &variant(answer, team));
     let on_time = answer.question.on_time;
     let time = team.runs.quantile(Objective::Time, on_time);
-    Some(format!("The closest is {name}: up to {} in {} of runs.", number::seconds(time), number::percent_of(on_time)))
+    Some(format!(
+        "The closest is {name}: {} of its runs finish within {}.",
+        number::percent_of(on_time),
+        number::seconds(time)
+    ))
 }
 
 /// Suggests a higher concurrency if every concurrency tried is late and the workflow could use more. `widest` is the
@@ -85,6 +88,17 @@ pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize, ter
 /// Explains by which goal and limits the concurrency was chosen.
 pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
     let question = &answer.question;
+    if let Some(deadline) = question.deadline
+        && question.objective == Objective::Time
+        && question.budget.is_none()
+        && question.variants.len() == 1
+        && answer.advises_smallest()
+    {
+        let mut sentences = vec![deadline_reason(answer, deadline, &format!("lowest {}", terms.candidate()))];
+        sentences.extend(describe_skipped_sizes(answer));
+        return sentences.join(" ");
+    }
+
     let goal = match question.objective {
         Objective::Time if question.deadline.is_none() => "the shortest time".to_owned(),
         Objective::Time | Objective::Cost => "the lowest cost".to_owned(),
@@ -111,26 +125,4 @@ pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
         format!("lowest {}", terms.candidate())
     };
     format!("It was chosen for {goal}{within}. Of equally good ones, it is the {tie_breaker}.")
-}
-
-/// Builds a table of the candidates, evenly thinned out to `max_rows`. The advised candidate is always kept.
-pub(super) fn table(answer: &OptimalResult, advised: Option<usize>, max_rows: usize, terms: Terms) -> Table {
-    let extra_columns = [Column::number("completed", "completed"), Column::number("on_time", "on time")];
-    let mut table = Table::new([outcome::columns(), extra_columns.to_vec()].concat());
-    table.set_title("team", "");
-
-    let stride = answer.teams.len().div_ceil(max_rows).max(1);
-    for (index, team) in answer.teams.iter().enumerate() {
-        if index % stride != 0 && advised != Some(index) {
-            continue;
-        }
-        let name = terms.in_short(team.agents, &variant(answer, team));
-        let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
-        let completed = team.runs.row().map(|row| row.completed as f64 / row.runs as f64);
-        cells.push(Cell::shown(completed, number::percent_of));
-        cells.push(Cell::shown(team.on_time.map(|share| share.estimate()), number::percent_of));
-        table.push(cells);
-    }
-    outcome::drop_uninformative(&mut table);
-    table
 }

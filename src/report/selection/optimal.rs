@@ -198,7 +198,8 @@ fn step_effect(step: &SizeStep, remark: &str, is_singular: bool, words: OptimalW
     let added_cost = step.costs.estimate;
     let amount = cost(added_cost.abs(), words.result.has_prices);
     if !words.quotes_spending {
-        time_effect
+        // Nothing follows the remark.
+        time_effect.trim_end_matches(',').to_owned()
     } else if added_cost.abs() < ROUNDING_ERROR {
         format!("{time_effect} and {costs} nothing more")
     } else if added_cost < 0.0 {

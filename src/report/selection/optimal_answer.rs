@@ -38,6 +38,7 @@ impl OptimalWords<'_> {
         if self.result.best.is_none() && self.result.closest_team().is_none() {
             lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
         }
+        lines.extend(describe_skipped_sizes(self.result));
         lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger)));
         lines
     }
@@ -109,15 +110,15 @@ impl OptimalWords<'_> {
                 let which = if question.objective == Objective::Cost { "fastest" } else { "smallest" };
                 format!("It is the {which} team within {zone} of the best {}.", question.objective.name())
             }
-            (Some(_), Some(deadline)) if question.objective == Objective::Time => {
-                return match response_goal(result) {
-                    Some(goal) => format!("It is the cheapest team that answers {goal} of their arrival."),
-                    None => format!(
-                        "It is the cheapest team that was shown to finish within {} in at least {} of runs.",
-                        number::seconds(deadline),
-                        number::percent_of(question.on_time)
-                    ),
-                };
+            (Some(choice), Some(deadline))
+                if question.objective == Objective::Time && choice.lower_quality.is_none() =>
+            {
+                let is_about_size = !self.quotes_spending && result.advises_smallest();
+                return deadline_reason(
+                    result,
+                    deadline,
+                    if is_about_size { "smallest team" } else { "cheapest team" },
+                );
             }
             (Some(choice), _) => {
                 let is_fastest = choice.fastest == choice.team && choice.lower_quality.is_none();
@@ -170,6 +171,47 @@ impl OptimalWords<'_> {
         };
         Some(format!("The closest team is {name}: {figure}."))
     }
+}
+
+/// Says that the advice is `which` candidate, such as the `cheapest team`, among those that meet the deadline.
+pub(super) fn deadline_reason(result: &OptimalResult, deadline: f64, which: &str) -> String {
+    match response_goal(result) {
+        Some(goal) => format!("It is the {which} that answers {goal} of their arrival."),
+        None => format!(
+            "It is the {which} that was shown to finish within {} in at least {} of runs.",
+            number::seconds(deadline),
+            number::percent_of(result.question.on_time)
+        ),
+    }
+}
+
+/// Offers the sizes next to the advised team that the search left out.
+pub(super) fn describe_skipped_sizes(result: &OptimalResult) -> Option<String> {
+    let (first, last) = result.skipped_sizes()?;
+    let limits = limits(result)?;
+    let subject = if first == last { format!("Size {first} was") } else { format!("Sizes {first} to {last} were") };
+    let offer = range_option(result, u64::from(first - 1), u64::from(last + 1));
+    let offer = offer.map_or(String::new(), |option| format!("; try {option}"));
+    Some(format!("{subject} not tried, and may also meet {limits}{offer}."))
+}
+
+/// Says how to fill the gaps between the tried sizes, unless the answer already offers some of them.
+pub(super) fn offer_of_every_size(result: &OptimalResult) -> Option<String> {
+    let sizes = sizes(result);
+    if is_consecutive(&sizes) || describe_skipped_sizes(result).is_some() {
+        return None;
+    }
+    Some(format!("{} tries those in between.", range_option(result, *sizes.first()?, *sizes.last()?)?))
+}
+
+/// Returns `-n 4..8`; `None` if that could be too many teams for one search.
+fn range_option(result: &OptimalResult, first: u64, last: u64) -> Option<String> {
+    let teams = (last - first + 1) * result.question.variants.len() as u64;
+    (teams <= MOST_TEAMS as u64).then(|| format!("-n {first}..{last}"))
+}
+
+fn is_consecutive(sizes: &[u64]) -> bool {
+    sizes.windows(2).all(|pair| pair[1] == pair[0] + 1)
 }
 
 /// Returns `95 % of tasks within 1m 00s`, if the question limits the response time.
@@ -237,15 +279,14 @@ fn sizes(result: &OptimalResult) -> Vec<u64> {
 /// Returns "All sizes from 1 to 54 were tried."
 pub(super) fn sizes_tried(result: &OptimalResult) -> String {
     let sizes = sizes(result);
-    let is_consecutive = sizes.windows(2).all(|pair| pair[1] == pair[0] + 1);
-    let names: Vec<String> = sizes.into_iter().map(number::count).collect();
+    let names: Vec<String> = sizes.iter().copied().map(number::count).collect();
     match &names[..] {
         [only] => format!("Only size {only} was tried."),
-        [first, _, .., last] if is_consecutive => format!("All sizes from {first} to {last} were tried."),
+        [first, _, .., last] if is_consecutive(&sizes) => format!("All sizes from {first} to {last} were tried."),
         [first, .., last] if names.len() > MOST_LISTED_SIZES => {
-            format!("{} sizes from {first} to {last} were tried.", names.len())
+            format!("Only {} sizes from {first} to {last} were tried.", names.len())
         }
-        _ => format!("Sizes {} were tried.", listed(&names)),
+        _ => format!("Only sizes {} were tried.", listed(&names)),
     }
 }
 
@@ -259,7 +300,8 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String 
         }
         LargerTeams::MayBeOnTime { offer, needed: Some(needed) } => {
             let agents = plural(number::count(needed), "agent");
-            format!("At least {agents} are needed; try {}.", size_option(result, Some(needed), offer))
+            let margin = if offer > needed { "to leave a margin, " } else { "" };
+            format!("At least {agents} are needed; {margin}try {}.", size_option(result, Some(needed), offer))
         }
         LargerTeams::MayBeOnTime { offer, needed: None } => {
             format!("Larger teams may be fast enough; try {}.", size_option(result, None, offer))

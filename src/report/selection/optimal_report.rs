@@ -14,16 +14,13 @@ use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
 use crate::report::render::number;
 use crate::report::runs::setting::RunSetting;
-use crate::report::selection::optimal_answer::{OptimalWords, sizes_tried};
+use crate::report::selection::optimal_answer::{OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, front_picture, optimal, optimal_table, refused};
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{advice, findings};
 use crate::report::{footer, with_header};
-
-/// The largest number of concurrencies that one screen lists.
-const MOST_ROWS: usize = 12;
 
 /// A study needs further runs, so it is made only when an output format first shows it.
 type LazyStudy<T> = LazyLock<Option<T>, Box<dyn FnOnce() -> Option<T> + Send>>;
@@ -105,22 +102,27 @@ impl OptimalReport {
     }
 
     fn add_teams(&self, document: &mut Document, is_detailed: bool) {
-        let table = if self.terms.is_workflow {
-            concurrency::table(&self.result, self.advised, if is_detailed { usize::MAX } else { MOST_ROWS }, self.terms)
-        } else {
-            optimal_table::summary_with(&self.result, self.advised, self.shows_tokens())
-        };
+        // The details on a workflow have no table of their own.
+        let shows_all = self.terms.is_workflow && is_detailed;
+        let shown: Vec<usize> =
+            if shows_all { (0..self.result.teams.len()).collect() } else { self.result.notable_teams(self.advised) };
+        let table = optimal_table::summary_with(&self.result, &shown, self.advised, self.terms, self.shows_tokens());
 
         // Without advice, the answer has already named the sizes.
         let mut legend = Vec::new();
         if self.advised.is_some() {
             legend.extend(["* advised.".to_owned(), sizes_tried(&self.result)]);
+            legend.extend(offer_of_every_size(&self.result));
         }
+        document.table(table, TableFit::Wrap).table_note(&legend.join(" "));
+
         let variants = &self.result.question.variants;
-        if !self.terms.is_workflow && variants.windows(2).any(|pair| pair[0].label != pair[1].label) {
-            legend.push("Each alternative is shown at its best size.".to_owned());
+        if !shows_all && variants.windows(2).any(|pair| pair[0].label != pair[1].label) {
+            let hint =
+                if optimal_table::compares_architectures(&self.result) { "; -a NAME tries only one" } else { "" };
+            document.table_note(&format!("Each alternative is shown at its best size{hint}."));
         }
-        document.table(table, TableFit::Wrap).table_note(&legend.join(" ")).gap();
+        document.gap();
     }
 
     /// Adds the best teams and the Pareto front with their intervals, the details of the answer, and the method.

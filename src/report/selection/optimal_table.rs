@@ -15,7 +15,7 @@ use crate::experiment::optimal::{
 use crate::experiment::requests::RequestFigure;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::wording::terms::time_name;
+use crate::report::wording::terms::{Terms, time_name};
 use crate::report::{json_interval, json_noise, selection::refused, wording::outcome, wording::team_names};
 use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Proportion, Summary};
@@ -95,19 +95,26 @@ pub(in crate::report) fn short_organisation(answer: &OptimalResult, team: &Candi
     }
 }
 
-/// Builds the default table, with the smallest team first. It shows the advised team, a few smaller and larger ones, the
+/// Builds the default table. It shows the advised team, a few smaller and larger ones, the
 /// fastest team, and the best team of each other architecture.
 pub fn summary(answer: &OptimalResult) -> Table {
     let states_tokens = true;
-    summary_with(answer, answer.advised().map(|(advice, _)| advice.team), states_tokens)
+    let advised = answer.advised().map(|(advice, _)| advice.team);
+    summary_with(answer, &answer.notable_teams(advised), advised, Terms::default(), states_tokens)
 }
 
-/// Builds the `summary` table, given the index of the advised team. Calls replace tokens that nobody stated.
-pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>, states_tokens: bool) -> Table {
+/// Builds the `summary` table for the teams at the indices `shown`. Calls replace tokens that nobody stated.
+pub(super) fn summary_with(
+    answer: &OptimalResult,
+    shown: &[usize],
+    advised: Option<usize>,
+    terms: Terms,
+    states_tokens: bool,
+) -> Table {
     let room_for_mark = if advised.is_some() { "  " } else { "" };
     let mut table = Table::new(vec![
-        Column::number("agents", "agents"),
-        Column::text("architecture", "architecture"),
+        Column::number("agents", terms.sizes()),
+        Column::text("architecture", if compares_architectures(answer) { "architecture" } else { "setting" }),
         Column::number("time", &format!("{}{room_for_mark}", time_name(answer.time()))),
         Column::number("response_p95", "p95"),
         Column::number("simulated", "simulated"),
@@ -120,7 +127,7 @@ pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>, state
         Column::text("note", ""),
     ]);
 
-    for index in answer.notable_teams(advised) {
+    for &index in shown {
         let team = &answer.teams[index];
         let figures = answer.outcome(team);
         let figures = figures.as_ref();
@@ -157,6 +164,11 @@ pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>, state
     });
     outcome::drop_uninformative(&mut table);
     table
+}
+
+/// Returns false if the variants are other settings, such as those of `--between`.
+pub(super) fn compares_architectures(answer: &OptimalResult) -> bool {
+    answer.question.variants.iter().all(|variant| variant.settings.iter().any(|(path, _)| path == "architecture"))
 }
 
 /// Formats a share in whole percent, unless it would then read like the required share.

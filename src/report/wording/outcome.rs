@@ -6,7 +6,7 @@
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
 use crate::report::listed;
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::render::table::Table;
 use crate::report::wording::terms::time_name;
 
 /// With fewer runs than this, the range from the 10th to the 90th percentile is too rough to be called "8 in 10 runs".
@@ -103,54 +103,6 @@ pub(in crate::report) fn unsettled(choices: &str, is_adaptive: bool) -> String {
 pub(in crate::report) fn correction_note<'a>(mut teams: impl Iterator<Item = &'a TeamOutcome>) -> Option<String> {
     let note = "The advice uses times corrected by the profile's recorded teams; detailed tables show simulated times.";
     teams.any(|team| team.correction.is_some()).then(|| note.to_owned())
-}
-
-/// Returns the columns of [`cells`].
-pub(in crate::report) fn columns() -> Vec<Column> {
-    vec![
-        Column::text("team", "  team"),
-        // A team has a value in only one of the three time columns. `drop_uninformative` removes empty columns.
-        Column::number("time", "mean time"),
-        Column::number("time", "mean response time"),
-        Column::number("time", "p95"),
-        Column::number("response_p95", "p95"),
-        Column::number("range", "8 in 10 runs"),
-        Column::number("simulated", "simulated"),
-        Column::number("cost", "cost"),
-        Column::number("tokens", "tokens"),
-        Column::number("quality", "quality"),
-    ]
-}
-
-/// Returns a team's row. The advised team is marked with `*`. Without a `team`, the row has only the name.
-pub(in crate::report) fn cells(name: &str, team: Option<&TeamOutcome>, is_advised: bool) -> Vec<Cell> {
-    let name =
-        if is_advised { Cell::text(format!("* {name}")).tinted(Tint::Good) } else { Cell::text(format!("  {name}")) };
-    let mean_time_cell = |metric| Cell::shown(team.and_then(|team| mean_time(team, metric)), number::seconds);
-    vec![
-        name,
-        mean_time_cell(TimeMetric::Makespan),
-        mean_time_cell(TimeMetric::Response),
-        mean_time_cell(TimeMetric::RequestP95),
-        Cell::shown(team.and_then(|team| team.response_p95), number::seconds),
-        Cell::optional(team.and_then(time_range), Cell::text),
-        Cell::shown(team.and_then(time_before_correction), number::seconds),
-        Cell::shown(team.and_then(mean_cost), number::money),
-        Cell::shown(team.and_then(tokens_if_unpriced), number::tokens),
-        Cell::shown(team.map(|team| team.quality.mean), number::percent),
-    ]
-}
-
-/// Returns the team's mean time, or `None` if the team is judged by another kind of time than `metric`.
-fn mean_time(team: &TeamOutcome, metric: TimeMetric) -> Option<f64> {
-    let (judged_by, time) = team.judged();
-    (judged_by == metric).then_some(time.mean)
-}
-
-/// Formats the range that holds the times of 8 in 10 runs. Returns `None` if there are too few runs.
-fn time_range(team: &TeamOutcome) -> Option<String> {
-    let (_, time) = team.judged();
-    (time.n >= RUNS_FOR_RANGE).then(|| between(time.p10, time.p90, number::seconds))
 }
 
 /// Returns the mean time as it was simulated, or `None` if no recordings of real teams have corrected it.

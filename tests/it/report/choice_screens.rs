@@ -108,3 +108,34 @@ fn diff_does_not_call_teams_equal_without_saying_that_one_stalls() {
     let text = brooks("diff - -r 20 --between orphan_rate=0,orphan_rate=0.1").stdin(PLAIN_JOB.as_bytes()).run().done();
     assert!(text.lines().next().is_some_and(|answer| answer.contains("not all do")), "{text}");
 }
+
+#[test]
+fn skipped_sizes_below_the_advice_are_offered() {
+    let text = optimal("--tasks 20 --deadline 2m -n 1,2,4,8,16").done();
+    assert!(text.contains("Sizes 5 to 7 were not tried") && text.contains("try -n 4..8."), "{text}");
+
+    let text = optimal("--tasks 20 --deadline 2m -n 4..8").done();
+    assert!(
+        text.starts_with("Use 5 agents") && text.contains("smallest team") && !text.contains("not tried"),
+        "{text}"
+    );
+}
+
+#[test]
+fn table_under_a_budget_has_the_next_larger_team() {
+    let text = optimal("--tasks 12 --conflict-probability 0.1 --budget 1450tokens --max-agents 8").done();
+
+    let rows = rows(&text);
+    let advised = rows.iter().position(|row| row[1].ends_with('*')).expect("an advised row");
+    let [size, next] = [advised, advised + 1].map(|row| rows[row][0].parse::<u32>().unwrap());
+    assert!(size > 1 && next == size + 1, "{text}");
+}
+
+#[test]
+fn late_workflow_gets_the_table_of_a_search() {
+    let scenario = "workload: { items: 2, workflow: [{ role: map, time: 10s, output: 100, per: item }] }";
+    let text = brooks("optimal - --deadline 5s -n 1,2").stdin(scenario.as_bytes()).run().exits(1).stdout;
+
+    assert!(text.contains("\n  concurrency  "), "{text}");
+    assert_eq!(rows(&text)[1][..2], ["2", "10.0 s"], "{text}");
+}

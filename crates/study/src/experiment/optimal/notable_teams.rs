@@ -66,8 +66,9 @@ impl OptimalResult {
         }
     }
 
-    /// Returns the ascending indices of the `advised` team, its neighbours in size, the fastest and the best team, and
-    /// the best team of each other architecture. Without advice, the closest team takes its place.
+    /// Returns the indices of the `advised` team, its neighbours in size, the fastest and the best team, and
+    /// the best team of each other architecture. Without advice, the closest team takes its place. The teams of
+    /// its architecture come first.
     #[doc(hidden)]
     pub fn notable_teams(&self, advised: Option<usize>) -> Vec<usize> {
         let last = self.teams.len().checked_sub(1);
@@ -76,10 +77,14 @@ impl OptimalResult {
 
         let sizes = self.indices_of(architecture).map(|index| self.teams[index].agents);
         let next_smaller = sizes.clone().filter(|size| size < agents).max();
+        // Under a budget, the next larger team shows why the advice stops here.
+        let next_larger = self.question.budget.and_then(|_| sizes.clone().filter(|size| size > agents).min());
         let half = sizes.clone().min_by_key(|size| size.abs_diff(agents / 2));
         let double = sizes.clone().filter(|size| size > agents).min_by_key(|size| size.abs_diff(2 * agents));
         let mut notable = vec![main];
-        for size in [sizes.min(), half, next_smaller, double].into_iter().flatten().filter(|size| size != agents) {
+        for size in
+            [sizes.min(), half, next_smaller, next_larger, double].into_iter().flatten().filter(|size| size != agents)
+        {
             // A size has several teams in a search of mixes.
             notable.extend(
                 self.best_among(self.indices_of(architecture).filter(|&index| self.teams[index].agents == size)),
@@ -102,7 +107,38 @@ impl OptimalResult {
         }
         notable.sort_unstable();
         notable.dedup();
-        notable
+        let (own, others): (Vec<usize>, Vec<usize>) =
+            notable.into_iter().partition(|&index| self.teams[index].architecture == *architecture);
+        [own, others].concat()
+    }
+
+    /// Returns true if no smaller team than the advised one meets the limits.
+    #[doc(hidden)]
+    pub fn advises_smallest(&self) -> bool {
+        let Some((_, advised)) = self.advised() else { return false };
+        self.teams.iter().all(|team| team.agents >= advised.agents || self.shortfall(team).is_some())
+    }
+
+    /// Returns the first and last of the skipped sizes between the advised team and a neighbour that misses a limit.
+    /// That neighbour is the next smaller team under a deadline, and otherwise the next larger one.
+    #[doc(hidden)]
+    pub fn skipped_sizes(&self) -> Option<(u32, u32)> {
+        let (_, advised) = self.advised()?;
+        if advised.mix.is_some() || self.question.objective != Objective::Time {
+            return None;
+        }
+
+        let teams = self.indices_of(&advised.architecture).map(|index| &self.teams[index]);
+        let neighbour = if self.question.deadline.is_some() {
+            teams.filter(|team| team.agents < advised.agents).max_by_key(|team| team.agents)?
+        } else {
+            teams.filter(|team| team.agents > advised.agents).min_by_key(|team| team.agents)?
+        };
+        self.shortfall(neighbour)?;
+
+        let first = neighbour.agents.min(advised.agents) + 1;
+        let last = neighbour.agents.max(advised.agents) - 1;
+        (first <= last).then_some((first, last))
     }
 
     /// Returns true if a team is one agent, with the same runs as one agent under `architecture`.
