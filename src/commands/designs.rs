@@ -48,7 +48,8 @@ pub fn compare_designs(jobs: &[ComparedJob<'_>], replications: Option<u64>, comm
 
     let comparison = DesignComparison::new(&contenders, replications)?;
     let assumptions = design_assumptions(&contenders);
-    let report = WithAssumptions { report: &designs::report(&comparison), assumptions: assumptions.as_deref() };
+    let report =
+        WithAssumptions { report: &designs::report(&comparison, &contenders), assumptions: assumptions.as_deref() };
     let report = WithFooter { report: &report, seed: Some(comparison.seed), command: command.to_owned() };
 
     let mut document = notes::add_to_json(report.json(), &all_notes);

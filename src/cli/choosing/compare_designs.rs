@@ -9,7 +9,6 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{design_assumptions, design_notes};
 use crate::prediction::designs::{Contender, DesignComparison};
 use crate::prediction::what_if::RecordedSession;
-use crate::report::document::ProseReport;
 use crate::report::selection::designs;
 use crate::scenario::ScenarioFile;
 
@@ -53,7 +52,7 @@ pub(in crate::cli) fn compare(
     }
 
     let assumed = design_assumptions(&contenders);
-    let report = ProseReport(designs::report(&comparison));
+    let report = designs::report(&comparison, &contenders);
     console.emit_assuming(&report, assumed.as_deref(), Some(comparison.seed), args.page.html.as_deref())
 }
 

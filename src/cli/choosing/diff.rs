@@ -231,7 +231,12 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
         full: report::attribution::table(&answer, false),
         json,
     };
-    console.emit_assuming(&ProseReport(output), assumptions(args, sides).as_deref(), seed, args.page.html.as_deref())
+    console.emit_assuming(
+        &ProseReport::new(output),
+        assumptions(args, sides).as_deref(),
+        seed,
+        args.page.html.as_deref(),
+    )
 }
 
 /// Returns false if the tokens of a side are only defaults.
@@ -315,8 +320,9 @@ fn diff_applications(
         }
     }
 
-    let report = steps::diff(&comparison, [&old.label, &new.label], attribution.as_ref());
-    console.emit_with_footer(&TableReport { subject: side_names(args), ..report }, None, args.page.html.as_deref())
+    let mut output = steps::diff(&comparison, [&old.label, &new.label], attribution.as_ref());
+    output.report.subject = side_names(args);
+    console.emit_with_footer(&output, None, args.page.html.as_deref())
 }
 
 fn side_names(args: &DiffArgs) -> String {

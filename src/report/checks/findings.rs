@@ -41,8 +41,18 @@ const NO_CACHE_HITS: f64 = 0.005;
 /// no regression found in 40 requests: at most 7 % more time; the new recording lacks 2 of 42 requests
 /// ```
 pub(super) fn headline(comparison: &RequestComparison) -> String {
+    headline_with(comparison, "no regression found")
+}
+
+/// Like [`headline`], as a whole sentence that names the `old` recording.
+pub(super) fn opening_sentence(comparison: &RequestComparison, old: &str) -> String {
+    format!("Compared with {}, {}.", one_line(old), headline_with(comparison, "no regression was found"))
+}
+
+/// `pass` is the phrase for a comparison that passes.
+fn headline_with(comparison: &RequestComparison, pass: &str) -> String {
     let missing = missing_requests(comparison).map(|missing| format!("; {missing}")).unwrap_or_default();
-    main_finding(comparison) + &missing + &pairing_caveat(comparison) + &cost_caveat(comparison)
+    main_finding(comparison, pass) + &missing + &pairing_caveat(comparison) + &cost_caveat(comparison)
 }
 
 /// Returns a clause if unpaired requests weaken the verdict, or else an empty string.
@@ -129,7 +139,7 @@ fn short_list(mut names: Vec<String>) -> String {
 
 /// Returns the most important statement about the comparison. In order of priority, that is the leading finding (see
 /// `leading_finding`), a gap in the data, any other suspicion, or the bounds on a possible regression.
-fn main_finding(comparison: &RequestComparison) -> String {
+fn main_finding(comparison: &RequestComparison, pass: &str) -> String {
     if let Some(text) = describe_leading_finding(comparison) {
         return text;
     }
@@ -141,11 +151,11 @@ fn main_finding(comparison: &RequestComparison) -> String {
     if let Some(doubt) = &comparison.doubt {
         return doubt.text().to_owned();
     }
-    describe_suspicion_or_bounds(comparison)
+    describe_suspicion_or_bounds(comparison, pass)
 }
 
 /// Describes a comparison that has neither a leading finding nor a gap in its data.
-fn describe_suspicion_or_bounds(comparison: &RequestComparison) -> String {
+fn describe_suspicion_or_bounds(comparison: &RequestComparison, pass: &str) -> String {
     // A slowdown that is attributed to the provider is no regression, but the user should still hear of it.
     let provider_slowdown = comparison.excused_seconds().map(describe_slowdown);
     let provider_clause = match &provider_slowdown {
@@ -167,7 +177,7 @@ fn describe_suspicion_or_bounds(comparison: &RequestComparison) -> String {
         );
     }
     if comparison.overall() == Overall::Pass {
-        describe_pass(comparison, provider_slowdown)
+        describe_pass(comparison, pass, provider_slowdown)
     } else {
         describe_open_bounds(comparison) + &provider_clause
     }
@@ -195,7 +205,7 @@ fn describe_open_bounds(comparison: &RequestComparison) -> String {
 }
 
 /// Says how large a regression can be at most: `no regression found in 40 requests: at most 7 % more time`.
-fn describe_pass(comparison: &RequestComparison, provider_slowdown: Option<String>) -> String {
+fn describe_pass(comparison: &RequestComparison, pass: &str, provider_slowdown: Option<String>) -> String {
     let requests = compared_requests(comparison);
     // In a repeat the same requests completed, so the bound on failures is left out.
     let is_worth_stating = |bound: &&RiseBound| !(comparison.is_repeat && bounds_failures(bound));
@@ -204,14 +214,14 @@ fn describe_pass(comparison: &RequestComparison, provider_slowdown: Option<Strin
     if let Some(slowdown) = provider_slowdown {
         return format!(
             "{slowdown}, which is assumed to be the provider's speed; \
-             at equal speed, no regression found in {requests}: at most {}",
+             at equal speed, {pass} in {requests}: at most {}",
             listed(&rises)
         );
     }
 
     // The curve of a repeated recording can still change at another concurrency.
     let scope = if comparison.is_repeat { " at the recorded concurrency" } else { "" };
-    format!("no regression found in {requests}{scope}: at most {}", listed(&rises))
+    format!("{pass} in {requests}{scope}: at most {}", listed(&rises))
 }
 
 fn clear_findings(comparison: &RequestComparison) -> impl Iterator<Item = &StepFinding> {

@@ -10,11 +10,12 @@ use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFi
 use crate::experiment::baseline::{COMPLETED, Overall};
 use crate::problem::{one_line, plural};
 use crate::report::checks::findings;
-use crate::report::document::TableReport;
+use crate::report::document::{ProseReport, TableReport};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::waterfall::{WaterfallPart, waterfall};
 use crate::report::runs::attribution;
+use crate::report::wording::conditions::sentence;
 
 /// The number of steps after which a terminal or a picture sums up the remaining steps in one row.
 const SCREEN_ROWS: usize = 12;
@@ -287,10 +288,7 @@ pub(crate) fn diff(
     comparison: &RequestComparison,
     labels: [&str; 2],
     time_by_activity: Option<&TimeAttribution>,
-) -> TableReport {
-    let verdict = diff_verdict(comparison);
-    let method = diff_method(comparison, labels);
-
+) -> ProseReport {
     let mut json = time_by_activity.map_or_else(|| json!({ "between": labels }), attribution::to_json);
     json["runs"] = json!(comparison.requests);
     json["causes"] = Value::Null;
@@ -299,29 +297,33 @@ pub(crate) fn diff(
     let [label_before, label_now] = labels;
     let caption = "Time per request: orange is worse, blue better, yellow in doubt, and grey has no finding";
     let has_steps = !comparison.rows.is_empty();
-    TableReport {
+    let report = TableReport {
         title: format!("{label_before} against {label_now}"),
         subject: String::new(),
         picture: has_steps.then(|| (caption, picture(comparison))),
-        verdict,
-        method,
+        verdict: diff_verdict(comparison, label_before),
+        method: Vec::new(),
         table: has_steps.then(|| table(comparison, screen_rows(comparison))),
         full: csv_table(comparison, time_by_activity),
         json,
-    }
+    };
+
+    let mut description = vec![format!("Before: {label_before}. Now: {label_now}.")];
+    description.extend(findings::notes(comparison).iter().map(|note| sentence(note)));
+    ProseReport { report, description, legend: Vec::from_iter(diff_legend(comparison)) }
 }
 
 /// Returns the first lines of `diff`: the headline, further findings, the time of a request, and any advice.
-fn diff_verdict(comparison: &RequestComparison) -> Vec<String> {
-    let mut lines = vec![findings::headline(comparison)];
+fn diff_verdict(comparison: &RequestComparison, label_before: &str) -> Vec<String> {
+    let mut lines = vec![findings::opening_sentence(comparison, label_before)];
     for finding in findings::further_findings(comparison).filter(|finding| finding.step.is_some()).take(MORE_FINDINGS) {
-        lines.push(format!("  {}", findings::describe_finding(comparison, finding)));
+        lines.push(format!("Also, {}.", findings::describe_finding(comparison, finding)));
     }
     if let Some(line) = request_time_line(comparison) {
-        lines.push(format!("  {line}"));
+        lines.push(sentence(&line));
     }
     if comparison.overall() == Overall::Inconclusive {
-        lines.push(format!("  {}", findings::advice(comparison)));
+        lines.push(sentence(&findings::advice(comparison)));
     }
     lines
 }
@@ -339,21 +341,11 @@ pub(super) fn request_time_line(comparison: &RequestComparison) -> Option<String
     Some(format!("as recorded, {request} takes {mean}{p95}"))
 }
 
-/// Returns the sentences that explain how `diff` compared the recordings.
-fn diff_method(comparison: &RequestComparison, [label_before, label_now]: [&str; 2]) -> Vec<String> {
-    let mut sentences = vec![format!("Before: {label_before}. Now: {label_now}.")];
-    if comparison.p95_seconds.is_some() {
-        let which = if comparison.pairs > 0 { "completed both times" } else { "completed" };
-        sentences.push(format!(
-            "The rows add up to the mean of the requests that {which}; steps that run at once share that time."
-        ));
-    }
-    for note in findings::notes(comparison) {
-        // Every note starts with an ASCII letter or a digit.
-        let (initial, rest) = note.split_at(1);
-        sentences.push(initial.to_uppercase() + rest + ".");
-    }
-    sentences
+/// Says which requests the table of `diff` covers; `None` if none were compared.
+fn diff_legend(comparison: &RequestComparison) -> Option<String> {
+    comparison.p95_seconds?;
+    let which = if comparison.pairs > 0 { "completed both times" } else { "completed" };
+    Some(format!("Rows add up to the mean of the requests that {which}; parallel steps share their time."))
 }
 
 /// Returns the table for the CSV of `diff`: the time by activity, if it is known, and then the time of every step.

@@ -55,13 +55,17 @@ pub(crate) struct TableReport {
 }
 
 impl TableReport {
-    /// Returns the document, whose prose a terminal wraps if `is_wrapped`.
-    fn document_with(&self, detail: Detail, is_wrapped: bool) -> Document {
+    /// Returns the document, whose prose a terminal wraps if it is part of a `ProseReport`.
+    fn document_with(&self, detail: Detail, prose: Option<&ProseReport>) -> Document {
+        let is_wrapped = prose.is_some();
         let mut document = Document::titled(&self.title);
         if is_wrapped {
             document.wrapped_headline(&self.verdict).gap();
         } else {
             document.headline(&self.verdict).gap();
+        }
+        if let Some(prose) = prose {
+            document.paragraphs(&prose.description).end_section();
         }
         if let Some((heading, picture)) = &self.picture {
             document.figure(heading, picture);
@@ -73,10 +77,16 @@ impl TableReport {
                 document.heading("Figures").table(table.clone(), TableFit::Whole);
             }
         } else if let Some(table) = &self.table {
-            document.table(table.clone(), TableFit::Wrap).gap();
+            document.table(table.clone(), TableFit::Wrap);
+        }
+        for note in prose.iter().flat_map(|prose| &prose.legend) {
+            document.table_note(note);
+        }
+        if !detail.is_page() {
+            document.end_section();
         }
 
-        if detail.is_page() {
+        if detail.is_page() && !self.method.is_empty() {
             document.heading("Method");
         }
         if is_wrapped {
@@ -90,7 +100,7 @@ impl TableReport {
 
 impl Report for TableReport {
     fn document(&self, detail: Detail) -> Document {
-        self.document_with(detail, false)
+        self.document_with(detail, None)
     }
 
     fn json(&self) -> Value {
@@ -103,19 +113,31 @@ impl Report for TableReport {
 }
 
 /// A [`TableReport`] whose verdict and method are whole sentences, which are wrapped also in a pipe.
-pub(crate) struct ProseReport(pub(crate) TableReport);
+pub(crate) struct ProseReport {
+    pub(crate) report: TableReport,
+    /// What was simulated or read. As in a sweep, it stands between the answer and the table.
+    pub(crate) description: Vec<String>,
+    /// The sentences directly below the table.
+    pub(crate) legend: Vec<String>,
+}
+
+impl ProseReport {
+    pub(crate) fn new(report: TableReport) -> ProseReport {
+        ProseReport { report, description: Vec::new(), legend: Vec::new() }
+    }
+}
 
 impl Report for ProseReport {
     fn document(&self, detail: Detail) -> Document {
-        self.0.document_with(detail, true)
+        self.report.document_with(detail, Some(self))
     }
 
     fn json(&self) -> Value {
-        self.0.json()
+        self.report.json()
     }
 
     fn csv(&self) -> String {
-        self.0.csv()
+        self.report.csv()
     }
 }
 

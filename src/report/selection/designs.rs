@@ -6,33 +6,37 @@
 use serde_json::json;
 
 use crate::experiment::requests::RequestFigure;
-use crate::prediction::designs::{DesignComparison, DesignRow, Lead, Measure, Ranking, Timed};
+use crate::experiment::summary::job::variant_states_tokens;
+use crate::prediction::designs::{Contender, DesignComparison, DesignRow, Lead, Measure, Ranking, Timed};
 use crate::problem::{one_line, plural};
-use crate::report::document::TableReport;
+use crate::report::document::{ProseReport, TableReport};
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::wording::streams::rare_step_warning;
+use crate::scaling::Interval;
 
 /// An interval whose half-width is at most this many seconds is treated as having no spread.
 const NEGLIGIBLE_HALF_WIDTH: f64 = 1e-6;
 
-pub(crate) fn report(comparison: &DesignComparison) -> TableReport {
+/// `designs` has one entry for each row of the comparison.
+pub(crate) fn report(comparison: &DesignComparison, designs: &[Contender<'_>]) -> ProseReport {
     let labels: Vec<_> = comparison.rows.iter().map(|row| one_line(&row.label)).collect();
-    TableReport {
+    let report = TableReport {
         title: format!("Comparison of {}", listed(&labels)),
         subject: labels.join(", "),
         verdict: verdict(comparison),
         picture: None,
-        table: Some(table(comparison)),
-        method: method(comparison),
+        table: Some(table(comparison, designs)),
+        method: Vec::new(),
         json: json!({
             "fastest": clear_winner(comparison, Measure::Time),
             "cheapest": clear_winner(comparison, Measure::Cost),
             "rows": full_table(comparison, OverloadedTimes::Kept).to_json(),
         }),
         full: full_table(comparison, OverloadedTimes::Blank),
-    }
+    };
+    ProseReport { report, description: description(comparison), legend: legend(comparison) }
 }
 
 /// Returns the label of the design that clearly leads in `measure`, if there is one.
@@ -220,10 +224,23 @@ fn timed_name(timed: Timed) -> &'static str {
     }
 }
 
-fn signed_seconds(mean: f64, half_width: f64) -> String {
-    let sign = if mean > 0.0 { "+" } else { "" };
-    let half_width = if has_interval(half_width) { half_width } else { f64::INFINITY };
-    format!("{sign}{}", number::difference_seconds(mean, half_width))
+/// Returns how much longer the design at `index` takes than the fastest one; `None` for the fastest itself.
+fn slower_by(comparison: &DesignComparison, index: usize) -> Option<Interval> {
+    let fastest = comparison.ranking(Measure::Time)?.first;
+    let rows = &comparison.rows;
+    if index == fastest || !rows[index].has_figure(Measure::Time) || !rows[fastest].has_figure(Measure::Time) {
+        return None;
+    }
+    rows[index].excess_over(&rows[fastest], Measure::Time)
+}
+
+fn difference_cell(gap: Interval) -> Cell {
+    let half_width = if has_interval(gap.half_width) { gap.half_width } else { f64::INFINITY };
+    Cell::number(gap.estimate, number::difference_seconds(gap.estimate, half_width))
+}
+
+fn has_failures(comparison: &DesignComparison) -> bool {
+    comparison.rows.iter().any(|row| row.success.is_some_and(|share| share < 1.0))
 }
 
 /// Returns true if an interval is worth printing, which takes several runs and some spread between them.
@@ -236,19 +253,18 @@ fn basis(row: &DesignRow) -> &'static str {
 }
 
 /// Returns the printed table, with one row per design.
-fn table(comparison: &DesignComparison) -> Table {
+fn table(comparison: &DesignComparison, designs: &[Contender<'_>]) -> Table {
     let rows = &comparison.rows;
     let size = if rows.iter().all(|row| row.is_workflow) { "concurrency" } else { "agents" };
     let mut columns = vec![Column::text("design", "design"), Column::text("basis", ""), Column::number("agents", size)];
     columns.extend(["time", "p95", "cost", "success", "calls", "tokens"].map(|name| Column::number(name, name)));
-    columns.push(Column::number("difference", "time versus the first"));
+    columns.push(Column::number("difference", "slower by"));
 
     let mut table = Table::new(columns);
     for (index, row) in rows.iter().enumerate() {
         let has_time = row.has_figure(Measure::Time);
         let time = row.mean(Measure::Time).map(|mean| mean.estimate);
-        let is_comparable = index > 0 && has_time && rows[0].has_figure(Measure::Time);
-        let difference = if is_comparable { row.excess_over(&rows[0], Measure::Time) } else { None };
+        let states_tokens = row.is_recorded || row.is_workflow || variant_states_tokens(designs[index].file, &[]);
         table.push(vec![
             Cell::text(one_line(&row.label)),
             Cell::text(basis(row)),
@@ -258,16 +274,18 @@ fn table(comparison: &DesignComparison) -> Table {
             Cell::shown(row.mean(Measure::Cost).map(|mean| mean.estimate), number::money),
             Cell::shown(row.success, number::percent),
             Cell::shown(row.calls(), number::mean_count),
-            Cell::shown(row.tokens(), number::tokens),
-            Cell::optional(difference, |gap| Cell::number(gap.estimate, signed_seconds(gap.estimate, gap.half_width))),
+            if states_tokens { Cell::shown(row.tokens(), number::tokens) } else { Cell::none() },
+            Cell::optional(slower_by(comparison, index), difference_cell),
         ]);
     }
 
     let has_recording = rows.iter().any(|row| row.is_recorded);
     let sizes_differ = rows.iter().any(|row| row.agents != rows[0].agents);
-    table.retain(|column, _| match column.key.as_str() {
+    table.retain(|column, cells| match column.key.as_str() {
         "basis" => has_recording,
         "agents" => sizes_differ,
+        "success" => has_failures(comparison),
+        "cost" | "tokens" | "difference" => cells.iter().any(|cell| !cell.raw.is_empty()),
         _ => true,
     });
     table
@@ -336,8 +354,8 @@ fn full_table(comparison: &DesignComparison, overloaded_times: OverloadedTimes) 
     table
 }
 
-/// Returns the lines below the table, which say where the figures come from.
-fn method(comparison: &DesignComparison) -> Vec<String> {
+/// Returns the lines above the table, which say where the figures come from.
+fn description(comparison: &DesignComparison) -> Vec<String> {
     let rows = &comparison.rows;
     let mut lines = Vec::new();
     if let Some(simulated) = rows.iter().find(|row| !row.is_recorded) {
@@ -352,6 +370,13 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
             one_line(&row.label)
         ));
     }
+    lines
+}
+
+/// Returns the sentences that explain the columns.
+fn legend(comparison: &DesignComparison) -> Vec<String> {
+    let rows = &comparison.rows;
+    let mut lines = Vec::new();
     if rows.iter().any(|row| row.timed == Timed::RequestUnderLoad) {
         lines.push("Under load, the figures are those of one request, with its waits.".to_owned());
     }
@@ -363,11 +388,13 @@ fn method(comparison: &DesignComparison) -> Vec<String> {
         lines.push("In a stream, the times are those of one task; cost, calls and tokens are of all tasks.".to_owned());
     }
 
-    let compared = rows.iter().skip(1).filter(|row| row.has_figure(Measure::Time) && rows[0].has_figure(Measure::Time));
-    let mut gaps = compared.filter_map(|row| row.excess_over(&rows[0], Measure::Time));
-    let brackets = if gaps.any(|gap| has_interval(gap.half_width)) { " Brackets are 95 % intervals." } else { "" };
-    lines.push(format!(
-        "A success is an answer with no failed call, no simulated error and no loop cut off by its cap.{brackets}"
-    ));
+    if has_failures(comparison) {
+        lines.push(
+            "A success is an answer with no failed call, no simulated error and no loop cut off by its cap.".to_owned(),
+        );
+    }
+    if (0..rows.len()).filter_map(|index| slower_by(comparison, index)).any(|gap| has_interval(gap.half_width)) {
+        lines.push("Brackets are 95 % intervals.".to_owned());
+    }
     lines
 }

@@ -215,7 +215,7 @@ fn outcome_name(outcome: SizeOutcome) -> &'static str {
 
 impl Report for ResponseSearchReport {
     fn document(&self, detail: Detail) -> Document {
-        let mut document = ProseReport(self.table_report(detail)).document(detail);
+        let mut document = ProseReport::new(self.table_report(detail)).document(detail);
         document.footer(&footer(self.seed, &self.command));
         document
     }

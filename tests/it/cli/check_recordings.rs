@@ -254,7 +254,8 @@ fn slow_the_check_and_diff_commands_blame_the_same_step_for_a_regression() {
         let diff = run(&folder, "diff old.jsonl app.jsonl --format json").json();
         let finding = leading_finding(&diff, checked.strip_prefix("fail: app: ").expect(&checked));
         assert_worse(finding, step, &expected);
-        assert!(checked.starts_with(&format!("fail: app: {}\n", diff["verdict"][0].as_str().unwrap())), "{diff}");
+        let headline = checked.lines().next().unwrap().trim_start_matches("fail: app: ");
+        assert_eq!(diff["verdict"][0], format!("Compared with old.jsonl, {headline}."));
         assert_eq!(diff["steps"][0]["name"], step);
         for figure in ["time_s", "cost", "calls"] {
             let sum: f64 = diff["steps"].as_array().unwrap().iter().map(|step| step[figure].as_f64().unwrap()).sum();
@@ -309,7 +310,8 @@ fn check_decides_from_one_request_if_replies_are_deterministic() {
         new.write(&folder, "app.jsonl");
         let finding = regression(&folder);
         assert_worse(&finding, step, &expected);
-        assert!(run(&folder, "diff old.jsonl app.jsonl").done().starts_with(text_of(&finding)));
+        let text = flat(&run(&folder, "diff old.jsonl app.jsonl").done());
+        assert!(text.starts_with(&format!("Compared with old.jsonl, {}", text_of(&finding))), "{text}");
     }
 }
 
@@ -350,7 +352,11 @@ fn calls_without_a_price_are_compared_by_their_tokens() {
     std::fs::write(folder.path().join("prices.yaml"), format!("models: {{{prices}}}")).unwrap();
     let text = run(&folder, "diff old.jsonl app.jsonl --prices prices.yaml").done();
     let diff = run(&folder, "diff old.jsonl app.jsonl --prices prices.yaml --format json").json();
-    assert_worse(leading_finding(&diff, &flat(&text)), "writer", &longer_prompt(0.005));
+    assert_worse(
+        leading_finding(&diff, flat(&text).trim_start_matches("Compared with old.jsonl, ")),
+        "writer",
+        &longer_prompt(0.005),
+    );
     assert!(run(&folder, "check --prices prices.yaml").exits(1).stdout.contains("$0.0050 more per request"));
     own.write(&folder, "app.jsonl");
     run(&folder, "baseline record app.jsonl --prices prices.yaml").done();

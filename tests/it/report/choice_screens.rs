@@ -139,3 +139,13 @@ fn late_workflow_gets_the_table_of_a_search() {
     assert!(text.contains("\n  concurrency  "), "{text}");
     assert_eq!(rows(&text)[1][..2], ["2", "10.0 s"], "{text}");
 }
+
+#[test]
+fn designs_are_compared_with_the_fastest_and_without_assumed_tokens() {
+    let text = brooks("compare hello - -r 5").stdin(PLAIN_JOB.as_bytes()).run().done();
+
+    let (above, table) = text.split_once("slower by\n").expect("the last column");
+    assert!(above.contains("Simulated: 5 runs"), "{text}");
+    let fastest: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().collect();
+    assert!(fastest.ends_with(&["8.0", "–", "–"]), "{text}");
+}
