@@ -12,7 +12,7 @@ use crate::report::render::chart::bars::BarChart;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::render::waterfall::{WaterfallPart, waterfall};
-use crate::report::wording::time_uses::{USES, use_label};
+use crate::report::wording::time_uses::{USES, WORK, use_label};
 use crate::report::{json_interval, listed};
 
 /// A verdict names a use of time if it accounts for at least this share of the difference.
@@ -69,12 +69,40 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
 
     let named_causes: Vec<String> = main_causes(answer)
         .iter()
-        .map(|cause| format!("{} ({})", USES[cause.time_use].name, number::seconds(cause.added_seconds)))
+        .map(|cause| format!("{} ({})", name_in_sentence(answer, cause.time_use), number::seconds(cause.added_seconds)))
         .collect();
     if !named_causes.is_empty() {
         lines.push(format!("Per agent, the extra time goes to {}.", listed(&named_causes)));
     }
     lines
+}
+
+/// Says what a use of time is wasted on, in the words of `brooks run`; `None` if it is not waste.
+fn wasted_on(answer: &TimeAttribution, time_use: usize) -> Option<&'static str> {
+    match TIME_USES[time_use] {
+        "lost_s" => Some("duplicated or interrupted work"),
+        "rework_s" if answer.is_paired => Some("errors or conflicts"),
+        // A recording also counts a task here if two agents did it.
+        "rework_s" => Some("errors, conflicts or duplicates"),
+        _ => None,
+    }
+}
+
+fn row_label(answer: &TimeAttribution, time_use: usize) -> String {
+    match wasted_on(answer, time_use) {
+        Some(cause) => format!("wasted: {cause}"),
+        None if time_use == WORK => "useful".to_owned(),
+        None => use_label(time_use),
+    }
+}
+
+fn name_in_sentence(answer: &TimeAttribution, time_use: usize) -> &'static str {
+    match TIME_USES[time_use] {
+        "work_s" => "useful work",
+        "waiting_barrier_s" => "waiting for the slowest agent of a round",
+        "waiting_none_s" => "waiting for lack of tasks",
+        _ => wasted_on(answer, time_use).unwrap_or(USES[time_use].name),
+    }
 }
 
 /// Returns the causes that a verdict names, the largest first.
@@ -142,7 +170,7 @@ pub fn table(answer: &TimeAttribution, is_short: bool) -> Table {
     ]);
     for (index, contribution) in answer.uses.iter().enumerate() {
         if !is_short || contribution.means.iter().any(|&mean| mean >= NEGLIGIBLE_SECONDS) {
-            let name = if is_short { use_label(index) } else { TIME_USES[index].to_owned() };
+            let name = if is_short { row_label(answer, index) } else { TIME_USES[index].to_owned() };
             table.push(time_row(name, contribution));
         }
     }
@@ -196,7 +224,7 @@ pub(crate) fn chart(answer: &TimeAttribution) -> BarChart {
     for (index, contribution) in answer.uses.iter().enumerate() {
         let change = contribution.difference.estimate;
         if change.abs() >= NEGLIGIBLE_SECONDS {
-            parts.push(WaterfallPart { name: use_label(index), colour: index, change });
+            parts.push(WaterfallPart { name: row_label(answer, index), colour: index, change });
         }
     }
 

@@ -8,7 +8,11 @@ use crate::support::binary::brooks;
 fn diff_splits_time_difference_into_causes() {
     let ran = brooks("diff conflicts --between consistency=lock,consistency=optimistic --reps 50").run();
     assert!(ran.stdout.starts_with("consistency=optimistic takes "), "{}", ran.stdout);
-    assert!(ran.stdout.contains("extra time goes to rework"), "{}", ran.stdout);
+    assert!(
+        ran.stdout.contains("extra time goes to errors or conflicts") && !ran.stdout.contains("rework"),
+        "{}",
+        ran.stdout
+    );
     let json = brooks("diff conflicts --between agents=2,agents=8 --reps 50 --format json").run();
     let json: Value = serde_json::from_str(&json.stdout).expect("JSON");
     let estimate = |of: &Value| of["difference"]["mean"].as_f64().expect("a number");
