@@ -8,7 +8,6 @@ use crate::report::laws::fit_parameters::{estimate_with_interval, rough_estimate
 use crate::report::laws::fit_predict::TimeShares;
 use crate::report::laws::fit_verdict::{VerdictWords, estimate_of, undetermined_knee};
 use crate::report::render::number;
-use crate::report::wording::conditions::sentence;
 use crate::report::wording::findings::laws::{GUNTHER, at_most};
 use crate::report::wording::outcome::between;
 use crate::scaling::curve_features::UnconfirmedFall;
@@ -17,8 +16,6 @@ use crate::scaling::shapes::closeness::{FAR_MISS, Miss};
 use crate::scaling::study::Fitted;
 use crate::scaling::{Fit, NoRegime, Study, Verdict, amdahl};
 
-/// This is subtracted before a size is rounded up, so that a rounding error cannot raise a whole size to the next one.
-const ROUNDING_SLACK: f64 = 1e-6;
 /// A smaller share of the time is not mentioned.
 const MIN_TIME_SHARE: f64 = 0.005;
 /// A smaller serial share of a job is a rounding error.
@@ -40,14 +37,14 @@ pub(super) fn lines(curve: &CurveView<'_>, words: &VerdictWords<'_>) -> Vec<LawL
         sentences.extend(parameters(curve, fitted, words));
         lines.push((label(evidence.law), sentences));
         lines.extend(rival(&evidence, words));
-        doubts.extend(reason_for_doubt(curve, &evidence).as_deref().map(sentence));
+        doubts.extend(reason_for_doubt(curve, &evidence).map(|reason| format!("The law is not certain: {reason}.")));
     } else {
         lines.extend(unconfirmed_peak(study, words).or_else(|| closest_law(study, words)));
     }
 
     if let Some(UnconfirmedFall { fastest_size, loss }) = study.unconfirmed_fall() {
         doubts.push(format!(
-            "The speedup of the largest size is {} below {}, which may be noise. Repeat the measurements to tell.",
+            "The speedup of the largest size is {} lower than at {}, which may be noise. Repeat the measurements to tell.",
             number::percent(loss),
             words.size_in_words(fastest_size as u64)
         ));
@@ -66,7 +63,7 @@ pub(super) fn doubt_in_overview(curve: &CurveView<'_>) -> Option<String> {
     } else {
         reason_for_doubt(curve, &evidence)?
     };
-    Some(format!("Confidence in the law of {} is {}: {reason}.", one_line(curve.name()), evidence.level().name()))
+    Some(format!("For {}, confidence in the law is {}: {reason}.", one_line(curve.name()), evidence.level().name()))
 }
 
 fn label(law: &'static str) -> &'static str {
@@ -160,13 +157,14 @@ fn halfway_size(fit: &Fit) -> Option<f64> {
         return None;
     }
     let limit = fit.limit()? / fit.throughput(1.0);
-    Some((amdahl::agents_for(limit / 2.0, estimate_of(fit, "p"))? - ROUNDING_SLACK).ceil())
+    amdahl::agents_for(limit / 2.0, estimate_of(fit, "p"))
 }
 
 fn halfway(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> Option<String> {
-    let size = halfway_size(fit)? as u64;
+    let size = halfway_size(fit)?.round() as u64;
     let is_telling = size > 1 && !study.is_far_below_limit(fit);
-    is_telling.then(|| format!("Half of the highest possible speedup is reached at {}.", words.size_in_words(size)))
+    is_telling
+        .then(|| format!("Half of the highest possible speedup is reached at about {}.", words.size_in_words(size)))
 }
 
 /// Says how well the law fits against which the chosen one was tested.
@@ -194,6 +192,8 @@ fn unconfirmed_peak(study: &Study, words: &VerdictWords<'_>) -> Option<LawLine> 
     let mut sentences = vec![format!("It fits more closely, and would peak at {size}.")];
     if study.unconfirmed_fall().is_none() {
         sentences.push("But any decline so far could be noise. Measure larger sizes to tell.".to_owned());
+    } else {
+        sentences.push("But the answer names it only once the decline is beyond doubt.".to_owned());
     }
     Some((GUNTHER, sentences))
 }

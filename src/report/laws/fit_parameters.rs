@@ -98,14 +98,21 @@ pub(super) fn serial_share_with_interval(fitted: &Fitted) -> String {
         return number::NONE.to_owned();
     };
     let is_parallel = estimates[index].name == "p";
-    let share = |value: f64| number::percent_of(if is_parallel { 1.0 - value } else { value });
+    let share = |value: f64| if is_parallel { 1.0 - value } else { value };
 
     let estimate = share(estimates[index].value);
-    match fitted.intervals.get(index) {
-        Some(Some(ends)) if is_parallel => format!("{estimate} [{}, {}]", share(ends.high), share(ends.low)),
-        Some(Some(ends)) => format!("{estimate} [{}, {}]", share(ends.low), share(ends.high)),
-        _ => estimate,
+    let Some(Some(ends)) = fitted.intervals.get(index) else { return number::percent_of(estimate) };
+    let [low, high] = if is_parallel { [ends.high, ends.low] } else { [ends.low, ends.high] };
+    let shares = [estimate, share(low), share(high)];
+
+    let mut shown = shares.map(number::percent_of);
+    // If only one end rounds to the estimate, as in `10 % [9.5 %, 10 %]`, the interval looks one-sided.
+    let precise = shares.map(|share| format!("{} %", number::plain((1000.0 * share).round() / 10.0)));
+    if (shown[0] == shown[1]) != (shown[0] == shown[2]) && !precise[1..].contains(&precise[0]) {
+        shown = precise;
     }
+    let [estimate, low, high] = shown;
+    format!("{estimate} [{low}, {high}]")
 }
 
 fn format_interval(interval: &Confidence, show: fn(f64) -> String) -> String {

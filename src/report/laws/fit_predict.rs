@@ -100,7 +100,7 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], size_title: &str, v
         } else if has_ceiling || study.declines() || is_below_measured_sizes {
             "beyond the data"
         } else {
-            "beyond the data; may level off"
+            "beyond the data; gains may stop sooner"
         };
         table.push(vec![
             Cell::number(n, plain(n)),

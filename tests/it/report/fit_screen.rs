@@ -76,5 +76,22 @@ fn long_table_is_thinned_but_keeps_the_fastest_size() {
 #[test]
 fn overview_gives_the_reason_for_each_doubt() {
     let text = screen("db,threads,seconds\na,1,600\na,4,240\na,16,150\nb,1,300\nb,4,120\nb,16,75\n", "");
-    assert!(text.contains("the law of a is low: 3 sizes") && text.contains("the law of b is low"), "{text}");
+    assert!(
+        text.contains("For a, confidence in the law is low: 3 sizes")
+            && text.contains("For b, confidence in the law is low"),
+        "{text}"
+    );
+}
+
+#[test]
+fn halfway_size_agrees_with_the_table() {
+    // The limit is 5.05x, and 4 workers reach 2.5x.
+    let table = "workers,seconds\n1,1000\n2,599\n4,398.5\n8,298.25\n";
+    let text = brooks("fit -").stdin(table.as_bytes()).run().done();
+    assert!(text.contains("at about 4 workers"), "{text}");
+
+    // Half of the limit takes 8.3 workers, just beyond the largest size.
+    let table = "workers,seconds\n1,930\n2,515\n4,307.5\n8,203.75\n";
+    let text = brooks("fit -").stdin(table.as_bytes()).run().done();
+    assert!(text.contains("sizes are too small") && !text.contains("less than half"), "{text}");
 }
