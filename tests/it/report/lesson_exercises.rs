@@ -121,7 +121,7 @@ fn check_scaling(lesson: Exercise) -> Option<bool> {
         }
         "one-or-many" => {
             let [valued, cheapest] = commands(lesson);
-            [valued, cheapest].iter().all(|it| verdict(it).starts_with("Use 8 agents"))
+            verdict(&valued).starts_with("Use 8 agents") && verdict(&cheapest).starts_with("Use 1 agent")
         }
         "retries" => {
             let [[none, equal, full]] = only_sweep(lesson, [TIME]);
