@@ -13,6 +13,9 @@ import { launch, screenshot } from './browser.js';
 const binary = process.env.BROOKS_BIN || new URL('../../target/debug/brooks', import.meta.url).pathname;
 const book = new URL('../../target/book', import.meta.url).pathname;
 const plan = new URL('../../scenarios/plans/web-shop.md', import.meta.url).pathname;
+const trace = (name) => new URL(`../../traces/${name}.steps.jsonl`, import.meta.url).pathname;
+/** The part of a phone's screen that its browser leaves for the page. */
+const PHONE = { width: 390, height: 664 };
 const TABLE = 'agents,seconds\n1,1250\n2,702\n4,402\n8,260\n16,190\n';
 const SCHEMES = ['light', 'dark'];
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -42,13 +45,27 @@ async function visit(path, colorScheme) {
 
 const brooks = (args) => execFileSync(binary, args, { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
 
-test('every page of an answer is whole, sends nothing, and is accessible', { skip: !existsSync(binary) && `no ${binary}` }, async () => {
+/** Asserts that the page shows the answer, one chart and then its tables, and that a phone shows the chart at once. */
+async function assertLayout(page, name) {
+  await page.setViewportSize(PHONE);
+  const charts = page.locator('svg[role=img]:visible, #plot');
+  assert.equal(await charts.count(), 1, name);
+
+  const answer = await page.locator('header .v').first().boundingBox();
+  const chart = await charts.boundingBox();
+  assert.ok(answer.y < chart.y && chart.y + Math.min(chart.height, 200) < PHONE.height, `${name}: the chart starts at ${chart.y}`);
+  for (const table of await page.locator('table:visible').all()) assert.ok((await table.boundingBox()).y > chart.y, name);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width, name);
+}
+
+test('every page of an answer has one chart, sends nothing, and is accessible', { skip: !existsSync(binary) && `no ${binary}` }, async () => {
   writeFileSync(join(folder, 'times.csv'), TABLE);
   mkdirSync(join(folder, 'runs'));
   for (const agents of ['1', '2']) {
     brooks(['run', 'hello', '-n', agents, '--trace-out', `runs/${agents}.steps.jsonl`]);
   }
   brooks(['calibrate', 'runs', '-o', 'mine.yaml']);
+  brooks(['new', 'pool.yaml', '--from', 'pool']);
   const commands = {
     forecast: ['forecast', plan, '--reps', '20'],
     plan: ['plan', plan],
@@ -61,6 +78,11 @@ test('every page of an answer is whole, sends nothing, and is accessible', { ski
     replay: ['replay', 'runs/2.steps.jsonl'],
     analyze: ['analyze', 'runs'],
     validate: ['validate', 'mine.yaml', 'runs'],
+    curve: ['sweep', '--tasks', '20', '--serial', '10%', '--latency', '30s', '--error-rate', '0.1', '--reps', '5', '--set', 'name=one curve'],
+    conditions: ['sweep', 'hello', '-n', '1,2,4', '--error-rate', '0,0.2', '--reps', '4'],
+    recording: ['sweep', trace('centralized'), '--reps', '5'],
+    workflow: ['sweep', trace('research'), '--reps', '5'],
+    load: ['sweep', 'pool.yaml', '--reps', '2'],
   };
   for (const [index, [name, command]] of Object.entries(commands).entries()) {
     brooks([...command, '--html', `${name}.html`]);
@@ -68,6 +90,12 @@ test('every page of an answer is whole, sends nothing, and is accessible', { ski
     for (const scheme of name === 'sweep' ? SCHEMES : [SCHEMES[index % SCHEMES.length]]) {
       const { page, faults } = await visit(join(folder, `${name}.html`), scheme);
       assert.ok((await page.locator('h1').textContent()).length > 3, name);
+      const desktop = page.viewportSize();
+      await assertLayout(page, name);
+
+      // The folded parts must be accessible too.
+      await page.setViewportSize(desktop);
+      await page.locator('details').evaluateAll((parts) => parts.forEach((part) => (part.open = true)));
       await page.evaluate(axe);
       const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ['violations'] }));
       const serious = violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));

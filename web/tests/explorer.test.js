@@ -152,7 +152,7 @@ for (const [colorScheme, width] of [['light', 1360], ['dark', 390]]) {
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     const chart = await page.locator('#plot').boundingBox();
     assert.ok(chart.width > 300 && chart.x + chart.width <= width);
-    const paper = await page.locator('#explorer').evaluate((card) => getComputedStyle(card).backgroundColor);
+    const paper = await page.locator(width > 700 ? '#explorer' : '#main').evaluate((card) => getComputedStyle(card).backgroundColor);
     assert.equal(paper, colorScheme === 'dark' ? 'rgb(20, 24, 31)' : 'rgb(255, 255, 255)');
 
     await page.evaluate(axe);
@@ -168,6 +168,13 @@ test('without JavaScript, the page has the answer, the figure and the table', ()
   assert.ok(await page.locator('.broad svg').first().isVisible());
   assert.ok(await page.locator('noscript table').first().isVisible());
   assert.ok(await page.locator('#explorer').isHidden());
+}));
+
+test('the static figure is folded until its heading is clicked', () => visit('grid', {}, async (page) => {
+  const figure = page.locator('#figure .broad svg');
+  assert.ok(await figure.isHidden());
+  await page.click('#figure summary');
+  assert.ok(await figure.isVisible());
 }));
 
 test('the table in the header is not clipped on a laptop', async () => {

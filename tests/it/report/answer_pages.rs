@@ -40,12 +40,28 @@ fn html_page_shows_answer_and_is_self_contained() {
         let first = said.stdout.lines().find(|line| !line.trim().is_empty()).expect("an answer");
         assert!(text.contains(first.trim()), "{command}: {first}\n{}", &text[..text.len().min(3_000)]);
         assert_eq!(body.contains("role=\"img\""), has_picture, "{command}");
+        if has_picture && !body.contains("id=\"explorer\"") {
+            let (top, _) = body.split_once("role=\"img\"").expect("a picture");
+            assert!(top.contains("</header>\n<section class=\"card chart\">") && !top.contains("<table"), "{command}");
+        }
         // Only the explorer of a sweep has scripts: its data and its code.
         assert_eq!(body.matches("<script").count(), 2 * body.matches("id=\"explorer\"").count(), "{command}");
         for outside in ["https:", "<link", "<img", "@import", "src=", "NaN"] {
             assert!(!body.contains(outside), "{command}: {outside}");
         }
     }
+}
+
+#[test]
+fn page_of_one_curve_does_not_repeat_its_losses_as_bars() {
+    let folder = TempDir::new().expect("a folder");
+    let line = "sweep --tasks 20 --serial 10% --latency 30s --error-rate 0.3 -n 1,2,4 -r 10 --html page.html";
+    brooks(line).within(folder.path()).run().done();
+
+    let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
+    let (header, _) = page.split_once("</header>").expect("a header");
+    assert!(header.contains("without errors"));
+    assert!(!page.contains("without each cause"));
 }
 
 /// PNG files and others were written with the text of an SVG in them.
