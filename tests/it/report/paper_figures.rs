@@ -96,6 +96,18 @@ fn curves_with_different_baselines_are_compared_by_time() {
 }
 
 #[test]
+fn panels_show_times_whichever_axis_changes_the_baseline() {
+    for (latencies, longest) in [("10s,20s", "40.0 s"), ("10s,20s,25s", "50.0 s")] {
+        let command = format!("sweep --tasks 8 --latency {latencies} -a self_claim,preassigned -n 1,2,4");
+        let figure = saved("", &[&command]).figure;
+
+        assert!(title(&figure).starts_with(&format!("4 agents take 20.0 s to {longest}")), "{figure}");
+        let shows_times: Vec<bool> = panels(&figure).iter().map(|panel| panel.contains(">mean time")).collect();
+        assert_eq!(shows_times, [true, true]);
+    }
+}
+
+#[test]
 fn panels_get_their_own_scales_if_one_would_be_flattened() {
     let figure =
         saved("", &["sweep --tasks 32 --serial 0,50% --latency 10s -a self_claim,preassigned -n 1,4,16"]).figure;

@@ -1,6 +1,6 @@
 //! Lets the curves of a panel set its scale, and keeps them from hiding each other.
 
-use super::axis::{AxisRange, ChartAxis, is_logarithmic};
+use super::axis::{AxisRange, ChartAxis};
 use super::line::{ChartMark, FigureLine, Stroke};
 use super::panel::{FigurePanel, logarithmic_x_range};
 use crate::problem::listed;
@@ -10,6 +10,8 @@ use crate::report::render::number;
 const MAX_LAW_STRETCH: f64 = 2.0;
 /// Curves share a line if they are nowhere further apart than this share of the axis.
 const SAME_LINE_SHARE: f64 = 0.01;
+/// If times differ by more than this factor, a linear axis squeezes the large teams together.
+const MAX_LINEAR_TIME_RATIO: f64 = 4.0;
 /// A shared line names at most this many curves.
 const MAX_NAMED_CURVES: usize = 3;
 
@@ -52,7 +54,7 @@ pub(crate) fn spread_short_times(panels: &mut [FigurePanel]) {
     };
     let (shortest, longest) = extremes(|mark| mark.y);
     let (smallest, largest) = extremes(|mark| mark.x);
-    if is_logarithmic(shortest, longest) {
+    if shortest > 0.0 && longest > MAX_LINEAR_TIME_RATIO * shortest {
         for panel in panels {
             panel.x.range = Some(logarithmic_x_range(smallest, largest));
         }

@@ -9,7 +9,7 @@ use crate::report::render::number;
 use crate::report::sweeps::figure::curves::{DrawnCurves, row_of};
 use crate::report::sweeps::figure::guides::TighterLimit;
 use crate::report::wording::conditions::{self, PARALLEL_FRACTION};
-use crate::report::wording::findings::laws::{bound_label, bounding_law};
+use crate::report::wording::findings::laws::{bound_label, bound_line_name, bounding_law};
 
 /// Curves have the same law if their parallel fractions differ by at most this much.
 const SAME_FRACTION: f64 = 0.002;
@@ -43,9 +43,7 @@ impl<'a> Comparison<'a> {
             comparison.groups.order_by(|a, b| b[0].parallel_fraction.total_cmp(&a[0].parallel_fraction));
         }
         let is_measured = work.all.iter().any(|curve| work.measurements(curve).is_some());
-        // Panels by condition are about the laws, so they keep their speedups unless they rank teams.
-        let is_about_time = work.panel_axis.is_none() || comparison.ranks_teams();
-        comparison.shows_times = is_about_time && !is_measured && comparison.has_different_baselines();
+        comparison.shows_times = !is_measured && comparison.has_different_baselines();
         Some(comparison)
     }
 
@@ -53,15 +51,8 @@ impl<'a> Comparison<'a> {
         self.work.panel_axis.is_some_and(|axis| self.work.summary.curve_axes()[axis].name == PARALLEL_FRACTION)
     }
 
-    fn ranks_teams(&self) -> bool {
-        let kind = |curve: &ShownCurve| self.work.summary.kind(row_of(curve));
-        self.groups.iter().any(|group| group.iter().any(|curve| kind(curve) != kind(group[0])))
-    }
-
     fn has_different_baselines(&self) -> bool {
-        let summary = self.work.summary;
-        let mut rows_by_panel = self.groups.iter().map(|group| group.iter().map(|curve| row_of(curve)));
-        !self.work.law.typical.is_scaled && rows_by_panel.any(|rows| summary.baselines_differ(rows))
+        !self.work.law.typical.is_scaled && self.work.summary.baselines_differ(self.work.all.iter().map(row_of))
     }
 
     /// Returns the highest number of different laws in one panel.
@@ -101,6 +92,9 @@ impl<'a> Comparison<'a> {
         if self.shows_times {
             panel.y = ChartAxis::time("mean time");
             panel.lines = self.shortest_times(&named);
+            if work.panel_axis.is_some() {
+                panel.lines.extend(self.fastest_law(&named));
+            }
         } else {
             panel.lines = self.bounds(&named);
         }
@@ -136,7 +130,7 @@ impl<'a> Comparison<'a> {
             Some(_) => format!("With {}", conditions::chart_label(&work.shared_and_own_settings(curve).0)),
             None => {
                 let subject = match (self.shows_times, work.summary.parts.len() > 1, curve.is_scaled) {
-                    (true, ..) => "Time by",
+                    (true, ..) => "Total time by",
                     (_, true, true) => "The growing job, by",
                     (_, true, false) => "The fixed job, by",
                     _ => "By",
@@ -151,10 +145,28 @@ impl<'a> Comparison<'a> {
         if self.shows_times {
             for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
                 let seconds = self.work.summary.baseline_seconds(team.point) / mark.y;
-                *mark = ChartMark { y: seconds, interval: None, ..mark.clone() };
+                let margin = seconds * self.work.summary.time_noise(team.point);
+                let interval = team.has_interval.then_some((seconds - margin, seconds + margin));
+                *mark = ChartMark { y: seconds, interval, ..mark.clone() };
             }
         }
         line
+    }
+
+    /// Returns the law that allows the shortest time among some curves. Its label names the curve, unless all share it.
+    fn fastest_law(&self, curves: &[&ShownCurve]) -> Option<FigureLine> {
+        let work = self.work;
+        let time = |curve: &ShownCurve| work.summary.baseline_seconds(row_of(curve)) / curve.largest().law;
+        let curve = curves.iter().copied().min_by(|a, b| time(a).total_cmp(&time(b)))?;
+
+        let name = bound_line_name(work.verdict(curve)?);
+        let has_several_laws =
+            work.summary.baselines_differ(curves.iter().copied().map(row_of)) || self.most_laws() > 1;
+        let scope = if has_several_laws { format!(" with {}", work.label(curve)) } else { String::new() };
+
+        let alone = work.summary.baseline_seconds(row_of(curve));
+        let points = curve.teams.iter().map(|team| (f64::from(team.agents), alone / team.law));
+        Some(FigureLine::new(format!("{name}{scope}"), Stroke::Dashed, points.collect()))
     }
 
     /// Returns the limits of some curves as times, unless they are too many to label.

@@ -103,8 +103,12 @@ impl Parts {
                 self.main_panels = panels.len();
                 self.notes.extend(comparison.notes().into_iter().map(|note| (start, note)));
             }
-            let adds_something = law_panels::explains_a_gap(&typical);
-            needs_typical_curve = comparison.shows_times || (adds_something && !panels.len().is_multiple_of(2));
+            needs_typical_curve = if comparison.shows_times {
+                // In a grid of times, one panel of speedups would look like another condition.
+                panels.len() == 1
+            } else {
+                law_panels::explains_a_gap(&typical) && !panels.len().is_multiple_of(2)
+            };
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.
             if comparison.shows_times || comparison.most_laws() > 1 {

@@ -23,6 +23,11 @@ impl SweepSummary {
         self.store.points[row].runs
     }
 
+    /// Returns the half-width of the 95 % interval of a row's mean time, as a share of that mean.
+    pub fn time_noise(&self, row: usize) -> f64 {
+        self.store.points[row].scatter.noise()
+    }
+
     /// Returns true if the speedups of these rows are over baselines that take clearly different times.
     pub fn baselines_differ(&self, rows: impl Iterator<Item = usize>) -> bool {
         let mut shortest = f64::INFINITY;

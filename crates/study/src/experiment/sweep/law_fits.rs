@@ -67,7 +67,7 @@ impl TimeScatter {
     }
 
     /// Returns the half-width of the mean's 95 % interval as a share of the mean, or 0 for a single run.
-    fn noise(self) -> f64 {
+    pub(crate) fn noise(self) -> f64 {
         if self.runs > 1 { t95(self.runs) * self.variation / (self.runs as f64).sqrt() } else { 0.0 }
     }
 }
