@@ -2,17 +2,17 @@
 
 use crate::problem::plural;
 use crate::report::laws::fit_overview::CurveView;
-use crate::report::laws::fit_parameters::{estimate_with_interval, serial_share_with_interval};
-use crate::report::laws::fit_verdict::{VerdictWords, labelled};
+use crate::report::laws::fit_parameters::{
+    estimate_with_interval, rough_estimate, serial_share, serial_share_with_interval,
+};
+use crate::report::laws::fit_verdict::VerdictWords;
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::number;
 use crate::report::wording::conditions::capitalised;
 use crate::report::wording::findings::laws::GUNTHER;
 use crate::report::wording::outcome::between;
 use crate::scaling::curve_features::{Linearity, PeakEvidence};
 use crate::scaling::{MeasurementKind, Study};
-
-/// The caption gives the parameters of at most this many curves.
-const MOST_DESCRIBED: usize = 4;
 
 /// Names a law, given its key.
 pub(super) fn law_name(key: &str) -> &str {
@@ -39,7 +39,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
         let gains = curves.iter().map(CurveView::gain);
         let lowest = gains.clone().fold(f64::INFINITY, f64::min);
         let range = between(lowest, gains.fold(0.0, f64::max), |gain| number::speedup(gain, 1));
-        return format!("At their best sizes, the {} curves are {range} as fast as at their smallest", curves.len());
+        return format!("The {} curves reach speedups of {range} over their smallest size", curves.len());
     };
     if let Some(reason) = curve.withheld() {
         return capitalised(reason);
@@ -61,41 +61,60 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
     if let Some(peak) = measured_peak(curve) {
         return format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak));
     }
+    if study.superlinear().is_empty()
+        && matches!(curve.law(), Some("amdahl" | "gustafson"))
+        && let Some(share) = study.follows().and_then(serial_share)
+    {
+        return format!("The measurements {verdict}, with a fitted serial share of {}", number::percent_of(share));
+    }
     let fastest = words.size_in_words(study.fastest_point().n as u64);
     format!("The measurements {verdict}; the fastest size measured is {fastest}")
 }
 
 /// Describes the data and the fitted laws of the drawn curves. `x` names the sizes, and `y` the measurements.
-pub(super) fn sentences(curves: &[&CurveView<'_>], x: &str, y: &str) -> Vec<String> {
+pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
     let measurements = plural(number::count(count as u64), "measurement");
-    let mut sentences = vec![format!("{measurements} of \"{y}\", with one symbol for each size.")];
+    let means = if curves.iter().any(|curve| curve.study.sample.is_repeated()) { "means of " } else { "" };
+
+    let mut caption = Caption::default();
+    caption.add(CaptionPriority::Main, [format!("Symbols are {means}{measurements} of \"{y}\".")]);
     if curves.iter().any(|curve| curve.omits_lead()) {
-        sentences.push("The sizes do not count a lead.".to_owned());
+        caption.add(CaptionPriority::Required, ["The sizes do not count a lead.".to_owned()]);
+    }
+    if curves.iter().any(|curve| curve.law().is_none()) {
+        caption.add(CaptionPriority::Main, ["A solid line only joins the measurements.".to_owned()]);
     }
 
     if let [curve] = curves {
-        sentences.extend(baseline(curve.study));
-        sentences.extend(parameters(curve));
-        if curve.law().is_none() {
-            sentences.push("The solid line only joins the measurements.".to_owned());
-        }
-        sentences.extend(curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
-    } else {
-        sentences.push("Broken lines are fitted laws; a solid line only joins measurements.".to_owned());
-        if curves.len() <= MOST_DESCRIBED {
-            sentences.extend(curves.iter().filter_map(|curve| Some(labelled(curve.name(), &parameters(curve)?))));
-        }
-        if curves.iter().any(|curve| baseline(curve.study).is_some()) {
-            sentences.push(
-                "Each curve's speedup is over its own size 1, which is estimated if it was not measured.".to_owned(),
-            );
-        }
+        caption.add(CaptionPriority::Detail, baseline(curve.study));
+        caption.add(CaptionPriority::Main, parameters(curve));
+        caption.add(CaptionPriority::Required, curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
+        return caption;
     }
-    if curves.len() <= MOST_DESCRIBED && curves.iter().any(|curve| parameters(curve).is_some()) {
-        sentences.push("Brackets hold 95 % intervals.".to_owned());
+
+    if curves.iter().any(|curve| baseline(curve.study).is_some()) {
+        let is_measured = curves.iter().all(|curve| curve.study.sample.one().is_some());
+        let origin = if is_measured { "" } else { ", measured or estimated" };
+        caption.add(CaptionPriority::Main, [format!("Each curve is relative to its own size 1{origin}.")]);
     }
-    sentences
+    let fits: Vec<String> = curves.iter().copied().filter_map(short_parameters).collect();
+    if !fits.is_empty() {
+        caption.add(CaptionPriority::Detail, [format!("Fits, with 95 % intervals: {}.", fits.join("; "))]);
+    }
+    caption
+}
+
+/// Gives the parameters of one among several curves.
+fn short_parameters(curve: &CurveView<'_>) -> Option<String> {
+    let fitted = curve.law().and(curve.study.follows())?;
+    let values = match fitted.fit.law.name {
+        "usl" => format!("σ {} and κ {}", rough_estimate(fitted, "sigma"), rough_estimate(fitted, "kappa")),
+        "amdahl" | "gustafson" => format!("serial share {}", serial_share_with_interval(fitted)),
+        "power" => format!("exponent {}", rough_estimate(fitted, "exponent")),
+        _ => return None,
+    };
+    Some(format!("{values} for {}", curve.name()))
 }
 
 /// Says what the speedups are relative to, if they were computed from times.
@@ -126,5 +145,5 @@ fn parameters(curve: &CurveView<'_>) -> Option<String> {
         let [low, high] = [interval.low, interval.high].map(number::significant);
         text = format!("{text}, and peaks at {peak} [{low}, {high}]");
     }
-    Some(text + ".")
+    Some(text + ". Brackets hold 95 % intervals.")
 }

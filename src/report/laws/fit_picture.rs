@@ -7,6 +7,7 @@ use crate::report::laws::fit_caption::{self, law_name, measured_peak};
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_verdict::labelled;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
+use crate::report::render::chart::caption::CaptionPriority;
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::scaling::{fit_to_curves, spread_short_times};
 use crate::report::render::number;
@@ -28,8 +29,9 @@ pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
 
 /// Builds a figure of the curves, under the names that their table gives them. Its title states the verdict.
 pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64) -> Option<Figure> {
-    let figure = figure(answer.fit, answer.curves())?;
-    Some(Figure { caption: format!("{} {}", figure.caption, caption::source(seed)), ..figure })
+    let mut figure = figure(answer.fit, answer.curves())?;
+    figure.caption.add(CaptionPriority::Required, [caption::source(seed)]);
+    Some(figure)
 }
 
 /// Draws the measurements and laws of the curves. Of more than `MAX_DRAWN` curves, it draws a sample.
@@ -61,14 +63,12 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
         spread_short_times(&mut panels[1..]);
     }
 
-    let mut sentences = fit_caption::sentences(&curves, &report.x, &report.y);
+    let mut caption = fit_caption::describe(&curves, &report.x, &report.y);
     if curves.len() < report.curves.len() {
-        sentences.insert(
-            0,
-            format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len()),
-        );
+        let sample = format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len());
+        caption.add(CaptionPriority::Required, [sample]);
     }
-    Some(Figure { title, panels, caption: sentences.join(" ") })
+    Some(Figure { title, panels, caption })
 }
 
 /// Returns all curves or, if there are too many, a sample at even steps from the highest gain to the lowest.

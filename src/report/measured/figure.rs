@@ -82,7 +82,7 @@ fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
     Figure {
         title: format!("{}: measured and simulated", sweep.scenario),
         panels: measured.figures.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect(),
-        caption,
+        caption: caption.into(),
     }
 }
 

@@ -57,7 +57,7 @@ pub(crate) fn other_findings(paper: &PaperReproduction) -> Vec<(&'static str, St
         }
 
         let caption = "Lines are simulated, and dots recorded: means of a run, over the three parallel fractions.";
-        let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned() };
+        let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned().into() };
         pictures.push((heading, for_page(&figure)));
     }
     pictures
@@ -83,7 +83,8 @@ fn speedup_figure(paper: &PaperReproduction) -> Figure {
             "Lines: simulated by brooks. Dots: means of the {} of \"{TITLE}\" (arXiv 2603.12229). Dashed: \
              Amdahl's law. {FITTED}",
             recorded_runs(paper)
-        ),
+        )
+        .into(),
     }
 }
 

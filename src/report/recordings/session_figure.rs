@@ -4,6 +4,7 @@ use crate::experiment::PointResult;
 use crate::experiment::summary::SweepSummary;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::for_architecture;
 use crate::report::render::number;
@@ -41,17 +42,20 @@ pub(crate) fn build(
         Some(mean(row, "input_tokens")? + mean(row, "output_tokens")?)
     });
 
-    let mut sentences = subject;
-    sentences.push("Hollow symbols are guesses.".to_owned());
-    sentences.extend(caption::runs(answer.summary(), 0..rows.len()));
-    sentences.extend(answer.omitted_curves());
-    sentences.extend(caveats);
-    sentences.push(caption::source(answer.sweep().seed));
-    Some(Figure {
-        title: title(&times, recorded)?,
-        panels: [times].into_iter().chain(cost.or(tokens).filter(has_varying_cost)).collect(),
-        caption: sentences.join(" "),
-    })
+    let mut caption = Caption::default();
+    caption.add(CaptionPriority::Main, subject);
+    caption.add(CaptionPriority::Required, ["Hollow symbols are guesses.".to_owned()]);
+    caption.add(CaptionPriority::Required, caption::runs(answer.summary(), 0..rows.len()));
+    caption.add(CaptionPriority::Required, answer.omitted_curves());
+    caption.add(CaptionPriority::Required, caveats);
+    caption.add(CaptionPriority::Required, [caption::source(answer.sweep().seed)]);
+
+    let title = title(&times, recorded)?;
+    let panels = match cost.or(tokens).filter(has_varying_cost) {
+        Some(spending) => vec![times, spending],
+        None => vec![FigurePanel { title: String::new(), ..times }],
+    };
+    Some(Figure { title, panels, caption })
 }
 
 fn mean(row: &PointResult, metric: &str) -> Option<f64> {

@@ -34,7 +34,7 @@ pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
 
     let panels = speedup_panels(report.validation);
     if !panels.is_empty() {
-        let figure = Figure { panels, caption: "Geometric means over cells.".to_owned(), ..Figure::default() };
+        let figure = Figure { panels, caption: "Geometric means over cells.".to_owned().into(), ..Figure::default() };
         page.figure("Speedup over one agent", &figure.to_html());
     }
 

@@ -53,6 +53,34 @@ fn panels(svg: &str) -> Vec<&str> {
     drawing.split("<g class=\"figure-panel\">").skip(1).collect()
 }
 
+fn caption_lines(svg: &str) -> Vec<&str> {
+    let (_, caption) = svg.split_once("<g class=\"figure-caption\">").expect("a caption");
+    caption.split("</text>").filter_map(|element| Some(element.split_once("\">")?.1)).collect()
+}
+
+#[test]
+fn caption_has_three_lines_and_leaves_the_losses_to_the_bands() {
+    let command = "sweep --tasks 20 --serial 10% --latency exponential(mean=10s) --error-rate 0.1 \
+                   --conflict-probability 0.2 --set requests_per_minute=500 -n 1,2,4,8";
+    let figure = saved("", &[command]).figure;
+
+    let lines = caption_lines(&figure);
+    assert_eq!(lines.len(), 3, "{lines:?}");
+    let caption = lines.join(" ");
+    assert!(caption.contains("20 % conflicts") && caption.ends_with("seed 1."), "{caption}");
+    assert!(figure.contains(">conflicts<") && !caption.contains("would take"), "{figure}");
+}
+
+#[test]
+fn caption_names_the_defaults_that_rank_architectures() {
+    for (setting, is_assumed) in [("", true), (" --set latency.idle=1s", false)] {
+        let figure = saved("", &[&format!("sweep --tasks 8 --latency 10s -a all -n 1,4{setting}")]).figure;
+        let caption = caption_lines(&figure).join(" ");
+        assert!(caption.contains("no two agents take the same task"), "{caption}");
+        assert_eq!(caption.contains("assignment takes as long as a task"), is_assumed, "{caption}");
+    }
+}
+
 #[test]
 fn figure_and_explorer_draw_the_critical_path() {
     let Saved { figure, page } = saved(CHAINS, &["sweep input.yaml -n 1,2,4,6"]);

@@ -9,6 +9,7 @@ use crate::problem::one_line;
 use crate::report::recordings::workflow::load::{name_slots, per_minute, request_rows};
 use crate::report::recordings::workflow::notes;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::for_value;
 use crate::report::render::number;
@@ -48,10 +49,11 @@ pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec
     let mut figure = sweep.law_figure().or_else(|| RequestTimes::new(answer)?.figure(&advised))?;
     mark_recorded_concurrency(answer, &mut figure);
 
-    let mut sentences = Vec::from_iter(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
-    sentences.extend(doubts);
-    sentences.push(figure.caption);
-    figure.caption = sentences.join(" ");
+    let mut caption = Caption::default();
+    caption.add(CaptionPriority::Main, notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
+    caption.add(CaptionPriority::Required, doubts);
+    caption.append(figure.caption);
+    figure.caption = caption;
     Some(figure)
 }
 
@@ -103,22 +105,25 @@ impl<'a> RequestTimes<'a> {
             (0..count).map(|index| self.curve(&groups[index], for_value(index, count), &ringed)).collect();
 
         let mut panel = load::panel(&curves, self.x_axis())?;
-        let mut sentences = Vec::from_iter(describe_load(&self.requests, "request"));
+        let mut caption = Caption::default();
+        caption.add(CaptionPriority::Main, describe_load(&self.requests, "request"));
         match (self.along, &answer.slots.advice[..]) {
-            (Along::Slots(owner), [advice]) if count == 1 => sentences.extend(self.add_pool(&mut panel, owner, advice)),
+            (Along::Slots(owner), [advice]) if count == 1 => {
+                caption.add(CaptionPriority::Detail, self.add_pool(&mut panel, owner, advice));
+            }
             (Along::Rate, _) if count == 1 => self.add_capacity(&mut panel),
             _ => {}
         }
 
-        sentences.extend(load::key(&curves, &panel));
+        caption.append(load::key(&curves, &panel));
         if panel.marks().any(|mark| mark.is_ringed) {
-            sentences.push(self.ring_sentence());
+            caption.add(CaptionPriority::Main, [self.ring_sentence()]);
         }
         if count < groups.len() {
-            sentences.push(format!("Shown are {count} of {} curves.", groups.len()));
+            caption.add(CaptionPriority::Required, [format!("Shown are {count} of {} curves.", groups.len())]);
         }
-        sentences.push(caption::source(answer.result.seed));
-        Some(Figure { caption: sentences.join(" "), ..panel.alone() })
+        caption.add(CaptionPriority::Required, [caption::source(answer.result.seed)]);
+        Some(Figure { caption, ..panel.alone() })
     }
 
     fn x_axis(&self) -> ChartAxis {

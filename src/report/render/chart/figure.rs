@@ -1,6 +1,7 @@
 //! A figure: a title, one panel or rows of two, and a caption. Lengths are in pixels.
 
 use super::axis::AxisRange;
+use super::caption::Caption;
 use super::labels;
 pub(crate) use super::line::{ChartMark, FigureLine, Stroke};
 pub(crate) use super::panel::{FigureBand, FigurePanel, ShadedRange};
@@ -18,7 +19,6 @@ const COLUMN_GAP: f64 = 12.0;
 const TITLE_LINE_HEIGHT: f64 = 21.0;
 const CAPTION_LINE_HEIGHT: f64 = 15.0;
 const MAX_TITLE_LINES: usize = 5;
-const MAX_CAPTION_LINES: usize = 30;
 /// A caption leaves the rest of its line free, in case the viewer's font is a little wider.
 const CAPTION_FILL: f64 = 0.97;
 
@@ -26,7 +26,7 @@ const CAPTION_FILL: f64 = 0.97;
 pub(crate) struct Figure {
     pub(crate) title: String,
     pub(crate) panels: Vec<FigurePanel>,
-    pub(crate) caption: String,
+    pub(crate) caption: Caption,
 }
 
 impl Figure {
@@ -51,7 +51,9 @@ impl Figure {
         let width = if is_narrow { PHONE_WIDTH } else { WIDTH };
         let inner_width = width - 2.0 * MARGIN;
         let title = Font::TITLE.wrap(&self.title, inner_width, MAX_TITLE_LINES);
-        let caption = Font::PLAIN.wrap(&self.caption, CAPTION_FILL * inner_width, MAX_CAPTION_LINES);
+        // A phone shows the same sentences, in more lines.
+        let sentences = self.caption.shown_text(CAPTION_FILL * (WIDTH - 2.0 * MARGIN));
+        let caption = Font::PLAIN.wrap(&sentences, CAPTION_FILL * inner_width, usize::MAX);
         let frames = self.frames(MARGIN + TITLE_LINE_HEIGHT * title.len() as f64, inner_width, is_narrow);
         let bottom = frames.last()?.bottom();
         let height = bottom + CAPTION_LINE_HEIGHT * caption.len() as f64 + MARGIN;
@@ -115,7 +117,7 @@ impl Figure {
 
     /// Returns the caption for screen readers, followed by what each panel shows.
     fn description(&self) -> String {
-        let mut parts = vec![self.caption.clone()];
+        let mut parts = vec![self.caption.full_text()];
         for FigurePanel { x, y, lines, bands, .. } in &self.panels {
             for line in lines {
                 let marks: Vec<&ChartMark> = line.drawn_marks().collect();
@@ -140,7 +142,7 @@ impl FigurePanel {
     /// Makes a figure of this panel alone, whose subtitle becomes the caption. Without any mark, the figure is empty.
     pub(crate) fn alone(mut self) -> Figure {
         let title = std::mem::take(&mut self.title);
-        let caption = std::mem::take(&mut self.subtitle);
+        let caption = Caption::from(std::mem::take(&mut self.subtitle));
         let has_marks = self.marks().next().is_some();
         Figure { title, panels: if has_marks { vec![self] } else { Vec::new() }, caption }
     }

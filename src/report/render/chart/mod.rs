@@ -6,6 +6,7 @@
 
 pub(crate) mod axis;
 pub(crate) mod bars;
+pub(crate) mod caption;
 pub(crate) mod figure;
 pub(crate) mod heat_map;
 mod labels;

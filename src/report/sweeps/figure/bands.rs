@@ -13,7 +13,7 @@ use crate::report::wording::causes;
 
 /// A difference is visible if it is at least this share of the law's speedup for the largest team.
 const MIN_VISIBLE_SHARE: f64 = 0.02;
-/// The grey band is drawn without a label if it reaches this share of a visible difference.
+/// The grey band is drawn beside named ones if it reaches this share of a visible difference.
 const MIN_DRAWN_REST: f64 = 0.5;
 /// A cause that has vanished at the largest size is still named if it once makes up this share of the widest gap.
 const MIN_VANISHED_SHARE: f64 = 0.33;
@@ -72,10 +72,10 @@ pub(super) fn bands(curve: &ShownCurve) -> Vec<FigureBand> {
         let edges = sections.map(|((team, &level), amount)| (team.agents.into(), level, level - amount)).collect();
         add(&mut levels, amounts, -1.0);
 
+        let is_beside_named = largest(&rest) >= MIN_DRAWN_REST * visible && !named.is_empty();
         let label = match rank {
             Some(rank) => causes::label(named[rank].cause),
-            None if rest[rest.len() - 1] >= visible => "other causes".to_owned(),
-            None if largest(&rest) >= MIN_DRAWN_REST * visible && !named.is_empty() => String::new(),
+            None if is_beside_named || rest[rest.len() - 1] >= visible => "other causes".to_owned(),
             None => continue,
         };
         bands.push(FigureBand { label, rank, edges });
@@ -91,7 +91,7 @@ fn losses<'a>(curve: &ShownCurve, stack: &'a SpeedupStack) -> Vec<Loss<'a>> {
         let loss = Loss { cause, amounts };
         match losses.iter_mut().find(|known| known.is_division() && loss.is_division()) {
             Some(known) => {
-                if loss.at_largest_size() > known.at_largest_size() {
+                if largest(&loss.amounts) > largest(&known.amounts) {
                     known.cause = cause;
                 }
                 add(&mut known.amounts, &loss.amounts, 1.0);

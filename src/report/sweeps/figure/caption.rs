@@ -3,6 +3,7 @@
 use crate::engine::{Dist, ROUNDING_ERROR, math};
 use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::FigurePanel;
 use crate::report::render::number;
 use crate::report::wording::job::{agents_line, job_line, swept_line};
@@ -88,19 +89,21 @@ pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -
 }
 
 /// Explains the whiskers, the rings, the pale points and the bands that some panels have.
-pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Vec<String> {
-    let mut sentences = Vec::from_iter(intervals(panels));
-    sentences.extend(rings(summary, panels));
-    sentences.extend(logged_load::pale_points(summary));
+pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Caption {
+    let mut key = Caption::default();
+    key.add(CaptionPriority::Main, intervals(panels));
+    key.add(CaptionPriority::Main, rings(summary, panels));
+    key.add(CaptionPriority::Required, logged_load::pale_points(summary));
+    if panels.iter().any(|panel| !panel.bands.is_empty()) {
+        key.add(CaptionPriority::Main, ["Bands divide the gap to the law by cause.".to_owned()]);
+    }
+    key
+}
 
-    let mut bands = panels.iter().flat_map(|panel| &panel.bands).peekable();
-    if bands.peek().is_some() {
-        sentences.push("A band is one cause's share of the gap, which is not what removing it would gain.".to_owned());
-    }
-    if bands.any(|band| band.label.is_empty()) {
-        sentences.push("A grey band stands for smaller causes.".to_owned());
-    }
-    sentences
+/// Names the assumptions that decide how the architectures of some rows rank.
+pub(super) fn assumptions(summary: &SweepSummary, rows: &[usize]) -> Option<String> {
+    let assumptions = summary.ranking_assumptions(rows);
+    (!assumptions.is_empty()).then(|| format!("The ranking assumes that {}.", assumptions.join(", and that ")))
 }
 
 /// Names the version and the seed.

@@ -3,11 +3,12 @@
 use crate::experiment::summary::findings::{Claim, of_sweep};
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::problem::plural;
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::sweeps::figure::bands::bands;
 use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
-use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
+use crate::report::wording::findings::laws::{GUNTHER, bounding_law, coherency, drawn_fit, parameter};
 use crate::report::wording::{conditions, ranking};
 
 /// Builds the panel of the typical curve: its bounds, its speedups, and a band for each cause of the gap between them.
@@ -58,19 +59,20 @@ pub(super) fn explains_a_gap(panel: &FigurePanel) -> bool {
 }
 
 /// Returns the sentences of the caption on the typical curve: how it was chosen, and what holds it back.
-pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Vec<String> {
+pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
     let summary = work.summary;
     let curve = &work.law.typical;
 
-    let mut notes = Vec::new();
+    let has_bands = !bands(curve).is_empty();
+    let mut notes = Caption::default();
     if work.all.is_empty() && work.law.curves > 1 {
         let curves = plural(number::count(summary.verdicts.curves.len() as u64), "curve");
-        notes.push(format!(
-            "Of the {curves}, a typical one has the best kind of team and the median of each condition."
-        ));
+        let note =
+            format!("Of the {curves}, a typical one has the best kind of team and the median of each condition.");
+        notes.add(CaptionPriority::Required, [note]);
     }
-    if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && !bands(curve).is_empty() {
-        notes.push("The bands of some smaller teams are interpolated.".to_owned());
+    if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && has_bands {
+        notes.add(CaptionPriority::Main, ["Bands are interpolated at some sizes.".to_owned()]);
     }
     // Like the screen, the figure compares several curves at their largest teams.
     let is_only_curve = summary.verdicts.curves.len() == 1;
@@ -80,10 +82,12 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Vec<String> {
     {
         let name = conditions::chart_label(&work.settings(curve));
         let scope = if name.is_empty() { name } else { format!("with {name}, ") };
-        notes.push(conditions::capitalised(&format!("{scope}{clause}.")));
+        // The gain from removing a cause differs from its share of the gap, so it would seem to contradict the bands.
+        let priority = if has_bands { CaptionPriority::DescriptionOnly } else { CaptionPriority::Detail };
+        notes.add(priority, [conditions::capitalised(&format!("{scope}{clause}."))]);
     }
     if curve.has_lead {
-        notes.push("The laws do not count the lead.".to_owned());
+        notes.add(CaptionPriority::Main, ["The laws do not count the lead.".to_owned()]);
     }
     notes
 }
@@ -94,7 +98,7 @@ fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> FigureLine {
     work.speedups(curve, format!("simulated {speedup}"))
 }
 
-/// Returns the panel of a curve that falls, and the caption's words on Gunther's law. A single curve that rises gets
+/// Returns the panel of a curve that falls, and the description's words on Gunther's law. A single curve that rises gets
 /// only one sentence, and only if the law was tested on it.
 pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<String>) {
     let words = finding_words(work.summary);
@@ -126,7 +130,15 @@ pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<St
 
     let title = if guides.is_empty() { "More agents can be slower" } else { "Gunther: more agents can be slower" };
     let mut panel = work.empty_panel(title);
-    panel.subtitle = conditions::chart_label(&work.settings(curve));
+    let mut subtitle = vec![conditions::chart_label(&work.settings(curve))];
+    if line.stroke == Stroke::Dots
+        && let Some(fit) = work.verdict(curve).and_then(drawn_fit)
+    {
+        subtitle.push(format!("contention σ {}", parameter(fit.sigma)));
+        subtitle.extend(coherency(fit).map(|kappa| format!("coherency κ {kappa}")));
+    }
+    subtitle.retain(|part| !part.is_empty());
+    panel.subtitle = subtitle.join(", ");
     panel.lines = guides;
     panel.lines.push(line);
     let scope = if work.law.curves > 1 { " on the falling curve" } else { "" };

@@ -5,6 +5,7 @@ use crate::experiment::PointResult;
 use crate::experiment::requests::RequestFigure;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, ShadedRange, Stroke};
 use crate::report::render::chart::style::for_value;
 use crate::report::render::number;
@@ -112,7 +113,7 @@ fn overloaded_range(curves: &[LoadCurve<'_>], unit: AxisUnit) -> Option<ShadedRa
 }
 
 /// Returns the sentences of the caption on the runs, the intervals, and the points that are pale or left out.
-pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> Vec<String> {
+pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> Caption {
     let stable = points(curves).filter(|point| !point.requests.is_overloaded);
     let runs =
         plural(number::count(stable.clone().map(|point| point.row.runs as u64).min().unwrap_or(0)), "simulated run");
@@ -121,24 +122,26 @@ pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> V
     // The steady state has long runs of its own, whose number is not kept.
     let source =
         if is_steady { "long simulated runs, in the steady state".to_owned() } else { format!("at least {runs}") };
-    let mut sentences = vec![format!("Times are from {source}.")];
+    let mut key = Caption::default();
+    key.add(CaptionPriority::Required, [format!("Times are from {source}.")]);
     if !is_steady && stable.clone().any(|point| point.requests.rate.is_some()) {
-        sentences.push("Each run starts with an empty queue, so the steady state may be slower.".to_owned());
+        key.add(
+            CaptionPriority::Required,
+            ["Each run starts with an empty queue, so the steady state may be slower.".to_owned()],
+        );
     }
-    sentences.extend(caption::intervals(std::slice::from_ref(panel)));
+    key.add(CaptionPriority::Main, caption::intervals(std::slice::from_ref(panel)));
     if stable.clone().any(LoadPoint::is_unsettled) {
-        sentences.push("The times of pale points have not settled.".to_owned());
+        key.add(CaptionPriority::Required, ["The times of pale points have not settled.".to_owned()]);
     }
 
     let shaded = panel.shaded.as_ref().map_or(0, |shaded| shaded.values.len());
     let left_out = points(curves).count() - stable.count();
     if left_out > 0 {
-        sentences.push(
-            "An overloaded point cannot keep up with the arrivals, so it has no lasting response time.".to_owned(),
-        );
+        key.add(CaptionPriority::Detail, ["Under overload, the queue grows without end.".to_owned()]);
     }
     if left_out > shaded {
-        sentences.push(format!("Left out: {}.", plural(left_out, "overloaded point")));
+        key.add(CaptionPriority::Required, [format!("Left out: {}.", plural(left_out, "overloaded point"))]);
     }
-    sentences
+    key
 }

@@ -19,10 +19,11 @@ pub(in crate::report) mod outcome_panels;
 mod title;
 
 use crate::experiment::summary::SweepSummary;
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{Figure, FigurePanel};
 use crate::report::render::chart::scaling::{can_share_y_axis, fit_to_curves};
 use comparison::Comparison;
-use curves::{DrawnCurves, MeasuredSpeedups};
+use curves::{DrawnCurves, MeasuredSpeedups, row_of};
 
 /// The panels of a figure, with the words that they need.
 struct Parts {
@@ -31,9 +32,9 @@ struct Parts {
     /// The number of panels, from the first on, that the title refers to.
     main_panels: usize,
     /// What was simulated, and how often.
-    subject: Vec<String>,
+    subject: Caption,
     /// Sentences on single panels, each with the index of its panel.
-    notes: Vec<(usize, String)>,
+    notes: Vec<(usize, Caption)>,
 }
 
 /// Builds the figure with the panels for which the sweep has data; `None` without a curve to compare with a law.
@@ -49,9 +50,11 @@ pub(in crate::report) fn split_law_figure(
     let mut main = Parts::new(summary, measured)?;
     let count = main.main_panels;
     let panels = main.panels.split_off(count);
-    let mut sentences = caption::key(summary, &panels);
-    sentences.extend(main.notes.extract_if(.., |(panel, _)| *panel >= count).map(|(_, note)| note));
-    Some([main.into_figure(summary), Figure { title: String::new(), panels, caption: sentences.join(" ") }])
+    let mut caption = caption::key(summary, &panels);
+    for (_, note) in main.notes.extract_if(.., |(panel, _)| *panel >= count) {
+        caption.append(note);
+    }
+    Some([main.into_figure(summary), Figure { title: String::new(), panels, caption }])
 }
 
 impl Parts {
@@ -64,10 +67,13 @@ impl Parts {
             title: title::of_curve(summary, &first.law.typical),
             panels: Vec::new(),
             main_panels: 1,
-            subject: caption::subject(summary),
+            subject: Caption::default(),
             notes: Vec::new(),
         };
-        parts.subject.extend(caption::runs(summary, works.iter().flat_map(DrawnCurves::rows)));
+        let compared: Vec<usize> = first.all.iter().map(row_of).collect();
+        parts.subject.add(CaptionPriority::Main, caption::subject(summary));
+        parts.subject.add(CaptionPriority::Required, caption::assumptions(summary, &compared));
+        parts.subject.add(CaptionPriority::Required, caption::runs(summary, works.iter().flat_map(DrawnCurves::rows)));
 
         // A peak is the main result of a single curve.
         let is_single = first.law.curves == 1;
@@ -79,7 +85,7 @@ impl Parts {
             parts.add_speedups(work, index == 0);
         }
         let gunther_place = if is_single { 0 } else { parts.panels.len() };
-        parts.notes.extend(gunther_note.map(|note| (gunther_place, note)));
+        parts.add_notes(gunther_place, CaptionPriority::DescriptionOnly, gunther_note);
         parts.add_each(gunther_panel);
 
         parts.add_each(outcome_panels::finished_runs(first));
@@ -101,7 +107,7 @@ impl Parts {
             if is_first {
                 self.title = title::of_comparison(work, comparison.shows_times);
                 self.main_panels = panels.len();
-                self.notes.extend(comparison.notes().into_iter().map(|note| (start, note)));
+                self.add_notes(start, CaptionPriority::Required, comparison.notes());
             }
             needs_typical_curve = if comparison.shows_times {
                 // In a grid of times, one panel of speedups would look like another condition.
@@ -120,7 +126,7 @@ impl Parts {
         if needs_typical_curve {
             let place = self.panels.len();
             if is_first {
-                self.notes.extend(law_panels::notes_on_typical_curve(work).into_iter().map(|note| (place, note)));
+                self.notes.push((place, law_panels::notes_on_typical_curve(work)));
             }
             self.panels.push(typical);
         }
@@ -131,9 +137,16 @@ impl Parts {
         } else {
             speedups.chunks_mut(1).for_each(fit_to_curves);
             if is_first {
-                self.notes.push((first_speedup + 1, "The panels have different scales.".to_owned()));
+                let note = "The panels have different scales.".to_owned();
+                self.add_notes(first_speedup + 1, CaptionPriority::Required, [note]);
             }
         }
+    }
+
+    fn add_notes(&mut self, panel: usize, priority: CaptionPriority, sentences: impl IntoIterator<Item = String>) {
+        let mut notes = Caption::default();
+        notes.add(priority, sentences);
+        self.notes.push((panel, notes));
     }
 
     /// Adds panels that each have a scale of their own.
@@ -150,10 +163,12 @@ impl Parts {
             panel.title.clear();
         }
 
-        let mut sentences = self.subject;
-        sentences.extend(caption::key(summary, &self.panels));
-        sentences.extend(self.notes.into_iter().map(|(_, note)| note));
-        sentences.push(caption::source(summary.seed));
-        Figure { title: self.title, panels: self.panels, caption: sentences.join(" ") }
+        let mut caption = self.subject;
+        caption.append(caption::key(summary, &self.panels));
+        for (_, note) in self.notes {
+            caption.append(note);
+        }
+        caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
+        Figure { title: self.title, panels: self.panels, caption }
     }
 }

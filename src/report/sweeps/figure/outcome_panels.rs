@@ -43,7 +43,13 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
         return None;
     };
 
-    let title = if summary.parts.len() > 1 { format!("{name} of the same job") } else { name.to_owned() };
+    let title = if summary.parts.len() > 1 {
+        format!("{name} of the same job")
+    } else if work.law.typical.is_scaled {
+        format!("{name} of the growing job")
+    } else {
+        name.to_owned()
+    };
     let mut panel = panel(work, &title, axis, &work.law.typical, &|curve| marks_of(work, curve, |team| team.cost));
     if let [line] = &mut panel.lines[..] {
         line.label.push_str(" a run");

@@ -7,6 +7,7 @@ use crate::experiment::sweep::law_fits::{has_lead, predicted_speedup};
 use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::{self, STYLES};
 use crate::report::render::number;
@@ -45,11 +46,12 @@ pub(super) fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
 pub(super) fn with_caption(view: &SweepView<'_>, panel: FigurePanel) -> Figure {
     let summary = &view.findings.summary;
     let figure = panel.alone();
-    let mut sentences = caption::subject(summary);
-    sentences.extend(caption::runs(summary, 0..summary.points));
-    sentences.extend(key(view, &figure.panels));
-    sentences.push(caption::source(summary.seed));
-    Figure { caption: sentences.join(" "), ..figure }
+    let mut caption = Caption::default();
+    caption.add(CaptionPriority::Main, caption::subject(summary));
+    caption.add(CaptionPriority::Required, caption::runs(summary, 0..summary.points));
+    caption.add(CaptionPriority::Required, key(view, &figure.panels));
+    caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
+    Figure { caption, ..figure }
 }
 
 /// Explains the marks of some panels, and says what they leave out.
@@ -89,11 +91,14 @@ fn stream_figure(view: &SweepView<'_>) -> Option<Figure> {
     }
 
     let summary = &view.findings.summary;
-    let mut sentences = [caption::subject(summary), stream::describe_load(view), load::key(&curves, &panel)].concat();
-    sentences.extend(caption::rings(summary, std::slice::from_ref(&panel)));
-    sentences.extend(omitted_curves(view));
-    sentences.push(caption::source(summary.seed));
-    Some(Figure { caption: sentences.join(" "), ..panel.alone() })
+    let mut caption = Caption::default();
+    caption.add(CaptionPriority::Main, caption::subject(summary));
+    caption.add(CaptionPriority::Main, stream::describe_load(view));
+    caption.append(load::key(&curves, &panel));
+    caption.add(CaptionPriority::Main, caption::rings(summary, std::slice::from_ref(&panel)));
+    caption.add(CaptionPriority::Required, omitted_curves(view));
+    caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
+    Some(Figure { caption, ..panel.alone() })
 }
 
 /// Explains the whiskers and the pale bars of a bar chart.

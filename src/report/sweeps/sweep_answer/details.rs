@@ -75,7 +75,7 @@ fn figure(facet: &SweepView<'_>) -> Figure {
     panels.retain(|panel| panel.lines.iter().flat_map(|line| &line.marks).any(|mark| mark.y > 0.0));
 
     let caption = chart::key(facet, &panels).join(" ");
-    Figure { title: "Time, speedup and consumption".to_owned(), panels, caption }
+    Figure { title: "Time, speedup and consumption".to_owned(), panels, caption: caption.into() }
 }
 
 fn time_pictures(facet: &SweepView<'_>) -> String {

@@ -33,7 +33,7 @@ pub(super) fn by_condition(summary: &SweepSummary) -> Option<Figure> {
     let mut sentences = caption::subject(summary);
     sentences.extend([format!("A line for each {name}{held}."), caption::source(summary.seed)]);
     let caption = sentences.join(" ");
-    Some(Figure { title: format!("Simulated speedup by {name}"), panels, caption })
+    Some(Figure { title: format!("Simulated speedup by {name}"), panels, caption: caption.into() })
 }
 
 fn breakdown<'a>(row: &'a LawRow, condition: &str) -> Option<&'a ConditionBreakdown> {

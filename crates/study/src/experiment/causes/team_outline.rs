@@ -48,6 +48,14 @@ impl Subject<'_> {
         })
     }
 
+    /// Returns what the team's defaults assume, as far as they decide how it ranks among other architectures.
+    pub(crate) fn ranking_assumptions(&self) -> Option<Vec<String>> {
+        let team = self.with(&[])?;
+        let has_rival_architectures = true;
+        let defaults = self.file.unset_defaults(self.point, &Spec::of(&team.scenario), has_rival_architectures);
+        Some(defaults.into_iter().filter(|default| default.decides_order).map(|default| default.assumes).collect())
+    }
+
     /// Returns true if the tokens that a task writes are left to their default.
     pub(crate) fn assumes_task_size(&self) -> Option<bool> {
         let team = self.with(&[])?;

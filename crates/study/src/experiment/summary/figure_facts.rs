@@ -18,6 +18,19 @@ impl SweepSummary {
         curves
     }
 
+    /// Returns the assumptions that decide how the architectures of these rows rank. Nothing is simulated.
+    pub fn ranking_assumptions(&self, rows: &[usize]) -> Vec<String> {
+        let mut assumptions = Vec::new();
+        if self.architectures.len() > 1 {
+            for &row in rows {
+                assumptions.extend(self.store.inspect(row, |team| team.ranking_assumptions()).unwrap_or_default());
+            }
+        }
+        assumptions.sort();
+        assumptions.dedup();
+        assumptions
+    }
+
     /// Returns the number of runs of a row.
     pub fn runs_of(&self, row: usize) -> u32 {
         self.store.points[row].runs
