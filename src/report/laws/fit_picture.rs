@@ -12,7 +12,7 @@ use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, Figure
 use crate::report::render::chart::scaling::{fit_to_curves, spread_short_times};
 use crate::report::render::number;
 use crate::report::sweeps::figure::caption;
-use crate::scaling::{Fit, MeasurementKind, Study};
+use crate::scaling::{Fit, MeasurementKind, Study, confidence, verdict};
 
 /// Line segments of a curve.
 const SEGMENTS: u32 = 80;
@@ -64,6 +64,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     }
 
     let mut caption = fit_caption::describe(&curves, &report.x, &report.y);
+    caption.add(CaptionPriority::Required, caption::intervals(&panels));
     if curves.len() < report.curves.len() {
         let sample = format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len());
         caption.add(CaptionPriority::Required, [sample]);
@@ -85,12 +86,12 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
 /// Returns the measurements of the only curve, the law that they follow, and its closest rival.
 fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
     let study = curve.study;
-    let points = measured_points(study);
-    let (_, last) = points[points.len() - 1];
+    let marks = measured_marks(study, scale(study));
+    let last = marks[marks.len() - 1].y;
     let is_throughput = study.sample.kind == MeasurementKind::Throughput;
     let value = if is_throughput { number::plain(last) } else { number::speedup(last, 1) };
     let stroke = if curve.law().is_some() { Stroke::Dots } else { Stroke::Solid };
-    let mut lines = vec![FigureLine::new(format!("measured {value}"), stroke, points).styled(0)];
+    let mut lines = vec![FigureLine::series(format!("measured {value}"), 0, stroke, marks)];
 
     // Amdahl's and Gunther's laws are drawn for comparison, unless they would lie on a law that is simpler.
     let rivals: &[&str] = match curve.law() {
@@ -112,6 +113,9 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
             _ => format!("{}, fitted", law_name(law)),
         };
         let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
+        if is_followed {
+            line.ribbon = ribbon(study, fit);
+        }
         if is_followed && let Some(peak) = measured_peak(curve) {
             let top = ChartMark::at((peak as f64, fit.throughput(peak as f64) * scale(study)));
             let place = line.marks.partition_point(|mark| mark.x < top.x);
@@ -127,11 +131,13 @@ fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
     let study = curve.study;
     let line = match curve.law().zip(study.follows()) {
         Some((law, fitted)) => {
-            FigureLine::new(labelled(curve.name(), law_name(law)), stroke_of(law), fitted_points(study, &fitted.fit))
+            let label = labelled(curve.name(), law_name(law));
+            let line = FigureLine::new(label, stroke_of(law), fitted_points(study, &fitted.fit));
+            FigureLine { ribbon: ribbon(study, &fitted.fit), ..line }
         }
         None => FigureLine::new(labelled(curve.name(), curve.class().name), Stroke::Line, measured_points(study)),
     };
-    [line, FigureLine::new("", Stroke::Dots, measured_points(study))].map(|line| line.styled(style))
+    [line.styled(style), FigureLine::series("", style, Stroke::Dots, measured_marks(study, scale(study)))]
 }
 
 /// The laws that are bounds have dashes, as in the figure of a sweep.
@@ -145,8 +151,11 @@ fn size_axis(report: &FitReport) -> ChartAxis {
 
 fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel {
     let lines = curves.iter().enumerate().map(|(style, curve)| {
-        let times = curve.study.sample.points.iter().map(|point| (point.n, point.x.recip()));
-        FigureLine::new(curve.name(), Stroke::Solid, times.collect()).styled(style)
+        let times = measured_marks(curve.study, 1.0).into_iter().map(|rate| ChartMark {
+            interval: rate.interval.map(|(low, high)| (high.recip(), low.recip())),
+            ..ChartMark::at((rate.x, rate.y.recip()))
+        });
+        FigureLine::series(curve.name(), style, Stroke::Solid, times.collect())
     });
     FigurePanel {
         title: "Measured times".to_owned(),
@@ -159,6 +168,25 @@ fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel 
 
 fn measured_points(study: &Study) -> Vec<Point> {
     study.sample.points.iter().map(|point| (point.n, point.x * scale(study))).collect()
+}
+
+/// Returns the mean throughputs times `factor`. If sizes were repeated, they have the intervals that the verdict uses.
+fn measured_marks(study: &Study, factor: f64) -> Vec<ChartMark> {
+    let sample = &study.sample;
+    let marks = verdict::intervals(&sample.points, sample.pure).into_iter().map(|(size, mean)| ChartMark {
+        interval: sample.is_repeated().then(|| (factor * mean.low().max(0.0), factor * mean.high())),
+        ..ChartMark::at((size, factor * mean.estimate))
+    });
+    marks.collect()
+}
+
+/// Returns the 95 % interval of a fitted law. It is empty if the measurements are too few to estimate their noise.
+fn ribbon(study: &Study, fit: &Fit) -> Vec<(f64, f64, f64)> {
+    let sections = fitted_points(study, fit).into_iter().filter_map(|(size, _)| {
+        let interval = confidence::of_curve(fit, &study.sample.points, size)?;
+        Some((size, scale(study) * interval.high(), scale(study) * interval.low()))
+    });
+    sections.collect()
 }
 
 /// Evaluates a law within the measured sizes, at even steps on a logarithmic scale.

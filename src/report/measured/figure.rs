@@ -44,18 +44,18 @@ pub(super) fn for_page(figure: &Figure) -> String {
 }
 
 /// Returns a simulated line and its measured dots. `points` holds the simulated points first, then the measured ones.
-pub(super) fn line_and_dots(label: String, colour: usize, mut points: [Vec<(f64, f64)>; 2]) -> [FigureLine; 2] {
+pub(super) fn line_and_dots(label: String, style: usize, mut points: [Vec<(f64, f64)>; 2]) -> [FigureLine; 2] {
     for series in &mut points {
         series.retain(|(_, y)| y.is_finite());
         series.order_by(|(x, _), (other_x, _)| x.total_cmp(other_x));
     }
     let [line, dots] = points;
-    let mut line = FigureLine::new(label, Stroke::Line, line).coloured(colour);
+    let mut line = FigureLine::new(label, Stroke::Line, line).styled(style);
     // A line of one point would be invisible.
     if let [only] = &mut line.marks[..] {
         only.ring("simulated".to_owned());
     }
-    [line, FigureLine::new("", Stroke::Dots, dots).coloured(colour)]
+    [line, FigureLine::new("", Stroke::Dots, dots).styled(style)]
 }
 
 /// Returns an axis whose labels are short enough for a panel.
@@ -74,7 +74,7 @@ pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
 /// Builds the whole picture, with one panel for each measured quantity.
 fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
     let mut plot = MeasuredCurves::new(measured.with_added(sweep), measured);
-    let mut caption = format!("Lines are simulated. Dots are means measured in {}.", measured.table.source);
+    let mut caption = format!("Lines are simulated. Symbols are means measured in {}.", measured.table.source);
     if plot.curves.len() > MAX_LINES {
         let _ = write!(caption, " Shown are {MAX_LINES} of {} measured curves.", plot.curves.len());
         plot.curves.truncate(MAX_LINES);
@@ -124,7 +124,7 @@ impl<'a> MeasuredCurves<'a> {
 
     fn panel(&self, figure: &FigureError) -> FigurePanel {
         let mut lines = Vec::new();
-        for (colour, MeasuredCurve { label, rows }) in self.curves.iter().enumerate() {
+        for (style, MeasuredCurve { label, rows }) in self.curves.iter().enumerate() {
             let mut simulated_points = Vec::new();
             let mut measured_points = Vec::new();
             for &row in rows {
@@ -135,7 +135,7 @@ impl<'a> MeasuredCurves<'a> {
                     measured_points.push((self.x(row), y));
                 }
             }
-            lines.extend(line_and_dots(label.clone(), colour, [simulated_points, measured_points]));
+            lines.extend(line_and_dots(label.clone(), style, [simulated_points, measured_points]));
         }
 
         let x = match self.x_axis {

@@ -11,13 +11,15 @@ use crate::report::measured::figure::{for_page, line_and_dots, y_axis};
 use crate::report::measured::paper_words::{FITTED, TITLE, precise, recorded_runs, team_name};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::style::for_architecture;
+use crate::report::sweeps::figure::caption;
 use crate::scaling::amdahl;
 
 const SIZES: [u32; 5] = [1, 2, 3, 4, 5];
 /// The factor by which the vertical axis extends above the highest point.
 const HEADROOM: f64 = 1.05;
-/// Each architecture's index into the palette. The parallel fractions use the first colours, so these come later.
-const TEAM_COLOURS: [(&str, usize); 2] = [(CENTRALIZED, 6), (DECENTRALIZED, 7)];
+/// The symbols of the three fractions are moved apart by these pixels, so that their whiskers do not hide each other.
+const OFFSETS: [f64; 3] = [-5.0, 0.0, 5.0];
 
 /// For each further finding: the heading, the key of the plotted quantity, and the title of the vertical axis.
 const OTHER_FINDINGS: [(&str, &str, &str); 10] = [
@@ -49,14 +51,15 @@ pub(crate) fn other_findings(paper: &PaperReproduction) -> Vec<(&'static str, St
         let mut panels = Vec::new();
         for (model, name) in paper.models.iter().enumerate() {
             let mut panel = empty_panel(name.clone(), y_axis(figure, axis));
-            for (architecture, colour) in TEAM_COLOURS {
+            for architecture in [CENTRALIZED, DECENTRALIZED] {
+                let style = for_architecture(architecture);
                 let points = by_size(paper, model, figure, architecture, PAPER_FRACTIONS);
-                panel.lines.extend(line_and_dots(team_name(architecture).to_owned(), colour, points));
+                panel.lines.extend(line_and_dots(team_name(architecture).to_owned(), style, points));
             }
             panels.push(panel);
         }
 
-        let caption = "Lines are simulated, and dots recorded: means of a run, over the three parallel fractions.";
+        let caption = "Lines are simulated, and symbols recorded: means of a run, over the three parallel fractions.";
         let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned().into() };
         pictures.push((heading, for_page(&figure)));
     }
@@ -73,18 +76,20 @@ fn speedup_figure(paper: &PaperReproduction) -> Figure {
         let best = best_speedup(paper, architecture);
         format!("{} (simulated: {})", precise(best.recorded), precise(best.simulated))
     });
+    let panels = on_one_scale(panels);
+    let mut sentences = vec![
+        format!("Symbols are means of the {} of \"{TITLE}\" (arXiv 2603.12229).", recorded_runs(paper)),
+        "Solid lines are simulated by brooks, and dashes are Amdahl's law.".to_owned(),
+    ];
+    sentences.extend(caption::intervals(&panels));
+    sentences.push(FITTED.to_owned());
     Figure {
         title: format!(
             "On 90 % parallel work, five agents reached a speedup of up to {centralized} with assigned tasks, and \
              {decentralized} if they claimed them"
         ),
-        panels: on_one_scale(panels),
-        caption: format!(
-            "Lines: simulated by brooks. Dots: means of the {} of \"{TITLE}\" (arXiv 2603.12229). Dashed: \
-             Amdahl's law. {FITTED}",
-            recorded_runs(paper)
-        )
-        .into(),
+        panels,
+        caption: sentences.join(" ").into(),
     }
 }
 
@@ -100,7 +105,7 @@ fn best_speedup(paper: &PaperReproduction, architecture: &str) -> SideBySide {
 
 fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) -> FigurePanel {
     let title = format!("{}, {}", paper.models[model], team_name(architecture));
-    let mut panel = empty_panel(title, y_axis(SPEEDUP, "speedup"));
+    let mut panel = empty_panel(title, ChartAxis::speedup("speedup over one agent"));
     panel.subtitle =
         if architecture == CENTRALIZED { "tasks are assigned up front" } else { "agents claim tasks" }.into();
 
@@ -111,7 +116,16 @@ fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) ->
         panel.lines.push(FigureLine::new(label, Stroke::Dashed, amdahl_points.into()).coloured(colour));
 
         let points = by_size(paper, model, SPEEDUP, architecture, &[percent]);
-        panel.lines.extend(line_and_dots(format!("{percent} % parallel"), colour, points));
+        let [mut line, mut dots] = line_and_dots(format!("{percent} % parallel"), colour, points);
+        for size in SIZES {
+            let interval = paper.simulated_interval(model, architecture, percent, size);
+            line.ribbon.extend(interval.map(|(low, high)| (f64::from(size), high, low)));
+        }
+        for mark in &mut dots.marks {
+            mark.interval = paper.recorded_interval(model, architecture, percent, mark.x as u32);
+        }
+        dots.offset = OFFSETS[colour];
+        panel.lines.extend([line, dots]);
     }
     panel
 }
@@ -141,7 +155,7 @@ fn by_size(
 /// Gives all panels the same vertical range, which starts at 0 and includes 1.
 fn on_one_scale(mut panels: Vec<FigurePanel>) -> Vec<FigurePanel> {
     let marks = panels.iter().flat_map(|panel| &panel.lines).flat_map(|line| &line.marks);
-    let high = HEADROOM * marks.map(|mark| mark.y).fold(1.0, f64::max);
+    let high = HEADROOM * marks.map(|mark| mark.interval.map_or(mark.y, |(_, high)| high)).fold(1.0, f64::max);
     for panel in &mut panels {
         panel.y.range = Some(AxisRange { low: 0.0, high, is_log: false });
     }

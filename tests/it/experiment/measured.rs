@@ -267,7 +267,7 @@ fn saving_measurements_with_a_sweep_does_not_change_its_digest() {
     assert_eq!(json!([plain["plan"], plain["digest"]]), json!([keyed["plan"], keyed["digest"]]));
     assert_result(&keyed["measured"], 4, 0.2, 0);
     let chart = fs::read_to_string(folder.path().join("keyed/measured.svg")).unwrap();
-    assert_eq!(chart.matches("<circle").count(), 4);
+    assert_eq!(chart.matches("class=\"mark\"").count(), 4);
 }
 
 fn notes(table: &str, line: &str) -> Notes {

@@ -92,7 +92,12 @@ fn paper_sweep_summarises_all_recorded_runs() {
     assert!(ran.stdout.contains("fewer than 50 runs"), "{}", ran.stdout);
     assert!(!ran.stderr.contains("no effect"), "{}", ran.stderr);
     let figure = fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
-    assert_eq!(figure.matches("<circle").count(), 90);
+    assert_eq!(figure.matches("class=\"mark\"").count(), 90);
+    let marks = figure.split("class=\"mark\"").skip(1);
+    let symbols: std::collections::BTreeSet<_> = marks.filter_map(|mark| mark.split('"').nth(3)).collect();
+    assert_eq!(symbols.len(), 3);
+    assert_eq!(figure.matches("class=\"band\"").count(), 18);
+    assert!(figure.contains("Whiskers and shading are"), "{figure}");
     assert!(ran.stdout.contains("1,413") && figure.contains("1,413"), "{}", ran.stdout);
     let report = brooks("report out").within(&folder).run().done();
     assert!(report.lines().take(20).eq(ran.stdout.lines().take(20)), "{report}");

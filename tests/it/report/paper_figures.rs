@@ -203,3 +203,17 @@ fn fit_figure_names_the_law_and_its_peak() {
     assert_eq!(title(&figure), "The measurements follow Gunther's law, with a peak at 10 agents");
     assert!(figure.contains(">peak at 10<") && figure.contains(">speedup over one agent<") && !figure.contains("usl"));
 }
+
+#[test]
+fn fit_figure_shades_the_law_and_has_whiskers_only_for_repeated_sizes() {
+    let once = "agents,seconds\n1,101\n2,54\n4,33\n8,21\n16,15.8\n32,12.7\n";
+    let twice = format!("{once}1,92\n2,60\n4,30\n8,23\n16,14.4\n32,13.9\n");
+    for (table, has_whiskers) in [(once, false), (twice.as_str(), true)] {
+        let folder = TempDir::new().expect("a folder");
+        brooks("fit - --resamples 20 --svg fit.svg").stdin(table.as_bytes()).within(&folder).run().exits(0);
+
+        let figure = std::fs::read_to_string(folder.path().join("fit.svg")).expect("a figure");
+        assert_eq!(figure.matches("class=\"band\"").count(), 1, "{figure}");
+        assert_eq!(figure.contains("class=\"whisker\""), has_whiskers, "{figure}");
+    }
+}

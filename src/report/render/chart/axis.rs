@@ -93,6 +93,7 @@ pub(crate) fn scale_note(range: AxisRange) -> &'static str {
 }
 
 /// Maps values to pixels.
+#[derive(Clone, Copy)]
 pub(crate) struct AxisScale {
     /// The values.
     pub(crate) range: AxisRange,
@@ -112,6 +113,17 @@ pub(super) struct PlotArea {
 }
 
 impl PlotArea {
+    pub(super) fn moved_right(&self, pixels: f64) -> PlotArea {
+        PlotArea { x: AxisScale { from: self.x.from + pixels, to: self.x.to + pixels, ..self.x }, y: self.y }
+    }
+
+    /// Returns the SVG path data of an area, given its cross-sections from left to right as (x, upper y, lower y).
+    pub(super) fn area(&self, sections: &[(f64, f64, f64)]) -> String {
+        let upper = sections.iter().map(|&(x, upper, _)| (x, upper));
+        let lower = sections.iter().rev().map(|&(x, _, lower)| (x, lower));
+        self.path(upper.chain(lower)) + "z"
+    }
+
     /// Converts a point from the units of the axes to pixels.
     pub(super) fn at(&self, (x, y): Point) -> (f64, f64) {
         (self.x.at(x), self.y.at(y))

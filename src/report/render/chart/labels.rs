@@ -39,6 +39,8 @@ enum LabelKind {
     /// The symbols of a scatter plot or of a curve that ends early, with their colour and style. A long leader would
     /// look like a plateau, so they get a sample instead.
     Symbols(usize, usize),
+    /// A line whose measurements are drawn apart from it, with their colour and style. It gets a leader and a sample.
+    Model(usize, usize),
 }
 
 struct MarginLabel<'a> {
@@ -50,7 +52,11 @@ struct MarginLabel<'a> {
 
 impl LabelKind {
     fn font(self) -> Font {
-        if matches!(self, LabelKind::Line(_) | LabelKind::Symbols(..)) { Font::LABEL } else { Font::PLAIN }
+        if matches!(self, LabelKind::Line(_) | LabelKind::Symbols(..) | LabelKind::Model(..)) {
+            Font::LABEL
+        } else {
+            Font::PLAIN
+        }
     }
 
     fn indent(self) -> f64 {
@@ -77,6 +83,7 @@ fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
             (Stroke::Diamonds, _) => LabelKind::Diamond,
             (Stroke::Dots, Some((colour, style))) if !panel.x.is_chosen => LabelKind::Symbols(colour, style),
             (_, Some((colour, style))) if last.x < right_end => LabelKind::Symbols(colour, style),
+            (Stroke::Line | Stroke::Fitted | Stroke::Dashed, Some((colour, style))) => LabelKind::Model(colour, style),
             (Stroke::Dashed, None) => line.colour.map_or(LabelKind::Line(None), LabelKind::LawOfCurve),
             _ => LabelKind::Line(line.colour),
         };
@@ -123,8 +130,10 @@ fn label_of_mark(mark: &ChartMark) -> MarginLabel<'_> {
 fn wrap_all(labels: &[MarginLabel<'_>], room: f64) -> Vec<Vec<String>> {
     let names: Vec<&str> = labels.iter().map(|label| label.text).collect();
     let as_lines = shortened_apart(&names, |name| LabelKind::Line(None).wrap(name, room));
-    let wrapped = labels.iter().zip(as_lines).map(|(label, lines)| match label.kind {
+    let after_samples = shortened_apart(&names, |name| LabelKind::Line(None).wrap(name, room - SAMPLE_WIDTH));
+    let wrapped = labels.iter().zip(as_lines).zip(after_samples).map(|((label, lines), indented)| match label.kind {
         LabelKind::Line(_) => lines,
+        LabelKind::Symbols(..) | LabelKind::Model(..) => indented,
         kind => kind.wrap(label.text, room),
     });
     wrapped.collect()
@@ -178,14 +187,16 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
             svg.path(&format!("sample {}", loss_class(rank)), &format!("M{left:.1} {:.1}h9v9h-9z", top + 2.5));
         }
         LabelKind::Diamond => svg.path("ink", &format!("M{left:.1} {:.1}l4.5 -4.5 4.5 4.5 -4.5 4.5z", top + 7.0)),
-        LabelKind::Symbols(colour, style) => {
+        LabelKind::Symbols(colour, style) | LabelKind::Model(colour, style) => {
             let place = format!("translate({:.1} {:.1})", left + 4.5, top + 7.0);
             svg.push(&format!("<path class=\"bar c{colour}\" transform=\"{place}\" d=\"{}\"/>", symbol(style)));
         }
     }
 
     let class = match label.kind {
-        LabelKind::Line(Some(colour)) | LabelKind::Symbols(colour, _) => format!("small tinted c{colour}"),
+        LabelKind::Line(Some(colour)) | LabelKind::Symbols(colour, _) | LabelKind::Model(colour, _) => {
+            format!("small tinted c{colour}")
+        }
         LabelKind::LawOfCurve(colour) => format!("tinted c{colour}"),
         LabelKind::Line(None) => "small".to_owned(),
         LabelKind::Band(_) | LabelKind::Diamond => String::new(),

@@ -10,6 +10,7 @@ const MAX_SYMBOLS: usize = 16;
 const SYMBOL_GAP: f64 = 12.0;
 /// An interval that is a smaller share of the axis would hide behind its symbol.
 const SHORTEST_WHISKER: f64 = 0.039;
+const CAP_WIDTH: f64 = 6.0;
 
 #[derive(Clone, Default)]
 pub(crate) struct FigureLine {
@@ -26,6 +27,10 @@ pub(crate) struct FigureLine {
     pub(crate) curves: Vec<usize>,
     /// True if the line ends at the top of the plot, where its label then stands.
     pub(crate) leaves_plot: bool,
+    /// The interval of the line as a shaded area, from left to right as (x, upper y, lower y). It may be empty.
+    pub(crate) ribbon: Vec<(f64, f64, f64)>,
+    /// Moves the line this many pixels to the right, so that its whiskers do not hide others.
+    pub(crate) offset: f64,
 }
 
 /// A value, in the units of the axes.
@@ -142,6 +147,11 @@ impl FigureLine {
             svg.push(&format!("<g data-curve=\"{id}\">"));
         }
 
+        let plot = &plot.moved_right(self.offset);
+        if !self.ribbon.is_empty() {
+            svg.path("band", &plot.area(&self.ribbon));
+        }
+
         let path = plot.path(self.drawn_marks().map(ChartMark::point));
         match self.stroke {
             Stroke::Solid | Stroke::Line => svg.path("line", &path),
@@ -173,6 +183,10 @@ impl FigureLine {
             }
             if let Some((low, high)) = mark.whisker(plot.y.range) {
                 svg.path("whisker", &format!("M{x:.1} {:.1}V{:.1}", plot.y.at(low), plot.y.at(high)));
+                // An end that lies outside the plot gets no cap.
+                for end in [low, high].into_iter().filter(|end| (plot.y.range.low..=plot.y.range.high).contains(end)) {
+                    svg.path("whisker", &format!("M{:.1} {:.1}h{CAP_WIDTH}", x - CAP_WIDTH / 2.0, plot.y.at(end)));
+                }
             }
         }
     }

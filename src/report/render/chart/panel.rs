@@ -91,7 +91,8 @@ impl FigurePanel {
         let band_tops = self.bands.iter().flat_map(|band| &band.edges).map(|&(_, upper, _)| upper);
         let highest_value = self.marks().map(|mark| mark.y).chain(band_tops).fold(0.0, f64::max);
 
-        let mut highest_shown = highest_value;
+        let ribbon_tops = self.lines.iter().flat_map(|line| &line.ribbon).map(|&(_, upper, _)| upper);
+        let mut highest_shown = ribbon_tops.fold(highest_value, f64::max).min(MAX_WHISKER_REACH * highest_value);
         for mark in self.marks() {
             if !mark.label.is_empty() {
                 highest_shown = highest_shown.max(LABEL_REACH * mark.y);

@@ -160,9 +160,7 @@ fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &FigurePanel)
 }
 
 fn draw_band(svg: &mut Svg, plot: &PlotArea, band: &FigureBand) {
-    let upper = band.edges.iter().map(|&(x, upper, _)| (x, upper));
-    let lower = band.edges.iter().rev().map(|&(x, _, lower)| (x, lower));
-    svg.path(&format!("loss {}", loss_class(band.rank)), &(plot.path(upper.chain(lower)) + "z"));
+    svg.path(&format!("loss {}", loss_class(band.rank)), &plot.area(&band.edges));
 }
 
 fn draw_shaded(svg: &mut Svg, PlotArea { x, y }: &PlotArea, shaded: &ShadedRange) {

@@ -62,11 +62,17 @@ pub(in crate::report) fn runs(summary: &SweepSummary, rows: impl Iterator<Item =
     sentences
 }
 
-/// Explains the whiskers, or why there are none although the values have intervals.
+/// Explains the whiskers and the ribbons, or why there are none although the values have intervals.
 pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
+    let has_ribbons = panels.iter().flat_map(|panel| &panel.lines).any(|line| !line.ribbon.is_empty());
     if panels.iter().any(FigurePanel::has_whiskers) {
-        return Some("Whiskers are 95 % intervals.".to_owned());
+        let marks = if has_ribbons { "Whiskers and shading" } else { "Whiskers" };
+        return Some(format!("{marks} are 95 % intervals."));
     }
+    if has_ribbons {
+        return Some("Shading shows the 95 % interval of a line.".to_owned());
+    }
+
     let mut intervals = panels.iter().flat_map(FigurePanel::marks).filter_map(|mark| mark.interval);
     let has_noise = intervals.any(|(low, high)| high - low > ROUNDING_ERROR);
     has_noise.then(|| "The 95 % intervals are smaller than the symbols.".to_owned())

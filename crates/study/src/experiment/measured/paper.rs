@@ -199,8 +199,36 @@ impl PaperReproduction {
 
     /// Returns the simulated row of one team, at a parallel fraction in percent.
     pub(super) fn row(&self, model: usize, architecture: &str, percent: u32, agents: u32) -> Option<&PointResult> {
-        let points = self.points.iter().filter(|point| point.model == model && point.fraction == percent);
-        points.map(|point| &point.row).find(|row| row.agents == agents && row.architecture.starts_with(architecture))
+        Some(&self.points[self.position(model, architecture, percent, agents)?].row)
+    }
+
+    fn position(&self, model: usize, architecture: &str, percent: u32, agents: u32) -> Option<usize> {
+        self.points.iter().position(|point| {
+            let is_team = point.row.agents == agents && point.row.architecture.starts_with(architecture);
+            is_team && point.model == model && point.fraction == percent
+        })
+    }
+
+    /// Returns the 95 % interval of one team's simulated speedup, if several of its runs finished.
+    pub fn simulated_interval(
+        &self,
+        model: usize,
+        architecture: &str,
+        percent: u32,
+        agents: u32,
+    ) -> Option<(f64, f64)> {
+        let row = self.row(model, architecture, percent, agents)?;
+        let speedup = row.speedup?;
+        (row.completed > 1 && speedup.half_width.is_finite()).then(|| (speedup.low(), speedup.high()))
+    }
+
+    /// Returns the 95 % interval of one team's recorded speedup. A stored sweep with other recorded runs has none.
+    pub fn recorded_interval(&self, model: usize, architecture: &str, percent: u32, agents: u32) -> Option<(f64, f64)> {
+        let runs = self.measured.runs_at(self.position(model, architecture, percent, agents)?)?;
+        let key = format!("{},{architecture},{},{agents},{runs},", self.models[model], f64::from(percent) / 100.0);
+        let ends = brooks_scenarios::PAPER_INTERVALS.lines().find_map(|line| line.strip_prefix(key.as_str()))?;
+        let (low, high) = ends.split_once(',')?;
+        Some((low.parse().ok()?, high.parse().ok()?))
     }
 
     /// Returns the number of recorded runs that are shown. For results of release 0.7, it is known only for all models
