@@ -1,78 +1,159 @@
 //! Chart of the Pareto front of time and cost: one mark per team, one style per architecture, and a line along the
-//! front.
+//! front. If nobody stated tokens or prices, the size of the team takes the place of its cost.
 
 use crate::engine::OrderBy;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
-use crate::report::render::chart::axis::ChartAxis;
+use crate::problem::plural;
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::style::for_architectures;
 use crate::report::render::number;
+use crate::report::sweeps::figure::caption;
+use crate::report::wording::outcome::between;
 use crate::report::wording::terms::{Terms, time_name};
+
+/// Among more teams than this, only the advised one and the sizes that are powers of two get a label.
+const MOST_LABELLED: usize = 12;
 
 /// Returns an SVG; `None` if no team completes.
 pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
-    draw(
-        scenario,
-        answer,
-        answer.advised().map(|(_, team)| team),
-        Terms { is_workflow: false, is_pool: false, time: answer.time() },
-    )
-    .to_svg(true)
+    let advised = answer.advised().map(|(_, team)| team);
+    let terms = Terms { is_workflow: false, is_pool: false, time: answer.time() };
+    FrontPicture { answer, advised, terms, shows_spending: true }.draw(scenario, &[], None).to_svg(true)
 }
 
-/// Draws the chart in the vocabulary of `terms`, and highlights the `advised` team.
-pub(super) fn draw(scenario: &str, answer: &OptimalResult, advised: Option<&CandidateTeam>, terms: Terms) -> Figure {
-    let (cost_title, format_cost): (_, fn(f64) -> String) =
-        if answer.has_prices { ("cost of a run", number::money) } else { ("tokens of a run", number::tokens) };
-    let mut lines = series_by_architecture(answer, advised, terms, format_cost);
-    lines.insert(0, FigureLine::new("", Stroke::Dashed, front_points(&lines)));
-
-    let (title_suffix, size) = if terms.is_workflow { ("", "concurrency") } else { (" of a team", "number of agents") };
-    let panel = FigurePanel {
-        title: format!("{scenario}: time and cost{title_suffix}"),
-        subtitle: format!("Means, with the {size}. Full colour and dashes: the front of time, cost and quality."),
-        x: ChartAxis::new(cost_title, format_cost),
-        y: ChartAxis::time(time_name(terms.time)),
-        lines,
-        ..FigurePanel::default()
-    };
-    panel.alone()
+pub(super) struct FrontPicture<'a> {
+    pub(super) answer: &'a OptimalResult,
+    pub(super) advised: Option<&'a CandidateTeam>,
+    pub(super) terms: Terms,
+    pub(super) shows_spending: bool,
 }
 
-/// Returns a series of marks for each architecture. Teams that complete too rarely or repeat another team's runs are
-/// left out.
-fn series_by_architecture(
-    answer: &OptimalResult,
-    advised: Option<&CandidateTeam>,
-    terms: Terms,
-    format_cost: fn(f64) -> String,
-) -> Vec<FigureLine> {
-    // The candidates of a workflow with a single variant differ only in their concurrency.
-    let names_architectures = !terms.is_workflow || answer.question.variants.len() > 1;
-
-    let mut series: Vec<(&str, Vec<ChartMark>)> = Vec::new();
-    for team in &answer.teams {
-        if matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete) {
-            continue;
+impl FrontPicture<'_> {
+    /// Draws the chart. The `subject` describes the job and the agents.
+    pub(super) fn draw(&self, scenario: &str, subject: &[String], seed: Option<u64>) -> Figure {
+        let mut lines = self.series_by_architecture();
+        if self.shows_spending {
+            lines.insert(0, FigureLine::new("", Stroke::Thin, front_points(&lines)));
         }
-        let is_advised = advised.is_some_and(|advised| std::ptr::eq(advised, team));
-        let name = if names_architectures { team.architecture.as_str() } else { "concurrency" };
-        let label = terms.in_short(team.agents, if names_architectures { name } else { "" });
-        let Some(mark) = mark(answer, team, &label, is_advised, format_cost) else { continue };
-        match series.iter_mut().find(|(known, _)| *known == name) {
-            Some((_, marks)) => marks.push(mark),
-            None => series.push((name, vec![mark])),
+        let y = ChartAxis::time(time_name(self.terms.time));
+        let panels = FigurePanel { x: self.x_axis(), y, lines, ..FigurePanel::default() }.alone().panels;
+
+        let figures = if self.shows_spending { "time and cost" } else { "time" };
+        let owner = if self.terms.is_workflow { "" } else { " of a team" };
+        let topic = format!("{scenario}: {figures}{owner}");
+
+        let mut caption = Caption::default();
+        caption.add(CaptionPriority::DescriptionOnly, [format!("{topic}.")]);
+        caption.add(CaptionPriority::Main, subject.iter().cloned());
+        caption.add(CaptionPriority::Required, self.key());
+        caption.add(CaptionPriority::Main, caption::intervals(&panels));
+        caption.add(CaptionPriority::Required, seed.map(caption::source));
+        Figure { title: self.advice().unwrap_or(topic), panels, caption }
+    }
+
+    fn x_axis(&self) -> ChartAxis {
+        if !self.shows_spending {
+            ChartAxis::chosen(self.terms.sizes(), AxisUnit::Whole)
+        } else if self.answer.has_prices {
+            ChartAxis::new("cost of a run", number::money)
+        } else {
+            ChartAxis::new("tokens of a run", number::tokens)
         }
     }
 
-    let styles = for_architectures(&series.iter().map(|(name, _)| *name).collect::<Vec<_>>());
-    let mut lines = Vec::new();
-    for ((name, mut marks), style) in series.into_iter().zip(styles) {
-        // The label of an architecture points to its last mark.
-        marks.order_by(|a, b| a.x.total_cmp(&b.x));
-        lines.push(FigureLine::series(name, style, Stroke::Dots, marks));
+    /// Returns "Use 21 agents: 3m 42s and $1.12 a run".
+    fn advice(&self) -> Option<String> {
+        let team = self.advised?;
+        let variant = if self.answer.question.variants.len() > 1 { team.architecture.as_str() } else { "" };
+        Some(format!("Use {}: {}", self.terms.in_words(team.agents, variant), self.outcome(team)?))
     }
-    lines
+
+    fn outcome(&self, team: &CandidateTeam) -> Option<String> {
+        let figures = self.answer.outcome(team)?.candidate(self.answer.has_prices);
+        let time = number::seconds(figures.time);
+        Some(if !self.shows_spending {
+            time
+        } else if self.answer.has_prices {
+            format!("{time} and {} a run", number::money(figures.cost))
+        } else {
+            format!("{time} and {} tokens a run", number::tokens(figures.cost))
+        })
+    }
+
+    /// Says how many runs lie behind the marks, and explains their labels and the front.
+    fn key(&self) -> Option<String> {
+        let counts = self.teams().map(|team| team.runs.len() as f64);
+        let most = counts.clone().reduce(f64::max)?;
+        let runs =
+            plural(between(counts.fold(most, f64::min), most, |runs| number::count(runs as u64)), "simulated run");
+        if !self.shows_spending {
+            return Some(format!("Means of {runs}."));
+        }
+
+        let size = if self.terms.is_workflow { "concurrency" } else { "number of agents" };
+        Some(format!(
+            "Means of {runs}, labelled with the {size}. The line joins the Pareto front of time, cost and quality; \
+             other points are pale."
+        ))
+    }
+
+    /// Leaves out the teams that complete too rarely or repeat another team's runs.
+    fn teams(&self) -> impl Iterator<Item = &CandidateTeam> + Clone {
+        self.answer
+            .teams
+            .iter()
+            .filter(|team| !matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete))
+    }
+
+    fn series_by_architecture(&self) -> Vec<FigureLine> {
+        // The candidates of a workflow with a single variant differ only in their concurrency.
+        let names_architectures = !self.terms.is_workflow || self.answer.question.variants.len() > 1;
+
+        let mut series: Vec<(&str, Vec<ChartMark>)> = Vec::new();
+        for team in self.teams() {
+            let name = if names_architectures { team.architecture.as_str() } else { "concurrency" };
+            let label = self.terms.in_short(team.agents, if names_architectures { name } else { "" });
+            let Some(mark) = self.mark(team, &label) else { continue };
+            match series.iter_mut().find(|(known, _)| *known == name) {
+                Some((_, marks)) => marks.push(mark),
+                None => series.push((name, vec![mark])),
+            }
+        }
+
+        let styles = for_architectures(&series.iter().map(|(name, _)| *name).collect::<Vec<_>>());
+        let mut lines = Vec::new();
+        for ((name, mut marks), style) in series.into_iter().zip(styles) {
+            // The label of an architecture points to its last mark.
+            marks.order_by(|a, b| a.x.total_cmp(&b.x));
+            lines.push(FigureLine::series(name, style, Stroke::Dots, marks));
+        }
+        lines
+    }
+
+    fn mark(&self, team: &CandidateTeam, name: &str) -> Option<ChartMark> {
+        let outcome = self.answer.outcome(team)?;
+        let figures = outcome.candidate(self.answer.has_prices);
+        let margin = outcome.judged().1.half_width;
+        let mut mark = ChartMark {
+            interval: margin.is_finite().then_some((figures.time - margin, figures.time + margin)),
+            title: format!("{name}: {}", self.outcome(team)?),
+            ..ChartMark::at((team.agents.into(), figures.time))
+        };
+
+        if self.shows_spending {
+            mark.x = figures.cost;
+            mark.is_pale = !team.on_front;
+            if self.answer.teams.len() <= MOST_LABELLED || team.agents.is_power_of_two() {
+                mark.label = team.agents.to_string();
+            }
+        }
+        if self.advised.is_some_and(|advised| std::ptr::eq(advised, team)) {
+            mark.ring(format!("advised: {}", team.agents));
+        }
+        Some(mark)
+    }
 }
 
 /// Returns the cost and the time of each team on the front, the cheapest first.
@@ -82,25 +163,4 @@ fn front_points(series: &[FigureLine]) -> Vec<(f64, f64)> {
     let mut points: Vec<(f64, f64)> = marks.map(|mark| (mark.x, mark.y)).collect();
     points.order_by(|(cost_a, time_a), (cost_b, time_b)| cost_a.total_cmp(cost_b).then(time_a.total_cmp(time_b)));
     points
-}
-
-fn mark(
-    answer: &OptimalResult,
-    team: &CandidateTeam,
-    name: &str,
-    is_advised: bool,
-    format_cost: fn(f64) -> String,
-) -> Option<ChartMark> {
-    let figures = answer.outcome(team)?.candidate(answer.has_prices);
-    let time = figures.time;
-    let cost = figures.cost;
-    Some(ChartMark {
-        x: cost,
-        y: time,
-        title: format!("{name}: {} in {}", format_cost(cost), number::seconds(time)),
-        label: if is_advised { format!("advised: {}", team.agents) } else { team.agents.to_string() },
-        is_ringed: is_advised,
-        is_pale: !team.on_front,
-        ..ChartMark::default()
-    })
 }

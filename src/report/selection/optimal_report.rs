@@ -12,11 +12,13 @@ use crate::experiment::optimal::{CandidateTeam, LargerTeams, OptimalResult};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
+use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
 use crate::report::runs::setting::RunSetting;
+use crate::report::selection::front_picture::FrontPicture;
 use crate::report::selection::optimal_answer::{OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
-use crate::report::selection::{concurrency, front_picture, optimal, optimal_table, refused};
+use crate::report::selection::{concurrency, optimal, optimal_table, refused};
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{advice, findings};
@@ -87,6 +89,16 @@ impl OptimalReport {
     /// A budget asks about tokens, even if nobody stated them.
     fn shows_tokens(&self) -> bool {
         !self.setting.assumes_tokens || self.result.question.budget.is_some()
+    }
+
+    fn figure(&self) -> Figure {
+        let picture = FrontPicture {
+            answer: &self.result,
+            advised: self.team(),
+            terms: self.terms,
+            shows_spending: self.shows_tokens(),
+        };
+        picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
     }
 
     fn words(&self) -> OptimalWords<'_> {
@@ -166,8 +178,13 @@ impl Report for OptimalReport {
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {
-            let front = front_picture::draw(&self.scenario, &self.result, self.team(), self.terms);
-            document.figure("Time and cost of every team", &front.to_html()).heading("Figures");
+            let front = self.figure();
+            document
+                .figure(
+                    if self.shows_tokens() { "Time and cost of every team" } else { "Time of every team" },
+                    &front.to_html(),
+                )
+                .heading("Figures");
         }
         document.paragraphs(&self.setting.description);
         document.paragraphs(self.fixed.iter().map(|fixed| format!("The {fixed}."))).end_section();
@@ -227,7 +244,7 @@ impl Advice for OptimalReport {
     }
 
     fn chart(&self) -> Option<String> {
-        front_picture::draw(&self.scenario, &self.result, self.team(), self.terms).to_svg(true)
+        self.figure().to_svg(true)
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {

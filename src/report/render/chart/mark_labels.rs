@@ -9,6 +9,8 @@ use super::text::Font;
 use crate::engine::OrderBy;
 
 const RING_RADIUS: f64 = 7.5;
+/// Closer labels would read as one number.
+const LABEL_GAP: f64 = 6.0;
 /// With more marks than this, the picture is a cloud of points, and only rings and peaks get their labels.
 const MAX_LABELLED_MARKS: usize = 200;
 
@@ -123,7 +125,7 @@ impl TextBox {
     }
 
     fn overlaps(&self, other: &TextBox) -> bool {
-        (self.x - other.x).abs() < self.half_width + other.half_width
+        (self.x - other.x).abs() < self.half_width + other.half_width + LABEL_GAP
             && (self.baseline - other.baseline).abs() < LINE_HEIGHT
     }
 
