@@ -2,6 +2,7 @@
 //! paper's own task files, read from where `BROOKS_DATA` points to; they are not part of the project.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use brooks::engine::Samplers;
 use brooks::experiment::replication::runner;
@@ -375,4 +376,25 @@ fn paper_task_graphs_have_published_shape() {
     }
     conditions.sort();
     assert_eq!(conditions, ["p02", "p02", "p02", "p05", "p05", "p05", "p09", "p09", "p09"]);
+}
+
+#[test]
+fn generated_graph_is_rebuilt_only_for_settings_that_change_it() {
+    let file = parse(
+        "workload: { amdahl: { tasks: 20, parallel_fraction: 0.8, size: 'exponential(mean=100)' }, draw: once }
+team: { agents: 2, profile: { latency: 30s } }",
+    );
+    let original = file.scenario().expect("a valid scenario").graph;
+    let changed = |path: &str, value: &str| {
+        let file = file.with(&[(path.to_owned(), value.to_owned())]).expect("a valid setting");
+        file.scenario().expect("a valid scenario")
+    };
+
+    for (path, value) in [("team.profile.error_rate", "0.1"), ("limits.calls", "500"), ("team.agents", "8")] {
+        assert!(Arc::ptr_eq(&changed(path, value).graph, &original), "{path}");
+    }
+    for (path, value) in [("seed", "2"), ("order", "longest_first"), ("workload.amdahl.tasks", "21")] {
+        assert_ne!(changed(path, value).graph, original, "{path}");
+    }
+    assert!(changed("workload.draw", "per_replication").graphs.is_some());
 }

@@ -16,6 +16,7 @@ mod habits;
 mod hard_tasks;
 mod job_kinds;
 mod kernel_regressions;
+mod large_teams;
 mod loads;
 mod metamorphic;
 mod network;
