@@ -67,19 +67,27 @@ impl FrontPicture<'_> {
     fn advice(&self) -> Option<String> {
         let team = self.advised?;
         let variant = if self.answer.question.variants.len() > 1 { team.architecture.as_str() } else { "" };
-        Some(format!("Use {}: {}", self.terms.in_words(team.agents, variant), self.outcome(team)?))
+        let advice = format!("{}: {}", self.terms.in_words(team.agents, variant), self.outcome(team)?);
+
+        let question = &self.answer.question;
+        let mut limits =
+            Vec::from_iter(question.deadline.map(|time| format!("a deadline of {}", number::seconds(time))));
+        limits.extend(question.budget.map(|amount| format!("a budget of {}", self.spending(amount))));
+        Some(if limits.is_empty() {
+            format!("Use {advice}")
+        } else {
+            format!("For {}, use {advice}", limits.join(" and "))
+        })
+    }
+
+    fn spending(&self, amount: f64) -> String {
+        if self.answer.has_prices { number::money(amount) } else { format!("{} tokens", number::tokens(amount)) }
     }
 
     fn outcome(&self, team: &CandidateTeam) -> Option<String> {
         let figures = self.answer.outcome(team)?.candidate(self.answer.has_prices);
         let time = number::seconds(figures.time);
-        Some(if !self.shows_spending {
-            time
-        } else if self.answer.has_prices {
-            format!("{time} and {} a run", number::money(figures.cost))
-        } else {
-            format!("{time} and {} tokens a run", number::tokens(figures.cost))
-        })
+        Some(if self.shows_spending { format!("{time} and {} a run", self.spending(figures.cost)) } else { time })
     }
 
     /// Says how many runs lie behind the marks, and explains their labels and the front.

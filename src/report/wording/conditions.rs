@@ -127,6 +127,8 @@ pub(in crate::report) fn chart_label(settings: &[String]) -> String {
     let labels = settings.iter().map(|setting| match setting.split_once(' ') {
         Some((axis, "none")) if rate_limit_unit(axis).is_some() => "no limit".to_owned(),
         Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit} a minute", one_line(text)),
+        Some(("tasks", count)) => plural(one_line(count), "task"),
+        Some(("model" | "prices.model", model)) => one_line(model).into_owned(),
         _ => setting_in_words(setting, '\u{a0}'),
     });
     labels.collect::<Vec<_>>().join(", ")
@@ -134,7 +136,11 @@ pub(in crate::report) fn chart_label(settings: &[String]) -> String {
 
 /// Lists axes for the title of a chart: `serial share and rate limit`.
 pub(in crate::report) fn chart_names<'a>(axes: impl Iterator<Item = &'a str>) -> String {
-    let names = axes.map(|axis| if rate_limit_unit(axis).is_some() { "rate limit".to_owned() } else { name(axis) });
+    let names = axes.map(|axis| match axis {
+        "tasks" => "number of tasks".to_owned(),
+        _ if rate_limit_unit(axis).is_some() => "rate limit".to_owned(),
+        _ => name(axis),
+    });
     listed(&names.collect::<Vec<_>>())
 }
 

@@ -217,3 +217,24 @@ fn fit_figure_shades_the_law_and_has_whiskers_only_for_repeated_sizes() {
         assert_eq!(figure.contains("class=\"whisker\""), has_whiskers, "{figure}");
     }
 }
+
+#[test]
+fn cost_panel_states_the_prices_unless_it_compares_them() {
+    let job =
+        "sweep --tasks 12 --latency 10s --conflict-probability 0.3 --output-tokens 500 -n 1,4,12 --set prices.input=2";
+    let figure = saved("", &[&format!("{job} --set prices.output=8")]).figure;
+    assert!(panels(&figure)[1].contains("$2.00 in and $8.00 out"), "{figure}");
+
+    let figure = saved("", &[&format!("{job} --axis prices.output=8,16")]).figure;
+    assert!(panels(&figure)[1].contains(">cost per run<") && !figure.contains("per million"), "{figure}");
+}
+
+#[test]
+fn optimal_figure_states_the_advice_and_plots_no_unstated_tokens() {
+    let folder = TempDir::new().expect("a folder");
+    brooks("optimal --tasks 4 --latency 10s --svg best.svg").within(&folder).run().exits(0);
+
+    let figure = std::fs::read_to_string(folder.path().join("best.svg")).expect("a figure");
+    assert_eq!(title(&figure), "Use 4 agents: 10.0 s");
+    assert!(figure.contains(">agents<") && !figure.contains("tokens"), "{figure}");
+}

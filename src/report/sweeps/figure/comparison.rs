@@ -1,6 +1,6 @@
 //! The panels that compare the curves of one kind of work: one panel for all, or one for each value of a condition.
 
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, ROUNDING_ERROR};
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
@@ -53,6 +53,14 @@ impl<'a> Comparison<'a> {
 
     fn has_different_baselines(&self) -> bool {
         !self.work.law.typical.is_scaled && self.work.summary.baselines_differ(self.work.all.iter().map(row_of))
+    }
+
+    /// Returns true if all curves have the same speedups, as they do if only their prices differ.
+    pub(super) fn has_equal_speedups(&self) -> bool {
+        self.work.all.windows(2).all(|pair| {
+            let mut teams = pair[0].teams.iter().zip(&pair[1].teams);
+            teams.all(|(one, other)| (one.speedup.estimate - other.speedup.estimate).abs() <= ROUNDING_ERROR)
+        })
     }
 
     /// Returns the highest number of different laws in one panel.

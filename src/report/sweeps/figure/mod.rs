@@ -113,7 +113,9 @@ impl Parts {
                 // In a grid of times, one panel of speedups would look like another condition.
                 panels.len() == 1
             } else {
-                law_panels::explains_a_gap(&typical) && !panels.len().is_multiple_of(2)
+                // If the speedups do not tell the curves apart, their cost completes the row instead.
+                let is_about_cost = comparison.has_equal_speedups() && outcome_panels::cost(work).is_some();
+                !is_about_cost && law_panels::explains_a_gap(&typical) && !panels.len().is_multiple_of(2)
             };
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.

@@ -4,6 +4,7 @@ use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel};
+use crate::report::render::number;
 use crate::report::sweeps::figure::curves::DrawnCurves;
 use crate::report::wording::conditions;
 
@@ -53,6 +54,15 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
     let mut panel = panel(work, &title, axis, &work.law.typical, &|curve| marks_of(work, curve, |team| team.cost));
     if let [line] = &mut panel.lines[..] {
         line.label.push_str(" a run");
+    }
+    // The steps of a workflow can have prices of their own.
+    if !summary.is_workflow
+        && let Some(prices) = summary.agent_outline().and_then(|agents| agents.prices)
+        && prices.output > 0.0
+    {
+        let [input, output] = [prices.input, prices.output].map(number::money);
+        let separator = if panel.subtitle.is_empty() { "" } else { "; " };
+        panel.subtitle = format!("{}{separator}{input} in and {output} out per million tokens", panel.subtitle);
     }
     has_varying_cost(&panel).then_some(panel)
 }

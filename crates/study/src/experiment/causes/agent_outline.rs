@@ -4,7 +4,8 @@ use crate::engine::Dist;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::Trial;
 use crate::scaling::stats::mean;
-use crate::team::Latency;
+use crate::spec::Spec;
+use crate::team::{Latency, Prices};
 
 /// The name that the scenario reader gives a profile without a name.
 const UNNAMED_PROFILE: &str = "inline";
@@ -29,6 +30,8 @@ pub struct AgentOutline {
     /// True if the agent of the baseline, which is the team's first, has another profile than some worker.
     pub differs_from_baseline: bool,
     pub has_lead: bool,
+    /// The prices, if they are the same for all agents, including a lead.
+    pub prices: Option<Prices>,
 }
 
 impl AgentOutline {
@@ -49,6 +52,7 @@ impl AgentOutline {
             has_exclusive_tasks: self.has_exclusive_tasks && other.has_exclusive_tasks,
             differs_from_baseline: self.differs_from_baseline && other.differs_from_baseline,
             has_lead: self.has_lead && other.has_lead,
+            prices: if self.prices == other.prices { self.prices } else { None },
         }
     }
 }
@@ -67,6 +71,7 @@ impl Subject<'_> {
         let mut workers: Vec<usize> = team.workers().collect();
         workers.dedup_by(|a, b| agents[*a].profile == agents[*b].profile);
         let differs_from_baseline = workers.iter().any(|&worker| agents[worker].profile != agents[0].profile);
+        let prices = common_prices(&team);
 
         let outlines = workers.iter().map(|&worker| {
             let profile = &agents[worker].profile;
@@ -82,10 +87,18 @@ impl Subject<'_> {
                 has_exclusive_tasks: team.has_exclusive_tasks(),
                 differs_from_baseline,
                 has_lead: team.has_lead(),
+                prices,
             }
         });
         outlines.reduce(|common, outline| common.shared_with(&outline))
     }
+}
+
+fn common_prices(team: &Trial) -> Option<Prices> {
+    let default = Spec::of(&team.scenario).prices;
+    let mut prices = team.scenario.team.iter().map(|agent| agent.profile.prices.unwrap_or(default));
+    let first = prices.next()?;
+    prices.all(|other| other == first).then_some(first)
 }
 
 /// Returns the latency of a worker's calls, unless a tool loop or a learned policy decides the time of a task instead.
