@@ -11,7 +11,8 @@ use crate::report::render::number;
 /// This axis is shown as the serial share, which is what `--serial` takes and what the line on the job states.
 pub(in crate::report) const PARALLEL_FRACTION: &str = "parallel_fraction";
 /// Axes whose key does not say what they are.
-const NAMES: [(&str, &str); 6] = [
+const NAMES: [(&str, &str); 7] = [
+    ("agreement.of", "votes per task"),
     ("escalation.after", "escalation threshold"),
     (PARALLEL_FRACTION, "serial share"),
     ("latency.task", "task time"),

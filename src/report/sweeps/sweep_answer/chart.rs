@@ -222,8 +222,7 @@ fn mark(view: &SweepView<'_>, row: usize, axis: usize, is_advised: bool) -> Opti
 
 /// Names an axis. A choice keeps the name of its key, which the user has to set.
 fn name_in_words(view: &SweepView<'_>, axis: usize) -> String {
-    let name = view.axis_name(axis);
-    if view.advice.conditions.contains(&axis) { conditions::name(name) } else { name.to_owned() }
+    conditions::name(view.axis_name(axis))
 }
 
 /// Returns the horizontal axis. It shows times if some value is a duration, such as `30s`.

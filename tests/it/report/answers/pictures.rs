@@ -17,7 +17,7 @@ fn main_chart_shows_the_relevant_metric() {
         ("hello -n 1,2 -r 3", "2 agents are 1.51x as fast as one with self_claim, and 0.84x with lead_dynamic"),
         ("hello -n 1,2 -r 3 --set metric=cost", "Cost by agents"),
         ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "Mean time by latency"),
-        ("published/chen-votes -r 2", "Quality by agreement.of"),
+        ("published/chen-votes -r 2", "Quality by votes per task"),
         ("lost-update", "quality"),
         ("load-balancing -r 2", "response time"),
     ] {
