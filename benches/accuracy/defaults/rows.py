@@ -40,7 +40,8 @@ def read_rows(screen: str) -> list[Row]:
 
     rows = []
     if head := re.search(rf"rough effect on {TEAM}", block[0]):
-        for setting, effect in re.findall(rf"{SETTING}  +(.*)", re.sub(r"\n {4,}", " ", block[0])):
+        for setting, wrapped in re.findall(rf"{SETTING}  +(.*)", re.sub(r"\n {4,}", "  ", block[0])):
+            effect = " ".join(wrapped.split())
             team = re.search(rf"\({TEAM}", effect) or head
             rows.append(Row(shlex.split(setting), int(team[1]), read_effects(effect)))
     else:

@@ -46,6 +46,16 @@ impl<'a> AssumedRow<'a> {
         }
     }
 
+    /// Explains a setting whose name does not show how it relates to the assumption.
+    pub(super) fn explain_setting(&self) -> Option<&'static str> {
+        match self.assumption.key().rsplit('.').next()? {
+            "idle" => Some("latency.idle is the time of a call that works on no task."),
+            "run_by" => Some("run_by=harness lets ordinary code assign the tasks, without model calls."),
+            "claims" => Some("claims=at_commit means that agents learn who got a task only after working on it."),
+            _ => None,
+        }
+    }
+
     pub(super) fn has_team_of(&self, other: &AssumedRow<'_>) -> bool {
         self.team.has_team_of(other.team)
     }

@@ -4,24 +4,18 @@
 //! when the key is set to another value.
 
 use serde_json::Value;
-use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::assumptions::Assumption;
-use crate::problem::{Note, listed, one_line, plural};
+use crate::problem::{Note, one_line, plural};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::render::table::broken;
 use crate::report::wording::assumed_row::AssumedRow;
+use crate::report::wording::assumed_table;
 use crate::report::wording::conditions::capitalised;
 
 /// A screen describes at most this many assumptions.
 const MOST_NAMED: usize = 4;
-/// At most this many further assumptions are mentioned by their keys alone.
+/// At most this many further assumptions are mentioned without their effects.
 const MOST_BARE_KEYS: usize = 3;
-/// A narrower terminal gets a sentence for each row of the table.
-const TABLE_COLUMNS: usize = 100;
-const SETTING_TITLE: &str = "try instead";
-/// The spaces before a row, and between its columns.
-const GAP: &str = "  ";
 pub(crate) const LABEL: &str = "Assumed:";
 /// The heading of a page's section on assumptions.
 pub(crate) const HEADING: &str = "What was assumed";
@@ -81,15 +75,20 @@ pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: D
     }
     let (rows, others) = select(assumptions, if detail.is_screen() { MOST_NAMED } else { usize::MAX });
 
+    let mut notes: Vec<String> = rows.iter().filter_map(AssumedRow::explain_setting).map(str::to_owned).collect();
+    notes.sort_unstable();
+    notes.dedup();
+    notes.extend(hint(&others));
+
     if let Some(list) = document.list_mut(LABEL) {
         list.extend(sentences(&rows));
         list.extend((!others.is_empty()).then(|| format!("and {}", plural(others.len(), "more default"))));
     } else if detail.is_terminal()
-        && let Some(lines) = table(&rows, hint(&others), detail.width.min(detail.columns))
+        && let Some(lines) = assumed_table::lines(LABEL, &rows, &notes, detail.width.min(detail.columns))
     {
         document.end_section().lines(lines);
     } else {
-        let items: Vec<String> = sentences(&rows).into_iter().chain(hint(&others)).collect();
+        let items: Vec<String> = sentences(&rows).into_iter().chain(notes).collect();
         document.end_section().list(LABEL, &items);
     }
 }
@@ -119,76 +118,39 @@ fn select(assumptions: &[Assumption], most: usize) -> (Vec<AssumedRow<'_>>, Vec<
         by_kind.then(other.weight.total_cmp(&one.weight))
     });
 
-    // Effects on tokens come last. If nobody stated tokens, a screen that has other rows gives only their keys.
+    // Effects on tokens come last. If nobody stated tokens, a screen that has other rows only mentions them.
     let telling = rows.iter().filter(|row| !is_brief || !row.assumption.moves_only_unstated_tokens()).count();
     let others = rows.split_off(telling.max(1).min(most).min(rows.len()));
     rows.sort_by(|one, other| other.weight.total_cmp(&one.weight));
     (rows, others.iter().map(|row| row.assumption).collect())
 }
 
-/// Points to the assumptions that a screen does not describe, and gives the keys of those that have a large effect
-/// or concern unstated tokens.
+/// Counts the assumptions that have no row, and names those that have a large effect or concern unstated tokens.
 fn hint(others: &[&Assumption]) -> Option<String> {
-    let large =
-        others.iter().filter(|assumption| assumption.has_large_effect() || assumption.moves_only_unstated_tokens());
-    let keys: Vec<String> =
-        large.take(MOST_BARE_KEYS).map(|assumption| one_line(assumption.key()).to_string()).collect();
+    let large = others.iter().filter(|other| other.has_large_effect() || other.moves_only_unstated_tokens());
+    let named: Vec<String> =
+        large.take(MOST_BARE_KEYS).map(|other| format!("{} ({})", other.text(), one_line(other.key()))).collect();
 
+    let count = others.len();
     if others.is_empty() {
         None
-    } else if keys.is_empty() {
-        Some(format!("-v lists {} more.", others.len()))
-    } else if keys.len() == others.len() {
-        Some(format!("-v also lists {}.", listed(&keys)))
+    } else if named.is_empty() {
+        Some(format!("-v lists {count} more."))
+    } else if named.len() == count {
+        Some(format!("-v lists {count} more: {}.", named.join("; ")))
     } else {
-        Some(format!("-v lists {} more, including {}.", others.len(), listed(&keys)))
+        Some(format!("-v lists {count} more, including: {}.", named.join("; ")))
     }
 }
 
 fn sentences(rows: &[AssumedRow<'_>]) -> Vec<String> {
     let mut sentences = Vec::new();
-    for (index, row) in rows.iter().enumerate() {
-        let repeats_long_name = index > 0 && row.has_team_of(&rows[index - 1]) && row.team_details().is_some();
-        let team = if repeats_long_name { "same team".to_owned() } else { row.team_name() };
+    for row in rows {
         let change = match &row.setting {
             Some(setting) => format!("With {setting}"),
             None => "Otherwise".to_owned(),
         };
-        sentences.push(format!("{}. {change}: roughly {} ({team}).", row.assumption.text(), row.effect));
+        sentences.push(format!("{}. {change}: roughly {} ({}).", row.assumption.text(), row.effect, row.team_name()));
     }
     sentences
-}
-
-/// Lays out the rows as a table, followed by the `hint`. Returns `None` if that needs more than `width` columns.
-fn table(rows: &[AssumedRow<'_>], hint: Option<String>, width: usize) -> Option<Vec<String>> {
-    let main_row = rows.iter().min_by_key(|row| row.team.team)?;
-    let effect_title = format!("rough effect on {}", main_row.team_size());
-    let settings: Vec<&str> = rows.iter().map(|row| row.setting.as_deref()).collect::<Option<_>>()?;
-
-    let text_width = GAP.len() + rows.iter().map(|row| row.assumption.text().width()).max()? + GAP.len();
-    let setting_width =
-        settings.iter().map(|setting| setting.width()).fold(SETTING_TITLE.len(), usize::max) + GAP.len();
-    let room = width.checked_sub(text_width + setting_width)?;
-    if width < TABLE_COLUMNS || room < effect_title.width() {
-        return None;
-    }
-
-    let mut lines = vec![format!("{LABEL:text_width$}{SETTING_TITLE:setting_width$}{effect_title}")];
-    for (row, setting) in rows.iter().zip(settings) {
-        let text = format!("{GAP}{}", row.assumption.text());
-        let team = if row.has_team_of(main_row) { String::new() } else { format!(" ({})", row.team_name()) };
-        let mut start = format!("{text:text_width$}{setting:setting_width$}");
-        for part in broken(&format!("{}{team}", row.effect), room) {
-            lines.push(start + &part);
-            start = " ".repeat(text_width + setting_width);
-        }
-    }
-
-    let exception = if rows.iter().all(|row| row.has_team_of(main_row)) { "" } else { ", unless a row names its team" };
-    let scope = main_row.team_details().map(|details| format!("Tested {details}{exception}."));
-    let notes: Vec<String> = scope.into_iter().chain(hint).collect();
-    if !notes.is_empty() {
-        lines.extend(broken(&notes.join(" "), width - GAP.len()).iter().map(|line| format!("{GAP}{line}")));
-    }
-    Some(lines)
 }

@@ -2,6 +2,7 @@
 
 pub mod advice;
 mod assumed_row;
+mod assumed_table;
 pub(crate) mod assumptions;
 pub(crate) mod bill_check;
 pub(crate) mod causes;

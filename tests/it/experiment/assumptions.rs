@@ -4,6 +4,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
+use crate::support::text::flat;
 
 const LED: &str = "
 workload: { tasks: 12, size: 1500 tokens }
@@ -317,10 +318,10 @@ fn screen_gives_the_keys_of_further_defaults_only_if_their_effect_is_large() {
     let prices = "--set tokens.system=2000 --set prices.model=claude-sonnet-5";
     // The cache saves a third of the cost with short outputs, but only about a tenth with long ones.
     for (size, hint) in [
-        ("", "-v also lists team.profile.conflict_cost and team.profile.tokens.cache_lifetime."),
+        ("", "(team.profile.conflict_cost); prompts are not cached (team.profile.tokens.cache_lifetime)."),
         ("--set workload.size=1000tokens", "-v lists 1 more."),
     ] {
-        let screen = brooks(&format!("sweep {job} {prices} {size}")).run().stdout.replace('\n', " ");
+        let screen = flat(&brooks(&format!("sweep {job} {prices} {size}")).run().stdout);
         assert!(screen.contains(hint), "{screen}");
     }
 }

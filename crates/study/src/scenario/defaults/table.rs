@@ -109,7 +109,7 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         ..row("team.profile.latency.idle", "", "a lead's assignment takes as long as a task",
             |team| team.has_timed_tasks() && team.has_lead())
     },
-    row("team.profile.latency.idle", "2s", "a call that only talks or waits takes as long as a task",
+    row("team.profile.latency.idle", "2s", "a call to talk or wait takes as long as a task",
         |team| team.has_timed_tasks() && !team.has_lead() && team.has_idle_calls()),
     row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
         |team| team.has_timed_tasks() && (team.is_set("failure.hedge") || team.is_set("agreement"))),
@@ -154,11 +154,11 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.is_set("workload.amdahl") && team.spec.is_team()),
     row(CLAIMS, "at_commit", "no two agents take the same task", |team| team.competes_with_early_claims())
         .deciding_order(),
-    row("architecture.lead_dynamic.per_call", "one", "the lead assigns all ready tasks in one call",
+    row("architecture.lead_dynamic.per_call", "one", "the lead can assign several tasks in one call",
         |team| team.uses_architecture("lead_dynamic")),
-    row("architecture.hierarchical.run_by", "harness", "every assignment down the tree takes a model call",
+    row("architecture.hierarchical.run_by", "harness", "leads call a model to hand out tasks",
         |team| team.uses_architecture("hierarchical")),
-    row("architecture.contract_net.run_by", "harness", "every tender and bid takes a model call",
+    row("architecture.contract_net.run_by", "harness", "offering a task and bidding take model calls",
         |team| team.uses_architecture("contract_net")),
     row("architecture.debate.rounds", "1", "a debate has two rounds", |team| team.uses_architecture("debate")),
     row("pacing.rounds.idle_calls", "false", "agents without work are called in every round",
