@@ -14,7 +14,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat, she
 use crate::commands::{RunAnswer, Studies};
 use crate::corpus::anomalies::judge;
 use crate::experiment::LoggedRun;
-use crate::experiment::scenario_notes::AskedPoints;
+use crate::experiment::scenario_notes::{AskedPoints, is_last_attempt_note};
 use crate::problem::Note;
 use crate::record::{Ending, Log};
 use crate::report::anomalies::AnomalyReport;
@@ -93,6 +93,9 @@ pub(in crate::cli) fn run(
     } else {
         // These notes follow from the settings alone, and need no further runs.
         console.tell_later(AskedPoints::of_team(&file).reasoned_notes());
+    }
+    if console.format == Format::Table && !console.verbose && report.covers_retries() {
+        console.withhold_notes(is_last_attempt_note);
     }
 
     console.emit_answer(&answer, page)?;

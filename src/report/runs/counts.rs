@@ -43,7 +43,14 @@ pub(super) fn refusals(run: &Metrics) -> Option<LabelledLine> {
         return None;
     }
     let attempts = plural(number::count(u64::from(refused)), "more attempt");
-    Some(("Refused", format!("{attempts} hit the provider's limit, so the agents had to try again.")))
+    let mut sentences = vec![format!("{attempts} hit the provider's limit, so the agents had to try again.")];
+
+    let exhausted = run.incidents.of(IncidentKind::RetriesExhausted);
+    if exhausted > 0 {
+        let cases = plural(number::count(u64::from(exhausted)), "case");
+        sentences.push(format!("In {cases} a call ran out of retries, and was sent again later."));
+    }
+    Some(("Refused", sentences.join(" ")))
 }
 
 /// Lists the events that occurred, each given by its count and its noun, and then the `others`.

@@ -195,6 +195,11 @@ impl Report for DiagnosedRun<'_> {
 }
 
 impl RunReport {
+    /// Returns true if the screen says what became of the calls that ran out of retries.
+    pub(crate) fn covers_retries(&self) -> bool {
+        counts::refusals(&self.run).is_some()
+    }
+
     /// Returns text for a terminal. [`DiagnosedRun`] adds what holds the team back.
     pub fn to_text(&self) -> String {
         self.document(Detail::terminal(TERMINAL_WIDTH)).to_text(false, TERMINAL_WIDTH)

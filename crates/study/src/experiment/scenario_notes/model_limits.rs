@@ -152,8 +152,9 @@ fn last_attempt_note(file: &ScenarioFile, scenario: &Scenario) -> Option<Note> {
 }
 
 fn last_attempt_note_at(key: &str, is_coding_agent: bool) -> Note {
-    let outcome = if is_coding_agent { "the coding agent goes on with its task" } else { "its task starts again" };
-    Note::about("meaning", key, format!("when a call has used up its attempts, {outcome}"))
+    let outcome =
+        if is_coding_agent { "the coding agent goes on with its task" } else { "its task starts again later" };
+    Note::about("meaning", key, format!("a call that fails on every attempt does not end the run; {outcome}"))
 }
 
 /// Returns true for the note on what happens after the last attempt of a call.
