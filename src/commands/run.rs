@@ -1,5 +1,6 @@
 //! Simulates one run for `brooks run`, and builds its log and its report.
 
+use std::borrow::Cow;
 use std::sync::OnceLock;
 
 use crate::architecture::TeachingProtocol;
@@ -31,6 +32,7 @@ pub struct RunAnswer<'a> {
     pub(crate) scenario: Scenario,
     pub(crate) logged: LoggedRun,
     replication: u64,
+    is_pool: bool,
     /// The run of a workflow by role or by request, once it has been asked for.
     drawn: OnceLock<LoggedRun>,
     pub(crate) report: RunReport,
@@ -56,7 +58,12 @@ impl<'a> RunAnswer<'a> {
         let mut log = Log::default();
         Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut (&mut stats, &mut log));
         let mut logged = LoggedRun::new(&scenario, log);
-        if job.subject.is_workflow() {
+        let is_pool = job.subject.is_workflow() && Terms::of(&Focus::new(file, None)).is_pool;
+        if is_pool {
+            for (index, worker) in logged.facts.agents.iter_mut().enumerate() {
+                worker.name = format!("worker {}", index + 1);
+            }
+        } else if job.subject.is_workflow() {
             logged.name_agents_as_slots();
         }
 
@@ -78,6 +85,7 @@ impl<'a> RunAnswer<'a> {
             scenario,
             logged,
             replication,
+            is_pool,
             drawn: OnceLock::new(),
             report,
             is_narrated: false,
@@ -104,7 +112,8 @@ impl<'a> RunAnswer<'a> {
     /// Returns the run as it is narrated, drawn and exported.
     #[doc(hidden)]
     pub fn drawn(&self) -> &LoggedRun {
-        if self.file.workflow().is_none() {
+        // By role, a pool would have a lane for each waiting task instead of each worker.
+        if self.file.workflow().is_none() || self.is_pool {
             return &self.logged;
         }
         self.drawn.get_or_init(|| self.logged.clone().for_drawing(&self.scenario, self.replication))
@@ -140,15 +149,19 @@ impl<'a> RunAnswer<'a> {
 
     /// Returns the run in characters. A lesson's protocol and a workflow under load are not drawn this way.
     fn lane_chart(&self) -> Option<LaneChart> {
-        // By role, a pool would have a lane for each waiting task instead of each worker.
-        let is_pool = Terms::of(&Focus::new(self.file, None)).is_pool;
-        let LoggedRun { facts, log, .. } = if is_pool { &self.logged } else { self.drawn() };
+        let LoggedRun { facts, log, .. } = self.drawn();
         let has_many_requests = log.workflow_lanes().is_some_and(|lanes| lanes.subject == LaneSubject::Request);
         if has_many_requests || TeachingProtocol::named(&self.scenario.architecture_name).is_some() {
             return None;
         }
 
-        let mut chart = text_timeline::chart(facts, log, log.workflow_lanes().is_none())?;
+        // If no agent has the role of the lead, the first one leads.
+        let mut facts = Cow::Borrowed(facts);
+        if self.scenario.architecture.spec().has_lead && !facts.agents.iter().any(|agent| agent.is_lead) {
+            facts.to_mut().agents.first_mut()?.is_lead = true;
+        }
+
+        let mut chart = text_timeline::chart(&facts, log, log.workflow_lanes().is_none())?;
         if self.is_narrated {
             chart.lanes.clear();
         }

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::engine::{ROUNDING_ERROR, Time};
+use crate::problem::one_line;
 use crate::record::{ConflictEffect, Entry, Facts, Log, RunSpan, SpanClass, WaitCause};
 use crate::report::diagrams::lanes::DrawnRun;
 use crate::report::render::lane_chart::{ChartLane, LaneChart, LaneShare, LaneSymbol};
@@ -155,7 +156,8 @@ pub(crate) fn chart(facts: &Facts, log: &Log, are_agents: bool) -> Option<LaneCh
     let names: Vec<String> = facts.agents.iter().map(|agent| agent.name.clone()).collect();
     let is_inferred = infers_duplicates(log);
 
-    let mut timeline = TextTimeline::new(&names, facts.agents.iter().position(|agent| agent.is_lead));
+    let lead = facts.agents.iter().position(|agent| agent.is_lead);
+    let mut timeline = TextTimeline::new(&names, lead);
     for (agent, lane) in run.lanes.lanes.iter().enumerate() {
         for span in lane {
             // A role or a request does not wait while it has nothing to do.
@@ -165,7 +167,15 @@ pub(crate) fn chart(facts: &Facts, log: &Log, are_agents: bool) -> Option<LaneCh
             timeline.add(agent, span.start, span.end, label(&run, span, is_inferred));
         }
     }
-    timeline.finish(run.lanes.end, are_agents)
+
+    let mut chart = timeline.finish(run.lanes.end, are_agents)?;
+    if let Some(lead) = lead
+        && names.len() > 1
+        && !names[lead].to_ascii_lowercase().contains("lead")
+    {
+        chart.notes.push(format!("The lead is {}.", one_line(&names[lead])));
+    }
+    Some(chart)
 }
 
 /// Returns true for a recording that names no tasks, so that only the written files show who did the same work.

@@ -128,13 +128,21 @@ impl LaneChart {
         items.collect()
     }
 
+    fn names(&self) -> Vec<String> {
+        self.lanes.iter().map(|lane| cut(&one_line(&lane.name), MAX_NAME_WIDTH)).collect()
+    }
+
+    /// Returns the column at which the lanes start, and their number of cells.
+    fn layout(&self, room: usize) -> (usize, usize) {
+        let indent = self.names().iter().map(|name| name.width()).max().unwrap_or(0) + GAP.len();
+        (indent, room.saturating_sub(indent).clamp(MIN_CELLS, MAX_CELLS))
+    }
+
     fn lane_lines(&self, color: bool, room: usize) -> Vec<String> {
-        let names: Vec<String> = self.lanes.iter().map(|lane| cut(&one_line(&lane.name), MAX_NAME_WIDTH)).collect();
-        let indent = names.iter().map(|name| name.width()).max().unwrap_or(0) + GAP.len();
-        let count = room.saturating_sub(indent).clamp(MIN_CELLS, MAX_CELLS);
+        let (indent, count) = self.layout(room);
 
         let mut lines = Vec::new();
-        for (lane, mut line) in self.lanes.iter().zip(names) {
+        for (lane, mut line) in self.lanes.iter().zip(self.names()) {
             line.push_str(&" ".repeat(indent - line.width()));
             for stretch in lane.cells(self.length, count).chunk_by(PartialEq::eq) {
                 line.push_str(&stretch[0].repeated(stretch.len(), color));
@@ -150,6 +158,8 @@ impl LaneChart {
     fn legend_lines(&self, color: bool, room: usize) -> Vec<String> {
         let name_width = self.shares.iter().map(|row| row.name.len()).max().unwrap_or(0);
         let has_symbols = !self.lanes.is_empty();
+        let (_, count) = self.layout(room);
+        let drawn: Vec<LaneSymbol> = self.lanes.iter().flat_map(|lane| lane.cells(self.length, count)).collect();
 
         let mut lines = Vec::new();
         for row in &self.shares {
@@ -157,7 +167,9 @@ impl LaneChart {
             let indent = 1 + figure.width();
             let symbol = if has_symbols { row.symbol } else { LaneSymbol::Absent };
             let mut start = symbol.repeated(1, color) + &figure;
-            for part in broken(&row.causes, room.saturating_sub(indent)) {
+            let remark = if has_symbols && !drawn.contains(&symbol) { " (not visible at this scale)" } else { "" };
+            let causes = format!("{}{remark}", row.causes);
+            for part in broken(causes.trim_start(), room.saturating_sub(indent)) {
                 lines.push(start + &part);
                 start = " ".repeat(indent);
             }

@@ -108,7 +108,9 @@ fn agent_figures(agents: &AgentOutline) -> Vec<String> {
         figures.push(format!("the {example}profile {name}"));
     }
     if let Some(seconds) = agents.task_seconds.filter(|seconds| *seconds > 0.0) {
-        figures.push(format!("{} a task", task_time(seconds)));
+        // An odd mean is not the number that the user typed, which may have been a median.
+        let is_derived = agents.task_spread.is_some() && !is_whole(seconds);
+        figures.push(format!("{} a task{}", task_time(seconds), if is_derived { " on average" } else { "" }));
     } else if let Some(speed) = agents.tokens_per_second {
         figures.push(format!("{} tokens a second", number::plain(speed)));
     }
@@ -126,10 +128,17 @@ fn agent_figures(agents: &AgentOutline) -> Vec<String> {
     figures
 }
 
+fn is_whole(seconds: f64) -> bool {
+    (seconds - seconds.round()).abs() < ROUNDING_ERROR
+}
+
 /// Formats a whole number of seconds up to two minutes as a scenario writes it: `30s`.
 fn task_time(seconds: f64) -> String {
-    let is_whole = (seconds - seconds.round()).abs() < ROUNDING_ERROR;
-    if is_whole && seconds.round() <= MOST_PLAIN_SECONDS { format!("{seconds:.0}s") } else { number::seconds(seconds) }
+    if is_whole(seconds) && seconds.round() <= MOST_PLAIN_SECONDS {
+        format!("{seconds:.0}s")
+    } else {
+        number::seconds(seconds)
+    }
 }
 
 /// Names the baseline of a team whose agents have different profiles.
