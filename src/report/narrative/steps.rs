@@ -16,6 +16,7 @@ use crate::report::narrative::agent_status;
 use crate::report::narrative::narrate::{self, Line};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
+use crate::report::wording::time_uses::part_label;
 use crate::team::{AgentId, TeamPrices};
 use crate::workload::TaskId;
 
@@ -306,7 +307,7 @@ fn running_totals(state: &Snapshot) -> String {
     for (name, booked) in run.budget.parts() {
         let time = if name == "waiting" { booked - under_way } else { booked };
         if time > Time::ZERO {
-            parts.push(format!("{name} {time}"));
+            parts.push(format!("{} {time}", part_label(name)));
         }
     }
     if under_way > Time::ZERO {

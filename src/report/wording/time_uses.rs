@@ -14,7 +14,7 @@ pub(in crate::report) const WORTH_NAMING: f64 = 0.05;
 /// A list of uses names at most this many.
 const MOST_NAMED: usize = 3;
 
-// Each of these names replaces "wasted calls" if it describes the main cause of a run's lost steps.
+// Each of these names replaces the general one if it describes the main cause of a run's lost steps.
 const DUPLICATED_WORK_NAME: &str = "duplicated work";
 const BLOCKED_CLAIMS_NAME: &str = "blocked claims";
 const REASSIGNED_WORK_NAME: &str = "work taken from agents that were only silent";
@@ -69,8 +69,8 @@ pub(in crate::report) static USES: [TimeUse; COUNT] = [
     TimeUse { key: "down", short: "offline", name: "offline after a crash" },
     TimeUse { key: "none", short: "no task", name: "agents without a task" },
     TimeUse { key: "unknown", short: "cause not recorded", name: "waiting for a cause that is not recorded" },
-    TimeUse { key: "lost", short: "lost steps", name: "wasted calls" },
-    TimeUse { key: "rework", short: "rework", name: "rework" },
+    TimeUse { key: "lost", short: "duplicated or interrupted", name: "duplicated or interrupted work" },
+    TimeUse { key: "rework", short: "errors or conflicts", name: "work wasted on errors or conflicts" },
 ];
 
 /// Returns the label in a table, the name in a sentence, and an empty string, for each use of time and for two specific
@@ -97,6 +97,11 @@ pub(in crate::report) fn where_time_went(shares: impl Iterator<Item = (String, f
 pub(in crate::report) fn use_label(index: usize) -> String {
     let short = USES.get(index).map_or("", |time_use| time_use.short);
     if is_waiting(index) { format!("waiting: {short}") } else { short.to_owned() }
+}
+
+/// Returns the label of a part of a `TimeBudget`, given its key.
+pub(in crate::report) fn part_label(key: &'static str) -> &'static str {
+    USES.iter().find(|time_use| time_use.key == key).map_or(key, |time_use| time_use.short)
 }
 
 /// Names what a step of a workflow waits for, as in `waits for a free slot`, if that is one of its limits.
@@ -310,7 +315,7 @@ mod tests {
         let mut run = Metrics { budget: budget(&[]), ..Metrics::default() };
         run.budget.lost = Time::from_us(10);
         let first = |run: &Metrics| limits_of_run(run, &[])[0].name.clone();
-        assert_eq!(first(&run), "wasted calls");
+        assert_eq!(first(&run), "duplicated or interrupted work");
         run.temporal_violations = 2;
         assert_eq!(first(&run), "blocked claims");
         run.lost_claims = 2;
@@ -324,6 +329,6 @@ mod tests {
         run.ending = Ending::OutOfTime;
         assert_eq!(first(&run), "calls cut off at the limit");
         run.llm_calls = 1;
-        assert_eq!(first(&run), "wasted calls");
+        assert_eq!(first(&run), "duplicated or interrupted work");
     }
 }

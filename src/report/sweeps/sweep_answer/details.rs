@@ -135,7 +135,7 @@ mod tests {
         let sweep = sweep();
         assert_eq!(
             bar("2", &sweep.rows[0]).expect("runs completed").title,
-            "2: work 60 %, service 2 %, coordination 8 %, waiting: queue 1 %, waiting: barrier 20 %, waiting: no task 4 %, rework 5 %"
+            "2: work 60 %, service 2 %, coordination 8 %, waiting: queue 1 %, waiting: barrier 20 %, waiting: no task 4 %, errors or conflicts 5 %"
         );
         assert!(bar("4", &sweep.rows[5]).is_none());
     }
