@@ -194,6 +194,12 @@ impl Guesses {
         remap_end_to_duration(table, map);
     }
 
+    /// Chooses the column of costs alone, for a table whose other columns are matched by name.
+    pub(super) fn choose_cost(&self, table: &DataTable, names: &[String]) -> Option<MappedColumn> {
+        let table = NamedTable { table, names };
+        self.of(StepField::Cost).iter().find(|column| first_value_fits(StepField::Cost, table.cells(column))).cloned()
+    }
+
     /// Chooses the column of request ids among the usable candidates with a listed name. Returns `None` unless the ids
     /// of that column repeat.
     pub(super) fn choose_run_among(

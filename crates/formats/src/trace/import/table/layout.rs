@@ -93,6 +93,11 @@ impl Layout {
             }
             layout.merge_columns(&rows.file.path, context);
             layout.unmap_needless_event_names(mapping);
+        } else if preset.is_none()
+            && rows.rules.is_current()
+            && let Some(column) = layout.guesses.choose_cost(&layout.table, &layout.wanted)
+        {
+            layout.map.insert(StepField::Cost, column);
         }
         layout
     }
