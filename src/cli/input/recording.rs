@@ -186,9 +186,9 @@ impl Recording {
             }
             let mapping_hint = self.mapping_hint.clone();
             traces::print_reading(console, &ReadingBlock { summary: &summary, notes, name, mapping_hint });
-        }
-        if let Some(draft) = &self.draft {
-            console.status(draft);
+            if let Some(draft) = &self.draft {
+                traces::print_draft(console, draft, &summary);
+            }
         }
         self.billing.print_notes(console);
     }

@@ -297,7 +297,7 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         reading.revise_summary(&mut intake.summary);
         reading.revise_notes(&mut intake.notes);
     }
-    traces::print_intake(console, &intake, None);
+    traces::print_intake_briefly(console, &mut intake);
     collector.workflow.add_removed(&intake.removed);
 
     let count = collector.runs;

@@ -498,7 +498,7 @@ impl WorkBuilder<'_> {
         let has_output = self.segments.iter().any(|segment| segment.output_tokens > 0.0);
         self.assume(
             !has_output,
-            "tokens of single calls are not recorded, so costs and tokens differ from the recording".to_owned(),
+            "the output tokens of single calls are not recorded, so their cost is not predicted".to_owned(),
         );
 
         let fields = [

@@ -94,14 +94,25 @@ pub(in crate::cli) fn read_for_replay(
 /// that are only recorded.
 pub(in crate::cli) fn print_intake_of_replay(console: &Console, mut intake: Intake) {
     withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
-    // A log with times can be replayed as it is, and the whole draft would bury the answer.
-    let is_screen = console.format == Format::Table && !console.verbose;
-    let withholds_draft = is_screen && intake.summary.typical_call.is_some() && intake.draft.take().is_some();
-    print_intake(console, &intake, None);
-    if withholds_draft {
-        console
-            .status("  The calls lack tokens or a model. If the log has them, -v helps you name them with --columns.");
+    print_intake_briefly(console, &mut intake);
+}
+
+/// Like [`print_intake`], but takes the draft out of `intake` and passes it to [`print_draft`].
+pub(in crate::cli) fn print_intake_briefly(console: &Console, intake: &mut Intake) {
+    let draft = intake.draft.take();
+    print_intake(console, intake, None);
+    if let Some(draft) = draft {
+        print_draft(console, &draft, &intake.summary);
     }
+}
+
+/// Prints the draft of a mapping. A log with times can be used as it is, so a screen only points to its draft, which
+/// would bury the answer.
+pub(in crate::cli) fn print_draft(console: &Console, draft: &str, summary: &ReadSummary) {
+    const HINT: &str =
+        "  The calls lack tokens or a model. If the log has them, -v helps you name them with --columns.";
+    let is_screen = console.format == Format::Table && !console.verbose;
+    console.status(if is_screen && summary.typical_call.is_some() { HINT } else { draft });
 }
 
 /// Records and removes the notes on missing ids, for a command whose screen says itself that a log has no requests.

@@ -44,7 +44,7 @@ pub(super) struct SweepView<'a> {
     pub(super) is_comparison: bool,
     /// An assumption on which the advice rests, such as "If the order of the steps is as recorded".
     pub(super) proviso: Option<String>,
-    /// True if nobody stated tokens or prices, so that the tokens are only defaults.
+    /// True if nobody stated tokens or prices, so that the tokens are only defaults, or if there are none.
     pub(super) hides_tokens: bool,
     /// True if the architecture makes a difference to one agent, for example by a review of its own work.
     pub(super) architecture_affects_one_agent: bool,
@@ -76,6 +76,7 @@ impl<'a> SweepView<'a> {
         }
 
         let (title, show) = title_and_format(&advice.metric);
+        let most_tokens = advice.outcomes.iter().flatten().map(|team| team.tokens).reduce(f64::max);
         SweepView {
             sweep,
             findings: findings.clone(),
@@ -90,7 +91,7 @@ impl<'a> SweepView<'a> {
             architectures,
             is_adaptive: findings.focus.is_adaptive,
             is_comparison: false,
-            hides_tokens: !findings.summary.states_tokens(),
+            hides_tokens: !findings.summary.states_tokens() || most_tokens == Some(0.0),
             architecture_affects_one_agent,
         }
     }
