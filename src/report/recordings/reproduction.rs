@@ -60,5 +60,9 @@ pub(crate) fn reproduction_note(session: &RecordedSession, reproduction: &Reprod
                      mislead; sweep the workflow's scenario instead";
         return Note::warning(REPRODUCTION, format!("{cause} ({line})"));
     }
-    if reproduction.is_close() { Note::new(REPRODUCTION, line) } else { Note::warning(REPRODUCTION, line) }
+    if reproduction.is_close() {
+        Note::new(REPRODUCTION, format!("as a check, {line}"))
+    } else {
+        Note::warning(REPRODUCTION, line)
+    }
 }

@@ -29,7 +29,7 @@ use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::wording::{assumptions, ledger};
+use crate::report::wording::{assumptions, job, ledger};
 use crate::trace::ledger::Ledger;
 
 /// Up to this many curves get a table each.
@@ -72,9 +72,12 @@ impl SessionReport<'_> {
         lines
     }
 
-    /// Returns the line on the rows of the recording, if it needs one.
-    fn ledger_lines(&self, detail: Detail) -> Vec<String> {
-        self.ledger.and_then(|rows| ledger::line(rows, detail)).into_iter().collect()
+    /// Says what was recorded and what was simulated.
+    fn job_lines(&self, detail: Detail) -> Vec<String> {
+        let mut lines = vec![self.teams.describe_recording(), self.teams.describe_architectures()];
+        lines.extend(job::rate_limit_line(&self.findings.summary));
+        lines.extend(self.ledger.and_then(|rows| ledger::line(rows, detail)));
+        lines
     }
 
     fn assumptions(&self) -> Vec<String> {
@@ -95,7 +98,8 @@ impl SessionReport<'_> {
         // Naming the fastest team would be advice too.
         let withholds_advice = matches!(self.findings.decision.policy, Policy::Unpredicted(_));
         if curves.len() <= MAX_CURVES && !withholds_advice && self.is_timed_as_a_whole() {
-            lines.extend(curves.iter().map(|curve| self.teams.verdict(curve)));
+            let named_row = if curves.len() == 1 { self.findings.decision.only } else { None };
+            lines.extend(curves.iter().map(|curve| self.teams.verdict(curve, named_row)));
         }
         lines.extend(sentences(&self.doubts()));
         lines
@@ -126,11 +130,10 @@ impl SessionReport<'_> {
         let mut legend = points.legend("advised");
         legend.push(teams.describe_runs(false));
 
-        let recording = format!("{} {}", teams.describe_recording(), teams.describe_architectures());
         Screen {
             title: teams.title(),
             answer: headline,
-            job: [vec![recording], self.ledger_lines(detail)].concat(),
+            job: self.job_lines(detail),
             points: Some(points.fitting().unwrap_or_else(|| points.thinned())),
             legend,
             warnings: self.scaling_lines(),
@@ -163,11 +166,10 @@ impl SessionReport<'_> {
         let mut legend = points.legend("advised");
         legend.push(teams.describe_runs(true));
         let (laws, findings) = answer.laws_and_findings(detail.is_verbose);
-        let recording = format!("{} {}", teams.describe_recording(), teams.describe_architectures());
         Screen {
             title: teams.title(),
             answer: self.headline(),
-            job: [vec![recording], self.ledger_lines(detail)].concat(),
+            job: self.job_lines(detail),
             points: Some(if detail.is_page() {
                 points.whole()
             } else {

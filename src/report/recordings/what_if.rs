@@ -33,7 +33,7 @@ use crate::trace::Trace;
 
 /// The assumptions if the work is simulated as segments of recorded length.
 const SEGMENT_ASSUMPTIONS: [&str; 2] = [
-    "each task is one call that takes its recorded time, with random variation; assigning tasks takes no time",
+    "each task is one call of about its recorded time, and assigning it takes no time",
     "agents make no errors beyond the recorded ones, unless you set team.profile.error_rate",
 ];
 /// The assumptions if the work is simulated as tool loops.
@@ -226,8 +226,9 @@ impl WhatIfReport<'_> {
         fastest
     }
 
-    /// Describes the fastest team of a curve, and how far a real run of it may be from the prediction.
-    pub(super) fn verdict(&self, curve: &Curve<'_>) -> String {
+    /// Describes the fastest team of a curve, and how far a real run of it may be from the prediction. The
+    /// figures of `named_row` are in the line above, and are not repeated.
+    pub(super) fn verdict(&self, curve: &Curve<'_>, named_row: Option<usize>) -> String {
         let label = if curve.label.is_empty() { String::new() } else { format!("{}: ", curve.label) };
         let Some(TimedTeam { row, mean, range: (low, high) }) = self.fastest_team(curve) else {
             return format!("{label}no run completed");
@@ -247,8 +248,12 @@ impl WhatIfReport<'_> {
         if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));
         }
+        text.push_str(". ");
+        if named_row == Some(self.index_of(row)) && !is_slower {
+            text = String::from("One recording gives only a rough prediction. ");
+        }
 
-        let _ = write!(text, ". A real run may take {low} to {high}");
+        let _ = write!(text, "A real run may take {low} to {high}");
         if row.agents > 1
             && let Some(share) = self.answer.faster[self.index_of(row)]
         {
@@ -329,7 +334,7 @@ impl WhatIfReport<'_> {
         };
         [
             format!(
-                "real agents may take {} times as long when they repeat a job, or be that much faster; the ranges include this",
+                "real agents may be {} times slower or faster when they repeat a job; the ranges include this",
                 // Two standard deviations cover about 95 % of runs.
                 number::factor(math::exp(2.0 * BETWEEN_RUNS))
             ),

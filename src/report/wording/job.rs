@@ -61,6 +61,16 @@ fn describe_job(summary: &SweepSummary, names_team: bool) -> Option<String> {
     Some(one_line(&format!("Job: {}{shared}.", parts.join(", "))).into_owned())
 }
 
+/// States the rate limit under which a recording is simulated, if all points have the same one.
+pub(crate) fn rate_limit_line(summary: &SweepSummary) -> Option<String> {
+    let mut amounts = Vec::new();
+    for &(amount, unit) in &summary.job()?.minute_limits {
+        // In a recording, a request is a whole job of many calls.
+        amounts.push(plural(number::count(amount), if unit == "request" { "call" } else { unit }));
+    }
+    (!amounts.is_empty()).then(|| format!("The prediction is for a rate limit of {} a minute.", listed(&amounts)))
+}
+
 fn shared_name(cause: &Cause, minute_limits: &[(u64, &str)]) -> String {
     match cause.kind.key {
         "rate_limit" if minute_limits.is_empty() => "one rate limit".to_owned(),

@@ -106,7 +106,12 @@ pub(crate) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
 /// States the load and the capacity, as far as all rows share them and the warning of an overload does not.
 pub(super) fn describe_capacity(answer: &WorkflowSweep) -> Option<String> {
     let rows = request_rows(answer);
-    let mut sentences = Vec::from_iter(request_sentences::describe_load(&rows, NOUN));
+    let mut sentences = Vec::new();
+    // One recorded job is not a service, so the number of such jobs a minute is of no interest.
+    let is_one_job = answer.recorded.as_ref().is_some_and(|recorded| recorded.runs == 1);
+    if !is_one_job || answer.rows.iter().any(|row| row.rate.is_some()) {
+        sentences.extend(request_sentences::describe_load(&rows, NOUN));
+    }
     // Only the advice on slots for a single condition under load names the cost.
     let names_no_cost = answer.slots.advice.len() > 1 || answer.rows.iter().all(|row| row.rate.is_none());
     if !answer.slots.advice.is_empty() && names_no_cost {

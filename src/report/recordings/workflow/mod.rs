@@ -48,6 +48,7 @@ use crate::report::sweeps::sweep_answer::explorer::Explorer;
 use crate::report::wording::assumptions;
 use crate::report::wording::causes;
 use crate::report::wording::findings::ToldFinding;
+use crate::report::wording::job::rate_limit_line;
 use crate::report::wording::ledger;
 use crate::trace::ledger::Ledger;
 
@@ -234,6 +235,9 @@ impl WorkflowReport {
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
         job_lines.extend(pool::describe_refusals(answer));
+        if answer.states_limits && answer.recorded.is_some() {
+            job_lines.extend(rate_limit_line(sweep.summary()));
+        }
         let (laws, findings) = sweep.laws_and_findings(detail.is_verbose);
         job_lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, detail)));
         let mut screen = Screen {

@@ -13,6 +13,7 @@
 mod as_workload;
 mod coding_session;
 mod learned_policy;
+mod limited_range;
 mod real_run;
 mod recorded_scenario;
 mod recording;

@@ -11,7 +11,7 @@
 use crate::engine::{Dist, math};
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::{PointResult, Sweep, SweepResult, WorkBounds};
-use crate::prediction::what_if::{Basis, WhatIf};
+use crate::prediction::what_if::{Basis, WhatIf, limited_range};
 use crate::problem::Problems;
 use crate::record::METRICS;
 use crate::scenario::ScenarioFile;
@@ -97,7 +97,7 @@ impl WhatIf {
                 Some(anchor) => Spread::of_real_run(anchor.run, &scenario),
                 None => Spread::of_session(&scenario, log_sd),
             };
-            metrics.push((0..METRICS.len()).map(|metric| spread.interval(row, metric)).collect());
+            metrics.push((0..METRICS.len()).map(|metric| spread.interval(row, metric, &scenario)).collect());
 
             // For real runs in rounds, only the ranges of times were compared with other runs.
             let has_speedup_range = sweep.anchor().is_none();
@@ -206,13 +206,15 @@ impl Spread {
     }
 
     /// Returns the interval of a metric's mean, by its index in `METRICS`.
-    fn interval(&self, row: &PointResult, metric: usize) -> Option<PredictionInterval> {
+    fn interval(&self, row: &PointResult, metric: usize, scenario: &Scenario) -> Option<PredictionInterval> {
         let summary = row.metrics.get(metric).copied().flatten()?;
         let name = METRICS[metric].name;
         let is_time = METRICS[metric].unit == "s";
         let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
         if self.has_only_times && !is_time {
             None
+        } else if name == "makespan_s" && !self.includes_usage && !self.has_only_times {
+            Some(limited_range::narrow(lognormal_interval(summary.mean, self.log_sd), summary.mean, row, scenario))
         } else if is_time || (self.includes_usage && is_usage) {
             Some(lognormal_interval(summary.mean, self.log_sd))
         } else {
