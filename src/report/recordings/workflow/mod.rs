@@ -166,7 +166,11 @@ impl WorkflowReport {
 
         let mut tables = Vec::new();
         if shows_steps && let Some((caption, table)) = steps::table(&self.answer, max_rows) {
-            tables.push((format!("{caption}:"), table, TableFit::Wrap));
+            let caption = match steps::legend(&self.answer) {
+                Some(legend) => format!("{caption}. {legend}"),
+                None => format!("{caption}:"),
+            };
+            tables.push((caption, table, TableFit::Wrap));
         }
         if let Some((caption, table)) = suggestions::table(&self.answer, max_rows) {
             tables.push((format!("{caption}:"), table, TableFit::DropQuietly(vec!["setting", "time", "effect"])));
@@ -286,7 +290,7 @@ impl WorkflowReport {
             return;
         }
         if steps::are_on_screen(&self.answer) {
-            document.paragraphs([steps::HINT]);
+            document.paragraphs(steps::hint(&self.answer));
             return;
         }
         let is_screen_with_suggestions = detail.is_screen() && self.has_suggested_changes();

@@ -6,6 +6,7 @@ use crate::prediction::what_if::{WorkflowSweep, is_same};
 use crate::problem::one_line;
 use crate::report::listed;
 use crate::report::render::number;
+use crate::report::render::shell::shell_word;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::{NamedStep, PromptJump, StepTotal, StepTotals};
 use crate::trace::workflow::StepClass;
@@ -19,9 +20,20 @@ const MIN_SHARE_FOR_REST: f64 = 0.005;
 /// The maximum number of tools that are named as the reason for a jump in the prompt size.
 const MAX_TOOLS: usize = 3;
 
-/// Explains how to change the steps of the table.
-pub(super) const HINT: &str =
-    "Change a model's step with --set roles.NAME.time_factor=0.5, and any other with tools.NAME.time_factor.";
+/// Gives the setting that changes the longest step of the table.
+pub(super) fn hint(answer: &WorkflowSweep) -> Option<String> {
+    let (step, _) = answer.steps.as_ref()?.steps.first()?;
+    let setting = shell_word(&one_line(&format!("{}=0.5", step.time_factor())));
+    Some(format!("To make the step \"{}\" twice as fast, add --set {setting}.", one_line(&step.name)))
+}
+
+/// Explains the table if a step has several calls that may overlap.
+pub(super) fn legend(answer: &WorkflowSweep) -> Option<&'static str> {
+    let steps = &answer.steps.as_ref()?.steps;
+    let has_repeated_role = steps.iter().any(|(step, total)| step.kind == StepClass::Role && total.uses > 1.0);
+    (has_repeated_role && answer.widest > 1)
+        .then_some("Names such as w1 and w2 count as one step, and overlapping calls are added up:")
+}
 
 /// Returns true if the table of steps replaces the table of simulated points, because all points take the same time.
 pub(super) fn replaces_points_table(answer: &WorkflowSweep) -> bool {
@@ -123,7 +135,7 @@ fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> 
     let overall = sum(totals.steps.iter());
 
     let mut columns = vec![Column::text("step", "step"), Column::text("kind", "kind")];
-    let titles = ["count", "time", "share", "halving saves", "tokens", "cost"];
+    let titles = ["count", "total time", "share", "saved if twice as fast", "tokens", "cost"];
     columns.extend(titles.map(|title| Column::number(title, title)));
     let mut table = Table::new(columns);
 
@@ -149,7 +161,7 @@ fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> 
 
     let rest = sum(rest.into_iter());
     if rest.uses > 0.0 || rest.seconds >= MIN_SHARE_FOR_REST * overall.seconds {
-        table.push(cells("(the rest)", "", rest, None));
+        table.push(cells(if rest.uses > 0.0 { "(the rest)" } else { "(between calls)" }, "", rest, None));
     }
 
     table.retain(|_, cells| cells.iter().any(|cell| **cell != Cell::none()));

@@ -35,7 +35,7 @@ impl NamedStep {
     }
 
     /// Returns the path of the setting that scales the time of this step, such as `roles.writer.time_factor`.
-    pub(crate) fn time_factor(&self) -> String {
+    pub fn time_factor(&self) -> String {
         format!("{}.{}.time_factor", if self.kind == StepClass::Role { "roles" } else { "tools" }, self.name)
     }
 }
