@@ -202,6 +202,11 @@ pub(in crate::cli) fn as_typed(setting: &str) -> Option<String> {
     Some(format!("--{} {}", from_flag.flag.name(), from_flag.typed))
 }
 
+/// Returns true if the user has typed `--model`.
+pub(in crate::cli) fn has_model() -> bool {
+    typed().iter().any(|setting| setting.flag == AgentFlag::Model)
+}
+
 /// Returns true if the user has set this key with one of the flags.
 pub(in crate::cli) fn is_typed(key: &str) -> bool {
     typed().iter().any(|setting| sets(setting, key))

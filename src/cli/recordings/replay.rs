@@ -225,6 +225,9 @@ fn what_if(console: &Console, options: &ReplayCommand) -> CommandResult {
         let message = "--html shows the prediction for one run; the files contain several";
         return Err(Failure::Usage(message.to_owned()));
     }
+    if agent_flags::has_model() && console.is_prose() {
+        console.note("--model changes only the prices; a real change of model also changes times and tokens");
+    }
     print_predictions(console, options, questions, total_runs)
 }
 

@@ -75,6 +75,7 @@ impl SessionReport<'_> {
     /// Says what was recorded and what was simulated.
     fn job_lines(&self, detail: Detail) -> Vec<String> {
         let mut lines = vec![self.teams.describe_recording(), self.teams.describe_architectures()];
+        lines.extend(self.teams.describe_stated_cost());
         lines.extend(job::rate_limit_line(&self.findings.summary));
         lines.extend(self.ledger.and_then(|rows| ledger::line(rows, detail)));
         lines

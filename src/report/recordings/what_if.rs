@@ -29,7 +29,7 @@ use crate::report::render::table::{Cell, Table};
 use crate::report::sweeps::{rows, sweep_table};
 use crate::report::wording::advice::baseline_in_words;
 use crate::report::wording::conditions::capitalised;
-use crate::trace::Trace;
+use crate::trace::{StatedRest, Trace};
 
 /// The assumptions if the work is simulated as segments of recorded length.
 const SEGMENT_ASSUMPTIONS: [&str; 2] = [
@@ -103,6 +103,16 @@ impl WhatIfReport<'_> {
             times.iter().copied().sum::<Time>(),
             times.iter().copied().max().unwrap_or(Time::ZERO),
         )
+    }
+
+    /// Quotes the cost that the log states, if the simulation has no cost of its own.
+    pub(super) fn describe_stated_cost(&self) -> Option<String> {
+        let has_cost = self.answer.result.rows.iter().filter_map(|row| row.metric("cost")).any(|cost| cost.mean > 0.0);
+        let stated = StatedRest::from_steps(self.trace, &mut self.trace.steps.iter(), &|_| None);
+        if has_cost || stated.calls == 0 {
+            return None;
+        }
+        Some(format!("The log states a cost of {} for {}.", number::money(stated.amount), plural(stated.calls, "call")))
     }
 
     /// Counts the tasks with a recorded time, and says so if a real run lists more.

@@ -15,6 +15,7 @@ mod lesson_causes;
 mod lesson_exercises;
 mod lesson_guesses;
 mod paper_figures;
+mod prediction_screen;
 mod run_screen;
 mod screen;
 mod search_verdicts;

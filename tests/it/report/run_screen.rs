@@ -143,3 +143,17 @@ fn recording_gets_no_note_on_the_prices_that_brooks_has_set() {
 
     assert!(ran.stdout.contains("cost $") && !ran.stderr.contains("prices.cache"), "{ran:?}");
 }
+
+#[test]
+fn team_with_a_lead_names_it_and_keeps_the_table_of_assumptions() {
+    let screen = done("run --tasks 12 --latency 30s -n 4 -a hierarchical");
+    for part in ["The lead is agent 1.", "  try instead  ", "run_by=harness lets", "messages cost no tokens"] {
+        assert!(screen.contains(part), "{screen}");
+    }
+}
+
+#[test]
+fn used_up_retries_are_counted_instead_of_noted() {
+    let ran = brooks("run --tasks 30 --latency 10s -n 8 --rate-limit 10").run().exits(0);
+    assert!(flat(&ran.stdout).contains("ran out of retries") && ran.stderr.is_empty(), "{ran:?}");
+}
