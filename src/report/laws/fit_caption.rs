@@ -75,10 +75,11 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
 pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
     let measurements = plural(number::count(count as u64), "measurement");
-    let means = if curves.iter().any(|curve| curve.study.sample.is_repeated()) { "means of " } else { "" };
+    let means =
+        if curves.iter().any(|curve| curve.study.sample.is_repeated()) { ", averaged for each size" } else { "" };
 
     let mut caption = Caption::default();
-    caption.add(CaptionPriority::Main, [format!("Symbols are {means}{measurements} of \"{y}\".")]);
+    caption.add(CaptionPriority::Main, [format!("{measurements} of \"{y}\"{means}.")]);
     if curves.iter().any(|curve| curve.omits_lead()) {
         caption.add(CaptionPriority::Required, ["The sizes do not count a lead.".to_owned()]);
     }
@@ -145,5 +146,5 @@ fn parameters(curve: &CurveView<'_>) -> Option<String> {
         let [low, high] = [interval.low, interval.high].map(number::significant);
         text = format!("{text}, and peaks at {peak} [{low}, {high}]");
     }
-    Some(text + ". Brackets hold 95 % intervals.")
+    Some(text + " (95 % confidence).")
 }

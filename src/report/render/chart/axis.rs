@@ -201,6 +201,16 @@ impl ChartAxis {
         AxisRange { low: 0.0, high: HEADROOM * if highest > 0.0 { highest } else { 1.0 }, is_log: false }
     }
 
+    /// Extends a logarithmic range of times down to a round time, so that the `shortest` one lies between two ticks.
+    pub(super) fn with_tick_below(&self, range: AxisRange, shortest: f64) -> AxisRange {
+        match TIMES.into_iter().rfind(|&tick| tick <= shortest) {
+            Some(tick) if range.is_log && self.unit == AxisUnit::Time => {
+                AxisRange { low: range.low.min(tick), ..range }
+            }
+            _ => range,
+        }
+    }
+
     /// Returns the ticks of a y axis with their labels.
     pub(crate) fn labelled_ticks(&self, range: AxisRange) -> Vec<(f64, String)> {
         let ticks = self.round_ticks(range);

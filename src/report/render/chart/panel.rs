@@ -134,7 +134,7 @@ pub(super) fn logarithmic_x_range(lowest: f64, highest: f64) -> AxisRange {
 /// their magnitude instead of their spread.
 fn linear_margin(lowest: f64, highest: f64) -> f64 {
     /// Values lie close together if their spread is at most this share of the highest value.
-    const SMALL_SPREAD: f64 = 0.1;
+    const SMALL_SPREAD: f64 = 0.05;
     const SHARE_OF_SPREAD: f64 = 0.04;
     const SHARE_OF_MAGNITUDE: f64 = 0.1;
     /// Keeps the range from being empty if all values are zero.

@@ -71,7 +71,8 @@ impl FigurePanel {
 
         // Bands reach up to the law, so they need all of it.
         let has_distant_law = self.bands.is_empty() && guides.iter().any(|guide| guide.highest() > near.high);
-        if has_distant_law { near } else { whole }
+        let lowest = values.iter().copied().fold(f64::INFINITY, f64::min);
+        self.y.with_tick_below(if has_distant_law { near } else { whole }, lowest)
     }
 
     fn end_distant_laws(&mut self, top: f64) {

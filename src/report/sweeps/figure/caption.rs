@@ -70,7 +70,7 @@ pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
         return Some(format!("{marks} are 95 % intervals."));
     }
     if has_ribbons {
-        return Some("Shading shows the 95 % interval of a line.".to_owned());
+        return Some("Shading shows the 95 % interval of the curve.".to_owned());
     }
 
     let mut intervals = panels.iter().flat_map(FigurePanel::marks).filter_map(|mark| mark.interval);

@@ -15,6 +15,8 @@ use crate::report::wording::findings::laws::{bound_label, bound_line_name, bound
 const SAME_FRACTION: f64 = 0.002;
 /// With more laws than this in a panel, only the caption names them.
 const MOST_LABELLED_LAWS: usize = 3;
+/// In a panel of times with a law, a limit above this share of the law would only be a stub on its line.
+const NEAR_LAW_SHARE: f64 = 0.9;
 
 pub(super) struct Comparison<'a> {
     work: &'a DrawnCurves<'a>,
@@ -174,7 +176,8 @@ impl<'a> Comparison<'a> {
 
         let alone = work.summary.baseline_seconds(row_of(curve));
         let points = curve.teams.iter().map(|team| (f64::from(team.agents), alone / team.law));
-        Some(FigureLine::new(format!("{name}{scope}"), Stroke::Dashed, points.collect()))
+        let colour = if has_several_laws { work.line_through(curve, Vec::new()).colour } else { None };
+        Some(FigureLine { colour, ..FigureLine::new(format!("{name}{scope}"), Stroke::Dashed, points.collect()) })
     }
 
     /// Returns the limits of some curves as times, unless they are too many to label.
@@ -184,6 +187,9 @@ impl<'a> Comparison<'a> {
             let limit = self.work.verdict(curve).and_then(TighterLimit::new);
             let line = self.work.guides(curve).into_iter().find(|line| line.stroke == Stroke::Limit);
             let Some((limit, line)) = limit.zip(line) else { continue };
+            if self.work.panel_axis.is_some() && limit.speedup > NEAR_LAW_SHARE * curve.largest().law {
+                continue;
+            }
 
             let alone = self.work.summary.baseline_seconds(row_of(curve));
             let label = format!("{}: at least {}", bound_label(limit.kind), number::seconds(alone / limit.speedup));

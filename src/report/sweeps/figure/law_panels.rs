@@ -72,7 +72,7 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
         notes.add(CaptionPriority::Required, [note]);
     }
     if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && has_bands {
-        notes.add(CaptionPriority::Main, ["Bands are interpolated at some sizes.".to_owned()]);
+        notes.add(CaptionPriority::Required, ["Bands are interpolated at some sizes.".to_owned()]);
     }
     // Like the screen, the figure compares several curves at their largest teams.
     let is_only_curve = summary.verdicts.curves.len() == 1;
@@ -98,8 +98,8 @@ fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> FigureLine {
     work.speedups(curve, format!("simulated {speedup}"))
 }
 
-/// Returns the panel of a curve that falls, and the description's words on Gunther's law. A single curve that rises gets
-/// only one sentence, and only if the law was tested on it.
+/// Returns the panel of a curve that falls, and the description's words on Gunther's law. A single curve that rises
+/// gets only one sentence, and only if the law was tested on it.
 pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<String>) {
     let words = finding_words(work.summary);
     let Some((curve, peak)) = falling_curve(work) else {
