@@ -11,8 +11,10 @@ use crate::report::render::number;
 /// This axis is shown as the serial share, which is what `--serial` takes and what the line on the job states.
 pub(in crate::report) const PARALLEL_FRACTION: &str = "parallel_fraction";
 /// Axes whose key does not say what they are.
-const NAMES: [(&str, &str); 7] = [
+const NAMES: [(&str, &str); 9] = [
     ("agreement.of", "votes per task"),
+    ("easy", "share of easy tasks"),
+    ("propagation", "error propagation"),
     ("escalation.after", "escalation threshold"),
     (PARALLEL_FRACTION, "serial share"),
     ("latency.task", "task time"),

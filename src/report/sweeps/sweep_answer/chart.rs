@@ -220,7 +220,6 @@ fn mark(view: &SweepView<'_>, row: usize, axis: usize, is_advised: bool) -> Opti
     })
 }
 
-/// Names an axis. A choice keeps the name of its key, which the user has to set.
 fn name_in_words(view: &SweepView<'_>, axis: usize) -> String {
     conditions::name(view.axis_name(axis))
 }
