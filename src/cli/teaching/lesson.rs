@@ -13,7 +13,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::Note;
 use crate::report::narrative::lesson::{Lesson, shell_words, wrap_command, wrap_line};
 use crate::report::narrative::transcript::{Transcript, lanes, with_seed};
-use crate::report::render::table::{Cell, Column, Table};
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
@@ -260,7 +260,7 @@ fn render_code_block(text: &str) -> String {
     let margin = if is_output_indented { 2 } else { 0 };
 
     let mut rendered = String::new();
-    for line in text.lines().skip(1) {
+    for line in rejoin_prose(text).lines().skip(1) {
         if line.starts_with("$ ") {
             rendered += &wrap_command(line);
         } else {
@@ -268,6 +268,23 @@ fn render_code_block(text: &str) -> String {
         }
     }
     rendered
+}
+
+/// Joins the sentences that a command has wrapped for a wider screen, so that they are not wrapped twice.
+fn rejoin_prose(text: &str) -> String {
+    let mut joined = String::new();
+    let mut lines = text.lines().peekable();
+    while let Some(line) = lines.next() {
+        let next_word = lines.peek().and_then(|next| next.split(' ').next()).unwrap_or_default();
+        let is_open_sentence = !line.starts_with([' ', '$']) && !line.ends_with('.');
+        // A number moves to the next line together with its unit.
+        let unit = if next_word.starts_with(|c: char| c.is_ascii_digit()) { " 00s".len() } else { 0 };
+        let is_full = line.chars().count() + 1 + next_word.chars().count() + unit > TERMINAL_WIDTH;
+
+        joined.push_str(line);
+        joined.push(if is_open_sentence && is_full && !next_word.is_empty() { ' ' } else { '\n' });
+    }
+    joined
 }
 
 /// Returns false for empty paragraphs, HTML comments and links to a lesson in the browser.

@@ -224,7 +224,20 @@ pub(crate) fn wrap_line(line: &str, indent: &str) -> String {
 /// Breaks a command outside its quotes, so that it can still be pasted into a shell.
 pub(crate) fn wrap_command(line: &str) -> String {
     // Leave two columns for the space and the backslash at the end of a line.
-    fill_lines(shell_words(line), COLUMNS - 2, " \\\n", "    ")
+    let width = COLUMNS - 2;
+    let indent = "    ";
+
+    // An option stays with its value if they fit on one line.
+    let mut groups = Vec::new();
+    let mut words = shell_words(line).peekable();
+    while let Some(word) = words.next() {
+        let room = width.saturating_sub(indent.len() + word.width() + 1);
+        match words.next_if(|next| word.starts_with('-') && !next.starts_with('-') && next.width() <= room) {
+            Some(value) => groups.push(format!("{word} {value}")),
+            None => groups.push(word.to_owned()),
+        }
+    }
+    fill_lines(groups.iter().map(String::as_str), width, " \\\n", indent)
 }
 
 /// Joins words into lines of at most `width` columns. Each line but the first starts with `indent`.

@@ -267,3 +267,12 @@ fn claims_are_not_called_exclusive_if_the_board_splits() {
         assert_eq!(text.contains("no two take the same"), is_exclusive, "{text}");
     }
 }
+
+#[test]
+fn terminal_wraps_prose_once_and_keeps_options_with_their_values() {
+    let prose = brooks("lesson first-run").run().done();
+    let commands = brooks("lesson cap").run().done();
+
+    assert!(prose.contains("the same (self_claim).\n"), "{prose}");
+    assert!(commands.contains("\n    --set 'network.partitions"), "{commands}");
+}
