@@ -35,6 +35,8 @@ const LEGEND_HEIGHT: f64 = 30.0;
 const LEGEND_CHARACTER: f64 = 6.6;
 /// A graph with at most this many layers always runs from left to right.
 const FEW_LAYERS: usize = 5;
+/// A page shrinks the graph to this share of its size at most.
+const LEAST_SCALE: f64 = 0.7;
 const GRAPH_STYLE: &str = "rect.task{fill:currentColor;fill-opacity:.07;stroke:currentColor}\
 .s1 rect.task{fill-opacity:.16;stroke-width:2.2}.link{fill:none;stroke:currentColor;stroke-opacity:.55}\
 .s1 .link{stroke-opacity:1;stroke-width:2.2}.tip{fill:currentColor}text.name{font-size:10.5px}";
@@ -73,6 +75,12 @@ struct GraphLayout {
 
 /// Returns the graph as a self-contained SVG. Dependencies that follow from others are not drawn.
 pub fn to_svg(schedule: &TaskSchedule) -> String {
+    let (svg, _) = draw(schedule);
+    svg
+}
+
+/// Returns the SVG and its width.
+fn draw(schedule: &TaskSchedule) -> (String, f64) {
     let tasks = shown_tasks(schedule);
     let mut layout = GraphLayout::new(schedule, &tasks);
     let breadth = layout.arrange();
@@ -88,7 +96,7 @@ pub fn to_svg(schedule: &TaskSchedule) -> String {
     for is_critical in [false, true] {
         layout.draw_group(&mut svg, schedule, is_critical);
     }
-    svg.finish()
+    (svg.finish(), width)
 }
 
 /// Returns the line above the graph, such as `Bold: the critical path, 3 tasks and 900 tokens.`
@@ -107,9 +115,11 @@ fn legend(schedule: &TaskSchedule, shown_count: usize) -> String {
     legend
 }
 
-/// Returns the graph for a page, where it scrolls rather than shrinks.
+/// Returns the graph for a page, where it shrinks as long as it stays legible, and then scrolls.
 pub fn to_html(schedule: &TaskSchedule) -> String {
-    format!("<div class=\"wide\" tabindex=\"0\"><div style=\"width:max-content\">{}</div></div>", to_svg(schedule))
+    let (svg, width) = draw(schedule);
+    let least_width = LEAST_SCALE * width;
+    format!("<div class=\"wide\" tabindex=\"0\"><div style=\"min-width:{least_width:.0}px\">{svg}</div></div>")
 }
 
 /// Returns the tasks to draw, in topological order.

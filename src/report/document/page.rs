@@ -59,7 +59,6 @@ fn text_cards(blocks: &[Block], title: &str) -> Vec<String> {
     cards
 }
 
-/// A chart has its own title, so the heading is only for screen readers.
 fn chart_card(picture: &Markup) -> String {
     let heading = escaped(&picture.heading);
     format!("<section class=\"card chart\"><h2>{heading}</h2>\n{}</section>\n", scrollable(picture))

@@ -211,7 +211,7 @@ impl ReplayReport {
         page.illustrated(&self.pictures(timeline))
     }
 
-    /// Returns the pictures with their headings: those of workflows, where time and money went, and the timeline.
+    /// Returns the pictures with their headings: those of workflows, the timeline, and where time and money went.
     fn pictures(&self, mut timeline: Option<String>) -> Vec<(String, String)> {
         let logs = self.spending_of_logs();
         if logs.is_some() && self.is_untimed() {
@@ -228,11 +228,11 @@ impl ReplayReport {
             figures = graphs;
             timeline = timeline.map(|wide| by_width(&wide, &narrow_timeline));
         }
+        figures.extend(timeline.map(|picture| ("Timeline".to_owned(), picture)));
         if let Some(logs) = logs {
             let breakdown = pictures::breakdown(&spending::elapsed(&logs), self.ledger.total_bill().as_ref());
             figures.push(("Where time and money went".to_owned(), breakdown));
         }
-        figures.extend(timeline.map(|picture| ("Timeline".to_owned(), picture)));
         figures
     }
 

@@ -3,20 +3,24 @@
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis, MOST_STEPS};
 use crate::report::render::chart::style::{STYLE, colour_class};
 use crate::report::render::chart::svg::{Svg, cut, shortened_apart, width};
+use crate::report::render::chart::text::Font;
 use crate::report::render::html;
 use crate::scaling::Interval;
 
 const PLOT_WIDTH: f64 = 440.0;
 /// Room for the value beside the longest bar.
 const VALUE_WIDTH: f64 = 150.0;
+/// Room for the title and one line of the subtitle.
 const TOP: f64 = 50.0;
+const LINE_HEIGHT: f64 = 15.0;
+const MAX_SUBTITLE_LINES: usize = 5;
 /// The vertical distance from one bar to the next in a wide chart.
 const WIDE_PITCH: f64 = 26.0;
 /// The maximum length of a name, in a wide chart and in a narrow chart.
 const MAX_NAME_LENGTH: usize = 64;
 const MAX_NARROW_NAME_LENGTH: usize = 54;
 /// The layout of a chart for a phone. The pitch leaves room for a name above each bar.
-const NARROW: Layout = Layout { left_margin: 12.0, plot_width: 318.0, right_margin: 50.0, pitch: 42.0 };
+const NARROW: Layout = Layout { left_margin: 18.0, plot_width: 312.0, right_margin: 50.0, pitch: 42.0 };
 
 /// The dimensions of a bar chart, in pixels.
 struct Layout {
@@ -95,17 +99,29 @@ impl BarChart {
         let Layout { left_margin, plot_width, right_margin, pitch } = self.layout()?;
         let range = self.value_range();
         let x_scale = AxisScale { range, from: left_margin, to: left_margin + plot_width };
-        let bottom = TOP + pitch * self.bars.len() as f64;
+        let subtitle = Font::PLAIN.wrap(&self.subtitle, plot_width + right_margin, MAX_SUBTITLE_LINES);
+        let top = TOP + LINE_HEIGHT * subtitle.len().saturating_sub(1) as f64;
+        let bottom = top + pitch * self.bars.len() as f64;
 
         let style = is_file.then_some(STYLE);
         let mut svg = Svg::new(x_scale.to + right_margin, bottom + 28.0, &self.title, &self.description(), style);
         svg.text("small", left_margin, 20.0, &self.title);
-        svg.text("faint", left_margin, 38.0, &self.subtitle);
+        for (row, line) in subtitle.iter().enumerate() {
+            svg.text("faint", left_margin, 38.0 + LINE_HEIGHT * row as f64, line);
+        }
 
+        // A label is left out if it would touch the one before it.
+        let mut first_free = f64::NEG_INFINITY;
         for tick in self.axis.steps(range.low, range.high, MOST_STEPS) {
             let class = if tick == 0.0 { "axis" } else { "rule" };
-            svg.path(class, &format!("M{:.1} {TOP}V{bottom}", x_scale.at(tick)));
-            svg.text("mid faint", x_scale.at(tick), bottom + 16.0, &self.signed_label(tick));
+            svg.path(class, &format!("M{:.1} {top}V{bottom}", x_scale.at(tick)));
+
+            let label = self.signed_label(tick);
+            let half_width = width(&label) / 2.0;
+            if x_scale.at(tick) - half_width > first_free {
+                svg.text("mid faint", x_scale.at(tick), bottom + 16.0, &label);
+                first_free = x_scale.at(tick) + half_width;
+            }
         }
 
         let max_length = if self.is_narrow { MAX_NARROW_NAME_LENGTH } else { MAX_NAME_LENGTH };
@@ -113,7 +129,7 @@ impl BarChart {
         let names = shortened_apart(&full_names, |name| cut(name, max_length));
         for (index, bar) in self.bars.iter().enumerate() {
             // The bar lies at the bottom of its row, also in the taller rows of a narrow chart.
-            let row_bottom = TOP + pitch * (index + 1) as f64;
+            let row_bottom = top + pitch * (index + 1) as f64;
             let y = row_bottom - WIDE_PITCH / 2.0;
             if self.is_narrow {
                 svg.text("", left_margin + 4.0, y - 13.0, &names[index]);
@@ -129,7 +145,11 @@ impl BarChart {
     fn layout(&self) -> Option<Layout> {
         let name_width = self.bars.iter().map(|bar| width(&cut(&bar.name, MAX_NAME_LENGTH))).reduce(f64::max)?;
         if self.is_narrow {
-            return Some(NARROW);
+            // Long values take their room from the bars.
+            let value_width = self.bars.iter().map(|bar| width(&self.value_text(bar))).fold(0.0, f64::max);
+            let right_margin = NARROW.right_margin.max(value_width + 8.0);
+            let plot_width = NARROW.plot_width + NARROW.right_margin - right_margin;
+            return Some(Layout { plot_width, right_margin, ..NARROW });
         }
         Some(Layout {
             left_margin: 20.0 + name_width,
@@ -167,9 +187,13 @@ impl BarChart {
         }
 
         // The class `small` sets the text in bold.
-        let (class, note) = if bar.is_advised { ("small", " (advised)") } else { ("", "") };
+        let class = if bar.is_advised { "small" } else { "" };
+        svg.text(class, high.max(start) + 6.0, y + 4.0, &self.value_text(bar));
+    }
+
+    fn value_text(&self, bar: &ValueBar) -> String {
         let text = bar.text.clone().unwrap_or_else(|| self.signed_label(bar.value.estimate));
-        svg.text(class, high.max(start) + 6.0, y + 4.0, &(text + note));
+        if bar.is_advised { text + " (advised)" } else { text }
     }
 
     fn signed_label(&self, value: f64) -> String {

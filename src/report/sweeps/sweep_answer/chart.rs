@@ -27,7 +27,9 @@ const MOST_BARS: usize = 30;
 pub(super) fn to_svg(view: &SweepView<'_>, is_narrow: bool, is_file: bool) -> Option<String> {
     match curves(view) {
         Some(panel) => stream_figure(view).unwrap_or_else(|| with_caption(view, panel)).draw(is_narrow, is_file),
-        None if (2..=MOST_BARS).contains(&view.sweep.rows.len()) => bars(view).to_svg(is_file),
+        None if (2..=MOST_BARS).contains(&view.sweep.rows.len()) => {
+            BarChart { is_narrow, ..bars(view) }.to_svg(is_file)
+        }
         None => None,
     }
 }
