@@ -53,6 +53,14 @@ pub(super) fn refusals(run: &Metrics) -> Option<LabelledLine> {
     Some(("Refused", sentences.join(" ")))
 }
 
+/// Counts the answers that a vote did not need.
+pub(super) fn stopped_answers(run: &Metrics) -> Option<LabelledLine> {
+    let stopped = run.incidents.of(IncidentKind::AnswerStopped);
+    let answers = plural(number::count(u64::from(stopped)), "answer");
+    (stopped > 0)
+        .then(|| ("Votes", format!("Several agents answer a task and vote. An early result cut {answers} short.")))
+}
+
 /// Lists the events that occurred, each given by its count and its noun, and then the `others`.
 pub(in crate::report) fn incidents(counts: &[(u32, &str)], others: Vec<String>) -> Option<LabelledLine> {
     let occurred = counts.iter().filter(|(count, _)| *count > 0);

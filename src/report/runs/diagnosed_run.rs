@@ -103,14 +103,15 @@ impl<'a> DiagnosedRun<'a> {
         }
         events.extend([(run.lost_claims, "lost claim"), (run.temporal_violations, "blocked claim")]);
 
-        let mut explained: &[IncidentKind] = &[];
+        lines.extend(counts::stopped_answers(run));
+        let mut explained = vec![IncidentKind::AnswerStopped];
         if detail.is_screen()
             && let Some(line) = counts::refusals(run)
         {
             lines.push(line);
-            explained = &[IncidentKind::CallRefused, IncidentKind::CallRetried, IncidentKind::RetriesExhausted];
+            explained.extend([IncidentKind::CallRefused, IncidentKind::CallRetried, IncidentKind::RetriesExhausted]);
         }
-        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents, explained)));
+        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents, &explained)));
         lines
     }
 

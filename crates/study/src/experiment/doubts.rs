@@ -141,7 +141,7 @@ fn independent_votes_doubt(file: &ScenarioFile, points: &[PointSettings], teams:
         return None;
     }
     let text = format!(
-        "This assumes independent errors, which favours voting. Real models fit error_correlation {TYPICAL_CORRELATION}."
+        "The vote assumes independent errors. Real models often err together (error_correlation {TYPICAL_CORRELATION})."
     );
     Some(Note::doubt(INDEPENDENT_VOTES, "quality", text))
 }

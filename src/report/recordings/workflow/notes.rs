@@ -94,8 +94,8 @@ pub(super) fn basis(answer: &WorkflowSweep) -> Basis {
 /// Returns a line that lists the names that `roles.NAME` accepts, if there are any.
 pub(super) fn list_roles(answer: &WorkflowSweep) -> Option<String> {
     let roles = first_few(answer.roles.iter().map(|role| one_line(role)), MAX_ROLES);
-    (!roles.is_empty())
-        .then(|| format!("Roles: {}. Change one with --set roles.NAME.time_factor=0.5.", roles.join(", ")))
+    let hint = "To make one twice as fast, add --set roles.NAME.time_factor=0.5.";
+    (!roles.is_empty()).then(|| format!("Roles: {}. {hint}", roles.join(", ")))
 }
 
 /// Describes the recording, if there is one. For example:
