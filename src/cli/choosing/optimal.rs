@@ -17,8 +17,8 @@ use crate::experiment::optimal::{
 use crate::experiment::requests::{ResponseGoal, ResponseSearch, SearchedSizes};
 use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::variant::Variant;
-use crate::problem::Note;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
+use crate::problem::{Note, plural};
 use crate::scenario::{ArrivalKind, Node, ScenarioFile, TEAM_SIZE};
 
 /// Default maximum team size.
@@ -235,9 +235,9 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
     let teams = if args.mix.is_some() { variants.len() } else { sizes.len() * variants.len() };
     if teams > MAX_TEAMS {
         return Err(Failure::Usage(format!(
-            "{teams} teams ({} sizes, {} architectures); expected at most {MAX_TEAMS}: narrow them with --agents 1,2,4,8,16 or --architectures",
-            sizes.len(),
-            variants.len()
+            "{teams} teams ({}, {}); expected at most {MAX_TEAMS}: narrow them with --agents 1,2,4,8,16 or --architectures",
+            plural(sizes.len(), "size"),
+            plural(variants.len(), "architecture")
         )));
     }
     if args.confidence < MIN_CONFIDENCE {

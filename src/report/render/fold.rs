@@ -93,14 +93,14 @@ fn command_length(words: &[&str], room: usize) -> Option<usize> {
 }
 
 /// Returns how many words at the start stay together: an option with its value, which may be quoted, or a number with
-/// its percent sign.
+/// its unit.
 fn group_length(words: &[&str]) -> usize {
     match words {
         [option, value, ..] if is_option(option) && value.starts_with('\'') => {
             let is_closing = |word: &&str| word.trim_end_matches([',', '.', ':', ';', ')']).ends_with('\'');
             words.iter().position(is_closing).map_or(2, |last| last + 1)
         }
-        [first, second, ..] if is_option(first) || second.starts_with('%') => 2,
+        [first, second, ..] if is_option(first) || second.starts_with('%') || is_duration(first, second) => 2,
         _ => 1,
     }
 }
@@ -109,6 +109,17 @@ fn group_length(words: &[&str]) -> usize {
 pub(super) fn is_option(word: &str) -> bool {
     let name = word.trim_start_matches('-');
     name.len() < word.len() && name.starts_with(char::is_alphabetic) && name.ends_with(char::is_alphanumeric)
+}
+
+/// Returns true if two words are one duration, such as `8m 40s` or `40.3 s`.
+pub(super) fn is_duration(first: &str, second: &str) -> bool {
+    let second = second.trim_end_matches(|c: char| c.is_ascii_punctuation());
+    match first.strip_suffix(['h', 'm']) {
+        Some(count) => {
+            count.ends_with(char::is_numeric) && second.starts_with(char::is_numeric) && second.ends_with(['m', 's'])
+        }
+        None => first.ends_with(char::is_numeric) && matches!(second, "s" | "ms"),
+    }
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::architecture::ArchitectureLabel;
 use crate::problem::one_line;
 use crate::report::json_number;
-use crate::report::render::fold::is_option;
+use crate::report::render::fold::{is_duration, is_option};
 use crate::report::render::number;
 use crate::scaling::Interval;
 use crate::table::csv_cell;
@@ -504,17 +504,6 @@ pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Itera
             None => Some(word.to_owned()),
         }
     })
-}
-
-/// Returns true if two words are one duration, such as `8m 40s` or `40.3 s`.
-fn is_duration(first: &str, second: &str) -> bool {
-    let second = second.trim_end_matches(|c: char| c.is_ascii_punctuation());
-    match first.strip_suffix(['h', 'm']) {
-        Some(count) => {
-            count.ends_with(char::is_numeric) && second.starts_with(char::is_numeric) && second.ends_with(['m', 's'])
-        }
-        None => first.ends_with(char::is_numeric) && matches!(second, "s" | "ms"),
-    }
 }
 
 /// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole, and so does `10 %`.
