@@ -279,8 +279,8 @@ pub struct OptimalArgs {
     /// Treat teams within this fraction of the best as equally good
     #[arg(long, value_name = "FRACTION", default_value = "2%", value_parser = share)]
     pub indifference: f64,
-    /// Initial runs per team [default: the number in the scenario, at least 100; with a deadline,
-    /// up to 1,000 for the teams that are still in question]
+    /// Initial runs per team [default: the number in the scenario, at least 100; fewer for
+    /// clear losers in a large search, and up to 1,000 near a deadline]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
     /// Maximum runs of a team

@@ -21,6 +21,7 @@ mod larger_teams;
 mod notable_teams;
 mod result;
 mod runs;
+mod short_pilot;
 mod steps;
 mod tasks_on_time;
 
@@ -56,14 +57,14 @@ pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications in the first round of Kim and Nelson's procedure (their n0), which estimates variances.
 pub const FIRST: u64 = 50;
-/// Least number of pilot replications.
+/// Least number of pilot replications of a team that can be advised.
 pub const LEAST_PILOT: u64 = 100;
 
 /// The number of runs that a sweep would give each team, and where that number comes from.
 #[derive(Clone, Copy)]
 #[doc(hidden)]
 pub enum SweepRuns {
-    /// The user asked for this many. A job is then judged against its deadline on the pilot alone.
+    /// The user asked for this many. The pilot of a job is then neither shortened nor extended.
     Stated(u64),
     /// The scenario has this many.
     Default(u64),
@@ -233,7 +234,7 @@ pub fn optimal(
 #[doc(hidden)]
 pub fn optimal_with_rows(
     file: &ScenarioFile,
-    question: OptimalQuestion,
+    mut question: OptimalQuestion,
     deadline_of: DeadlineOf,
     progress: OptimalProgress<'_>,
     sweep_runs: SweepRuns,
@@ -249,14 +250,21 @@ pub fn optimal_with_rows(
     let has_prices = scenarios.iter().any(Scenario::has_prices);
     let price_of_second = question.pays.second();
     let advice_samples = vec![Replications::default(); teams.len()];
-    let mut team_runner = TeamRunner { scenarios: &scenarios, advice_samples, has_prices, price_of_second, progress };
+    let mut team_runner =
+        TeamRunner { scenarios: &scenarios, advice_samples, first_round: FIRST, has_prices, price_of_second, progress };
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
     let cycle = if is_workflow { sweep_runs.count().min(question.pilot).max(1) } else { 1 };
     let advice_runs = question.pilot - question.pilot % cycle;
-    team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
-    team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
+    let adapts_runs = !is_workflow && matches!(sweep_runs, SweepRuns::Default(_));
+    let is_pilot_short = if adapts_runs && team_runner.suits_short_pilot(&question) && !is_stream(file) {
+        team_runner.try_short_pilot(&mut question, &mut teams)
+    } else {
+        team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
+        team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
+        false
+    };
     let mut rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
     let has_long_runs = settle_teams(file, &question, &admitted, &mut teams, &mut rows, progress);
     attach_corrections(file, &question, &mut teams);
@@ -265,7 +273,7 @@ pub fn optimal_with_rows(
     }
     set_standings(&question, &mut teams);
     let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
-    let runs_in_stages = has_deadline && !is_workflow && matches!(sweep_runs, SweepRuns::Default(_));
+    let runs_in_stages = has_deadline && adapts_runs;
     if runs_in_stages {
         team_runner.run_undecided_teams(&question, &mut teams, &deadline_runs::STAGES);
     } else if has_deadline && is_workflow {
@@ -293,6 +301,8 @@ pub fn optimal_with_rows(
     let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
     if runs_in_stages {
         team_runner.confirm_advice(&mut result, has_long_runs);
+    } else if is_pilot_short {
+        team_runner.finish_short_pilot(&mut result);
     } else if !varies_only_concurrency && !has_long_runs {
         team_runner.race_close_teams(&mut result);
     }
@@ -487,6 +497,8 @@ struct TeamRunner<'a> {
     scenarios: &'a [Scenario],
     /// For each team, the replications behind the advice.
     advice_samples: Vec<Replications>,
+    /// The replications in the first round of Kim and Nelson's procedure.
+    first_round: u64,
     has_prices: bool,
     price_of_second: f64,
     progress: OptimalProgress<'a>,
@@ -607,7 +619,8 @@ impl TeamRunner<'_> {
         loop {
             let eligible = indices_where(teams, |team| team.standing == ELIGIBLE);
             let indifference_zone = indifference_zone_of(question, teams, &eligible);
-            let config = SelectionConfig { confidence: question.confidence, indifference_zone, first: FIRST };
+            let config =
+                SelectionConfig { confidence: question.confidence, indifference_zone, first: self.first_round };
             let selection = self.run_kim_nelson(&eligible, &config, question, teams);
             let best = selection.as_ref().and_then(|selection| eligible.get(selection.best)).copied();
 

@@ -1,4 +1,4 @@
-//! Which teams get more runs under a deadline.
+//! Which teams get more runs in a search.
 
 use serde_json::Value;
 
@@ -47,4 +47,28 @@ fn team_that_passes_the_pilot_by_luck_is_not_advised() {
         }
     }
     assert!(corrected > 0, "no pilot was lucky");
+}
+
+#[test]
+#[ignore = "left to CI: a large input"]
+fn large_search_gives_the_same_advice_from_fewer_runs() {
+    let job = "--tasks 700 --serial 10% --latency 30s --error-rate 0.1 --max-agents 30";
+    let short = search(job);
+    let full = search(&format!("{job} -r 100"));
+
+    for key in ["agents", "makespan_s", "cost", "runs"] {
+        assert_eq!(short["advised"][key], full["advised"][key], "{key}");
+    }
+    assert_eq!(team(&full, 2)["runs"], 100);
+    let [short_runs, full_runs] = [short, full].map(|answer| answer["selection"]["runs"].as_u64().unwrap());
+    assert!(2 * short_runs < full_runs, "{short_runs} of {full_runs}");
+}
+
+#[test]
+#[ignore = "left to CI: a large input"]
+fn large_search_gives_all_teams_the_full_pilot_if_some_runs_stall() {
+    let answer = search("--tasks 1250 --latency 30s --set orphan_rate=0.00004 --max-agents 16");
+    for agents in 1..=16 {
+        assert!(team(&answer, agents)["runs"].as_u64().unwrap() >= 100, "{agents} agents");
+    }
 }

@@ -1,0 +1,85 @@
+//! Starts a large search for the shortest time with a few runs of each team.
+//!
+//! The times of many tasks average out, so a few runs already rank the teams. Only the teams that decide the advice or
+//! that a report shows get the full pilot. If any team fails or varies much, all teams get it.
+
+use crate::experiment::optimal::{
+    CandidateTeam, FIRST, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, TeamRunner, set_standings,
+};
+
+/// The runs of a short pilot, and of the first round of the selection after it. It gives each batch one run.
+const SHORT_PILOT: u64 = 10;
+/// With fewer teams, most of them would get the full pilot anyway.
+const MIN_TEAMS: usize = 16;
+/// With fewer tasks in one run of all teams, the full pilot takes only seconds.
+const MIN_TASKS: usize = 20_000;
+/// A team is steady if the standard deviations of its time and cost are at most this share of their means.
+const MAX_VARIATION: f64 = 0.05;
+
+impl TeamRunner<'_> {
+    /// Returns true if a search is large, and has no limit against which every team must be judged.
+    pub(super) fn suits_short_pilot(&self, question: &OptimalQuestion) -> bool {
+        let tasks: usize = self.scenarios.iter().map(|scenario| scenario.graph.len()).sum();
+        let is_large = self.scenarios.len() >= MIN_TEAMS && tasks >= MIN_TASKS;
+        let has_limit = question.deadline.is_some() || question.budget.is_some();
+        is_large && !has_limit && question.objective == Objective::Time && question.pilot == LEAST_PILOT
+    }
+
+    /// Runs the pilot. If all teams are steady, it ends early, records that in the question, and returns true.
+    pub(super) fn try_short_pilot(&mut self, question: &mut OptimalQuestion, teams: &mut [CandidateTeam]) -> bool {
+        let all_teams: Vec<usize> = (0..teams.len()).collect();
+        self.run_for_advice(&all_teams, 0..SHORT_PILOT, teams);
+        if !teams.iter().all(is_steady) {
+            self.run_for_advice(&all_teams, SHORT_PILOT..LEAST_PILOT, teams);
+            return false;
+        }
+
+        question.pilot = SHORT_PILOT;
+        self.first_round = SHORT_PILOT;
+        true
+    }
+
+    /// Adds runs until the advice is settled, and the teams that it rests on have the full pilot.
+    pub(super) fn finish_short_pilot(&mut self, result: &mut OptimalResult) {
+        while result.teams.iter().all(is_steady) {
+            if next_team_in_question(result).is_none() {
+                self.race_close_teams(result);
+            }
+            let Some(index) = next_team_in_question(result) else { return };
+            self.complete_pilot(index, &mut result.teams);
+        }
+
+        // The first runs missed a rare event, which may affect any team.
+        for index in 0..result.teams.len() {
+            self.complete_pilot(index, &mut result.teams);
+            result.teams[index].runs.is_dropped = false;
+        }
+        result.question.pilot = LEAST_PILOT;
+        self.first_round = FIRST;
+        set_standings(&result.question, &mut result.teams);
+        self.select_best(result);
+        self.race_close_teams(result);
+    }
+
+    fn complete_pilot(&mut self, index: usize, teams: &mut [CandidateTeam]) {
+        let runs_so_far = teams[index].runs.advice_run_count() as u64;
+        self.run_for_advice(&[index], runs_so_far..LEAST_PILOT, teams);
+    }
+}
+
+fn is_steady(team: &CandidateTeam) -> bool {
+    let summaries = [Objective::Time, Objective::Cost].map(|objective| team.runs.summary(objective));
+    team.runs.completed() == team.runs.len()
+        && summaries.iter().flatten().all(|summary| summary.sd <= MAX_VARIATION * summary.mean)
+}
+
+/// Returns a team that lacks the full pilot and needs it. The fastest team comes first because it decides which team
+/// is advised, and that in turn decides which other teams are shown.
+fn next_team_in_question(result: &OptimalResult) -> Option<usize> {
+    let choice = result.rule_choice()?;
+    let shown = result.notable_teams(Some(choice.team));
+    let next_smaller = shown.iter().copied().filter(|&index| index < choice.team).max();
+
+    let mut in_order = [choice.fastest, choice.team].into_iter().chain(next_smaller).chain(shown).chain(result.best);
+    in_order.find(|&index| (result.teams[index].runs.advice_run_count() as u64) < LEAST_PILOT)
+}
