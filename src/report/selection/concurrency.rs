@@ -124,5 +124,5 @@ pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
     } else {
         format!("lowest {}", terms.candidate())
     };
-    format!("It was chosen for {goal}{within}. Of equally good ones, it is the {tie_breaker}.")
+    format!("It was chosen for {goal}{within}. If several are about as good, the {tie_breaker} wins.")
 }
