@@ -10,7 +10,6 @@ use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::number;
 use crate::report::wording::conditions::capitalised;
 use crate::report::wording::findings::laws::GUNTHER;
-use crate::report::wording::outcome::between;
 use crate::scaling::curve_features::{Linearity, PeakEvidence};
 use crate::scaling::{MeasurementKind, Study};
 
@@ -35,12 +34,7 @@ pub(super) fn measured_peak(curve: &CurveView<'_>) -> Option<u64> {
 
 /// States the verdict on one curve, or the range of several. `x` names the sizes.
 pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
-    let [curve] = curves else {
-        let gains = curves.iter().map(CurveView::gain);
-        let lowest = gains.clone().fold(f64::INFINITY, f64::min);
-        let range = between(lowest, gains.fold(0.0, f64::max), |gain| number::speedup(gain, 1));
-        return format!("The {} curves reach speedups of {range} over their smallest size", curves.len());
-    };
+    let [curve] = curves else { return title_of_several(curves).unwrap_or_default() };
     if let Some(reason) = curve.withheld() {
         return capitalised(reason);
     }
@@ -71,6 +65,20 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
     format!("The measurements {verdict}; the fastest size measured is {fastest}")
 }
 
+/// Names the curves that gain least and most. A high speedup does not mean a short time, so it also names the fastest.
+fn title_of_several(curves: &[CurveView<'_>]) -> Option<String> {
+    let lowest = curves.iter().min_by(|a, b| a.gain().total_cmp(&b.gain()))?;
+    let highest = curves.iter().max_by(|a, b| a.gain().total_cmp(&b.gain()))?;
+    let [low, high] = [lowest, highest].map(|curve| format!("{} ({})", number::speedup(curve.gain(), 1), curve.name()));
+    let range = format!("The best speedup ranges from {low} to {high}");
+    if highest.study.sample.kind != MeasurementKind::Time {
+        return Some(range);
+    }
+
+    let fastest = curves.iter().max_by(|a, b| a.study.fastest_point().x.total_cmp(&b.study.fastest_point().x))?;
+    Some(format!("{range}; {} has the shortest time", fastest.name()))
+}
+
 /// Describes the data and the fitted laws of the drawn curves. `x` names the sizes, and `y` the measurements.
 pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
@@ -79,7 +87,7 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
         if curves.iter().any(|curve| curve.study.sample.is_repeated()) { ", averaged for each size" } else { "" };
 
     let mut caption = Caption::default();
-    caption.add(CaptionPriority::Main, [format!("{measurements} of \"{y}\"{means}.")]);
+    caption.add(CaptionPriority::Main, [format!("{measurements} (column \"{y}\"){means}.")]);
     if curves.iter().any(|curve| curve.omits_lead()) {
         caption.add(CaptionPriority::Required, ["The sizes do not count a lead.".to_owned()]);
     }
@@ -97,7 +105,10 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     if curves.iter().any(|curve| baseline(curve.study).is_some()) {
         let is_measured = curves.iter().all(|curve| curve.study.sample.one().is_some());
         let origin = if is_measured { "" } else { ", measured or estimated" };
-        caption.add(CaptionPriority::Main, [format!("Each curve is relative to its own size 1{origin}.")]);
+        caption.add(
+            CaptionPriority::Main,
+            [format!("Each speedup is relative to the same curve's time at size 1{origin}.")],
+        );
     }
     let fits: Vec<String> = curves.iter().copied().filter_map(short_parameters).collect();
     if !fits.is_empty() {
@@ -126,7 +137,7 @@ fn baseline(study: &Study) -> Option<String> {
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
     Some(format!(
-        "Speedups are relative to size 1, where the {origin} value is {}.",
+        "Speedups are relative to size 1, where the {origin} time is {}.",
         number::plain(kind.convert(1.0, study.one))
     ))
 }

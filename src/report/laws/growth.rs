@@ -11,7 +11,7 @@ use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::{footer_without_seed, listed, with_header};
+use crate::report::{VERSION, footer_without_seed, listed, with_header};
 
 /// The maximum number of curves that the headline describes in a sentence each.
 const MAX_SENTENCES: usize = 4;
@@ -115,6 +115,25 @@ impl GrowthReport<'_> {
         self.figure().to_svg(true).unwrap_or_default()
     }
 
+    /// States the exponent of a single curve, or the range of several.
+    fn figure_title(&self, measures: &str) -> String {
+        let topic = format!("Growth of {measures} with {}", self.growth.x);
+        match &self.growth.curves[..] {
+            [curve] if curve.law.fits() => {
+                let exponent = curve.law.exponent;
+                let interval = format!("95 % interval {:.2} to {:.2}", exponent.low, exponent.high);
+                format!("{topic}: the exponent is {:.2} ({interval})", exponent.estimate)
+            }
+            [_] => format!("{topic}: no power fits"),
+            curves if curves.iter().all(|curve| curve.law.fits()) => {
+                let exponents = curves.iter().map(|curve| curve.law.exponent.estimate);
+                let lowest = exponents.clone().fold(f64::INFINITY, f64::min);
+                format!("{topic}: the exponents range from {lowest:.2} to {:.2}", exponents.fold(lowest, f64::max))
+            }
+            _ => format!("{topic}: not every curve follows a power"),
+        }
+    }
+
     fn figure(&self) -> Figure {
         let curves = &self.growth.curves[..self.growth.curves.len().min(MAX_DRAWN_CURVES)];
         let means: Vec<(f64, f64)> = curves.iter().flat_map(|curve| &curve.law.means).copied().collect();
@@ -123,9 +142,13 @@ impl GrowthReport<'_> {
 
         let mut measures: Vec<&str> = curves.iter().map(|curve| curve.y.as_str()).collect();
         measures.dedup();
+        let runs = number::count(curves.iter().map(|curve| curve.law.runs as u64).sum());
         let mut chart = FigurePanel {
-            title: format!("{} by {}", listed(&measures), self.growth.x),
-            subtitle: "Marks are geometric means. Straight lines are fitted powers.".to_owned(),
+            title: self.figure_title(&listed(&measures)),
+            subtitle: format!(
+                "{runs} measurements. Symbols are geometric means. Dotted lines are fitted powers, with their 95 % \
+                 intervals shaded. brooks\u{a0}{VERSION}."
+            ),
             x: ChartAxis::chosen(&self.growth.x, AxisUnit::Whole).within(x_range),
             y: ChartAxis::new(listed(&measures), number::plain).within(y_range),
             ..FigurePanel::default()
@@ -152,7 +175,11 @@ fn prediction_cell(curve: &GrowthCurve, n: f64) -> Cell {
 /// Adds the means of a curve to a chart, with the fitted power as a line. If no power fits, the means are joined.
 fn draw_curve(chart: &mut FigurePanel, curve: &GrowthCurve, label: &str, style: usize) {
     let law = &curve.law;
-    let name = if law.fits() { format!("{label}: {:.2}", law.exponent.estimate) } else { format!("{label}: no power") };
+    let name = if law.fits() {
+        format!("{label}: exponent {:.2}", law.exponent.estimate)
+    } else {
+        format!("{label}: no power")
+    };
     let marks = law.means.iter().map(|&(x, y)| ChartMark {
         x,
         y,
@@ -164,7 +191,8 @@ fn draw_curve(chart: &mut FigurePanel, curve: &GrowthCurve, label: &str, style: 
 
     if law.fits() {
         let points = law.means.iter().map(|&(n, _)| (n, law.at(n).estimate)).collect();
-        chart.lines.push(FigureLine::new("", Stroke::Fitted, points).styled(style));
+        let ribbon = law.means.iter().map(|&(n, _)| (n, law.at(n).high, law.at(n).low)).collect();
+        chart.lines.push(FigureLine { ribbon, ..FigureLine::new("", Stroke::Fitted, points).styled(style) });
     }
 }
 

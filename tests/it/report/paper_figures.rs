@@ -238,3 +238,23 @@ fn optimal_figure_states_the_advice_and_plots_no_unstated_tokens() {
     assert_eq!(title(&figure), "Use 4 agents: 10.0 s");
     assert!(figure.contains(">agents<") && !figure.contains("tokens"), "{figure}");
 }
+
+#[test]
+fn title_gives_the_speedups_of_both_jobs() {
+    let figure = saved("", &["sweep --tasks 4 --latency 10s --axis scaling=fixed,scaled -n 1,4,8"]).figure;
+    assert_eq!(title(&figure), "8 agents are 4.0x as fast as one on a fixed job, and 8.0x on a growing one");
+}
+
+#[test]
+fn caption_warns_if_the_advised_team_runs_out_of_retries() {
+    for (limit, warns) in [(30, true), (3000, false)] {
+        let figure = saved("", &[&format!("sweep --tasks 96 --latency 20s --rate-limit {limit} -n 1,16")]).figure;
+        assert_eq!(caption_lines(&figure).join(" ").contains("run out of retries"), warns, "{figure}");
+    }
+}
+
+#[test]
+fn title_over_another_axis_gives_the_ends_of_the_curve() {
+    let figure = saved("", &["sweep --tasks 4 --latency 10s,20s -n 2"]).figure;
+    assert!(title(&figure).contains(": from 20.0 s at 10") && title(&figure).contains(" to 40.0 s at 20"), "{figure}");
+}

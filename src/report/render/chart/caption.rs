@@ -32,6 +32,11 @@ impl Caption {
         self.0.extend(sentences.into_iter().map(|sentence| (priority, sentence)));
     }
 
+    /// Inserts a required sentence before the last one, which names the source.
+    pub(crate) fn warn(&mut self, warning: String) {
+        self.0.insert(self.0.len().saturating_sub(1), (CaptionPriority::Required, warning));
+    }
+
     pub(crate) fn append(&mut self, other: Caption) {
         self.0.extend(other.0);
     }

@@ -97,7 +97,7 @@ pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -
 /// Explains the whiskers, the rings, the pale points and the bands that some panels have.
 pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Caption {
     let mut key = Caption::default();
-    key.add(CaptionPriority::Main, intervals(panels));
+    key.add(CaptionPriority::Required, intervals(panels));
     key.add(CaptionPriority::Main, rings(summary, panels));
     key.add(CaptionPriority::Required, logged_load::pale_points(summary));
     if panels.iter().any(|panel| !panel.bands.is_empty()) {

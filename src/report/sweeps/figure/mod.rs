@@ -84,6 +84,11 @@ impl Parts {
         for (index, work) in works.iter().enumerate() {
             parts.add_speedups(work, index == 0);
         }
+        if let [fixed, growing] = &works[..]
+            && growing.law.typical.is_scaled
+        {
+            parts.tell_jobs_apart(fixed, growing);
+        }
         let gunther_place = if is_single { 0 } else { parts.panels.len() };
         parts.add_notes(gunther_place, CaptionPriority::DescriptionOnly, gunther_note);
         parts.add_each(gunther_panel);
@@ -100,7 +105,7 @@ impl Parts {
     fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool) {
         let start = self.panels.len();
         let mut first_speedup = start;
-        let typical = law_panels::typical_curve(work);
+        let mut typical = law_panels::typical_curve(work);
         let mut needs_typical_curve = true;
         if let Some(comparison) = Comparison::new(work) {
             let panels = comparison.panels();
@@ -117,6 +122,9 @@ impl Parts {
                 let is_about_cost = comparison.has_equal_speedups() && outcome_panels::cost(work).is_some();
                 !is_about_cost && law_panels::explains_a_gap(&typical) && !panels.len().is_multiple_of(2)
             };
+            if comparison.shows_times && typical.subtitle.is_empty() && !typical.bands.is_empty() {
+                "Lost speedup only: delays that one agent also has do not count".clone_into(&mut typical.subtitle);
+            }
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.
             if comparison.shows_times || comparison.most_laws() > 1 {
@@ -143,6 +151,17 @@ impl Parts {
                 self.add_notes(first_speedup + 1, CaptionPriority::Required, [note]);
             }
         }
+    }
+
+    /// Keeps the title from being read as a claim about the growing job, whose panels have just been added.
+    fn tell_jobs_apart(&mut self, fixed: &DrawnCurves<'_>, growing: &DrawnCurves<'_>) {
+        if fixed.law.curves == 1 && fixed.law.typical.largest().agents == growing.law.typical.largest().agents {
+            self.title = title::of_both_jobs(fixed.summary, &fixed.law.typical, &growing.law.typical);
+            self.main_panels = self.panels.len();
+        } else {
+            self.title.push_str(" (fixed job)");
+        }
+        self.add_notes(self.panels.len() - 1, CaptionPriority::Main, ["Each job has its own scale.".to_owned()]);
     }
 
     fn add_notes(&mut self, panel: usize, priority: CaptionPriority, sentences: impl IntoIterator<Item = String>) {

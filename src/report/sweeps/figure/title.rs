@@ -29,6 +29,14 @@ pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
     conditions::capitalised(&format!("{scope}{claim}{}", bound.unwrap_or_default()))
 }
 
+/// States the speedups of the largest team on a fixed and on a growing job.
+pub(super) fn of_both_jobs(summary: &SweepSummary, fixed: &ShownCurve, growing: &ShownCurve) -> String {
+    let [fixed_speedup, growing_speedup] =
+        [fixed, growing].map(|curve| finding_words(summary).speedup(curve.largest().speedup.estimate));
+    let claim = speedup_claim(summary, fixed, fixed.largest().agents, &fixed_speedup);
+    conditions::capitalised(&format!("{claim} on a fixed job, and {growing_speedup} on a growing one"))
+}
+
 /// States the range of the curves: "64 agents are 3.2x to 12.7x as fast as one, depending on the rate limit".
 pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String {
     let summary = work.summary;

@@ -18,6 +18,7 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::wording::conditions;
 use crate::report::wording::findings::times;
+use crate::report::wording::outcome::between;
 
 /// A sweep with more points than this gets no bar chart.
 const MOST_BARS: usize = 30;
@@ -45,7 +46,11 @@ pub(super) fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
 }
 
 /// Makes a figure of a panel, with a caption that says what was simulated.
-pub(super) fn with_caption(view: &SweepView<'_>, panel: FigurePanel) -> Figure {
+pub(super) fn with_caption(view: &SweepView<'_>, mut panel: FigurePanel) -> Figure {
+    if let Some(result) = describe_values(&panel) {
+        panel.title = format!("{}: {result}", panel.title);
+    }
+
     let summary = &view.findings.summary;
     let figure = panel.alone();
     let mut caption = Caption::default();
@@ -54,6 +59,23 @@ pub(super) fn with_caption(view: &SweepView<'_>, panel: FigurePanel) -> Figure {
     caption.add(CaptionPriority::Required, key(view, &figure.panels));
     caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
     Figure { caption, ..figure }
+}
+
+/// Gives the ends of a single curve, or the range of several at their right end.
+fn describe_values(panel: &FigurePanel) -> Option<String> {
+    let show = panel.y.shown;
+    let curves: Vec<&FigureLine> = panel.lines.iter().filter(|line| line.stroke == Stroke::Solid).collect();
+    if let [curve] = curves[..] {
+        let [first, .., last] = &curve.marks[..] else { return None };
+        let [from, to] = [first, last].map(|mark| format!("{} at {}", show(mark.y), panel.x.label(mark.x)));
+        return Some(format!("from {from} to {to}"));
+    }
+
+    let ends = curves.iter().filter_map(|curve| curve.marks.last());
+    let right = ends.clone().map(|mark| mark.x).reduce(f64::max)?;
+    let values = ends.filter(|mark| mark.x >= right).map(|mark| mark.y);
+    let range = between(values.clone().reduce(f64::min)?, values.reduce(f64::max)?, show);
+    Some(format!("{range} at {}", panel.x.label(right)))
 }
 
 /// Explains the marks of some panels, and says what they leave out.

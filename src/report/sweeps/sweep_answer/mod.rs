@@ -333,6 +333,7 @@ impl<'a> SweepAnswer<'a> {
         } else if matches!(self.findings().focus.subject, Subject::Session { .. }) {
             figure.title.push_str(" (a guess from one recorded run)");
         }
+        warnings::add_to_caption(&self.view, &mut figure);
         Some(figure)
     }
 

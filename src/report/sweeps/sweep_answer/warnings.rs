@@ -2,6 +2,7 @@
 
 use crate::experiment::causes::size_that_keeps_up;
 use crate::problem::{Note, plural};
+use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::grounds;
@@ -32,6 +33,25 @@ pub(super) fn of_stream(view: &SweepView<'_>) -> Option<Note> {
     let (row, diagnosis) = view.findings.diagnosis()?;
     let text = diagnosis.stream.as_ref()?.text().to_owned();
     Some(Note::warning("stream", with_conditions(view, row, text)))
+}
+
+/// Adds to the caption of a figure the doubts about the teams that it rings.
+pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
+    let lines = figure.panels.iter().flat_map(|panel| &panel.lines);
+    let ringed_lines = lines.filter(|line| line.marks.iter().any(|mark| mark.is_ringed));
+    let curves: Vec<usize> = ringed_lines.flat_map(|line| &line.curves).copied().collect();
+
+    let verdicts = &view.findings.summary.verdicts;
+    let mut ringed: Vec<_> = view.findings.decision.advised.iter().collect();
+    ringed.retain(|advice| verdicts.of_row(advice.row).is_some_and(|verdict| curves.contains(&verdict.id)));
+
+    if ringed.iter().any(|advice| !advice.is_settled) {
+        figure.caption.warn("More runs could change the advice.".to_owned());
+    }
+    if ringed.iter().any(|advice| view.sweep.rows[advice.row].abandoned_calls().is_some()) {
+        let place = if ringed.len() == 1 { "the ring" } else { "some rings" };
+        figure.caption.warn(format!("At {place}, calls run out of retries and are assumed to be sent again."));
+    }
 }
 
 /// Names the conditions of a row before a sentence about it, if they vary.

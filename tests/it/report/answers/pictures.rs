@@ -22,7 +22,7 @@ fn main_chart_shows_the_relevant_metric() {
         ("load-balancing -r 2", "response time"),
     ] {
         let page = page(&format!("sweep {line}"), "");
-        let first = page.split("role=\"img\"><title>").nth(1).and_then(|rest| rest.split('<').next());
+        let first = page.split("role=\"img\"><title>").nth(1).and_then(|rest| rest.split(['<', ':']).next());
         assert_eq!(first, Some(title), "{line}");
         assert!(!page.contains('…'), "{line}: a label is cut");
     }
