@@ -284,7 +284,7 @@ fn optimal_command_counts_every_team_that_meets_the_deadline_even_if_tied() {
     let text = brooks("optimal - --deadline 65s -a preassigned -v").stdin(INVOICES.as_bytes()).run().done();
 
     assert!(text.contains("5 of 8 teams"), "{text}");
-    assert!(text.lines().any(|line| line.trim_start().starts_with("4  preassigned")), "{text}");
+    assert!(text.lines().any(|line| line.trim_start().starts_with("4  ") && line.ends_with("advised")), "{text}");
 }
 
 #[test]

@@ -12,13 +12,14 @@ use crate::experiment::optimal::{
 use crate::scaling::Proportion;
 
 /// The most runs that a team gets to show that it is on time.
-pub(super) const FULL_RUNS: u64 = 1000;
+const FULL_RUNS: u64 = 1000;
 /// The numbers of runs after which an undecided team is judged again.
-pub(super) const STAGES: [u64; 2] = [300, FULL_RUNS];
+const STAGES: [u64; 2] = [300, FULL_RUNS];
 
 impl TeamRunner<'_> {
-    /// Brings the undecided teams up to each of the `stages` in turn.
-    pub(super) fn run_undecided_teams(&self, question: &OptimalQuestion, teams: &mut [CandidateTeam], stages: &[u64]) {
+    /// Brings the undecided teams up to the full number of runs, either in stages or at once.
+    pub(super) fn run_undecided_teams(&self, question: &OptimalQuestion, teams: &mut [CandidateTeam], in_stages: bool) {
+        let stages: &[u64] = if in_stages { &STAGES } else { &[FULL_RUNS] };
         for &runs in stages {
             let undecided = indices_where(teams, |team| is_undecided(question, team));
             self.run_up_to(&undecided, runs.min(question.most), teams);

@@ -274,10 +274,8 @@ pub fn optimal_with_rows(
     set_standings(&question, &mut teams);
     let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
     let runs_in_stages = has_deadline && adapts_runs;
-    if runs_in_stages {
-        team_runner.run_undecided_teams(&question, &mut teams, &deadline_runs::STAGES);
-    } else if has_deadline && is_workflow {
-        team_runner.run_undecided_teams(&question, &mut teams, &[deadline_runs::FULL_RUNS]);
+    if runs_in_stages || (has_deadline && is_workflow) {
+        team_runner.run_undecided_teams(&question, &mut teams, runs_in_stages);
     }
 
     // Stage 2: select the best of the eligible teams.
