@@ -8,7 +8,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::{Policy, TimeMetric};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
-use crate::experiment::optimal::{CandidateTeam, LargerTeams, OptimalResult};
+use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OptimalResult};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
@@ -132,9 +132,20 @@ impl OptimalReport {
         if !shows_all && variants.windows(2).any(|pair| pair[0].label != pair[1].label) {
             let hint =
                 if optimal_table::compares_architectures(&self.result) { "; -a NAME tries only one" } else { "" };
-            document.table_note(&format!("Each alternative is shown at its best size{hint}."));
+            document.table_note(&format!("Each alternative is shown at its {}{hint}.", self.size_of_alternatives()));
         }
         document.gap();
+    }
+
+    /// Says by what `notable_teams` picks the size of each other architecture.
+    fn size_of_alternatives(&self) -> &'static str {
+        let question = &self.result.question;
+        match question.objective {
+            Objective::Time if question.deadline.is_some() => "cheapest on-time size, or else its fastest",
+            Objective::Time if question.budget.is_some() => "fastest affordable size, or else its cheapest",
+            Objective::Time => "fastest size",
+            _ => "best size for the objective",
+        }
     }
 
     /// Adds the best teams and the Pareto front with their intervals, the details of the answer, and the method.
