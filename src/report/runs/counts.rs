@@ -48,7 +48,7 @@ pub(super) fn refusals(run: &Metrics) -> Option<LabelledLine> {
     let exhausted = run.incidents.of(IncidentKind::RetriesExhausted);
     if exhausted > 0 {
         let cases = plural(number::count(u64::from(exhausted)), "case");
-        sentences.push(format!("In {cases} a call ran out of retries, and was sent again later."));
+        sentences.push(format!("In {cases} all attempts at a call were refused, and it was put off until later."));
     }
     Some(("Refused", sentences.join(" ")))
 }

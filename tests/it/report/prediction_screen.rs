@@ -61,3 +61,13 @@ fn offered_setting_saves_what_the_table_of_steps_says() {
     assert!(screen.contains("37.2 s") && screen.contains("90 % 10.2 s") && screen.contains(setting), "{screen}");
     assert!(done(&format!("replay traces/pool.csv -n 8 {setting}")).contains("27.0 s"));
 }
+
+#[test]
+fn job_that_fails_under_a_rate_limit_is_offered_the_setting_that_waits() {
+    let line = "replay traces/research.steps.jsonl --rate-limit 3";
+    let setting = "rate_limits[0].when_limited=wait";
+    let screen = done(line);
+
+    assert!(screen.split("\n\n").next().unwrap().contains(setting), "{screen}");
+    assert!(done(&format!("{line} --set {setting}")).contains("as recorded"));
+}

@@ -155,5 +155,5 @@ fn team_with_a_lead_names_it_and_keeps_the_table_of_assumptions() {
 #[test]
 fn used_up_retries_are_counted_instead_of_noted() {
     let ran = brooks("run --tasks 30 --latency 10s -n 8 --rate-limit 10").run().exits(0);
-    assert!(flat(&ran.stdout).contains("ran out of retries") && ran.stderr.is_empty(), "{ran:?}");
+    assert!(flat(&ran.stdout).contains("put off until later") && ran.stderr.is_empty(), "{ran:?}");
 }

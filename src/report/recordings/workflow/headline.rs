@@ -257,7 +257,11 @@ impl WorkflowWording<'_> {
     fn explain_lack_of_advice(&self, curve: &[usize]) -> &'static str {
         let timed_rows: Vec<&WorkflowRow> =
             curve.iter().map(|&row| &self.answer.rows[row]).filter(|row| row.seconds.is_some()).collect();
-        if timed_rows.is_empty() {
+        let is_limited_recording = self.answer.recorded.is_some() && self.answer.states_limits;
+        if timed_rows.is_empty() && is_limited_recording && self.answer.pool().is_none() {
+            "No run completed under the rate limit. By default, a call that is refused three times fails the job. For \
+             the time if calls wait instead, use --set 'rate_limits[0].when_limited=wait'."
+        } else if timed_rows.is_empty() {
             "No run completed: a call ran out of retries, or the run reached a limit."
         } else if timed_rows.iter().all(|row| row.has_growing_queue()) {
             "No time is shown, because it would depend on the number of requests."

@@ -7,6 +7,7 @@ use crate::prediction::what_if::{RecordedWorkflow, WorkflowSweep};
 use crate::problem::{first_few, one_line, plural};
 use crate::report::recordings::workflow::{pool, servers};
 use crate::report::render::number;
+use crate::report::render::shell::shell_word;
 use crate::report::wording::assumptions::LABEL;
 use crate::report::wording::outcome::between;
 
@@ -91,8 +92,13 @@ pub(super) fn basis(answer: &WorkflowSweep) -> Basis {
     Basis { lines, assumed: answer.recorded.is_some().then(|| with_warning(servers::assumption(answer))) }
 }
 
-/// Returns a line that lists the names that `roles.NAME` accepts, if there are any.
+/// Returns a line that lists the names that `roles.NAME` accepts, or gives the setting for the only role.
 pub(super) fn list_roles(answer: &WorkflowSweep) -> Option<String> {
+    if let [role] = &answer.roles[..] {
+        let setting = shell_word(&one_line(&format!("roles.{role}.time_factor=0.5")));
+        return Some(format!("To make the calls twice as fast, add --set {setting}."));
+    }
+
     let roles = first_few(answer.roles.iter().map(|role| one_line(role)), MAX_ROLES);
     let hint = "To make one twice as fast, add --set roles.NAME.time_factor=0.5.";
     (!roles.is_empty()).then(|| format!("Roles: {}. {hint}", roles.join(", ")))

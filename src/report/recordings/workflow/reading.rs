@@ -29,8 +29,8 @@ pub(super) fn independence_clause(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns a warning if nothing but their times suggests which calls waited for which.
 pub(super) fn guessed_order_sentence(answer: &WorkflowSweep) -> Option<String> {
-    let sentence = "No column ties the calls into requests or agents, so their order is a guess, and so is the critical \
-                    path. If they are independent, sweep a profile instead: brooks calibrate LOG -o profile.yaml";
+    let sentence = "The log does not say which call waited for which, so that order is a guess. If the calls can run in \
+                    any order, save their timings for a sweep: brooks calibrate LOG -o profile.yaml";
     answer.ledger.as_ref()?.has_guessed_order().then(|| sentence.to_owned())
 }
 

@@ -21,6 +21,10 @@ fn change_name(change: &WorkflowChange) -> String {
         WorkflowChange::Faster { step, .. } if step.key() == "untraced" => {
             format!("code in {} twice as fast", step.name)
         }
+        // A bare number, such as the id of a worker, would read as a team size.
+        WorkflowChange::Faster { step, .. } if step.key() == "role" && step.name.parse::<u64>().is_ok() => {
+            format!("role {} twice as fast", step.name)
+        }
         WorkflowChange::Faster { step, .. } => format!("{} twice as fast", step.name),
         WorkflowChange::Rounds { role, most, before } => format!("{role}: {}, not {before}", plural(most, "round")),
         WorkflowChange::Model { role, model } => format!("{role} on {model}"),
@@ -122,12 +126,15 @@ fn columns(base: &WorkflowRow) -> Vec<Column> {
     ]
 }
 
-/// Returns a caption such as "What to try (each simulated alone at -n 4; 6 of 9, -v shows all)".
+/// Returns a caption such as "What to try (each simulated alone, starting from -n 4; 6 of 9, -v shows all)".
 fn caption(answer: &WorkflowSweep, base_row: usize, shown: &[&Suggestion], total_count: usize) -> String {
     let (first_curve, _) = &answer.curves[0];
     let concurrency_matters = first_curve.len() > 1 && answer.widest > 1;
-    let concurrency =
-        if concurrency_matters { format!(" at -n {}", answer.result.rows[base_row].agents) } else { String::new() };
+    let concurrency = if concurrency_matters {
+        format!(", starting from -n {}", answer.result.rows[base_row].agents)
+    } else {
+        String::new()
+    };
     let quality =
         if shown.iter().any(|entry| entry.change.affects_quality()) { "; quality is not predicted" } else { "" };
     let truncation = if shown.len() < total_count {
