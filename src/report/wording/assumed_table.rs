@@ -59,15 +59,19 @@ fn column_width(title: &str, cells: &[&str], limit: usize) -> usize {
     widest.unwrap_or(limit).max(title.width()) + GAP.len()
 }
 
-/// Wraps the effect of a row, and adds its team if the title names another one.
+/// Wraps the effect of a row between its phrases, and adds its team if the title names another one.
 fn effect_lines(row: &AssumedRow<'_>, main_row: &AssumedRow<'_>, room: usize) -> Vec<String> {
-    if row.has_team_of(main_row) {
-        return broken(&row.effect, room);
-    }
+    let team = if row.has_team_of(main_row) { None } else { Some(format!("({})", row.team_name())) };
+    let phrases = row.effect.split_inclusive(", ").map(str::trim_end).chain(team.as_deref());
 
-    let team = format!("({})", row.team_name());
-    let both = format!("{} {team}", row.effect);
-    if both.width() <= room { vec![both] } else { [broken(&row.effect, room), broken(&team, room)].concat() }
+    let mut lines: Vec<String> = Vec::new();
+    for phrase in phrases {
+        match lines.last_mut() {
+            Some(line) if line.width() + phrase.width() < room => line.extend([" ", phrase]),
+            _ => lines.extend(broken(phrase, room)),
+        }
+    }
+    lines
 }
 
 /// Writes `text` at a column of the last line, or of a new line if the last one is too long.

@@ -120,7 +120,15 @@ fn select(assumptions: &[Assumption], most: usize) -> (Vec<AssumedRow<'_>>, Vec<
 
     // Effects on tokens come last. If nobody stated tokens, a screen that has other rows only mentions them.
     let telling = rows.iter().filter(|row| !is_brief || !row.assumption.moves_only_unstated_tokens()).count();
-    let others = rows.split_off(telling.max(1).min(most).min(rows.len()));
+    let shown = telling.max(1).min(most).min(rows.len());
+
+    // The first tested team is usually the advised one, and its rivals must not take all the rows.
+    let of_first_team = (0..telling).min_by_key(|&index| rows[index].team.team);
+    if let Some(index) = of_first_team.filter(|&index| index >= shown) {
+        rows[shown - 1..=index].rotate_right(1);
+    }
+
+    let others = rows.split_off(shown);
     rows.sort_by(|one, other| other.weight.total_cmp(&one.weight));
     (rows, others.iter().map(|row| row.assumption).collect())
 }
