@@ -327,6 +327,7 @@ def without_input(t: Trial) -> None:
         ["list", "scenarios"],
         ["explain", "speedup"],
         ["lesson"],
+        ["lesson", "amdahl", "--answer"],
         ["new"],
         ["man", "-o", "man"],
         ["infer-p", "--t1", "45m", "--tn", "19m", "--n", 3],

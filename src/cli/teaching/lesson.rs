@@ -17,6 +17,8 @@ use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
+/// A table whose rows hold the names of lessons and the answer to their exercises.
+const ANSWERS: &str = include_str!("../../../docs/book/exercise-answers.md");
 const LETTERS: [&str; 3] = ["a", "b", "c"];
 
 #[derive(Debug, Args)]
@@ -26,13 +28,16 @@ pub(in crate::cli) struct LessonCommand {
     /// Answer the lesson's question without being asked
     #[arg(long, value_parser = LETTERS, requires = "name", conflicts_with = "list")]
     guess: Option<String>,
+    /// Show the answer to the lesson's exercise
+    #[arg(long, requires = "name", conflicts_with_all = ["list", "guess"])]
+    answer: bool,
 }
 
 /// Runs a command line and returns what it prints.
 type Runner = fn(&[&str]) -> Result<String, Failure>;
 
 pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Runner) -> CommandResult {
-    let LessonCommand { args, guess } = command;
+    let LessonCommand { args, guess, answer } = command;
     let name = match args.name.as_deref() {
         Some(name) if !args.list => name,
         _ => {
@@ -45,6 +50,11 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
         let names: Vec<&str> = Lesson::all().iter().map(|lesson| lesson.name()).collect();
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
+
+    if *answer {
+        print_answer(console, lesson);
+        return Ok(());
+    }
 
     let takes_seed = Transcript::all(lesson.markdown()).any(Transcript::takes_seed);
     if console.seed.is_some() && !takes_seed {
@@ -70,6 +80,19 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
     Ok(())
 }
 
+fn print_answer(console: &Console, lesson: Lesson) {
+    if console.seed.is_some() {
+        let text = "--seed has no effect on the answer to an exercise";
+        console.tell(Note::new("no-effect", text).with_key("--seed"));
+    }
+
+    let name = format!("`{}`", lesson.name());
+    let mut rows = ANSWERS.lines().filter_map(|line| line.strip_suffix(" |")?.split_once(" | "));
+    let answer = rows.find(|(lessons, _)| lessons.contains(&name)).map_or("", |(_, answer)| answer);
+    let text = if console.format == Format::Markdown { format!("{answer}\n") } else { render_paragraph(answer, None) };
+    console.print(&text);
+}
+
 /// Prints blocks of text. In an interactive terminal, it waits for Enter before a block that would overflow the screen.
 fn print_paged(console: &Console, blocks: &[String], is_interactive: bool) {
     let mut lines_on_screen = 0;
@@ -87,7 +110,7 @@ fn print_paged(console: &Console, blocks: &[String], is_interactive: bool) {
 
 /// Returns the paragraphs that follow the exercise: where its answer is, and how to go on.
 fn closing(lesson: Lesson) -> String {
-    let answer = "The answer to this exercise is in the manual: `docs/book/exercise-answers.md`.";
+    let answer = format!("**Check your answer:** `brooks lesson {} --answer`", lesson.name());
     let next = Lesson::all().iter().skip_while(|other| other.name() != lesson.name()).nth(1);
     let onward = match next {
         Some(next) => format!("{}\n`brooks lesson {}`", next.title(), next.name()),
@@ -297,8 +320,14 @@ fn render_paragraph(text: &str, seed: Option<u64>) -> String {
     let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
     if let Some((caption, command)) = parse_picture(&plain) {
         let draw = with_seed(command, seed);
-        wrap_line(&format!("Picture: {caption}."), "") + &wrap_command(&format!("$ {draw}"))
-    } else if plain.starts_with("Try: ") || plain.starts_with("Next: ") {
+        // The last word names the picture, or the folder of a sweep.
+        let target = command.rsplit(' ').next().unwrap_or_default();
+        let chart = if command.contains(" -o ") { "/curve.svg" } else { "" };
+        let introduction = format!("Picture: {caption}. To draw it as {target}{chart}, run");
+        wrap_line(&introduction, "") + &wrap_command(&format!("$ {draw}"))
+    } else if let Some(rule) = plain.strip_prefix("Invariant: ") {
+        wrap_line(&format!("Invariant (a rule that must always hold): {}", rule.replace('\n', " ")), "")
+    } else if ["Try: ", "Check your answer: ", "Next: "].iter().any(|&label| plain.starts_with(label)) {
         render_exercise(&text.replace("**", "").replace('\n', " "))
     } else if plain.starts_with("- ") {
         // Each bullet becomes an indent, and the continuation lines of an item are indented further.

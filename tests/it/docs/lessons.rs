@@ -250,7 +250,17 @@ fn lesson_ends_with_its_answer_and_the_next_lesson() {
     let text = brooks("lesson fencing").run().done();
 
     assert!(text.trim_end().ends_with("\n$ brooks lesson election"), "{text}");
-    assert!(text.contains("docs/book/exercise-answers.md") && folder().join("../exercise-answers.md").exists());
+    assert!(text.contains("\n$ brooks lesson fencing --answer\n"), "{text}");
+}
+
+#[test]
+fn every_exercise_has_an_answer_in_the_terminal() {
+    for lesson in Lesson::all() {
+        let answer = brooks(&["lesson", lesson.name(), "--answer"]).run().done();
+
+        assert!(answer.ends_with(".\n") && !answer.contains('|'), "{}: {answer}", lesson.name());
+        assert_eq!(answer.contains("0.867"), lesson.name() == "amdahl", "{answer}");
+    }
 }
 
 #[test]
