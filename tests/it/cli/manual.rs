@@ -168,7 +168,13 @@ fn forecast_picture_shows_the_plan_of_its_page() {
     brooks(&["forecast", plan, "--html", "page.html"]).within(&folder).run().done();
     let page = std::fs::read_to_string(folder.path().join("page.html")).expect("the page");
     let first_chart = &page[page.find("<svg").expect("a chart")..page.find("</svg>").expect("a chart")];
-    crate::support::golden::check("../../docs/pictures/forecast.svg", &format!("{first_chart}</svg>\n"));
+
+    // Outside its page, the chart needs the namespace, the style sheet and the background of a file.
+    brooks("sweep --tasks 2 --latency 1s -o out").within(&folder).run().done();
+    let file = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a figure");
+    let style = &file[file.find("</desc>").expect("a description")..file.find("<g ").expect("a group")];
+    let chart = first_chart.replace("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"").replace("</desc>", style);
+    crate::support::golden::check("../../docs/pictures/forecast.svg", &format!("{chart}</svg>\n"));
 }
 
 #[test]
