@@ -162,7 +162,7 @@ impl<'a> Rendering<'a> {
 
     /// Returns the main chart as SVG.
     pub(crate) fn chart(&self) -> Option<String> {
-        self.advice.chart()
+        self.advice.chart_with_defaults(self.assumptions())
     }
 }
 

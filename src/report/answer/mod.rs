@@ -121,6 +121,11 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
+    /// Draws the main chart with the defaults that matter, if its caption can name them.
+    fn chart_with_defaults(&self, _: &[Assumption]) -> Option<String> {
+        self.chart()
+    }
+
     /// Returns what a page with the explorer is built from, if this kind of answer can have one.
     fn explored(&self) -> Option<Explored<'_>> {
         None

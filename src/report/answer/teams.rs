@@ -6,12 +6,14 @@ use serde_json::Value;
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
+use crate::experiment::assumptions::Assumption;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
 use crate::report::answer::{Advice, Explored, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
+use crate::report::sweeps::figure::caption;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{rows, sweep};
 
@@ -68,12 +70,17 @@ impl Advice for TeamsAdvice {
         }
     }
 
+    fn chart(&self) -> Option<String> {
+        self.chart_with_defaults(&[])
+    }
+
     /// Draws the figure of the scaling laws, if the answer has one. Otherwise it draws the speedup curves, or the
     /// answer's main chart where speedup curves would say little or be too many.
-    fn chart(&self) -> Option<String> {
+    fn chart_with_defaults(&self, defaults: &[Assumption]) -> Option<String> {
         let answer = self.answer();
         let result = &self.result;
-        if let Some(figure) = answer.law_figure() {
+        if let Some(mut figure) = answer.law_figure() {
+            caption::add_defaults(&mut figure.caption, defaults);
             return figure.to_svg(true);
         }
 

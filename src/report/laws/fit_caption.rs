@@ -1,6 +1,7 @@
 //! The title and the caption of the figure of `brooks fit`.
 
-use crate::problem::plural;
+use crate::problem::{TimeUnit, listed, plural};
+use crate::report::laws::fit_law_lines::{doubt_about_law, law_name};
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_parameters::{
     estimate_with_interval, rough_estimate, serial_share, serial_share_with_interval,
@@ -8,22 +9,11 @@ use crate::report::laws::fit_parameters::{
 use crate::report::laws::fit_verdict::VerdictWords;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::number;
-use crate::report::wording::conditions::capitalised;
+use crate::report::wording::conditions::{capitalised, sentence};
 use crate::report::wording::findings::laws::GUNTHER;
 use crate::scaling::curve_features::{Linearity, PeakEvidence};
+use crate::scaling::law_evidence::ConfidenceLevel;
 use crate::scaling::{MeasurementKind, Study};
-
-/// Names a law, given its key.
-pub(super) fn law_name(key: &str) -> &str {
-    match key {
-        "usl" => GUNTHER,
-        "amdahl" => "Amdahl's law",
-        "gustafson" => "Gustafson's law",
-        "power" => "power law",
-        "linear" => "linear scaling",
-        other => other,
-    }
-}
 
 /// Returns the size at the peak of the law that a curve follows, if the measurements show that peak.
 pub(super) fn measured_peak(curve: &CurveView<'_>) -> Option<u64> {
@@ -32,14 +22,15 @@ pub(super) fn measured_peak(curve: &CurveView<'_>) -> Option<u64> {
     matches!(PeakEvidence::at(curve.study, peak.n), PeakEvidence::Measured).then_some(peak.agents)
 }
 
-/// States the verdict on one curve, or the range of several. `x` names the sizes.
-pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
-    let [curve] = curves else { return title_of_several(curves).unwrap_or_default() };
+/// States the verdict on one curve, or the range of several. `x` names the sizes, and `y` the measurements.
+pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
+    let [curve] = curves else { return title_of_several(curves, y).unwrap_or_default() };
     if let Some(reason) = curve.withheld() {
         return capitalised(reason);
     }
 
     let study = curve.study;
+    let is_unsure = curve.evidence().is_some_and(|evidence| evidence.level() == ConfidenceLevel::Low);
     let verdict = match curve.law() {
         _ if !study.superlinear().is_empty() => "rise faster than any scaling law allows".to_owned(),
         Some("linear") if study.linearity() == Linearity::Sublinear => "do not single out a law".to_owned(),
@@ -48,6 +39,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
         Some("saturation") if study.levels_off() => "level off".to_owned(),
         Some("saturation") => "may level off".to_owned(),
         Some("power") => "follow a power law".to_owned(),
+        Some(law) if is_unsure => format!("may follow {}", law_name(law)),
         Some(law) => format!("follow {}", law_name(law)),
         None => "do not single out a law".to_owned(),
     };
@@ -66,7 +58,17 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str) -> String {
 }
 
 /// Names the curves that gain least and most. A high speedup does not mean a short time, so it also names the fastest.
-fn title_of_several(curves: &[CurveView<'_>]) -> Option<String> {
+/// Throughputs are drawn as they were measured, so their title gives no speedups.
+fn title_of_several(curves: &[CurveView<'_>], y: &str) -> Option<String> {
+    let best_rate = |curve: &CurveView<'_>| curve.study.fastest_point().x;
+    let fastest = curves.iter().max_by(|a, b| best_rate(a).total_cmp(&best_rate(b)))?;
+    if fastest.study.sample.kind == MeasurementKind::Throughput {
+        let slowest = curves.iter().min_by(|a, b| best_rate(a).total_cmp(&best_rate(b)))?;
+        let [low, high] =
+            [slowest, fastest].map(|curve| format!("{} ({})", number::plain(best_rate(curve)), curve.name()));
+        return Some(format!("Highest measured {}: from {low} to {high}", y.replace('_', " ")));
+    }
+
     let lowest = curves.iter().min_by(|a, b| a.gain().total_cmp(&b.gain()))?;
     let highest = curves.iter().max_by(|a, b| a.gain().total_cmp(&b.gain()))?;
     let [low, high] = [lowest, highest].map(|curve| format!("{} ({})", number::speedup(curve.gain(), 1), curve.name()));
@@ -75,7 +77,6 @@ fn title_of_several(curves: &[CurveView<'_>]) -> Option<String> {
         return Some(range);
     }
 
-    let fastest = curves.iter().max_by(|a, b| a.study.fastest_point().x.total_cmp(&b.study.fastest_point().x))?;
     Some(format!("{range}; {} has the shortest time", fastest.name()))
 }
 
@@ -96,13 +97,17 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     }
 
     if let [curve] = curves {
-        caption.add(CaptionPriority::Detail, baseline(curve.study));
+        caption.add(CaptionPriority::Detail, baseline(curve.study, y));
         caption.add(CaptionPriority::Main, parameters(curve));
         caption.add(CaptionPriority::Required, curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
+        caption.add(CaptionPriority::Required, doubt_about_law(curve).as_deref().map(sentence));
+        if curve.study.unconfirmed_fall().is_some() {
+            caption.add(CaptionPriority::Required, ["The fall at the largest size may be noise.".to_owned()]);
+        }
         return caption;
     }
 
-    if curves.iter().any(|curve| baseline(curve.study).is_some()) {
+    if curves.iter().any(|curve| baseline(curve.study, y).is_some()) {
         let is_measured = curves.iter().all(|curve| curve.study.sample.one().is_some());
         let origin = if is_measured { "" } else { ", measured or estimated" };
         caption.add(
@@ -114,7 +119,41 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     if !fits.is_empty() {
         caption.add(CaptionPriority::Detail, [format!("Fits, with 95 % intervals: {}.", fits.join("; "))]);
     }
+    caption.append(caveats(curves, x));
     caption
+}
+
+/// States each warning and each doubt about a law once, with the curves that it applies to.
+fn caveats(curves: &[&CurveView<'_>], x: &str) -> Caption {
+    const MOST_REQUIRED: usize = 2;
+
+    let warnings = curves.iter().flat_map(|curve| curve.warnings(x).into_iter().map(move |warning| (curve, warning)));
+    let doubts = curves.iter().filter_map(|curve| Some((curve, doubt_about_law(curve)?)));
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+    for (curve, caveat) in warnings.chain(doubts) {
+        let name = curve.name().to_owned();
+        match groups.iter_mut().find(|(known, _)| *known == caveat) {
+            Some((_, names)) => names.push(name),
+            None => groups.push((caveat, vec![name])),
+        }
+    }
+
+    let mut caption = Caption::default();
+    for (index, (caveat, names)) in groups.iter().enumerate() {
+        let scope = if names.len() == curves.len() { "each curve".to_owned() } else { listed(names) };
+        let priority = if index < MOST_REQUIRED { CaptionPriority::Required } else { CaptionPriority::Main };
+        caption.add(priority, [format!("For {scope}, {caveat}.")]);
+    }
+    caption
+}
+
+/// Splits the name of a column of times into its quantity and the symbol of its unit, if it ends with one.
+pub(super) fn split_time_unit(column: &str) -> Option<(String, &'static str)> {
+    let words: Vec<&str> = column.split(['_', ' ', '(', ')', '[', ']']).filter(|word| !word.is_empty()).collect();
+    let (last, quantity) = words.split_last()?;
+    // "min" may be the minimum.
+    let unit = TimeUnit::from_word(last).filter(|_| !last.eq_ignore_ascii_case("min"))?;
+    Some((if quantity.is_empty() { "time".to_owned() } else { quantity.join(" ") }, unit.symbol()))
 }
 
 /// Gives the parameters of one among several curves.
@@ -123,6 +162,7 @@ fn short_parameters(curve: &CurveView<'_>) -> Option<String> {
     let values = match fitted.fit.law.name {
         "usl" => format!("σ {} and κ {}", rough_estimate(fitted, "sigma"), rough_estimate(fitted, "kappa")),
         "amdahl" | "gustafson" => format!("serial share {}", serial_share_with_interval(fitted)),
+        "saturation" => format!("serial share {} below the ceiling", serial_share_with_interval(fitted)),
         "power" => format!("exponent {}", rough_estimate(fitted, "exponent")),
         _ => return None,
     };
@@ -130,14 +170,15 @@ fn short_parameters(curve: &CurveView<'_>) -> Option<String> {
 }
 
 /// Says what the speedups are relative to, if they were computed from times.
-fn baseline(study: &Study) -> Option<String> {
+fn baseline(study: &Study, y: &str) -> Option<String> {
     let kind = study.sample.kind;
     if !matches!(kind, MeasurementKind::Time | MeasurementKind::Response) {
         return None;
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
+    let unit = split_time_unit(y).map(|(_, unit)| format!("\u{a0}{unit}")).unwrap_or_default();
     Some(format!(
-        "Speedups are relative to size 1, where the {origin} time is {}.",
+        "Speedups are relative to size 1, where the {origin} time is {}{unit}.",
         number::plain(kind.convert(1.0, study.one))
     ))
 }

@@ -2,7 +2,6 @@
 
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::problem::one_line;
-use crate::report::laws::fit_caption::law_name;
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_parameters::{estimate_with_interval, rough_estimate, serial_share_with_interval};
 use crate::report::laws::fit_predict::TimeShares;
@@ -57,13 +56,30 @@ pub(super) fn lines(curve: &CurveView<'_>, words: &VerdictWords<'_>) -> Vec<LawL
 
 /// Says why the law of one curve among several is not certain, unless a warning does.
 pub(super) fn doubt_in_overview(curve: &CurveView<'_>) -> Option<String> {
+    Some(format!("For {}, {}.", one_line(curve.name()), doubt_about_law(curve)?))
+}
+
+/// Returns the clause "confidence in the law is low", with its reason.
+pub(super) fn doubt_about_law(curve: &CurveView<'_>) -> Option<String> {
     let evidence = curve.evidence()?;
     let reason = if curve.study.unconfirmed_usl().is_some() {
         format!("{GUNTHER} fits more closely, but no decline is confirmed")
     } else {
         reason_for_doubt(curve, &evidence)?
     };
-    Some(format!("For {}, confidence in the law is {}: {reason}.", one_line(curve.name()), evidence.level().name()))
+    Some(format!("confidence in the law is {}: {reason}", evidence.level().name()))
+}
+
+/// Names a law, given its key.
+pub(super) fn law_name(key: &str) -> &str {
+    match key {
+        "usl" => GUNTHER,
+        "amdahl" => "Amdahl's law",
+        "gustafson" => "Gustafson's law",
+        "power" => "power law",
+        "linear" => "linear scaling",
+        other => other,
+    }
 }
 
 fn label(law: &'static str) -> &'static str {

@@ -3,7 +3,8 @@
 use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::report::laws::fit::{FitReport, PrintedFit, axis};
-use crate::report::laws::fit_caption::{self, law_name, measured_peak};
+use crate::report::laws::fit_caption::{self, measured_peak};
+use crate::report::laws::fit_law_lines::law_name;
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_verdict::labelled;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
@@ -40,7 +41,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     if all_curves.iter().any(|curve| curve.study.sample.points.is_empty()) {
         return None;
     }
-    let title = fit_caption::title(&all_curves, &report.x);
+    let title = fit_caption::title(&all_curves, &report.x, &report.y);
     let curves = choose_curves(&mut all_curves);
 
     let y_title = axis(kind, &report.y).replace('_', " ");
@@ -157,10 +158,14 @@ fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel 
         });
         FigureLine::series(curve.name(), style, Stroke::Solid, times.collect())
     });
+    let y_title = match fit_caption::split_time_unit(&report.y) {
+        Some((quantity, unit)) => format!("{quantity} ({unit})"),
+        None => report.y.replace('_', " "),
+    };
     FigurePanel {
         title: "Measured times".to_owned(),
         x: size_axis(report),
-        y: ChartAxis::new(report.y.replace('_', " "), number::plain),
+        y: ChartAxis::new(y_title, number::plain),
         lines: lines.collect(),
         ..FigurePanel::default()
     }

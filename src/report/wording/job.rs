@@ -47,8 +47,7 @@ fn describe_job(summary: &SweepSummary, names_team: bool) -> Option<String> {
     if job.is_scaled {
         parts.push("growing with the team".to_owned());
     } else if most_serial >= NOTABLE_SERIAL && most_tasks > 1.0 && summary.follows_laws() {
-        // The tiny addend makes an exact half round up.
-        let share = between(least_serial, most_serial, |share| format!("{:.0}", 100.0 * share + 1e-9));
+        let share = between(least_serial, most_serial, serial_percent);
         parts.push(format!("{share} % of the work serial"));
     }
     if names_team {
@@ -138,8 +137,14 @@ fn agent_figures(agents: &AgentOutline) -> Vec<String> {
     figures
 }
 
-fn is_whole(seconds: f64) -> bool {
-    (seconds - seconds.round()).abs() < ROUNDING_ERROR
+/// Formats a share in whole percent, but keeps an exact half, as in 12.5.
+fn serial_percent(share: f64) -> String {
+    let percent = 100.0 * share;
+    if is_whole(percent + 0.5) { format!("{percent:.1}") } else { format!("{percent:.0}") }
+}
+
+fn is_whole(value: f64) -> bool {
+    (value - value.round()).abs() < ROUNDING_ERROR
 }
 
 /// Formats a whole number of seconds up to two minutes as a scenario writes it: `30s`.

@@ -258,3 +258,61 @@ fn title_over_another_axis_gives_the_ends_of_the_curve() {
     let figure = saved("", &["sweep --tasks 4 --latency 10s,20s -n 2"]).figure;
     assert!(title(&figure).contains(": from 20.0 s at 10") && title(&figure).contains(" to 40.0 s at 20"), "{figure}");
 }
+
+fn fitted(table: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    brooks("fit - --resamples 20 --svg fit.svg").stdin(table.as_bytes()).within(&folder).run().exits(0);
+    std::fs::read_to_string(folder.path().join("fit.svg")).expect("a figure").replace('\u{a0}', " ")
+}
+
+#[test]
+fn fit_of_throughputs_states_them_and_its_doubts() {
+    let figure = fitted("server,clients,tps\na,1,10\na,2,19\na,4,31\na,8,50\nb,1,40\nb,2,59\nb,4,83\nb,8,96\n");
+    assert_eq!(title(&figure), "Highest measured tps: from 50 (a) to 96 (b)");
+    assert!(caption_lines(&figure).join(" ").contains("confidence in the law is"), "{figure}");
+}
+
+#[test]
+fn fit_of_times_gives_their_unit() {
+    let one = "impl,workers,time_ms\na,1,100\na,2,55\na,4,33\na,8,21\n";
+    assert!(fitted(one).contains("the measured time is 100 ms."));
+    assert!(fitted(&format!("{one}b,1,50\nb,2,30\nb,4,20\nb,8,15\n")).contains(">time (ms, log scale)<"));
+}
+
+#[test]
+fn caption_names_the_burst_unless_it_is_set() {
+    for (setting, is_assumed) in [("", true), (" --set rate_limits.burst=1", false)] {
+        let figure = saved("", &[&format!("sweep --tasks 96 --latency 15s --rate-limit 60 -n 1,8,32{setting}")]).figure;
+        assert_eq!(caption_lines(&figure).join(" ").contains("calls may come at once"), is_assumed, "{figure}");
+    }
+}
+
+#[test]
+fn overhead_of_a_lead_is_no_peak_and_serial_shares_have_one_scale() {
+    let command = "sweep --tasks 60 --serial 5%,50% --latency 30s -a self_claim,lead_dynamic -n 1,2,4,8,16";
+    let figure = saved("", &[command]).figure;
+    assert!(!figure.contains("peak at"), "{figure}");
+    assert!(panels(&figure).iter().all(|panel| panel.contains(">8x<")), "{figure}");
+}
+
+#[test]
+fn title_names_the_advised_architecture_if_another_ends_higher() {
+    let plan = "- [ ] schema: Design tables (10 min)\n\
+                - [ ] api: Add routes (after: schema; 30 min)\n\
+                - [ ] ui: Build pages (after: schema; 25 min)\n\
+                - [ ] mail: Send mails (after: schema; 15 min)\n\
+                - [ ] docs: Write guide (after: api; 15 min)\n\
+                - [ ] e2e: Test it (after: api, ui, mail; 20 min)";
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("plan.md"), plan).expect("a file");
+    brooks("sweep plan.md -n 1,3,6 -r 20 -o out").within(&folder).run().exits(0);
+
+    let figure = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a figure");
+    assert!(title(&figure).starts_with("3 agents") && title(&figure).contains("with worktrees; no team"), "{figure}");
+}
+
+#[test]
+fn caption_keeps_half_a_percent_of_serial_work() {
+    let figure = saved("", &["sweep --tasks 16 --serial 12.5% --latency 10s -n 1,4"]).figure;
+    assert!(figure.contains("12.5 % of the work serial"), "{figure}");
+}

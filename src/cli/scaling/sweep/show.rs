@@ -55,7 +55,7 @@ fn can_plot(result: &SweepResult) -> bool {
 /// scaling laws of each curve, and the *speedup stacks*, which split the lost speedup of a team by cause.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
     // The chart shows no causes that only the tables need, so it is drawn first.
-    let chart = answer.study(Studies::CHART).chart();
+    let chart = answer.study(Studies::PAGE).chart();
     let rendering = answer.study(Studies::FOLDER);
 
     if let Some(chart) = rendering.measured_chart() {

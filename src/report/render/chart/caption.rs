@@ -34,14 +34,18 @@ impl Caption {
 
     /// Inserts a required sentence before the last one, which names the source.
     pub(crate) fn warn(&mut self, warning: String) {
-        self.0.insert(self.0.len().saturating_sub(1), (CaptionPriority::Required, warning));
+        self.add_before_source(CaptionPriority::Required, warning);
+    }
+
+    pub(crate) fn add_before_source(&mut self, priority: CaptionPriority, sentence: String) {
+        self.0.insert(self.0.len().saturating_sub(1), (priority, sentence));
     }
 
     pub(crate) fn append(&mut self, other: Caption) {
         self.0.extend(other.0);
     }
 
-    pub(super) fn full_text(&self) -> String {
+    pub(crate) fn full_text(&self) -> String {
         self.join(&vec![true; self.0.len()])
     }
 

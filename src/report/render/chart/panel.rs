@@ -55,6 +55,15 @@ impl FigurePanel {
         self.marks().any(|mark| mark.whisker(range).is_some())
     }
 
+    /// Returns true if the shading around some line is clearly wider than the line.
+    pub(crate) fn has_visible_ribbon(&self) -> bool {
+        const MIN_SHARE_OF_AXIS: f64 = 0.015;
+
+        let range = self.y_range();
+        let mut sections = self.lines.iter().flat_map(|line| &line.ribbon);
+        sections.any(|&(_, upper, lower)| range.share(upper) - range.share(lower) >= MIN_SHARE_OF_AXIS)
+    }
+
     pub(super) fn shaded_values(&self) -> &[f64] {
         self.shaded.as_ref().map_or(&[], |shaded| &shaded.values)
     }

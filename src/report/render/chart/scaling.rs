@@ -39,7 +39,7 @@ pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
 /// Returns false if some panel would be flattened by one linear y axis for all.
 pub(crate) fn can_share_y_axis(panels: &[FigurePanel]) -> bool {
     /// Each panel must fill at least this share of the axis.
-    const MIN_FILLED_SHARE: f64 = 0.25;
+    const MIN_FILLED_SHARE: f64 = 0.125;
 
     let ranges: Vec<AxisRange> = panels.iter().map(FigurePanel::range_for_curves).collect();
     let highest = ranges.iter().map(|range| range.high).fold(0.0, f64::max);

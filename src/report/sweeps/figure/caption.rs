@@ -1,6 +1,7 @@
 //! The sentences that the captions of figures share: what was simulated, how often, what the marks mean, and the source.
 
 use crate::engine::{Dist, ROUNDING_ERROR, math};
+use crate::experiment::assumptions::Assumption;
 use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
@@ -65,12 +66,16 @@ pub(in crate::report) fn runs(summary: &SweepSummary, rows: impl Iterator<Item =
 /// Explains the whiskers and the ribbons, or why there are none although the values have intervals.
 pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
     let has_ribbons = panels.iter().flat_map(|panel| &panel.lines).any(|line| !line.ribbon.is_empty());
+    let has_shading = panels.iter().any(FigurePanel::has_visible_ribbon);
     if panels.iter().any(FigurePanel::has_whiskers) {
-        let marks = if has_ribbons { "Whiskers and shading" } else { "Whiskers" };
+        let marks = if has_shading { "Whiskers and shading" } else { "Whiskers" };
         return Some(format!("{marks} are 95 % intervals."));
     }
-    if has_ribbons {
+    if has_shading {
         return Some("Shading shows the 95 % interval of the curve.".to_owned());
+    }
+    if has_ribbons {
+        return Some("The 95 % interval of the curve is about as thin as its line.".to_owned());
     }
 
     let mut intervals = panels.iter().flat_map(FigurePanel::marks).filter_map(|mark| mark.interval);
@@ -84,7 +89,7 @@ pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -
     let advice = match summary.plain_rule_tolerance() {
         _ if summary.is_pool => "the advised number of workers".to_owned(),
         _ if summary.is_workflow => "the advised concurrency".to_owned(),
-        Some(tolerance) => format!("the cheapest team within {} of the fastest", number::percent(tolerance)),
+        Some(tolerance) => format!("the cheapest team within {} of the fastest tried", number::percent(tolerance)),
         None => "the advised team".to_owned(),
     };
     match most_rings {
@@ -110,6 +115,29 @@ pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Caption {
 pub(super) fn assumptions(summary: &SweepSummary, rows: &[usize]) -> Option<String> {
     let assumptions = summary.ranking_assumptions(rows);
     (!assumptions.is_empty()).then(|| format!("The ranking assumes that {}.", assumptions.join(", and that ")))
+}
+
+/// Adds the defaults that matter, given with the largest effect first. The first few with a large effect are always shown.
+pub(in crate::report) fn add_defaults(caption: &mut Caption, defaults: &[Assumption]) {
+    const MOST_REQUIRED: usize = 2;
+
+    // The sentence on the ranking may have named some already, which leaves less room.
+    let known = caption.full_text();
+    let (named, mut others): (Vec<&Assumption>, Vec<&Assumption>) =
+        defaults.iter().partition(|default| known.contains(default.text()));
+    others.retain(|default| !default.moves_only_unstated_tokens());
+    let room = MOST_REQUIRED.saturating_sub(named.len());
+    let large: Vec<&str> =
+        others.extract_if(.., |default| default.has_large_effect()).take(room).map(Assumption::text).collect();
+
+    if !large.is_empty() {
+        caption.warn(format!("Assumed, with a large effect: {}.", large.join("; ")));
+    }
+    if !others.is_empty() {
+        let label = if large.is_empty() && named.is_empty() { "Assumed" } else { "Also assumed" };
+        let texts: Vec<&str> = others.into_iter().map(Assumption::text).collect();
+        caption.add_before_source(CaptionPriority::Detail, format!("{label}: {}.", texts.join("; ")));
+    }
 }
 
 /// Names the version and the seed.

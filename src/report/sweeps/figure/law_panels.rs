@@ -148,6 +148,12 @@ pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<St
 /// Returns the curve that falls most with the size of its fastest team, if a finding reports that fall.
 fn falling_curve<'a>(work: &DrawnCurves<'a>) -> Option<(&'a ShownCurve, u32)> {
     let (curve, peak) = work.law.falling.as_ref()?;
+    // A lead can make every team slower than one agent. That step is no decline with size, and the fit leaves it out.
+    let mut led_teams = curve.teams.iter().filter(|team| team.agents > 1);
+    if curve.has_lead && *peak == 1 && led_teams.all(|team| team.speedup.estimate <= curve.largest().speedup.high()) {
+        return None;
+    }
+
     let is_reported = of_sweep(work.summary, None)
         .iter()
         .any(|finding| matches!(finding.claim, Claim::Slower { .. }) && finding.rows[0] == row_of(curve));

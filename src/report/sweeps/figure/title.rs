@@ -66,10 +66,37 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
     conditions::capitalised(&if low == high {
         format!("{}, whatever the {names}", claim(&low))
     } else if axes.len() == 1 && summary.architectures.len() > 1 {
-        format!("{} with {}, and {low} with {}", claim(&high), work.label(highest), work.label(lowest))
+        let winner = if shows_times { lowest } else { highest };
+        of_other_advice(work, winner, shows_times).unwrap_or_else(|| {
+            format!("{} with {}, and {low} with {}", claim(&high), work.label(highest), work.label(lowest))
+        })
     } else {
         format!("{}, depending on the {names}", claim(&format!("{low} to {high}")))
     })
+}
+
+/// Compares the advised team with the fastest, unless it is on the curve of the `winner` at the largest size. A title
+/// about that size would then contradict the advice.
+fn of_other_advice(work: &DrawnCurves<'_>, winner: &ShownCurve, shows_times: bool) -> Option<String> {
+    let summary = work.summary;
+    let teams = || work.all.iter().flat_map(|curve| curve.teams.iter().map(move |team| (curve, team)));
+    let (curve, advised) = teams().find(|(_, team)| team.is_advised)?;
+    if row_of(curve) == row_of(winner) || advised.agents == 1 {
+        return None;
+    }
+
+    let name = work.label(curve);
+    if shows_times {
+        let seconds = |team: &ShownTeam| summary.baseline_seconds(team.point) / team.speedup.estimate;
+        let shortest = teams().map(|(_, team)| seconds(team)).reduce(f64::min)?;
+        let [time, shortest] = [seconds(advised), shortest].map(number::seconds);
+        return Some(format!("{} agents take {time} with {name}; no team tried beats {shortest}", advised.agents));
+    }
+
+    let best = teams().map(|(_, team)| team.speedup.estimate).reduce(f64::max)?;
+    let [speedup, best] = [advised.speedup.estimate, best].map(|value| finding_words(summary).speedup(value));
+    let claim = speedup_claim(summary, curve, advised.agents, &speedup);
+    Some(format!("{claim} with {name}; no team tried beats {best}"))
 }
 
 fn speedup_claim(summary: &SweepSummary, curve: &ShownCurve, agents: u32, speedup: &str) -> String {

@@ -1,7 +1,9 @@
 //! The warnings that precede the findings, and the remarks that appear only in the details.
 
 use crate::experiment::causes::size_that_keeps_up;
+use crate::experiment::doubts::sentences;
 use crate::problem::{Note, plural};
+use crate::report::render::chart::caption::CaptionPriority;
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -45,6 +47,9 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
     let mut ringed: Vec<_> = view.findings.decision.advised.iter().collect();
     ringed.retain(|advice| verdicts.of_row(advice.row).is_some_and(|verdict| curves.contains(&verdict.id)));
 
+    for doubt in sentences(&view.findings.doubts) {
+        figure.caption.add_before_source(CaptionPriority::Main, doubt);
+    }
     if ringed.iter().any(|advice| !advice.is_settled) {
         figure.caption.warn("More runs could change the advice.".to_owned());
     }
