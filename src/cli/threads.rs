@@ -43,8 +43,7 @@ pub(super) fn precise(
     find: impl FnOnce(&Precision, &(dyn Fn(u64) + Sync)) -> Result<u64, Problems>,
 ) -> Result<u64, Failure> {
     let precision = precision(relative_precision, max_replications)?;
-    let unknown_total = 0;
-    let progress = Progress::new(console, unknown_total);
+    let progress = Progress::open_ended(console);
     let replications = find(&precision, &|runs| progress.add(runs))?;
     progress.finish();
     if replications >= max_replications {

@@ -5,7 +5,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::cli::terminal::console::Console;
 use crate::engine::Time;
@@ -59,7 +59,8 @@ impl Progress {
 
     fn with_unit(console: &Console, total: Option<u64>, unit: &'static str) -> Progress {
         let on_terminal = std::io::stderr().is_terminal();
-        let bar = if console.progress && on_terminal { ProgressBar::no_length() } else { ProgressBar::hidden() };
+        // Setting the length draws the bar, so it stays hidden until it has its style.
+        let bar = ProgressBar::hidden();
         let template = if let Some(total) = total {
             bar.set_length(total);
             format!(
@@ -70,6 +71,9 @@ impl Progress {
         };
         if let Ok(style) = ProgressStyle::with_template(&template) {
             bar.set_style(style);
+        }
+        if console.progress && on_terminal {
+            bar.set_draw_target(ProgressDrawTarget::stderr());
         }
         console.status_line.hand_over(&bar);
 
@@ -101,9 +105,10 @@ impl Progress {
         }
     }
 
-    /// Adds runs to the expected total.
+    /// Adds a stage of `runs` to the total. More stages may follow, so the time left is given for this one only.
     pub(in crate::cli) fn expect(&self, runs: u64) {
         self.bar.inc_length(runs);
+        self.set_suffix(" in this stage".to_owned());
     }
 
     /// Adds finished units of work: runs, states or files.
@@ -142,7 +147,10 @@ impl Progress {
 
     /// Reports `done` out of `total` points as finished.
     pub(in crate::cli) fn points(&self, done: usize, total: usize) {
-        let text = format!(", {done} of {total} points done");
+        self.set_suffix(format!(", {done} of {total} points done"));
+    }
+
+    fn set_suffix(&self, text: String) {
         self.bar.set_message(text.clone());
         if let Ok(mut suffix) = self.suffix.lock() {
             *suffix = text;

@@ -28,12 +28,8 @@ pub(super) fn crossover(console: &Console, args: &SweepArgs, input: &Input, file
     let file = with_team_size(args, file, &question)?;
 
     interrupt::listen();
-    let progress = Progress::new(console, 0);
-    // The total is not known in advance, so it grows with the runs that have finished.
-    let on_runs_finished = |runs: u64| {
-        progress.expect(runs);
-        progress.add(runs);
-    };
+    let progress = Progress::open_ended(console);
+    let on_runs_finished = |runs: u64| progress.add(runs);
     let range_option = if args.questions.along.is_some() { "--along" } else { "--agents" };
     let crossovers = find(&file, question, &on_runs_finished, &interrupt::is_requested)
         .map_err(|problems| given_by(range_option, None, problems))?;

@@ -56,7 +56,6 @@ impl PlannedSweep<'_> {
     ) -> Result<bool, Failure> {
         interrupt::listen();
         let progress = self.progress(points)?;
-        progress.points(0, points);
 
         let interval = duration(&self.args.save_every).unwrap_or(FALLBACK_INTERVAL_SECONDS);
         let runs_done = AtomicU64::new(0);
