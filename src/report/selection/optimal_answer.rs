@@ -107,8 +107,13 @@ impl OptimalWords<'_> {
             (None, _) => {
                 // The objective is cost or quality alone, so the usual rule of advice does not apply.
                 let zone = number::percent_of(question.indifference_zone);
-                let which = if question.objective == Objective::Cost { "fastest" } else { "smallest" };
-                format!("It is the {which} team within {zone} of the best {}.", question.objective.name())
+                if question.objective == Objective::Cost {
+                    format!(
+                        "Of the teams within {zone} of the best cost, it is the smallest within {zone} of the fastest."
+                    )
+                } else {
+                    format!("It is the smallest team within {zone} of the best {}.", question.objective.name())
+                }
             }
             (Some(choice), Some(deadline))
                 if question.objective == Objective::Time && choice.lower_quality.is_none() =>
@@ -317,6 +322,9 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String 
         }
         LargerTeams::NoMoreTasks => {
             "Larger teams are unlikely to help, because no more tasks can run at once.".to_owned()
+        }
+        LargerTeams::RateLimited => {
+            "Larger teams are unlikely to help, because the largest one tried already hits the rate limit.".to_owned()
         }
         LargerTeams::LevelledOff => {
             "Larger teams are unlikely to help, because half the largest size is already about as fast.".to_owned()

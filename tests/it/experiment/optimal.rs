@@ -447,3 +447,20 @@ fn compared_setting_is_not_reported_as_fixed() {
     }
     assert!(ends("optimal conflicts --max-agents 2", 0).contains("other axes are fixed: consistency = "));
 }
+
+#[test]
+fn larger_teams_are_offered_only_below_the_rate_limit() {
+    let job = "optimal --tasks 200 --latency lognormal(median=10s,p95=30s) --rate-limit 40";
+    let below = unwrapped(&format!("{job} -n 3,6"));
+    assert!(below.contains("Larger teams may be faster"), "{below}");
+    let capped = unwrapped(&format!("{job} -n 8,11,16"));
+    assert!(capped.contains("already hits the rate limit") && !capped.contains("may be faster"), "{capped}");
+}
+
+#[test]
+fn advice_on_cost_explains_why_a_slightly_faster_team_loses() {
+    // The two teams need 61 and 60 rounds.
+    let text = unwrapped("optimal --tasks 3660 --latency 10s --objective cost -n 60,61");
+    assert!(text.starts_with("Use 60 agents"), "{text}");
+    assert!(text.contains("it is the smallest within 2 % of the fastest."), "{text}");
+}

@@ -3,6 +3,7 @@
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
 use crate::experiment::work_bounds::{TaskWeight, WorkBounds, least_width};
+use crate::record::IncidentKind;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 use crate::simulation::Scenario;
 use crate::team::Role;
@@ -35,6 +36,8 @@ pub enum LargerTeams {
     NoMoreTasks,
     /// No team is on time, and the last doubling of the size gained too little.
     LevelledOff,
+    /// A team is advised, and the times have stopped falling at a rate limit.
+    RateLimited,
 }
 
 /// The limits that a job sets for all teams.
@@ -143,8 +146,25 @@ impl OptimalResult {
         };
         let tolerated = (1.0 + AdviceGoal::default().time_tolerance) * self.shortest_time_up_to(largest)?;
         let has_levelled_off = self.shortest_time_up_to(largest / 2).is_some_and(|time| time <= tolerated);
-        (is_among_best && wants_speed && !has_levelled_off)
-            .then_some(LargerTeams::MayBeBetter { offer, is_largest_advised: false })
+        if !is_among_best || !wants_speed || has_levelled_off {
+            return None;
+        }
+
+        let is_flat = time_to_match <= (1.0 + self.question.indifference_zone) * self.shortest_time_up_to(largest)?;
+        Some(if is_flat && self.hits_rate_limit(largest) {
+            LargerTeams::RateLimited
+        } else {
+            LargerTeams::MayBeBetter { offer, is_largest_advised: false }
+        })
+    }
+
+    /// Returns true if every team of this size has, on average, at least one refused call per agent in a run.
+    fn hits_rate_limit(&self, agents: u32) -> bool {
+        self.teams.iter().filter(|team| team.agents == agents).all(|team| {
+            let refused =
+                self.original(team).runs.row().and_then(|row| row.incident(IncidentKind::CallRefused as usize));
+            refused.is_some_and(|refused| refused >= f64::from(agents))
+        })
     }
 
     fn beyond_late_teams(&self, largest: u32, limits: &JobLimits) -> Option<LargerTeams> {
