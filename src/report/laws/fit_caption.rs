@@ -128,7 +128,7 @@ fn caveats(curves: &[&CurveView<'_>], x: &str) -> Caption {
     const MOST_REQUIRED: usize = 2;
 
     let warnings = curves.iter().flat_map(|curve| curve.warnings(x).into_iter().map(move |warning| (curve, warning)));
-    let doubts = curves.iter().filter_map(|curve| Some((curve, doubt_about_law(curve)?)));
+    let doubts = curves.iter().filter_map(|curve| Some((curve, short_doubt(curve)?)));
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for (curve, caveat) in warnings.chain(doubts) {
         let name = curve.name().to_owned();
@@ -145,6 +145,13 @@ fn caveats(curves: &[&CurveView<'_>], x: &str) -> Caption {
         caption.add(priority, [format!("For {scope}, {caveat}.")]);
     }
     caption
+}
+
+/// Gives the reason only for low confidence, which leaves room for the parameters of several curves.
+fn short_doubt(curve: &CurveView<'_>) -> Option<String> {
+    let doubt = doubt_about_law(curve)?;
+    let is_medium = curve.evidence()?.level() == ConfidenceLevel::Medium;
+    Some(if is_medium { "confidence in the law is medium".to_owned() } else { doubt })
 }
 
 /// Splits the name of a column of times into its quantity and the symbol of its unit, if it ends with one.

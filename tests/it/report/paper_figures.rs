@@ -291,7 +291,7 @@ fn caption_names_the_burst_unless_it_is_set() {
 fn overhead_of_a_lead_is_no_peak_and_serial_shares_have_one_scale() {
     let command = "sweep --tasks 60 --serial 5%,50% --latency 30s -a self_claim,lead_dynamic -n 1,2,4,8,16";
     let figure = saved("", &[command]).figure;
-    assert!(!figure.contains("peak at"), "{figure}");
+    assert!(!figure.contains("peak at") && figure.contains("Sizes include any lead."), "{figure}");
     assert!(panels(&figure).iter().all(|panel| panel.contains(">8x<")), "{figure}");
 }
 

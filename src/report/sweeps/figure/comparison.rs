@@ -80,11 +80,14 @@ impl<'a> Comparison<'a> {
 
     /// Returns the sentences that the caption needs for these panels.
     pub(super) fn notes(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        if self.work.all.iter().any(|curve| curve.has_lead) && !self.work.law.typical.has_lead {
+            notes.push("Sizes include any lead.".to_owned());
+        }
         if self.shows_times {
-            return Vec::new();
+            return notes;
         }
 
-        let mut notes = Vec::new();
         if self.work.summary.has_different_baselines() {
             notes.push("Each curve's speedup is over its own baseline.".to_owned());
         }

@@ -87,7 +87,7 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
         notes.add(priority, [conditions::capitalised(&format!("{scope}{clause}."))]);
     }
     if curve.has_lead {
-        notes.add(CaptionPriority::Main, ["The laws do not count the lead.".to_owned()]);
+        notes.add(CaptionPriority::Required, ["The laws do not count the lead.".to_owned()]);
     }
     notes
 }
