@@ -64,7 +64,7 @@ fn robust_fit_keeps_last_point_of_plateau() {
 fn fit_locates_decline_that_matches_no_law() {
     for (rows, expected) in [
         ("8,780 16,800 32,805 64,798 128,790 256,480", "from 8 agents to 128"),
-        ("8,770 16,590 32,580 64,575", "25 % below 8 agents"),
+        ("8,770 16,590 32,580 64,575", "25 % lower than at 8 agents"),
     ] {
         let table = format!("agents,throughput 1,100 2,198 4,395 {rows} ").replace(' ', "\n");
         let screen = brooks("fit - --resamples 20").stdin(table.as_bytes()).run().done();
