@@ -89,6 +89,13 @@ fn shared_name(cause: &Cause, minute_limits: &[(u64, &str)]) -> String {
 /// Returns `Agents: 30s a task, 10 % errors. They bid for tasks (contract_net).` It has only what is the
 /// same at all points, so it may be `None`.
 pub(crate) fn agents_line(summary: &SweepSummary) -> Option<String> {
+    let (main, claims) = agents_sentences(summary)?;
+    let sentences: Vec<String> = [main].into_iter().chain(claims).chain(logged_load::about_profile(summary)).collect();
+    Some(one_line(&sentences.join(" ")).into_owned())
+}
+
+/// Returns the start of [`agents_line`], and its sentence on exclusive claims if that is a separate one.
+pub(crate) fn agents_sentences(summary: &SweepSummary) -> Option<(String, Option<String>)> {
     let figures = summary.agent_outline().map(agent_figures).unwrap_or_default().join(", ");
     let has_teams = summary.largest_team.is_some() || (summary.points > 0 && summary.agents(0) > 1);
     let has_one_architecture = has_teams && summary.architectures.len() <= 1;
@@ -100,14 +107,14 @@ pub(crate) fn agents_line(summary: &SweepSummary) -> Option<String> {
 
     let line = match work {
         _ if has_exclusive_claims && figures.is_empty() => format!("Agents: each {EXCLUSIVE_CLAIMS}."),
-        _ if has_exclusive_claims => format!("Agents: {figures}. Each {EXCLUSIVE_CLAIMS}."),
+        _ if has_exclusive_claims => format!("Agents: {figures}."),
         Some(work) if figures.is_empty() => format!("Agents {work}."),
         Some(work) => format!("Agents: {figures}. They {work}."),
         None if figures.is_empty() => return None,
         None => format!("Agents: {figures}."),
     };
-    let sentences: Vec<String> = [line].into_iter().chain(logged_load::about_profile(summary)).collect();
-    Some(one_line(&sentences.join(" ")).into_owned())
+    let claims = (has_exclusive_claims && !figures.is_empty()).then(|| format!("Each {EXCLUSIVE_CLAIMS}."));
+    Some((one_line(&line).into_owned(), claims))
 }
 
 fn agent_figures(agents: &AgentOutline) -> Vec<String> {

@@ -87,9 +87,12 @@ pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
     };
 
     draw_y_axis(svg, &plot, &y_ticks);
-    let y_title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0) + scale_note(y_range);
-    // A unit and the scale share one pair of brackets.
-    let y_title = y_title.replace(") (log", ", log");
+    let y_title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0);
+    let y_title = match y_title.strip_suffix(')') {
+        // A unit and the scale share one pair of brackets.
+        Some(unclosed) if y_range.is_log => format!("{unclosed}, log scale)"),
+        _ => y_title + scale_note(y_range),
+    };
     svg.upright(frame.left + 10.0, f64::midpoint(plot.y.from, plot.y.to), &y_title);
     if let Some(shaded) = &panel.shaded {
         draw_shaded(svg, &plot, shaded);

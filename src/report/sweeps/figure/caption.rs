@@ -3,11 +3,12 @@
 use crate::engine::{Dist, ROUNDING_ERROR, math};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::summary::SweepSummary;
+use crate::problem::one_line;
 use crate::report::VERSION;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::FigurePanel;
 use crate::report::render::number;
-use crate::report::wording::job::{agents_line, job_line, swept_line};
+use crate::report::wording::job::{agents_sentences, job_line, swept_line};
 use crate::report::wording::logged_load;
 use crate::report::wording::outcome::between;
 
@@ -16,14 +17,26 @@ const MOST_SHOWN_AXES: usize = 3;
 
 /// Returns the screen's lines on the job and the agents, and the spread of the task times. A workflow has its own.
 pub(in crate::report) fn subject(summary: &SweepSummary) -> Vec<String> {
+    ranked_subject(summary).into_iter().map(|(_, sentence)| sentence).collect()
+}
+
+/// Returns the sentences of [`subject`] with their priorities. How the agents claim tasks gives way to warnings and the key.
+pub(super) fn ranked_subject(summary: &SweepSummary) -> Vec<(CaptionPriority, String)> {
+    let main = |sentence: String| (CaptionPriority::Main, sentence);
     let mut sentences = Vec::new();
     if !summary.is_workflow {
-        sentences.extend(job_line(summary));
-        sentences.extend(agents_line(summary));
-        sentences.extend(summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?)));
+        sentences.extend(job_line(summary).map(main));
+        if let Some((agents, claims)) = agents_sentences(summary) {
+            sentences.push(main(agents));
+            for detail in claims.into_iter().chain(logged_load::about_profile(summary)) {
+                sentences.push((CaptionPriority::Detail, one_line(&detail).into_owned()));
+            }
+        }
+        let spread = summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?));
+        sentences.extend(spread.map(main));
     }
     if summary.varied_axes().len() > MOST_SHOWN_AXES {
-        sentences.push(swept_line(summary));
+        sentences.push(main(swept_line(summary)));
     }
     sentences
 }

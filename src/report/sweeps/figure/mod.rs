@@ -71,11 +71,8 @@ impl Parts {
             notes: Vec::new(),
         };
         let compared: Vec<usize> = first.all.iter().map(row_of).collect();
-        for line in caption::subject(summary) {
-            // How the agents work together gives way to warnings and to the key. Their numbers stay.
-            let (numbers, method) = line.split_at(line.find(". Each ").map_or(line.len(), |stop| stop + 1));
-            parts.subject.add(CaptionPriority::Main, [numbers.to_owned()]);
-            parts.subject.add(CaptionPriority::Detail, method.strip_prefix(' ').map(str::to_owned));
+        for (priority, sentence) in caption::ranked_subject(summary) {
+            parts.subject.add(priority, [sentence]);
         }
         parts.subject.add(CaptionPriority::Required, caption::assumptions(summary, &compared));
         parts.subject.add(CaptionPriority::Required, caption::runs(summary, works.iter().flat_map(DrawnCurves::rows)));
