@@ -25,6 +25,7 @@ use crate::report::load_test::LoadTestReport;
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{Law, MeasurementKind};
 use crate::table::load_test::is_load_test;
+use crate::table::measurements::runs::{RunTable, Titles};
 use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
 use crate::table::{SourceFile, inner_extension};
 
@@ -94,12 +95,12 @@ fn fit_swept_curves(
     let options = study_options(console, args, laws, result.curves().len());
     let fitted = swept_curves::fit(&args.table.display().to_string(), &result, &options)?;
     if options.judge_all {
-        return print_fit(console, args, fitted, options.seed, None);
+        return print_fit(console, args, fitted, options.seed, None, false);
     }
 
     let job = stored_scenario::open(&args.table, plan, &command())?;
     let answer = stored_scenario::answer(job.as_ref(), plan, result, &command())?;
-    print_fit(console, args, fitted, options.seed, Some(&answer))
+    print_fit(console, args, fitted, options.seed, Some(&answer), false)
 }
 
 /// Fits the scaling laws to the duration of recorded runs as a function of their team size or concurrency.
@@ -180,7 +181,17 @@ fn fit_table(
     let fittable_curves = samples.filter(|(_, sample)| sample.points.len() >= MIN_SIZES).count();
     let options = study_options(console, args, laws, fittable_curves);
     let fitted = measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
-    print_fit(console, args, fitted, options.seed, None)
+    let has_figure = args.svg.is_some() || args.page.html.is_some();
+    let is_in_seconds = has_figure && is_read_in_seconds(file, columns);
+    print_fit(console, args, fitted, options.seed, None, is_in_seconds)
+}
+
+/// Returns true if the times of a table are read as seconds. A cell such as `400ms` is, even in a column `time_ms`.
+fn is_read_in_seconds(file: &SourceFile, columns: &Columns) -> bool {
+    RunTable::read(file, columns, Titles::Given).is_ok_and(|table| {
+        let mut measured = table.curves.iter().filter(|curve| !curve.finished.is_empty()).peekable();
+        measured.peek().is_some() && measured.all(|curve| curve.seconds_per_unit == Some(1.0))
+    })
 }
 
 /// Prints the fitted curves after the verdict of their `sweep`, if any, and writes the requested picture and page.
@@ -190,6 +201,7 @@ fn print_fit(
     fitted: FittedTable,
     seed: u64,
     sweep: Option<&Answer<'_>>,
+    is_in_seconds: bool,
 ) -> CommandResult {
     let FittedTable { measured, layout } = fitted;
     let MeasuredCurves { x, y, curves, .. } = measured;
@@ -207,7 +219,7 @@ fn print_fit(
 
     let Some(sweep) = sweep else {
         console.emit_with_footer(&answer, Some(seed), None)?;
-        return write_picture_and_page(console, args, &answer, &answer, seed);
+        return write_picture_and_page(console, args, &answer, &answer, seed, is_in_seconds);
     };
 
     // JSON repeats only the sweep's laws, which its stored tables have too.
@@ -216,7 +228,7 @@ fn print_fit(
     console.emit_with_footer(&FitOfSweep { sweep: &printed, fits: &answer }, Some(seed), None)?;
 
     let on_page = sweep.study(if args.page.html.is_some() { Studies::CHART } else { Studies::NONE });
-    write_picture_and_page(console, args, &answer, &FitOfSweep { sweep: &on_page, fits: &answer }, seed)
+    write_picture_and_page(console, args, &answer, &FitOfSweep { sweep: &on_page, fits: &answer }, seed, is_in_seconds)
 }
 
 /// Returns true if a curve is named after an architecture with a lead.
@@ -278,13 +290,14 @@ fn write_picture_and_page(
     answer: &PrintedFit<'_>,
     printed: &dyn Report,
     seed: u64,
+    is_in_seconds: bool,
 ) -> CommandResult {
     let name = match args.table.file_stem() {
         Some(stem) if stem != "-" => stem.to_string_lossy().into_owned(),
         _ => "stdin".to_owned(),
     };
     let title = format!("{name}: {} over {}", answer.fit.y, answer.fit.x);
-    let figure = report::fit_picture::of_answer(answer, seed);
+    let figure = report::fit_picture::of_answer(answer, seed, is_in_seconds);
     let picture = figure.as_ref().and_then(|figure| figure.to_svg(true));
 
     if let Some(path) = &args.page.html {

@@ -48,6 +48,19 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
         return format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak));
     }
     if study.superlinear().is_empty()
+        && curve.law() == Some("saturation")
+        && study.levels_off()
+        && let Some(fitted) = study.follows()
+        && let Some(limit) = fitted.fit.limit()
+    {
+        // On a plateau, noise decides which size is fastest.
+        let level = match study.sample.kind {
+            MeasurementKind::Throughput => number::plain(limit),
+            _ => number::speedup(limit / study.one, 1),
+        };
+        return format!("The measurements {verdict} near {level} {}", words.start_of_plateau(study, &fitted.fit));
+    }
+    if study.superlinear().is_empty()
         && matches!(curve.law(), Some("amdahl" | "gustafson"))
         && let Some(share) = study.follows().and_then(serial_share)
     {
@@ -81,7 +94,7 @@ fn title_of_several(curves: &[CurveView<'_>], y: &str) -> Option<String> {
 }
 
 /// Describes the data and the fitted laws of the drawn curves. `x` names the sizes, and `y` the measurements.
-pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
+pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str, time_unit: Option<&str>) -> Caption {
     let count: usize = curves.iter().map(|curve| curve.study.sample.runs()).sum();
     let measurements = plural(number::count(count as u64), "measurement");
     let means =
@@ -97,7 +110,7 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
     }
 
     if let [curve] = curves {
-        caption.add(CaptionPriority::Detail, baseline(curve.study, y));
+        caption.add(CaptionPriority::Detail, baseline(curve.study, time_unit));
         caption.add(CaptionPriority::Main, parameters(curve));
         caption.add(CaptionPriority::Required, curve.warnings(x).iter().map(|warning| format!("Warning: {warning}.")));
         caption.add(CaptionPriority::Required, doubt_about_law(curve).as_deref().map(sentence));
@@ -107,7 +120,7 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str) -> Caption {
         return caption;
     }
 
-    if curves.iter().any(|curve| baseline(curve.study, y).is_some()) {
+    if curves.iter().any(|curve| baseline(curve.study, time_unit).is_some()) {
         let is_measured = curves.iter().all(|curve| curve.study.sample.one().is_some());
         let origin = if is_measured { "" } else { ", measured or estimated" };
         caption.add(
@@ -177,13 +190,13 @@ fn short_parameters(curve: &CurveView<'_>) -> Option<String> {
 }
 
 /// Says what the speedups are relative to, if they were computed from times.
-fn baseline(study: &Study, y: &str) -> Option<String> {
+fn baseline(study: &Study, time_unit: Option<&str>) -> Option<String> {
     let kind = study.sample.kind;
     if !matches!(kind, MeasurementKind::Time | MeasurementKind::Response) {
         return None;
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
-    let unit = split_time_unit(y).map(|(_, unit)| format!("\u{a0}{unit}")).unwrap_or_default();
+    let unit = time_unit.map(|unit| format!("\u{a0}{unit}")).unwrap_or_default();
     Some(format!(
         "Speedups are relative to size 1, where the {origin} time is {}{unit}.",
         number::plain(kind.convert(1.0, study.one))

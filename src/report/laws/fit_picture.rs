@@ -25,18 +25,19 @@ const SAMPLED_CURVES: usize = 6;
 /// Returns an SVG of the curves, or of a sample of them. Returns `None` if there is no curve or a drawn one is empty.
 pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
     let curves = report.curves.iter().map(|(label, study)| CurveView { label, study, context: None });
-    Figure { title: title.to_owned(), ..figure(report, curves.collect())? }.to_svg(true)
+    Figure { title: title.to_owned(), ..figure(report, curves.collect(), false)? }.to_svg(true)
 }
 
 /// Builds a figure of the curves, under the names that their table gives them. Its title states the verdict.
-pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64) -> Option<Figure> {
-    let mut figure = figure(answer.fit, answer.curves())?;
+/// `is_in_seconds` says that the times were read as seconds, whichever unit the name of their column has.
+pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64, is_in_seconds: bool) -> Option<Figure> {
+    let mut figure = figure(answer.fit, answer.curves(), is_in_seconds)?;
     figure.caption.add(CaptionPriority::Required, [caption::source(seed)]);
     Some(figure)
 }
 
 /// Draws the measurements and laws of the curves. Of more than `MAX_DRAWN` curves, it draws a sample.
-fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figure> {
+fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds: bool) -> Option<Figure> {
     let kind = all_curves.first()?.study.sample.kind;
     if all_curves.iter().any(|curve| curve.study.sample.points.is_empty()) {
         return None;
@@ -44,6 +45,8 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     let title = fit_caption::title(&all_curves, &report.x, &report.y);
     let curves = choose_curves(&mut all_curves);
 
+    let time_unit =
+        if is_in_seconds { Some("s") } else { fit_caption::split_time_unit(&report.y).map(|(_, unit)| unit) };
     let y_title = axis(kind, &report.y).replace('_', " ");
     let y = if kind == MeasurementKind::Throughput {
         ChartAxis::new(y_title, number::plain)
@@ -60,11 +63,11 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>) -> Option<Figu
     // Each speedup is over its own baseline, so only the times show which curve is faster.
     if curves.len() > 1 && kind == MeasurementKind::Time {
         "Speedup and fitted law".clone_into(&mut panels[0].title);
-        panels.push(measured_times(report, &curves));
+        panels.push(measured_times(report, &curves, time_unit));
         spread_short_times(&mut panels[1..]);
     }
 
-    let mut caption = fit_caption::describe(&curves, &report.x, &report.y);
+    let mut caption = fit_caption::describe(&curves, &report.x, &report.y, time_unit);
     caption.add(CaptionPriority::Required, caption::intervals(&panels));
     if curves.len() < report.curves.len() {
         let sample = format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len());
@@ -109,9 +112,9 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
 
         let is_worse = curve.law().and(study.follows()).is_some_and(|followed| followed.fit.rss < fit.rss);
         let label = match law {
-            _ if is_worse => format!("{} fits worse", law_name(law)),
+            _ if is_worse => format!("{} fits worse", line_name(law)),
             "usl" => "Gunther's fit".to_owned(),
-            _ => format!("{}, fitted", law_name(law)),
+            _ => format!("{}, fitted", line_name(law)),
         };
         let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
         if is_followed {
@@ -132,13 +135,18 @@ fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
     let study = curve.study;
     let line = match curve.law().zip(study.follows()) {
         Some((law, fitted)) => {
-            let label = labelled(curve.name(), law_name(law));
+            let label = labelled(curve.name(), line_name(law));
             let line = FigureLine::new(label, stroke_of(law), fitted_points(study, &fitted.fit));
             FigureLine { ribbon: ribbon(study, &fitted.fit), ..line }
         }
         None => FigureLine::new(labelled(curve.name(), curve.class().name), Stroke::Line, measured_points(study)),
     };
     [line.styled(style), FigureLine::series("", style, Stroke::Dots, measured_marks(study, scale(study)))]
+}
+
+/// Names the line of a law as the screen names its row.
+fn line_name(law: &str) -> &str {
+    if law == "saturation" { "ceiling" } else { law_name(law) }
 }
 
 /// The laws that are bounds have dashes, as in the figure of a sweep.
@@ -150,7 +158,7 @@ fn size_axis(report: &FitReport) -> ChartAxis {
     ChartAxis::chosen(report.x.replace('_', " "), AxisUnit::Number)
 }
 
-fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel {
+fn measured_times(report: &FitReport, curves: &[&CurveView<'_>], time_unit: Option<&str>) -> FigurePanel {
     let lines = curves.iter().enumerate().map(|(style, curve)| {
         let times = measured_marks(curve.study, 1.0).into_iter().map(|rate| ChartMark {
             interval: rate.interval.map(|(low, high)| (high.recip(), low.recip())),
@@ -158,8 +166,8 @@ fn measured_times(report: &FitReport, curves: &[&CurveView<'_>]) -> FigurePanel 
         });
         FigureLine::series(curve.name(), style, Stroke::Solid, times.collect())
     });
-    let y_title = match fit_caption::split_time_unit(&report.y) {
-        Some((quantity, unit)) => format!("{quantity} ({unit})"),
+    let y_title = match fit_caption::split_time_unit(&report.y).zip(time_unit) {
+        Some(((quantity, _), unit)) => format!("{quantity} ({unit})"),
         None => report.y.replace('_', " "),
     };
     FigurePanel {

@@ -106,12 +106,17 @@ impl VerdictWords<'_> {
             return format!("the speedup may level off at {ceiling}, but the measurements show no plateau yet");
         }
 
-        let start = match undetermined_knee(study, fit) {
+        let start = self.start_of_plateau(study, fit);
+        format!("{subject} reach a ceiling: the speedup levels off {start}")
+    }
+
+    /// Says where a fitted ceiling begins, as in "from about 8 workers".
+    pub(super) fn start_of_plateau(&self, study: &Study, fit: &Fit) -> String {
+        match undetermined_knee(study, fit) {
             Some(size) => format!("by {}", self.size_in_words(size as u64)),
             // The speedup at size 1 is always 1, so the smallest size at which it can level off is 2.
             None => format!("from about {}", self.size_in_words(estimate_of(fit, "knee").round().max(2.0) as u64)),
-        };
-        format!("{subject} reach a ceiling: the speedup levels off {start}")
+        }
     }
 
     fn shape_without_law(&self, study: &Study) -> String {

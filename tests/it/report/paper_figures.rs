@@ -316,3 +316,30 @@ fn caption_keeps_half_a_percent_of_serial_work() {
     let figure = saved("", &["sweep --tasks 16 --serial 12.5% --latency 10s -n 1,4"]).figure;
     assert!(figure.contains("12.5 % of the work serial"), "{figure}");
 }
+
+#[test]
+fn unit_in_the_cells_overrides_that_of_the_column() {
+    let one = "impl,workers,time_ms\na,1,400ms\na,2,220ms\na,4,130ms\na,8,85ms\n";
+    assert!(fitted(one).contains("the measured time is 0.4 s."));
+    assert!(fitted(&format!("{one}b,1,50ms\nb,2,30ms\nb,4,20ms\nb,8,15ms\n")).contains(">time (s, log scale)<"));
+}
+
+#[test]
+fn title_of_a_plateau_gives_its_level_and_start() {
+    let figure = fitted("workers,rps\n1,100\n2,200\n4,400\n6,600\n8,800\n12,800\n16,795\n24,800\n32,805\n");
+    assert_eq!(title(&figure), "The measurements level off near 800 from about 8 workers");
+    assert!(figure.contains("ceiling, fitted"), "{figure}");
+}
+
+#[test]
+fn tall_panel_does_not_flatten_the_bands_of_another() {
+    let job = "--tasks 60 --serial 0,10%,30% --latency lognormal(mean=40s,cv=0.6)";
+    let figure = saved("", &[&format!("sweep {job} -a self_claim,preassigned -n 1,2,4,8,16")]).figure;
+    assert!(figure.contains("The panels have different scales.") && figure.contains("ink dashed"), "{figure}");
+}
+
+#[test]
+fn caption_says_at_which_rings_retries_run_out() {
+    let figure = saved("", &["sweep --tasks 96 --latency 30s --rate-limit none,10,30 -n 1,2,4,8,16,32"]).figure;
+    assert!(figure.contains("At the rings for requests per minute 10 and requests per minute 30,"), "{figure}");
+}

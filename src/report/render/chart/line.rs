@@ -160,7 +160,7 @@ impl FigureLine {
             Stroke::Limit => svg.path("ink capped", &path),
             Stroke::Thin | Stroke::Guess => svg.path("whisker", &path),
             Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
-            Stroke::Dashed => svg.path("guide dashed", &path),
+            Stroke::Dashed => svg.path("ink dashed", &path),
             Stroke::Dots | Stroke::Diamonds => {}
         }
 
@@ -223,13 +223,15 @@ impl FigureLine {
 
     fn draw_symbols(&self, svg: &mut Svg, plot: &PlotArea, style: usize) {
         let outline = style::symbol(style);
+        // The white edge of a symbol with arms would cut the symbols below it into pieces.
+        let edge = if style::has_arms(style) && self.stroke != Stroke::Guess { " stroke-opacity=\"0\"" } else { "" };
         for mark in self.spaced_marks(plot) {
             let (x, y) = plot.at(mark.point());
             let class = mark.class();
             let tooltip =
                 if mark.title.is_empty() { String::new() } else { format!("<title>{}</title>", escaped(&mark.title)) };
             svg.push(&format!(
-                "<path class=\"{class}\" transform=\"translate({x:.1} {y:.1})\" d=\"{outline}\">{tooltip}</path>"
+                "<path class=\"{class}\" transform=\"translate({x:.1} {y:.1})\" d=\"{outline}\"{edge}>{tooltip}</path>"
             ));
         }
     }

@@ -10,6 +10,8 @@ use crate::report::render::number;
 const MAX_LAW_STRETCH: f64 = 2.0;
 /// Curves share a line if they are nowhere further apart than this share of the axis.
 const SAME_LINE_SHARE: f64 = 0.01;
+/// Curves whose values differ by more than this share keep their own lines, however tall the axis is.
+const SAME_VALUE_SHARE: f64 = 0.03;
 /// If times differ by more than this factor, a linear axis squeezes the large teams together.
 const MAX_LINEAR_TIME_RATIO: f64 = 4.0;
 /// A shared line names at most this many curves.
@@ -40,10 +42,15 @@ pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
 pub(crate) fn can_share_y_axis(panels: &[FigurePanel]) -> bool {
     /// Each panel must fill at least this share of the axis.
     const MIN_FILLED_SHARE: f64 = 0.125;
+    /// Several bands need more height than a curve.
+    const MIN_SHARE_FOR_BANDS: f64 = 0.5;
 
     let ranges: Vec<AxisRange> = panels.iter().map(FigurePanel::range_for_curves).collect();
     let highest = ranges.iter().map(|range| range.high).fold(0.0, f64::max);
-    ranges.iter().all(|range| range.is_log || range.high >= MIN_FILLED_SHARE * highest)
+    panels.iter().zip(&ranges).all(|(panel, range)| {
+        let share = if panel.bands.len() > 1 { MIN_SHARE_FOR_BANDS } else { MIN_FILLED_SHARE };
+        range.is_log || range.high >= share * highest
+    })
 }
 
 /// Makes both axes logarithmic if the times of the panels differ so much that the short ones would lie on the x axis.
@@ -135,7 +142,9 @@ impl FigureLine {
     /// Returns true for two solid lines whose marks are at the same sizes, and about equally high.
     fn coincides_with(&self, other: &FigureLine, range: AxisRange) -> bool {
         let is_close = |(a, b): (&ChartMark, &ChartMark)| {
-            a.x.total_cmp(&b.x).is_eq() && (range.share(a.y) - range.share(b.y)).abs() <= SAME_LINE_SHARE
+            a.x.total_cmp(&b.x).is_eq()
+                && (a.y - b.y).abs() <= SAME_VALUE_SHARE * a.y.abs().max(b.y.abs())
+                && (range.share(a.y) - range.share(b.y)).abs() <= SAME_LINE_SHARE
         };
         let are_solid = self.stroke == Stroke::Solid && other.stroke == Stroke::Solid;
         are_solid && self.marks.len() == other.marks.len() && self.marks.iter().zip(&other.marks).all(is_close)

@@ -173,6 +173,11 @@ pub(crate) fn symbol(style: usize) -> &'static str {
     SYMBOLS[style % STYLES]
 }
 
+/// Returns true if a style's symbol is the plus, the cross, the star, the hourglass or the bow tie.
+pub(super) fn has_arms(style: usize) -> bool {
+    matches!(style % STYLES, 5 | 8..)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -102,7 +102,7 @@ pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -
     let advice = match summary.plain_rule_tolerance() {
         _ if summary.is_pool => "the advised number of workers".to_owned(),
         _ if summary.is_workflow => "the advised concurrency".to_owned(),
-        Some(tolerance) => format!("the cheapest team within {} of the fastest tried", number::percent(tolerance)),
+        Some(tolerance) => format!("the cheapest team within {} of the best time seen", number::percent(tolerance)),
         None => "the advised team".to_owned(),
     };
     match most_rings {

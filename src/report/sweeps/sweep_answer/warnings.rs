@@ -53,8 +53,20 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
     if ringed.iter().any(|advice| !advice.is_settled) {
         figure.caption.warn("More runs could change the advice.".to_owned());
     }
-    if ringed.iter().any(|advice| view.sweep.rows[advice.row].abandoned_calls().is_some()) {
-        let place = if ringed.len() == 1 { "the ring" } else { "some rings" };
+    let failing: Vec<usize> = ringed
+        .iter()
+        .map(|advice| advice.row)
+        .filter(|&row| view.sweep.rows[row].abandoned_calls().is_some())
+        .collect();
+    if !failing.is_empty() {
+        let condition = |row: usize| view.label(row, &view.advice.conditions[..]);
+        let place = match failing[..] {
+            _ if ringed.len() == 1 => "the ring".to_owned(),
+            _ if failing.len() == ringed.len() => "every ring".to_owned(),
+            [row] => format!("the ring for {}", condition(row)),
+            [first, second] => format!("the rings for {} and {}", condition(first), condition(second)),
+            _ => format!("{} of the rings", failing.len()),
+        };
         figure.caption.warn(format!("At {place}, calls run out of retries and are assumed to be sent again."));
     }
 }
