@@ -273,7 +273,7 @@ test('"Try" runs its experiment in the page, or says that it needs a terminal', 
 
   await follow();
   assert.match(await text(page, 'command'), /^brooks sweep lessons\/peak --set team.profile.conflict_probability=0 /);
-  assert.match(await text(page, 'exercise'), /does the limit alone make a peak/);
+  assert.match(await text(page, 'exercise'), /does the limit alone\s+make a peak/);
   assert(await page.locator('#chart svg').first().isVisible());
 
   await visit(page, '#lesson=replicated-log&guess=c');
