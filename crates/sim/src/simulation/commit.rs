@@ -149,7 +149,7 @@ fn write_artifacts(
 ) -> Option<Conflict> {
     let conflict = mechanisms.conflict(cx, id, index);
     if planned.intent.writes && conflict != Some(Conflict::Stale) {
-        for &artifact in &cx.graph()[planned.task].writes {
+        for &artifact in cx.model.tasks().writes(planned.task) {
             cx.emit_write(id, artifact);
         }
     }

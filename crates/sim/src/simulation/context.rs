@@ -239,7 +239,7 @@ impl<'a> Context<'a> {
     /// one purpose.
     #[inline]
     pub(crate) fn task_draws(&self, purpose: Purpose, task: TaskId, salt: u64, ordinal: u32) -> Stream {
-        self.world.keys.stream_nth(purpose, self.graph()[task].key ^ salt, u64::from(ordinal))
+        self.world.keys.stream_nth(purpose, self.model.tasks().key(task) ^ salt, u64::from(ordinal))
     }
 
     /// Returns the draws that decide the next commit on a task.

@@ -24,6 +24,7 @@ mod lifecycle;
 mod mechanisms;
 mod model;
 mod pacing;
+mod packed_tasks;
 mod progress;
 mod run;
 pub mod scenario;

@@ -9,6 +9,7 @@ use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
 use crate::simulation::attempt::{Attempt, WorkedBy};
 use crate::simulation::compiled_profile::{AttemptFaults, CompiledProfile};
+use crate::simulation::packed_tasks::PackedTasks;
 use crate::spec::{DependencyCheck, Limits, Pacing, Rules, Spec};
 use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Prices, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
@@ -18,6 +19,7 @@ use crate::workload::{TaskGraph, TaskId};
 pub(crate) struct Model<'s> {
     scenario: Spec<'s>,
     graph: Arc<TaskGraph>,
+    tasks: PackedTasks,
     /// The rules of the protocol, adapted to the size of the team.
     protocol: ProtocolSpec,
     /// True if reading messages costs agents tokens.
@@ -88,6 +90,7 @@ impl<'s> Model<'s> {
 
         Model {
             graph: Arc::clone(scenario.graph),
+            tasks: PackedTasks::new(scenario.graph),
             charges_for_mail: agents_read_messages(&protocol),
             has_budget: is_tighter_than_default(scenario.limits, scenario.graph.len()),
             limits_spending: scenario.limits.tokens < u64::MAX || scenario.limits.cost < f64::INFINITY,
@@ -117,6 +120,11 @@ impl<'s> Model<'s> {
     /// The work of this replication. Its sizes may differ from those of the scenario's graph.
     pub(crate) fn graph(&self) -> &Arc<TaskGraph> {
         &self.graph
+    }
+
+    #[inline(always)]
+    pub(crate) fn tasks(&self) -> &PackedTasks {
+        &self.tasks
     }
 
     /// Lists the tasks that write each artifact, ascending.

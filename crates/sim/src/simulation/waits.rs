@@ -50,7 +50,7 @@ pub(super) fn note(cx: &mut Context<'_>, mechanisms: &Mechanisms, agent: AgentId
 }
 
 /// Determines why each idle agent waits, unless nothing has changed since the update that saw `last_phase`.
-#[inline]
+#[inline(always)]
 pub(super) fn update(cx: &mut Context<'_>, mechanisms: &Mechanisms, last_phase: &mut Option<Phase>) {
     let is_everyone_busy = cx.world.totals.running as usize == cx.model.agents();
     if is_everyone_busy {

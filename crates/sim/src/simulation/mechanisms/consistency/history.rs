@@ -148,7 +148,7 @@ impl History {
         self.accepted.push((task, author));
         self.previous_by_author.push(self.last_by_author[author]);
         self.last_by_author[author] = self.accepted.len();
-        for &artifact in &cx.graph()[task].writes {
+        for &artifact in cx.model.tasks().writes(task) {
             self.last_write[artifact] = self.accepted.len();
         }
     }
@@ -198,7 +198,7 @@ impl History {
             && cx.world.tasks[task].person.is_none()
         {
             self.draw_semantic_conflict(cx, id, task, *replica_base, has_read, p_no_conflict)
-        } else if let Some(rivals) = self.count_rivals(cx.graph(), branch, (task, attempt.agent)) {
+        } else if let Some(rivals) = self.count_rivals(cx.model, branch, (task, attempt.agent)) {
             let table = &self.tables[cx.model.profile_index(attempt.agent)];
             rivals > 0 && table.any_fails(rivals, cx.commit_draws(task).nth(draw::SEMANTIC_CONFLICT))
         } else {
@@ -209,11 +209,11 @@ impl History {
     /// Counts the related tasks that `rivals` would list, without visiting the work of other agents. Returns `None` if
     /// each task must be examined: `task` declares artifacts or was itself accepted meanwhile, or people take part.
     #[inline(always)]
-    fn count_rivals(&self, graph: &TaskGraph, branch: &Branch, (task, agent): AuthoredTask) -> Option<usize> {
+    fn count_rivals(&self, model: &Model<'_>, branch: &Branch, (task, agent): AuthoredTask) -> Option<usize> {
         if self.footprints[task] != UNDECLARED || self.has_people {
             return None;
         }
-        let own_artifact = graph[task].writes[0];
+        let own_artifact = model.tasks().writes(task)[0];
         if self.last_write[own_artifact] > branch.base {
             return None;
         }
