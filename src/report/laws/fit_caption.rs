@@ -43,9 +43,12 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
         Some(law) => format!("follow {}", law_name(law)),
         None => "do not single out a law".to_owned(),
     };
+    // The laws describe the throughput. Response times rise where it levels off.
+    let is_response = study.sample.kind == MeasurementKind::Response;
+    let subject = if is_response { "The throughputs" } else { "The measurements" };
     let words = VerdictWords { x };
     if let Some(peak) = measured_peak(curve) {
-        return format!("The measurements {verdict}, with a peak at {}", words.size_in_words(peak));
+        return format!("{subject} {verdict}, with a peak at {}", words.size_in_words(peak));
     }
     if study.superlinear().is_empty()
         && curve.law() == Some("saturation")
@@ -58,16 +61,21 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
             MeasurementKind::Throughput => number::plain(limit),
             _ => number::speedup(limit / study.one, 1),
         };
-        return format!("The measurements {verdict} near {level} {}", words.start_of_plateau(study, &fitted.fit));
+        let start = words.start_of_plateau(study, &fitted.fit);
+        if is_response {
+            return format!("Throughput levels off near {level} {start}, and response times rise");
+        }
+        return format!("{subject} {verdict} near {level} {start}");
     }
     if study.superlinear().is_empty()
         && matches!(curve.law(), Some("amdahl" | "gustafson"))
         && let Some(share) = study.follows().and_then(serial_share)
     {
-        return format!("The measurements {verdict}, with a fitted serial share of {}", number::percent_of(share));
+        return format!("{subject} {verdict}, with a fitted serial share of {}", number::percent_of(share));
     }
     let fastest = words.size_in_words(study.fastest_point().n as u64);
-    format!("The measurements {verdict}; the fastest size measured is {fastest}")
+    let best = if is_response { "the highest measured is at" } else { "the fastest size measured is" };
+    format!("{subject} {verdict}; {best} {fastest}")
 }
 
 /// Names the curves that gain least and most. A high speedup does not mean a short time, so it also names the fastest.
@@ -85,7 +93,8 @@ fn title_of_several(curves: &[CurveView<'_>], y: &str) -> Option<String> {
     let lowest = curves.iter().min_by(|a, b| a.gain().total_cmp(&b.gain()))?;
     let highest = curves.iter().max_by(|a, b| a.gain().total_cmp(&b.gain()))?;
     let [low, high] = [lowest, highest].map(|curve| format!("{} ({})", number::speedup(curve.gain(), 1), curve.name()));
-    let range = format!("The best speedup ranges from {low} to {high}");
+    let gain = if highest.study.sample.kind == MeasurementKind::Response { "gain in throughput" } else { "speedup" };
+    let range = format!("The best {gain} ranges from {low} to {high}");
     if highest.study.sample.kind != MeasurementKind::Time {
         return Some(range);
     }
@@ -123,10 +132,12 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str, time_unit: O
     if curves.iter().any(|curve| baseline(curve.study, time_unit).is_some()) {
         let is_measured = curves.iter().all(|curve| curve.study.sample.one().is_some());
         let origin = if is_measured { "" } else { ", measured or estimated" };
-        caption.add(
-            CaptionPriority::Main,
-            [format!("Each speedup is relative to the same curve's time at size 1{origin}.")],
-        );
+        let relation = if curves[0].study.sample.kind == MeasurementKind::Response {
+            "Each throughput is relative to that of the same curve"
+        } else {
+            "Each speedup is relative to the same curve's time"
+        };
+        caption.add(CaptionPriority::Main, [format!("{relation} at size 1{origin}.")]);
     }
     let fits: Vec<String> = curves.iter().copied().filter_map(short_parameters).collect();
     if !fits.is_empty() {
@@ -197,8 +208,9 @@ fn baseline(study: &Study, time_unit: Option<&str>) -> Option<String> {
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
     let unit = time_unit.map(|unit| format!("\u{a0}{unit}")).unwrap_or_default();
+    let values = if kind == MeasurementKind::Response { "Throughputs" } else { "Speedups" };
     Some(format!(
-        "Speedups are relative to size 1, where the {origin} time is {}{unit}.",
+        "{values} are relative to size 1, where the {origin} time is {}{unit}.",
         number::plain(kind.convert(1.0, study.one))
     ))
 }

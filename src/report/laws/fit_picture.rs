@@ -11,6 +11,7 @@ use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
 use crate::report::render::chart::caption::CaptionPriority;
 use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
 use crate::report::render::chart::scaling::{fit_to_curves, spread_short_times};
+use crate::report::render::chart::style::GREY;
 use crate::report::render::number;
 use crate::report::sweeps::figure::caption;
 use crate::scaling::{Fit, MeasurementKind, Study, confidence, verdict};
@@ -50,11 +51,13 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
     let y_title = axis(kind, &report.y).replace('_', " ");
     let y = if kind == MeasurementKind::Throughput {
         ChartAxis::new(y_title, number::plain)
+    } else if kind == MeasurementKind::Response {
+        ChartAxis::speedup("relative throughput".to_owned())
     } else {
         ChartAxis::speedup(if report.x == "agents" { "speedup over one agent".to_owned() } else { y_title })
     };
     let lines = match curves[..] {
-        [curve] => only_curve(curve),
+        [curve] => only_curve(curve).into_iter().chain(predictions(curve, &report.predict)).collect(),
         // The index of a curve selects its colour and its symbol.
         _ => curves.iter().enumerate().flat_map(|(style, curve)| one_of_several(curve, style)).collect(),
     };
@@ -65,6 +68,10 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
         "Speedup and fitted law".clone_into(&mut panels[0].title);
         panels.push(measured_times(report, &curves, time_unit));
         spread_short_times(&mut panels[1..]);
+    } else if kind == MeasurementKind::Response {
+        panels[0].title = format!("Throughput ({} / response time)", report.x.replace('_', " "));
+        let times = measured_times(report, &curves, time_unit);
+        panels.push(FigurePanel { title: "Measured response times".to_owned(), ..times });
     }
 
     let mut caption = fit_caption::describe(&curves, &report.x, &report.y, time_unit);
@@ -91,9 +98,7 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
 fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
     let study = curve.study;
     let marks = measured_marks(study, scale(study));
-    let last = marks[marks.len() - 1].y;
-    let is_throughput = study.sample.kind == MeasurementKind::Throughput;
-    let value = if is_throughput { number::plain(last) } else { number::speedup(last, 1) };
+    let value = drawn_value(study, marks[marks.len() - 1].y);
     let stroke = if curve.law().is_some() { Stroke::Dots } else { Stroke::Solid };
     let mut lines = vec![FigureLine::series(format!("measured {value}"), 0, stroke, marks)];
 
@@ -119,6 +124,8 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
         let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
         if is_followed {
             line.ribbon = ribbon(study, fit);
+        } else if is_worse {
+            line = line.coloured(GREY);
         }
         if is_followed && let Some(peak) = measured_peak(curve) {
             let top = ChartMark::at((peak as f64, fit.throughput(peak as f64) * scale(study)));
@@ -128,6 +135,34 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
         lines.push(line);
     }
     lines
+}
+
+/// Returns the predictions of the law that a curve follows, and the line that continues the law up to them.
+fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Vec<FigureLine> {
+    let study = curve.study;
+    let Some(fitted) = study.follows().filter(|_| curve.is_predictable(false)) else { return Vec::new() };
+    let factor = scale(study);
+    let point = |size: f64| (size, factor * fitted.fit.throughput(size));
+    let mark = |&size: &f64| ChartMark {
+        interval: study.throughput_range(size).map(|[low, high]| (factor * low.max(0.0), factor * high)),
+        ..ChartMark::at(point(size))
+    };
+    let mut marks: Vec<ChartMark> = sizes.iter().map(mark).collect();
+    marks.order_by(|a, b| a.x.total_cmp(&b.x));
+    let Some((last, measured)) = marks.last().zip(study.sample.points.last()) else { return Vec::new() };
+
+    let mut lines = Vec::new();
+    if last.x > measured.n {
+        let points = sizes_between(measured.n, last.x).map(point).collect();
+        lines.push(FigureLine::new("", Stroke::Fitted, points).coloured(GREY));
+    }
+    let label = format!("predicted {}", drawn_value(study, last.y));
+    lines.push(FigureLine { marks, ..FigureLine::new(label, Stroke::Diamonds, Vec::new()) });
+    lines
+}
+
+fn drawn_value(study: &Study, value: f64) -> String {
+    if study.sample.kind == MeasurementKind::Throughput { number::plain(value) } else { number::speedup(value, 1) }
 }
 
 /// Returns the law that a curve follows or else a line through its measurements, and then the measurements.
@@ -160,11 +195,13 @@ fn size_axis(report: &FitReport) -> ChartAxis {
 
 fn measured_times(report: &FitReport, curves: &[&CurveView<'_>], time_unit: Option<&str>) -> FigurePanel {
     let lines = curves.iter().enumerate().map(|(style, curve)| {
+        let kind = curve.study.sample.kind;
         let times = measured_marks(curve.study, 1.0).into_iter().map(|rate| ChartMark {
-            interval: rate.interval.map(|(low, high)| (high.recip(), low.recip())),
-            ..ChartMark::at((rate.x, rate.y.recip()))
+            interval: rate.interval.map(|(low, high)| (kind.convert(rate.x, high), kind.convert(rate.x, low))),
+            ..ChartMark::at((rate.x, kind.convert(rate.x, rate.y)))
         });
-        FigureLine::series(curve.name(), style, Stroke::Solid, times.collect())
+        let label = if curves.len() == 1 { "measured" } else { curve.name() };
+        FigureLine::series(label, style, Stroke::Solid, times.collect())
     });
     let y_title = match fit_caption::split_time_unit(&report.y).zip(time_unit) {
         Some(((quantity, _), unit)) => format!("{quantity} ({unit})"),
@@ -202,11 +239,15 @@ fn ribbon(study: &Study, fit: &Fit) -> Vec<(f64, f64, f64)> {
     sections.collect()
 }
 
-/// Evaluates a law within the measured sizes, at even steps on a logarithmic scale.
+/// Evaluates a law within the measured sizes.
 fn fitted_points(study: &Study, fit: &Fit) -> Vec<Point> {
     let [first, .., last] = &study.sample.points[..] else { return Vec::new() };
-    let sizes = (0..SEGMENTS).map(|step| first.n * exp(ln(last.n / first.n) * f64::from(step) / f64::from(SEGMENTS)));
-    sizes.chain([last.n]).map(|n| (n, fit.throughput(n) * scale(study))).collect()
+    sizes_between(first.n, last.n).map(|n| (n, fit.throughput(n) * scale(study))).collect()
+}
+
+/// Returns sizes at even steps on a logarithmic scale, including both ends.
+fn sizes_between(first: f64, last: f64) -> impl Iterator<Item = f64> {
+    (0..SEGMENTS).map(move |step| first * exp(ln(last / first) * f64::from(step) / f64::from(SEGMENTS))).chain([last])
 }
 
 /// Returns the factor that converts a curve's throughputs to the drawn unit: throughputs stay, times become speedups.

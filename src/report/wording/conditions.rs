@@ -130,6 +130,10 @@ pub(in crate::report) fn chart_label(settings: &[String]) -> String {
     let labels = settings.iter().map(|setting| match setting.split_once(' ') {
         Some((axis, "none")) if rate_limit_unit(axis).is_some() => "no limit".to_owned(),
         Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit} a minute", one_line(text)),
+        // "2m tasks" could be two million.
+        Some(("latency.task" | "latency", time)) if let Some(minutes) = time.strip_suffix('m') => {
+            format!("{}min tasks", one_line(minutes))
+        }
         Some(("tasks", count)) => plural(one_line(count), "task"),
         Some(("model" | "prices.model", model)) => one_line(model).into_owned(),
         _ => setting_in_words(setting, '\u{a0}'),

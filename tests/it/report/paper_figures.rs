@@ -85,7 +85,7 @@ fn caption_names_the_defaults_that_rank_architectures() {
 fn figure_and_explorer_draw_the_critical_path() {
     let Saved { figure, page } = saved(CHAINS, &["sweep input.yaml -n 1,2,4,6"]);
 
-    assert_eq!(title(&figure), "6 agents are 2.0x as fast as one; the critical path allows no more than 2.0x");
+    assert_eq!(title(&figure), "2 to 6 agents are 2.0x as fast as one; the critical path allows no more than 2.0x");
     assert!(figure.contains("viewBox=\"0 0 800 "));
     assert_eq!(panels(&figure).len(), 1);
     assert!(figure.contains(">critical path allows 2.0x<") && figure.contains(">dependencies between tasks<"));
@@ -243,6 +243,8 @@ fn optimal_figure_states_the_advice_and_plots_no_unstated_tokens() {
 fn title_gives_the_speedups_of_both_jobs() {
     let figure = saved("", &["sweep --tasks 4 --latency 10s --axis scaling=fixed,scaled -n 1,4,8"]).figure;
     assert_eq!(title(&figure), "8 agents are 4.0x as fast as one on a fixed job, and 8.0x on a growing one");
+    assert!(panels(&figure).iter().all(|panel| panel.contains(">8x<")), "{figure}");
+    assert!(figure.contains(">use 4<") && figure.contains("(largest"), "{figure}");
 }
 
 #[test]
@@ -341,5 +343,32 @@ fn tall_panel_does_not_flatten_the_bands_of_another() {
 #[test]
 fn caption_says_at_which_rings_retries_run_out() {
     let figure = saved("", &["sweep --tasks 96 --latency 30s --rate-limit none,10,30 -n 1,2,4,8,16,32"]).figure;
-    assert!(figure.contains("At the rings for requests per minute 10 and requests per minute 30,"), "{figure}");
+    assert!(figure.contains("At the rings for 10 requests a minute and 30 requests a minute,"), "{figure}");
+}
+
+#[test]
+fn fit_of_latencies_draws_them_beside_the_throughput() {
+    let figure = fitted("concurrency,latency_ms\n1,48.5\n2,49.9\n4,48.8\n8,51.6\n16,94.4\n32,193\n64,389\n");
+    assert!(title(&figure).starts_with("Throughput levels off near 8.1x"), "{figure}");
+    let panels = panels(&figure);
+    assert!(panels[0].contains(">relative throughput<") && panels[0].contains("whisker dashed"), "{figure}");
+    assert!(panels[1].contains(">latency (ms)<") && panels[1].contains(">300<"), "{figure}");
+}
+
+#[test]
+fn fit_draws_its_prediction() {
+    let folder = TempDir::new().expect("a folder");
+    let table = "cores,seconds\n1,100\n2,55\n4,32.5\n8,21.25\n16,15.625\n";
+    brooks("fit - --resamples 20 --predict 64 --svg fit.svg").stdin(table.as_bytes()).within(&folder).run().exits(0);
+    let figure = std::fs::read_to_string(folder.path().join("fit.svg")).expect("a figure");
+    assert!(figure.contains("predicted 8.8x"), "{figure}");
+}
+
+#[test]
+fn minutes_and_means_are_named() {
+    let figure = saved("", &["sweep --tasks 8 --latency 10s,2m -n 1,4"]).figure;
+    assert!(title(&figure).contains("20.0 s to 4.0 min") && figure.contains("2min tasks"), "{figure}");
+
+    let figure = saved("", &["sweep --tasks 8 --latency exponential(mean=10s) -n 1,4"]).figure;
+    assert!(figure.contains("10s a task on average"), "{figure}");
 }

@@ -14,14 +14,15 @@ const LABEL_GAP: f64 = 6.0;
 /// With more marks than this, the picture is a cloud of points, and only rings and peaks get their labels.
 const MAX_LABELLED_MARKS: usize = 200;
 
-/// Draws the rings. Those that would overlap at one size become one long ring.
+/// Draws the rings. Symbols that overlap at one size share one long ring.
 pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel) {
     let ringed = panel.marks().filter(|mark| mark.is_ringed);
     let mut centres: Vec<(f64, f64)> = ringed.map(|mark| plot.at(mark.point())).collect();
     centres.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
 
     let width = 2.0 * RING_RADIUS;
-    for ring in centres.chunk_by(|upper, lower| upper.0.total_cmp(&lower.0).is_eq() && lower.1 - upper.1 < width) {
+    for ring in centres.chunk_by(|upper, lower| upper.0.total_cmp(&lower.0).is_eq() && lower.1 - upper.1 < RING_RADIUS)
+    {
         let (x, y) = ring[0];
         if let [_, .., (_, lowest)] = ring {
             let [left, top] = [x, y].map(|centre| centre - RING_RADIUS);

@@ -120,7 +120,8 @@ pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
 }
 
 /// Orders the lines for drawing. Laws lie on top of the curves, so that they stay visible on a curve that reaches them.
-/// Among the curves, the first and the advised one lie on top.
+/// Among the curves, the first and the advised one lie on top. Curves coincide mostly at small sizes, so the one with
+/// the leftmost ring is drawn last, and that ring shows its own symbol.
 fn bottom_to_top(lines: &[FigureLine]) -> Vec<&FigureLine> {
     let mut lines: Vec<&FigureLine> = lines.iter().rev().collect();
     lines.order_by_key(|line| {
@@ -130,7 +131,7 @@ fn bottom_to_top(lines: &[FigureLine]) -> Vec<&FigureLine> {
             Stroke::Dashed | Stroke::Limit | Stroke::Fitted => 2,
             Stroke::Dots | Stroke::Diamonds => 3,
         };
-        (layer, line.marks.iter().any(|mark| mark.is_ringed))
+        (layer, line.marks.iter().position(|mark| mark.is_ringed).map(std::cmp::Reverse))
     });
     lines
 }

@@ -26,14 +26,17 @@ pub(super) fn ranked_subject(summary: &SweepSummary) -> Vec<(CaptionPriority, St
     let mut sentences = Vec::new();
     if !summary.is_workflow {
         sentences.extend(job_line(summary).map(main));
-        if let Some((agents, claims)) = agents_sentences(summary) {
+        let spread = summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?));
+        if let Some((agents, claims)) = agents_sentences(summary, spread.is_some()) {
             sentences.push(main(agents));
             for detail in claims.into_iter().chain(logged_load::about_profile(summary)) {
                 sentences.push((CaptionPriority::Detail, one_line(&detail).into_owned()));
             }
         }
-        let spread = summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?));
         sentences.extend(spread.map(main));
+        if summary.is_deterministic {
+            sentences.push((CaptionPriority::Detail, "Task times are the same in every run.".to_owned()));
+        }
     }
     if summary.varied_axes().len() > MOST_SHOWN_AXES {
         sentences.push(main(swept_line(summary)));

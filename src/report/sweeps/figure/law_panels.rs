@@ -35,7 +35,8 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
     let compared = work.all.iter().find(|other| row_of(other) == row_of(curve));
     let mut line = simulated(work, compared.unwrap_or(curve));
     for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
-        mark.label = format!("use {}", number::count(mark.x as u64));
+        let caveat = if mark.x < f64::from(curve.largest().agents) { "" } else { " (largest tried)" };
+        mark.label = format!("use {}{caveat}", number::count(mark.x as u64));
     }
     panel.lines = work.guides(curve);
     panel.lines.retain(|line| line.stroke.is_bound());

@@ -83,6 +83,7 @@ impl Parts {
         if is_single {
             parts.add_each(gunther_panel.take());
         }
+        let first_speedup = parts.panels.len();
         for (index, work) in works.iter().enumerate() {
             parts.add_speedups(work, index == 0);
         }
@@ -90,6 +91,7 @@ impl Parts {
             && growing.law.typical.is_scaled
         {
             parts.tell_jobs_apart(fixed, growing);
+            parts.share_scale_of_jobs(first_speedup);
         }
         let gunther_place = if is_single { 0 } else { parts.panels.len() };
         parts.add_notes(gunther_place, CaptionPriority::DescriptionOnly, gunther_note);
@@ -163,7 +165,18 @@ impl Parts {
         } else {
             self.title.push_str(" (fixed job)");
         }
-        self.add_notes(self.panels.len() - 1, CaptionPriority::Main, ["Each job has its own scale.".to_owned()]);
+    }
+
+    /// Gives the fixed and the growing job one scale, if each has one panel from `start` on and neither is flattened.
+    fn share_scale_of_jobs(&mut self, start: usize) {
+        let panels = &mut self.panels[start..];
+        let has_cut_law = panels.iter().flat_map(|panel| &panel.lines).any(|line| line.leaves_plot);
+        if panels.len() == 2 && !has_cut_law && can_share_y_axis(panels) {
+            fit_to_curves(panels);
+        } else {
+            let note = "Each job has its own scale.".to_owned();
+            self.add_notes(self.panels.len() - 1, CaptionPriority::Required, [note]);
+        }
     }
 
     fn add_notes(&mut self, panel: usize, priority: CaptionPriority, sentences: impl IntoIterator<Item = String>) {

@@ -22,11 +22,35 @@ pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
     let team = team.unwrap_or(curve.largest());
 
     let reached = finding_words(summary).speedup(team.speedup.estimate);
-    let claim = speedup_claim(summary, curve, team.agents, &reached);
+    let mut claim = speedup_claim(summary, curve, team.agents, &reached);
+    // A limit holds for a whole plateau, whereas a law has another value at each size.
+    if !summary.is_workflow
+        && verdict.is_some_and(|verdict| verdict.above_law.is_none() && guides::TighterLimit::new(verdict).is_some())
+        && let Some(start) = start_of_plateau(summary, curve, team)
+    {
+        claim = format!("{} to {claim}", number::count(start.into()));
+    }
     let bound =
         verdict.filter(|verdict| verdict.is_telling()).and_then(|verdict| against_bound(summary, verdict, team));
     let scope = if summary.curve_settings(team.point).is_empty() { "" } else { "on a typical curve, " };
     conditions::capitalised(&format!("{scope}{claim}{}", bound.unwrap_or_default()))
+}
+
+/// Returns the smallest size from which all teams up to `last` have its speedup, as far as the title shows it.
+fn start_of_plateau(summary: &SweepSummary, curve: &ShownCurve, last: &ShownTeam) -> Option<u32> {
+    let shown = |team: &ShownTeam| finding_words(summary).speedup(team.speedup.estimate);
+    let smaller = curve.teams.iter().rev().filter(|team| (2..last.agents).contains(&team.agents));
+    smaller.take_while(|team| shown(team) == shown(last)).map(|team| team.agents).min()
+}
+
+/// Formats the ends of a range of times in one style: "50.0 s" and "3.1 min", instead of "3m 08s".
+fn time_range([shortest, longest]: [f64; 2]) -> [String; 2] {
+    let minutes = |seconds: f64| seconds / 60.0;
+    if minutes(shortest) < 1.0 && minutes(longest) >= 1.0 {
+        [number::seconds(shortest), format!("{:.1} min", minutes(longest))]
+    } else {
+        [shortest, longest].map(number::seconds)
+    }
 }
 
 /// States the speedups of the largest team on a fixed and on a growing job.
@@ -50,8 +74,8 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
     let mut curves: Vec<&ShownCurve> = work.all.iter().filter(|curve| curve.largest().agents == agents).collect();
     curves.order_by(|a, b| value(b).total_cmp(&value(a)));
     let [highest, .., lowest] = curves[..] else { return of_curve(summary, &work.law.typical) };
-    let [low, high] = [lowest, highest]
-        .map(|curve| if shows_times { number::seconds(value(curve)) } else { words.speedup(value(curve)) });
+    let ends = [value(lowest), value(highest)];
+    let [low, high] = if shows_times { time_range(ends) } else { ends.map(|speedup| words.speedup(speedup)) };
 
     let claim = |figure: &str| {
         if shows_times {

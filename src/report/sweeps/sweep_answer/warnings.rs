@@ -7,6 +7,7 @@ use crate::report::render::chart::caption::CaptionPriority;
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::conditions::chart_label;
 use crate::report::wording::grounds;
 
 pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
@@ -59,7 +60,7 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
         .filter(|&row| view.sweep.rows[row].abandoned_calls().is_some())
         .collect();
     if !failing.is_empty() {
-        let condition = |row: usize| view.label(row, &view.advice.conditions[..]);
+        let condition = |row: usize| chart_label(&view.findings.summary.curve_settings(row));
         let place = match failing[..] {
             _ if ringed.len() == 1 => "the ring".to_owned(),
             _ if failing.len() == ringed.len() => "every ring".to_owned(),
