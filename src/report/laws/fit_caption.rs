@@ -193,6 +193,10 @@ fn short_parameters(curve: &CurveView<'_>) -> Option<String> {
     let values = match fitted.fit.law.name {
         "usl" => format!("σ {} and κ {}", rough_estimate(fitted, "sigma"), rough_estimate(fitted, "kappa")),
         "amdahl" | "gustafson" => format!("serial share {}", serial_share_with_interval(fitted)),
+        "saturation" if curve.study.sample.kind == MeasurementKind::Throughput => {
+            let ceiling = number::plain(fitted.fit.limit()?);
+            format!("serial share {} below a ceiling of {ceiling}", serial_share_with_interval(fitted))
+        }
         "saturation" => format!("serial share {} below the ceiling", serial_share_with_interval(fitted)),
         "power" => format!("exponent {}", rough_estimate(fitted, "exponent")),
         _ => return None,

@@ -57,7 +57,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
         ChartAxis::speedup(if report.x == "agents" { "speedup over one agent".to_owned() } else { y_title })
     };
     let lines = match curves[..] {
-        [curve] => only_curve(curve).into_iter().chain(predictions(curve, &report.predict)).collect(),
+        [curve] => only_curve(curve, &report.predict),
         // The index of a curve selects its colour and its symbol.
         _ => curves.iter().enumerate().flat_map(|(style, curve)| one_of_several(curve, style)).collect(),
     };
@@ -94,13 +94,16 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
     (0..SAMPLED_CURVES).map(|step| &curves[step * last / (SAMPLED_CURVES - 1)]).collect()
 }
 
-/// Returns the measurements of the only curve, the law that they follow, and its closest rival.
-fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
+/// Returns the measurements of the only curve, the law that they follow, its closest rival, and its predictions.
+fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine> {
     let study = curve.study;
     let marks = measured_marks(study, scale(study));
     let value = drawn_value(study, marks[marks.len() - 1].y);
     let stroke = if curve.law().is_some() { Stroke::Dots } else { Stroke::Solid };
     let mut lines = vec![FigureLine::series(format!("measured {value}"), 0, stroke, marks)];
+    let predicted = predictions(curve, predicted_sizes);
+    let end = predicted.iter().flat_map(|line| &line.marks).map(|mark| mark.x).fold(0.0, f64::max);
+    lines.extend(predicted);
 
     // Amdahl's and Gunther's laws are drawn for comparison, unless they would lie on a law that is simpler.
     let rivals: &[&str] = match curve.law() {
@@ -122,6 +125,10 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
             _ => format!("{}, fitted", line_name(law)),
         };
         let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
+        if let Some(last) = study.sample.points.last().filter(|last| last.n < end) {
+            let beyond = sizes_between(last.n, end).map(|size| (size, fit.throughput(size) * scale(study)));
+            line.marks.extend(beyond.map(ChartMark::at));
+        }
         if is_followed {
             line.ribbon = ribbon(study, fit);
         } else if is_worse {
@@ -137,10 +144,10 @@ fn only_curve(curve: &CurveView<'_>) -> Vec<FigureLine> {
     lines
 }
 
-/// Returns the predictions of the law that a curve follows, and the line that continues the law up to them.
-fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Vec<FigureLine> {
+/// Returns the predictions of the law that a curve follows.
+fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Option<FigureLine> {
     let study = curve.study;
-    let Some(fitted) = study.follows().filter(|_| curve.is_predictable(false)) else { return Vec::new() };
+    let fitted = curve.law().and(study.follows())?;
     let factor = scale(study);
     let point = |size: f64| (size, factor * fitted.fit.throughput(size));
     let mark = |&size: &f64| ChartMark {
@@ -149,16 +156,8 @@ fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Vec<FigureLine> {
     };
     let mut marks: Vec<ChartMark> = sizes.iter().map(mark).collect();
     marks.order_by(|a, b| a.x.total_cmp(&b.x));
-    let Some((last, measured)) = marks.last().zip(study.sample.points.last()) else { return Vec::new() };
-
-    let mut lines = Vec::new();
-    if last.x > measured.n {
-        let points = sizes_between(measured.n, last.x).map(point).collect();
-        lines.push(FigureLine::new("", Stroke::Fitted, points).coloured(GREY));
-    }
-    let label = format!("predicted {}", drawn_value(study, last.y));
-    lines.push(FigureLine { marks, ..FigureLine::new(label, Stroke::Diamonds, Vec::new()) });
-    lines
+    let label = format!("predicted {}", drawn_value(study, marks.last()?.y));
+    Some(FigureLine { marks, ..FigureLine::new(label, Stroke::Diamonds, Vec::new()) })
 }
 
 fn drawn_value(study: &Study, value: f64) -> String {

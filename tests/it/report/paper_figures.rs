@@ -368,7 +368,29 @@ fn fit_draws_its_prediction() {
 fn minutes_and_means_are_named() {
     let figure = saved("", &["sweep --tasks 8 --latency 10s,2m -n 1,4"]).figure;
     assert!(title(&figure).contains("20.0 s to 4.0 min") && figure.contains("2min tasks"), "{figure}");
+    assert!(figure.contains("Times do not vary between runs."), "{figure}");
 
     let figure = saved("", &["sweep --tasks 8 --latency exponential(mean=10s) -n 1,4"]).figure;
-    assert!(figure.contains("10s a task on average"), "{figure}");
+    assert!(figure.contains("10s a task on average") && !figure.contains("do not vary"), "{figure}");
+}
+
+#[test]
+fn growing_job_with_its_own_scale_repeats_the_fixed_job() {
+    let figure =
+        saved("", &["sweep --tasks 4 --serial 50% --latency 10s --axis scaling=fixed,scaled -n 1,2,48"]).figure;
+    assert!(panels(&figure)[1].contains("fixed job") && figure.contains("own scale"), "{figure}");
+}
+
+#[test]
+fn neighbouring_curves_keep_their_own_rings() {
+    let figure = saved("", &["sweep --tasks 16 --latency 10s,12s -n 1,16"]).figure;
+    assert_eq!(panels(&figure)[0].matches("<circle class=\"ink\"").count(), 2, "{figure}");
+}
+
+#[test]
+fn curve_with_the_leftmost_ring_lies_on_top() {
+    let figure = saved("", &["sweep --tasks 100 --latency 20s --rate-limit none,12 -n 1,4,16"]).figure;
+    let [unlimited, limited] =
+        ["c25", "c29"].map(|shade| figure.find(&format!("<g class=\"{shade}\">")).expect("a line"));
+    assert!(unlimited < limited, "{figure}");
 }

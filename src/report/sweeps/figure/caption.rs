@@ -34,9 +34,6 @@ pub(super) fn ranked_subject(summary: &SweepSummary) -> Vec<(CaptionPriority, St
             }
         }
         sentences.extend(spread.map(main));
-        if summary.is_deterministic {
-            sentences.push((CaptionPriority::Detail, "Task times are the same in every run.".to_owned()));
-        }
     }
     if summary.varied_axes().len() > MOST_SHOWN_AXES {
         sentences.push(main(swept_line(summary)));
@@ -77,6 +74,12 @@ pub(in crate::report) fn runs(summary: &SweepSummary, rows: impl Iterator<Item =
         sentences.push(format!("Only {completed} of {runs} runs finished, and the means leave out the others."));
     }
     sentences
+}
+
+/// Says that the repeated runs of all `rows` took equally long, if they did. That is why there are no whiskers.
+pub(super) fn equal_runs(summary: &SweepSummary, mut rows: impl Iterator<Item = usize>) -> Option<String> {
+    let are_equal = rows.all(|row| summary.runs_of(row) > 1 && summary.time_noise(row) <= ROUNDING_ERROR);
+    are_equal.then(|| "Times do not vary between runs.".to_owned())
 }
 
 /// Explains the whiskers and the ribbons, or why there are none although the values have intervals.

@@ -35,7 +35,9 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
     let compared = work.all.iter().find(|other| row_of(other) == row_of(curve));
     let mut line = simulated(work, compared.unwrap_or(curve));
     for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
-        let caveat = if mark.x < f64::from(curve.largest().agents) { "" } else { " (largest tried)" };
+        let mut tried = work.verdict(curve).into_iter().flat_map(|verdict| &verdict.points);
+        let has_larger_team = tried.any(|&row| f64::from(work.summary.agents(row)) > mark.x);
+        let caveat = if has_larger_team { "" } else { " (largest\u{a0}tried)" };
         mark.label = format!("use {}{caveat}", number::count(mark.x as u64));
     }
     panel.lines = work.guides(curve);
@@ -97,6 +99,14 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
 fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> FigureLine {
     let speedup = finding_words(work.summary).speedup(curve.largest().speedup.estimate);
     work.speedups(curve, format!("simulated {speedup}"))
+}
+
+/// Returns the speedups of the fixed job as a grey line, for the panel of the growing job.
+pub(super) fn fixed_job_for_comparison(fixed: &DrawnCurves<'_>) -> FigureLine {
+    let curve = &fixed.law.typical;
+    let speedup = finding_words(fixed.summary).speedup(curve.largest().speedup.estimate);
+    let points = curve.teams.iter().map(|team| (f64::from(team.agents), team.speedup.estimate));
+    FigureLine::new(format!("fixed job {speedup}"), Stroke::Thin, points.collect())
 }
 
 /// Returns the panel of a curve that falls, and the description's words on Gunther's law. A single curve that rises

@@ -76,6 +76,8 @@ impl Parts {
         }
         parts.subject.add(CaptionPriority::Required, caption::assumptions(summary, &compared));
         parts.subject.add(CaptionPriority::Required, caption::runs(summary, works.iter().flat_map(DrawnCurves::rows)));
+        let equal_runs = caption::equal_runs(summary, works.iter().flat_map(DrawnCurves::rows));
+        parts.subject.add(CaptionPriority::Detail, equal_runs);
 
         // A peak is the main result of a single curve.
         let is_single = first.law.curves == 1;
@@ -91,7 +93,7 @@ impl Parts {
             && growing.law.typical.is_scaled
         {
             parts.tell_jobs_apart(fixed, growing);
-            parts.share_scale_of_jobs(first_speedup);
+            parts.share_scale_of_jobs(first_speedup, fixed);
         }
         let gunther_place = if is_single { 0 } else { parts.panels.len() };
         parts.add_notes(gunther_place, CaptionPriority::DescriptionOnly, gunther_note);
@@ -168,12 +170,18 @@ impl Parts {
     }
 
     /// Gives the fixed and the growing job one scale, if each has one panel from `start` on and neither is flattened.
-    fn share_scale_of_jobs(&mut self, start: usize) {
+    /// Otherwise, the only curve of a fixed job is repeated beside that of the growing one.
+    fn share_scale_of_jobs(&mut self, start: usize, fixed: &DrawnCurves<'_>) {
         let panels = &mut self.panels[start..];
         let has_cut_law = panels.iter().flat_map(|panel| &panel.lines).any(|line| line.leaves_plot);
         if panels.len() == 2 && !has_cut_law && can_share_y_axis(panels) {
             fit_to_curves(panels);
         } else {
+            if fixed.law.curves == 1
+                && let [_, growing] = panels
+            {
+                growing.lines.push(law_panels::fixed_job_for_comparison(fixed));
+            }
             let note = "Each job has its own scale.".to_owned();
             self.add_notes(self.panels.len() - 1, CaptionPriority::Required, [note]);
         }

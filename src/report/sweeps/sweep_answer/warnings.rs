@@ -60,7 +60,14 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
         .filter(|&row| view.sweep.rows[row].abandoned_calls().is_some())
         .collect();
     if !failing.is_empty() {
-        let condition = |row: usize| chart_label(&view.findings.summary.curve_settings(row));
+        let condition = |row: usize| {
+            // The settings of a curve do not tell a fixed job from a growing one.
+            if view.findings.summary.parts.len() > 1 {
+                view.label(row, &view.advice.conditions[..])
+            } else {
+                chart_label(&view.findings.summary.curve_settings(row))
+            }
+        };
         let place = match failing[..] {
             _ if ringed.len() == 1 => "the ring".to_owned(),
             _ if failing.len() == ringed.len() => "every ring".to_owned(),
