@@ -211,6 +211,20 @@ impl ChartAxis {
         }
     }
 
+    /// Extends a logarithmic range of plain numbers up to a round value, if the `highest` one lies far above the ticks.
+    pub(super) fn with_tick_above(&self, range: AxisRange, highest: f64) -> AxisRange {
+        /// A value is easy to read up to this multiple of the last tick.
+        const MAX_OVERHANG: f64 = 1.4;
+
+        let has_near_tick = self.round_ticks(range).last().is_some_and(|&tick| MAX_OVERHANG * tick >= highest);
+        match round_values().find(|&tick| tick >= highest) {
+            Some(tick) if range.is_log && self.unit == AxisUnit::Number && !has_near_tick => {
+                AxisRange { high: range.high.max(tick), ..range }
+            }
+            _ => range,
+        }
+    }
+
     /// Returns the ticks of a y axis with their labels.
     pub(crate) fn labelled_ticks(&self, range: AxisRange) -> Vec<(f64, String)> {
         let ticks = self.round_ticks(range);

@@ -1,4 +1,4 @@
-//! A figure: a title, one panel or rows of two, and a caption. Lengths are in pixels.
+//! A figure: a title, its panels in rows, and a caption. Lengths are in pixels.
 
 use super::axis::AxisRange;
 use super::caption::Caption;
@@ -80,8 +80,16 @@ impl Figure {
         Some(svg.finish())
     }
 
-    /// Places the panels in rows, from `top` down.
+    /// Places the panels in rows of two, from `top` down. Three panels of the same curves form one row.
     fn frames(&self, mut top: f64, inner_width: f64, is_narrow: bool) -> Vec<PanelFrame> {
+        if !is_narrow
+            && self.has_one_scale()
+            && let [first, second, last] = &self.panels[..]
+            && [first, second].iter().all(|panel| panel.can_use_labels_of(last))
+        {
+            return PanelFrame::sharing_labels(&self.panels, (MARGIN, top), inner_width);
+        }
+
         let columns = if is_narrow { 1 } else { 2 };
         let column_width = if is_narrow { inner_width } else { (inner_width - COLUMN_GAP) / 2.0 };
         let column_label_width = labels::margin_width(&self.panels, false);

@@ -36,6 +36,8 @@ enum LabelKind {
     /// A band, with the rank of its cause.
     Band(Option<usize>),
     Diamond,
+    /// A ring whose label found no room in the plot. A leader would seem to point at the end of the curve.
+    Ring,
     /// The symbols of a scatter plot or of a curve that ends early, with their colour and style. A long leader would
     /// look like a plateau, so they get a sample instead.
     Symbols(usize, usize),
@@ -123,7 +125,8 @@ pub(super) fn margin_width(panels: &[FigurePanel], is_wide: bool) -> f64 {
 }
 
 fn label_of_mark(mark: &ChartMark) -> MarginLabel<'_> {
-    MarginLabel { text: &mark.label, kind: LabelKind::Line(None), target: mark.point() }
+    let kind = if mark.is_ringed { LabelKind::Ring } else { LabelKind::Line(None) };
+    MarginLabel { text: &mark.label, kind, target: mark.point() }
 }
 
 /// Wraps the labels. Those that have to be shortened stay different from each other.
@@ -168,7 +171,7 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
     let (x, y) = plot.at(label.target);
     let middle = top + LINE_HEIGHT * lines.len() as f64 / 2.0;
     let has_leader = match label.kind {
-        LabelKind::Symbols(..) => false,
+        LabelKind::Symbols(..) | LabelKind::Ring => false,
         // Steep leaders would bunch up, and the sample identifies the band anyway.
         LabelKind::Band(_) => (middle - y).abs() <= LINE_HEIGHT,
         _ => true,
@@ -187,6 +190,9 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
             svg.path(&format!("sample {}", loss_class(rank)), &format!("M{left:.1} {:.1}h9v9h-9z", top + 2.5));
         }
         LabelKind::Diamond => svg.path("ink", &format!("M{left:.1} {:.1}l4.5 -4.5 4.5 4.5 -4.5 4.5z", top + 7.0)),
+        LabelKind::Ring => {
+            svg.path("ink", &format!("M{left:.1} {:.1}a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z", top + 7.0))
+        }
         LabelKind::Symbols(colour, style) | LabelKind::Model(colour, style) => {
             let place = format!("translate({:.1} {:.1})", left + 4.5, top + 7.0);
             svg.push(&format!("<path class=\"bar c{colour}\" transform=\"{place}\" d=\"{}\"/>", symbol(style)));
@@ -199,7 +205,7 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
         }
         LabelKind::LawOfCurve(colour) => format!("tinted c{colour}"),
         LabelKind::Line(None) => "small".to_owned(),
-        LabelKind::Band(_) | LabelKind::Diamond => String::new(),
+        LabelKind::Band(_) | LabelKind::Diamond | LabelKind::Ring => String::new(),
     };
     for (row, line) in lines.iter().enumerate() {
         svg.text(&class, left + label.kind.indent(), top + 11.0 + LINE_HEIGHT * row as f64, line);

@@ -9,6 +9,13 @@ use super::text::Font;
 use crate::engine::OrderBy;
 
 const RING_RADIUS: f64 = 7.5;
+const SYMBOL_RADIUS: f64 = 4.0;
+/// The baseline of a label above, below or beside its mark, relative to the mark.
+const ABOVE: f64 = -13.0;
+const BELOW: f64 = 22.0;
+const BESIDE: f64 = 4.0;
+/// A label may move this many lines further away. A pointer then leads to it.
+const MAX_POINTER_LINES: u32 = 6;
 /// Closer labels would read as one number.
 const LABEL_GAP: f64 = 6.0;
 /// With more marks than this, the picture is a cloud of points, and only rings and peaks get their labels.
@@ -39,30 +46,70 @@ pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel) {
 /// Draws the label of each mark that has room for one. Returns the rings and peaks whose labels found no room.
 pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a FigurePanel) -> Vec<&'a ChartMark> {
     let is_cloud = panel.marks().count() > MAX_LABELLED_MARKS;
-    let mut marks: Vec<&ChartMark> = panel.marks().filter(|mark| !mark.label.is_empty()).collect();
-    marks.retain(|mark| mark.is_important() || !is_cloud);
+    let mut marks: Vec<(&FigureLine, &ChartMark)> =
+        panel.lines.iter().flat_map(|line| line.drawn_marks().map(move |mark| (line, mark))).collect();
+    marks.retain(|(_, mark)| !mark.label.is_empty() && (mark.is_important() || !is_cloud));
     // The important labels choose their places first.
-    marks.order_by_key(|mark| (!mark.is_important(), mark.is_pale));
+    marks.order_by_key(|(_, mark)| (!mark.is_important(), mark.is_pale));
+    let has_several_colours = has_labels_in_several_colours(panel);
 
     let mut taken: Vec<TextBox> = Vec::new();
     let mut unplaced = Vec::new();
-    for mark in marks {
-        if let Some(place) = find_free_place(plot, panel, mark, &taken) {
-            svg.text(if mark.is_pale { "mid faint" } else { "mid small" }, place.x, place.baseline, &mark.label);
-            taken.push(place);
-        } else if mark.is_important() {
-            unplaced.push(mark);
-        }
+    for (line, mark) in marks {
+        let Some(place) = place_label(svg, plot, panel, mark, &taken) else {
+            if mark.is_important() {
+                unplaced.push(mark);
+            }
+            continue;
+        };
+
+        let class = match line.colour {
+            _ if mark.is_important() => "mid small".to_owned(),
+            Some(colour) if has_several_colours => format!("mid small tinted c{colour}"),
+            _ if mark.is_pale => "mid faint".to_owned(),
+            _ => "mid small".to_owned(),
+        };
+        svg.text(&class, place.x, place.baseline, &mark.label);
+        taken.push(place);
     }
     unplaced
 }
 
-/// Finds a place near a mark for its label: inside the plot, and clear of all lines and `taken` places.
-fn find_free_place(plot: &PlotArea, panel: &FigurePanel, mark: &ChartMark, taken: &[TextBox]) -> Option<TextBox> {
-    const ABOVE: f64 = -13.0;
-    const BELOW: f64 = 22.0;
-    const BESIDE: f64 = 4.0;
+fn has_labels_in_several_colours(panel: &FigurePanel) -> bool {
+    let mut lines = panel.lines.iter().filter(|line| line.marks.iter().any(|mark| !mark.label.is_empty()));
+    lines.next().is_some_and(|first| lines.any(|line| line.colour != first.colour))
+}
 
+/// Finds a free place for the label of a mark, and draws a pointer unless the place shows which mark is meant.
+fn place_label(
+    svg: &mut Svg,
+    plot: &PlotArea,
+    panel: &FigurePanel,
+    mark: &ChartMark,
+    taken: &[TextBox],
+) -> Option<TextBox> {
+    let pixel = plot.at(mark.point());
+    let mut near = near_places(plot, panel, mark);
+    near.retain(|place| place.is_free(plot, panel, taken));
+
+    // A ring or the line below a peak already singles out its mark.
+    let clear = near.iter().position(|place| mark.is_important() || place.belongs_to(pixel, plot, panel));
+    if let Some(index) = clear {
+        return Some(near.swap_remove(index));
+    }
+
+    // Among several labelled curves, pointers would cross.
+    if !mark.is_important() && has_labels_in_several_colours(panel) {
+        return None;
+    }
+    let distant = distant_places(plot, mark).into_iter().find(|place| place.is_free(plot, panel, taken));
+    let Some(place) = distant else { return near.into_iter().next() };
+    draw_pointer(svg, pixel, &place, mark.is_ringed);
+    Some(place)
+}
+
+/// Returns the places next to a mark for its label, the best first.
+fn near_places(plot: &PlotArea, panel: &FigurePanel, mark: &ChartMark) -> Vec<TextBox> {
     let (x, y) = plot.at(mark.point());
     let half_width = Font::LABEL.width(&mark.label) / 2.0;
     let sideways = half_width + RING_RADIUS + 4.0;
@@ -70,17 +117,38 @@ fn find_free_place(plot: &PlotArea, panel: &FigurePanel, mark: &ChartMark, taken
     let [first, second] = if panel.bands.is_empty() { [ABOVE, BELOW] } else { [BELOW, ABOVE] };
     let near = [first, second].into_iter().flat_map(|down| [(0.0, down), (-half_width, down), (half_width, down)]);
     let beside = [BESIDE, first, second].into_iter().flat_map(|down| [(sideways, down), (-sideways, down)]);
-    // A ring shows which mark is meant, so its label may stand further away.
-    let distant =
-        if mark.is_ringed { vec![(0.0, BELOW + 10.0), (-half_width - 4.0, BELOW + 10.0)] } else { Vec::new() };
+    near.chain(beside).map(|(right, down)| TextBox { x: x + right, baseline: y + down, half_width }).collect()
+}
 
-    near.chain(beside)
-        .chain(distant)
-        .map(|(right, down)| TextBox { x: x + right, baseline: y + down, half_width })
-        .find(|place| {
-            let overlaps_text = taken.iter().any(|other| other.overlaps(place));
-            place.is_inside(plot) && !overlaps_text && !panel.lines.iter().any(|line| place.hides(plot, line))
-        })
+/// Returns the places that need a pointer: first those below a mark, where a curve leaves most room, then those above.
+fn distant_places(plot: &PlotArea, mark: &ChartMark) -> Vec<TextBox> {
+    let (x, y) = plot.at(mark.point());
+    let half_width = Font::LABEL.width(&mark.label) / 2.0;
+
+    let mut places = Vec::new();
+    for (start, step) in [(BELOW, LINE_HEIGHT), (ABOVE, -LINE_HEIGHT)] {
+        for lines in 1..=MAX_POINTER_LINES {
+            let baseline = y + start + step * f64::from(lines);
+            places.extend([half_width, -half_width].map(|right| TextBox { x: x + right, baseline, half_width }));
+        }
+    }
+    places
+}
+
+/// Draws a line from the mark at a pixel to its label. It is slanted, so that it is not taken for a whisker.
+fn draw_pointer(svg: &mut Svg, (x, y): (f64, f64), label: &TextBox, is_ringed: bool) {
+    const MAX_SLANT: f64 = 14.0;
+
+    let right = (label.x - x).clamp(-MAX_SLANT, MAX_SLANT);
+    let down = if label.baseline > y { label.baseline - 11.0 - y } else { label.baseline + 4.0 - y };
+    let radius = if is_ringed { RING_RADIUS } else { SYMBOL_RADIUS };
+    let hidden_share = radius / distance((0.0, 0.0), (right, down));
+    let start = format!("{:.1} {:.1}", x + hidden_share * right, y + hidden_share * down);
+    svg.path("pointer", &format!("M{start}L{:.1} {:.1}", x + right, y + down));
+}
+
+fn distance((x0, y0): (f64, f64), (x1, y1): (f64, f64)) -> f64 {
+    ((x1 - x0) * (x1 - x0) + (y1 - y0) * (y1 - y0)).sqrt()
 }
 
 /// The area that a centred text occupies.
@@ -92,6 +160,30 @@ struct TextBox {
 }
 
 impl TextBox {
+    /// Returns true if the text is inside the plot, and clear of all lines and `taken` places.
+    fn is_free(&self, plot: &PlotArea, panel: &FigurePanel, taken: &[TextBox]) -> bool {
+        let overlaps_text = taken.iter().any(|other| other.overlaps(self));
+        self.is_inside(plot) && !overlaps_text && !panel.lines.iter().any(|line| self.hides(plot, line))
+    }
+
+    /// Returns true if the text clearly belongs to the symbol at `own`: no other seems nearer, and a text that is not
+    /// centred on it has no close neighbour either. Symbols that overlap it do not count.
+    fn belongs_to(&self, own: (f64, f64), plot: &PlotArea, panel: &FigurePanel) -> bool {
+        let needed_room = if (self.x - own.0).abs() < SYMBOL_RADIUS { 0.0 } else { LINE_HEIGHT };
+        let mut symbols = panel.lines.iter().filter(|line| line.style.is_some()).flat_map(FigureLine::drawn_marks);
+        symbols.all(|mark| {
+            let pixel = plot.at(mark.point());
+            let gap = distance(pixel, own);
+            gap < SYMBOL_RADIUS || (gap >= needed_room && self.seeming_distance(pixel) >= self.seeming_distance(own))
+        })
+    }
+
+    /// Readers match a label with the symbol straight above or below it, so a sideways distance counts more.
+    fn seeming_distance(&self, (x, y): (f64, f64)) -> f64 {
+        const SIDEWAYS_WEIGHT: f64 = 2.0;
+        distance((SIDEWAYS_WEIGHT * x, y), (SIDEWAYS_WEIGHT * self.x, self.baseline - 4.0))
+    }
+
     /// Returns true if the text would hide a part of the line.
     fn hides(&self, plot: &PlotArea, line: &FigureLine) -> bool {
         let pixels: Vec<(f64, f64)> = line.drawn_marks().map(|mark| plot.at(mark.point())).collect();

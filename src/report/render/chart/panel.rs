@@ -35,13 +35,19 @@ pub(crate) struct FigureBand {
     pub(crate) edges: Vec<(f64, f64, f64)>,
 }
 
-/// One end of the x axis where there is nothing to draw, such as the sizes that are overloaded.
+/// One end of the x axis that is ruled out, such as the sizes that are overloaded or the costs above a budget.
 pub(crate) struct ShadedRange {
     pub(crate) label: String,
     pub(crate) edge: f64,
     pub(crate) is_at_left: bool,
     /// The values in the range that were tried. They get ticks.
     pub(crate) values: Vec<f64>,
+}
+
+impl ShadedRange {
+    pub(crate) fn contains(&self, x: f64) -> bool {
+        if self.is_at_left { x < self.edge } else { x > self.edge }
+    }
 }
 
 impl FigurePanel {
@@ -62,6 +68,18 @@ impl FigurePanel {
         let range = self.y_range();
         let mut sections = self.lines.iter().flat_map(|line| &line.ribbon);
         sections.any(|&(_, upper, lower)| range.share(upper) - range.share(lower) >= MIN_SHARE_OF_AXIS)
+    }
+
+    /// Returns true if the labels of another panel also explain all lines of this one.
+    pub(super) fn can_use_labels_of(&self, other: &FigurePanel) -> bool {
+        let is_explained = |line: &FigureLine| {
+            other.lines.iter().any(|known| {
+                // A law has another value in each panel, but the same stroke.
+                let has_same_meaning = known.label == line.label || line.stroke == Stroke::Dashed;
+                known.stroke == line.stroke && known.colour == line.colour && has_same_meaning
+            })
+        };
+        self.bands.is_empty() && self.y.title == other.y.title && self.lines.iter().all(is_explained)
     }
 
     pub(super) fn shaded_values(&self) -> &[f64] {
@@ -118,7 +136,7 @@ impl FigurePanel {
 
     /// Returns the values that get a tick on the x axis, ascending.
     pub(super) fn x_ticks(&self, range: AxisRange) -> Vec<f64> {
-        const MAX_STEPS: f64 = 5.0;
+        const MAX_STEPS: f64 = 7.0;
 
         let is_plain_linear_axis = !self.x.is_chosen && !range.is_log && self.x.unit == AxisUnit::Number;
         if is_plain_linear_axis {

@@ -35,6 +35,10 @@ pub(super) struct PanelFrame {
     plot_bottom: f64,
     /// The room for the labels right of the plot.
     label_width: f64,
+    /// False if the panel shares the y axis of its left neighbour.
+    has_y_labels: bool,
+    /// False if the panel shares the labels of its right neighbour.
+    has_line_labels: bool,
 }
 
 impl PanelFrame {
@@ -47,7 +51,24 @@ impl PanelFrame {
         let has_exit = row.iter().flat_map(|panel| &panel.lines).any(|line| line.leaves_plot);
         let plot_top = top + title_height + TOP_MARGIN + if has_exit { TITLE_GAP } else { 0.0 };
         let height = row.iter().map(|panel| labels::needed_height(panel, label_width)).fold(PLOT_HEIGHT, f64::max);
-        PanelFrame { left, top, width, plot_top, plot_bottom: plot_top + height, label_width }
+        let plot_bottom = plot_top + height;
+        PanelFrame { left, top, width, plot_top, plot_bottom, label_width, has_y_labels: true, has_line_labels: true }
+    }
+
+    /// Places panels side by side, with plots of one width. The first has the y axis, and the last has the labels.
+    pub(super) fn sharing_labels(row: &[FigurePanel], (left, top): (f64, f64), width: f64) -> Vec<PanelFrame> {
+        let last = row.len() - 1;
+        let label_width = labels::margin_width(&row[last..], false);
+        let axis_width = y_axis_width(&row[0].y.labelled_ticks(row[0].y_range()));
+        let step = (width - axis_width - label_width) / row.len() as f64;
+
+        let plot = PanelFrame::new(row, (left + axis_width, top), step, label_width);
+        let inner = PanelFrame { label_width: 0.0, has_y_labels: false, has_line_labels: false, ..plot };
+        let mut frames: Vec<PanelFrame> =
+            (0..row.len()).map(|column| inner.moved_right(step * column as f64)).collect();
+        frames[0] = PanelFrame { left, width: axis_width + step, has_y_labels: true, ..inner };
+        frames[last] = PanelFrame { width: step + label_width, label_width, has_line_labels: true, ..frames[last] };
+        frames
     }
 
     pub(super) fn moved_right(self, distance: f64) -> PanelFrame {
@@ -68,34 +89,29 @@ fn title_lines(panel: &FigurePanel, width: f64) -> Vec<(&'static str, String)> {
 
 /// Draws a panel. One without points gets only its titles.
 pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
-    for (row, (class, line)) in title_lines(panel, frame.width).iter().enumerate() {
-        svg.text(class, frame.left, frame.top + TITLE_GAP + TITLE_LINE_HEIGHT * (row + 1) as f64, line);
+    let y_range = panel.y_range();
+    let y_ticks = panel.y.labelled_ticks(y_range);
+    let plot_left = frame.left + if frame.has_y_labels { y_axis_width(&y_ticks) } else { 0.0 };
+    let right = frame.left + frame.width;
+
+    // In a row that shares its labels, every title starts above its plot.
+    let title_left = if frame.has_line_labels { frame.left } else { plot_left };
+    for (row, (class, line)) in title_lines(panel, right - title_left).iter().enumerate() {
+        svg.text(class, title_left, frame.top + TITLE_GAP + TITLE_LINE_HEIGHT * (row + 1) as f64, line);
     }
 
     let Some(x_range) = panel.x_range() else { return };
-    let y_range = panel.y_range();
-    let y_ticks = panel.y.labelled_ticks(y_range);
-    let tick_width = y_ticks.iter().map(|(_, label)| Font::PLAIN.width(label)).fold(MIN_TICK_WIDTH, f64::max);
-    let right = frame.left + frame.width;
     let plot = PlotArea {
-        x: AxisScale {
-            range: x_range,
-            from: frame.left + Y_TITLE_WIDTH + tick_width,
-            to: right - frame.label_width - labels::LEADER,
-        },
+        x: AxisScale { range: x_range, from: plot_left, to: right - frame.label_width - labels::LEADER },
         y: AxisScale { range: y_range, from: frame.plot_bottom, to: frame.plot_top },
     };
 
-    draw_y_axis(svg, &plot, &y_ticks);
-    let y_title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0);
-    let y_title = match y_title.strip_suffix(')') {
-        // A unit and the scale share one pair of brackets.
-        Some(unclosed) if y_range.is_log => format!("{unclosed}, log scale)"),
-        _ => y_title + scale_note(y_range),
-    };
-    svg.upright(frame.left + 10.0, f64::midpoint(plot.y.from, plot.y.to), &y_title);
+    draw_y_axis(svg, &plot, &y_ticks, frame.has_y_labels);
+    if frame.has_y_labels {
+        svg.upright(frame.left + 10.0, f64::midpoint(plot.y.from, plot.y.to), &y_title(panel));
+    }
     if let Some(shaded) = &panel.shaded {
-        draw_shaded(svg, &plot, shaded);
+        draw_shaded(svg, &plot, shaded, panel.marks().any(|mark| shaded.contains(mark.x)));
     }
     for band in &panel.bands {
         draw_band(svg, &plot, band);
@@ -116,7 +132,24 @@ pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
     }
 
     let unplaced = mark_labels::draw(svg, &plot, panel);
-    labels::draw(svg, &plot, panel, &unplaced, frame.label_width);
+    if frame.has_line_labels {
+        labels::draw(svg, &plot, panel, &unplaced, frame.label_width);
+    }
+}
+
+/// Returns the room left of a plot, for the title and the labelled ticks of its y axis.
+fn y_axis_width(ticks: &[(f64, String)]) -> f64 {
+    Y_TITLE_WIDTH + ticks.iter().map(|(_, label)| Font::PLAIN.width(label)).fold(MIN_TICK_WIDTH, f64::max)
+}
+
+fn y_title(panel: &FigurePanel) -> String {
+    let range = panel.y_range();
+    let title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0);
+    match title.strip_suffix(')') {
+        // A unit and the scale share one pair of brackets.
+        Some(unclosed) if range.is_log => format!("{unclosed}, log scale)"),
+        _ => title + scale_note(range),
+    }
 }
 
 /// Orders the lines for drawing. Laws lie on top of the curves, so that they stay visible on a curve that reaches them.
@@ -136,10 +169,12 @@ fn bottom_to_top(lines: &[FigureLine]) -> Vec<&FigureLine> {
     lines
 }
 
-fn draw_y_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, ticks: &[(f64, String)]) {
+fn draw_y_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, ticks: &[(f64, String)], has_labels: bool) {
     for (tick, label) in ticks {
         svg.path("gridline", &format!("M{:.1} {:.1}H{:.1}", x.from, y.at(*tick), x.to));
-        svg.text("end faint", x.from - 5.0, y.at(*tick) + 4.0, label);
+        if has_labels {
+            svg.text("end faint", x.from - 5.0, y.at(*tick) + 4.0, label);
+        }
     }
 }
 
@@ -169,7 +204,8 @@ fn draw_band(svg: &mut Svg, plot: &PlotArea, band: &FigureBand) {
     svg.path(&format!("loss {}", loss_class(band.rank)), &plot.area(&band.edges));
 }
 
-fn draw_shaded(svg: &mut Svg, PlotArea { x, y }: &PlotArea, shaded: &ShadedRange) {
+/// Draws a shaded range. If it `has_marks`, its label stands above the plot, where it hides none of them.
+fn draw_shaded(svg: &mut Svg, PlotArea { x, y }: &PlotArea, shaded: &ShadedRange, has_marks: bool) {
     /// In a narrower range, the label stands upright.
     const MIN_LABEL_WIDTH: f64 = 70.0;
     const MAX_LINES: usize = 6;
@@ -180,6 +216,11 @@ fn draw_shaded(svg: &mut Svg, PlotArea { x, y }: &PlotArea, shaded: &ShadedRange
         &format!("loss {}", loss_class(None)),
         &format!("M{end:.1} {:.1}H{edge:.1}V{:.1}H{end:.1}z", y.to, y.from),
     );
+
+    if has_marks {
+        let left = edge.min(end).min(x.to - Font::LABEL.width(&shaded.label));
+        return svg.text("small", left, y.to - 4.0, &shaded.label);
+    }
 
     let room = (edge - end).abs();
     let centre = f64::midpoint(edge, end);

@@ -68,6 +68,17 @@ pub(crate) fn spread_short_times(panels: &mut [FigurePanel]) {
     }
 }
 
+/// Like `spread_short_times`, for a single panel whose x axis may show costs. Costs stay linear.
+pub(crate) fn spread_times(panel: &mut FigurePanel) {
+    let shortest = panel.marks().map(|mark| mark.y).fold(f64::INFINITY, f64::min);
+    let longest = panel.marks().map(|mark| mark.y).fold(0.0, f64::max);
+    if panel.x.is_chosen {
+        spread_short_times(std::slice::from_mut(panel));
+    } else if shortest > 0.0 && longest > MAX_LINEAR_TIME_RATIO * shortest {
+        panel.y.range = Some(panel.y.with_tick_below(panel.y.vertical_range(shortest, longest, true), shortest));
+    }
+}
+
 impl FigurePanel {
     fn range_for_curves(&self) -> AxisRange {
         let whole = self.y_range();
@@ -79,7 +90,9 @@ impl FigurePanel {
         // Bands reach up to the law, so they need all of it.
         let has_distant_law = self.bands.is_empty() && guides.iter().any(|guide| guide.highest() > near.high);
         let lowest = values.iter().copied().fold(f64::INFINITY, f64::min);
-        self.y.with_tick_below(if has_distant_law { near } else { whole }, lowest)
+        let highest = values.iter().copied().fold(0.0, f64::max);
+        let range = self.y.with_tick_below(if has_distant_law { near } else { whole }, lowest);
+        self.y.with_tick_above(range, highest)
     }
 
     fn end_distant_laws(&mut self, top: f64) {

@@ -158,6 +158,12 @@ pub(crate) fn for_curves(curves: &[(&str, Vec<&str>)]) -> Vec<usize> {
     ordered
 }
 
+/// Returns the style with the same colour and the cross as its symbol, for measurements beside a simulated curve.
+pub(crate) fn crossed(style: usize) -> usize {
+    const CROSS: usize = 8;
+    FIRST_COLOURED_STYLE + colour_of(style) * STYLES + CROSS
+}
+
 /// Returns the CSS class of a band: amber for a cause of this rank, or else grey.
 pub(super) fn loss_class(rank: Option<usize>) -> String {
     format!("l{}", rank.unwrap_or(LOSS_SHADES))

@@ -126,6 +126,19 @@ fn labels_of_close_marks_go_to_the_side_that_has_room() {
 }
 
 #[test]
+fn label_of_a_ring_moves_past_other_lines_and_gets_a_pointer() {
+    let level = |y: f64| FigureLine::new("", Stroke::Thin, vec![(0.0, y), (10.0, y)]);
+    let mut mark = ChartMark::at((5.0, 100.0));
+    mark.ring("use 5".to_owned());
+    let lines = vec![level(100.0), level(91.0), FigureLine::series("", 0, Stroke::Dots, vec![mark])];
+
+    let svg = FigurePanel { lines, ..FigurePanel::default() }.alone().to_svg(true).expect("marks");
+
+    assert_in_frame(&svg);
+    assert!(svg.contains("<text class=\"mid small\"") && svg.contains("class=\"pointer\""), "{svg}");
+}
+
+#[test]
 fn the_y_axis_covers_the_whole_interval_only_for_a_circled_mark() {
     let mark = |is_ringed| ChartMark { y: 10.0, interval: Some((4.0, 35.0)), is_ringed, ..ChartMark::default() };
     assert_eq!([true, false].map(|is_ringed| draw(vec![mark(is_ringed)]).contains(">30<")), [true, false]);
